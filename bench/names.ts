@@ -1,15 +1,19 @@
 // How long a sticky name takes to get its address on another node. Run with
 //   npm run bench -- --only names [--write]
-import { tmpdir } from 'node:os';
+import { spawn } from 'node:child_process';
+import { availableParallelism, tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { addressOf } from '../tests/support/cni.ts';
+import { addressOf, type CniAnswer } from '../tests/support/cni.ts';
+import { freePort } from '../tests/support/freePort.ts';
 import { callPod } from '../tests/support/namedPods.ts';
+import { usageOf } from '../tests/support/processUsage.ts';
 import { createHome, createNode, type TestNode } from '../tests/support/testNode.ts';
-import { medianAndMost, start } from './agents.ts';
-import { createSection, machine } from './page.ts';
+import { medianAndMost, type Started, start } from './agents.ts';
+import { createSection, machine, median } from './page.ts';
 
 const moves = 20;
+const drained = 20;
 const ipam = { pools: ['default'] };
 const cleanup = createCleanup();
 
@@ -23,11 +27,11 @@ async function measure(
   const address = addressOf(await callPod(at(0), 'ADD', pod, ipam));
   const times: number[] = [];
   for (let move = 0; move < moves; move += 1) {
-    // The release falls anywhere between two of the agent's polls.
-    await sleep(Math.random() * 1000);
+    await sleep(200);
     const add = () => callPod(at(move + 1), 'ADD', pod, ipam);
     const early = leadMs === undefined ? undefined : add();
-    await sleep(leadMs ?? 0);
+    // The release falls anywhere between two repetitions of the request.
+    if (leadMs !== undefined) await sleep(leadMs + Math.random() * 200);
     const startMs = performance.now();
     await callPod(at(move), 'DEL', pod, ipam);
     if (addressOf(await (early ?? add())) !== address) throw new Error('the address changed');
@@ -36,25 +40,123 @@ async function measure(
   return times;
 }
 
+/** Milliseconds of ADDs that wait for a block of the node's reserve, because their network excludes all open blocks. */
+async function newBlocks({ node, agent }: Started): Promise<number[]> {
+  const times: number[] = [];
+  for (let at = 0; at < moves; at += 1) {
+    const { holdings = [] } =
+      (await agent.status()).pools.find(({ name }) => name === 'plain') ?? {};
+    const exclude = holdings.filter(({ use }) => use === 'committed').map(({ prefix }) => prefix);
+    await sleep(200);
+    const startMs = performance.now();
+    addressOf(await callPod(node, 'ADD', `plain-${at}`, { pools: ['plain'], exclude }));
+    times.push(performance.now() - startMs);
+  }
+  return times;
+}
+
+const metricsAt = new Map<TestNode, string>();
+
+async function startWithMetrics(node: TestNode): Promise<Started> {
+  const at = `127.0.0.1:${await freePort()}`;
+  metricsAt.set(node, at);
+  return { ...(await start({ ...node, start: () => node.start('--http', at) })), node };
+}
+
+const pods = Array.from({ length: drained }, (_, at) => `web-${at}`);
+const dualStack = { pools: ['default', 'six'] };
+const addressesOf = ({ answer }: CniAnswer): string => JSON.stringify(answer?.ips);
+
+/** Moves all pods at once, with the default wait. `had`: their addresses. Returns the cells of a row. */
+async function drain(
+  from: Started,
+  to: Started,
+  had: readonly string[],
+  blockMs: number,
+): Promise<string> {
+  const cpuMs = (): number => usageOf(from.agent.pid).cpuMs + usageOf(to.agent.pid).cpuMs;
+  const writes = async (): Promise<number> => {
+    const text = await (await fetch(`http://${metricsAt.get(from.node)}/metrics`)).text();
+    return Number(/^hedgerow_register_writes_total\S* (\d+)/m.exec(text)?.[1]);
+  };
+  await sleep(2_000);
+  const [writesBefore, cpuBefore, startMs] = [await writes(), cpuMs(), performance.now()];
+  const got = await Promise.all(
+    pods.map(async (pod) => {
+      await callPod(from.node, 'DEL', pod, dualStack);
+      return addressesOf(await callPod(to.node, 'ADD', pod, dualStack));
+    }),
+  );
+  const ms = performance.now() - startMs;
+  const failed = got.filter((each, at) => each !== had[at]).length;
+  const perAddress = (ms / (2 * drained) / blockMs).toFixed(1);
+  return [
+    failed,
+    ms.toFixed(0),
+    perAddress,
+    cpuMs() - cpuBefore,
+    (await writes()) - writesBefore,
+  ].join(' | ');
+}
+
+function occupyCpus(): void {
+  for (let count = 0; count < 4 * availableParallelism(); count += 1) {
+    const loop = spawn('sh', ['-c', 'while kill -0 $PPID; do :; done'], { stdio: 'ignore' });
+    cleanup.add('a busy loop', () => void loop.kill());
+  }
+}
+
 try {
   const home = createHome(cleanup);
-  const first = await createNode(cleanup, home, 'n0');
-  const token = await first.init('default=10.0.0.0/24,block=32,sticky=1h');
-  await start(first);
-  const nodes = [first];
-  for (const name of ['n1', 'n2']) {
+  const founder = await createNode(cleanup, home, 'n0');
+  const token = await founder.init(
+    'default=10.0.0.0/24,block=32,sticky=1h',
+    'six=fd00::/120,block=128,sticky=1h',
+    'plain=10.1.0.0/16',
+  );
+  const join = async (name: string): Promise<Started> => {
     const node = await createNode(cleanup, home, name);
     await node.join(token);
-    await start(node);
-    nodes.push(node);
-  }
+    return startWithMetrics(node);
+  };
+  const [first, second, third] = [
+    await startWithMetrics(founder),
+    await join('n1'),
+    await join('n2'),
+  ];
+  const nodes = [first.node, second.node, third.node];
+  const [after, before] = [await measure(nodes, 'db-0'), await measure(nodes, 'db-1', 300)];
+  const blocks = await newBlocks(first);
+  const blockMs = median(blocks);
   const section = createSection('An address follows its name');
+  const row = (work: string, times: readonly number[]): void =>
+    section.print(
+      `| ${work} | ${medianAndMost(times)} | ${(median(times) / blockMs).toFixed(1)} |`,
+    );
   section.print(`A sticky name moves ${moves} times around three agents on loopback, with the default cooldown (\`npm run bench -- --only names\`). The time runs from
 the start of the DEL on one node to the end of the ADD on the next. ${machine(tmpdir())}
 `);
-  section.print('| the ADD starts | milliseconds, median / most |\n| --- | ---: |');
-  section.print(`| after the DEL | ${medianAndMost(await measure(nodes, 'db-0'))} |`);
-  section.print(`| 0.5 s before the DEL | ${medianAndMost(await measure(nodes, 'db-1', 500))} |`);
+  section.print(
+    '| work | milliseconds, median / most | ratio to a new block |\n| --- | ---: | ---: |',
+  );
+  row('an ADD waits for a new block', blocks);
+  row('a move whose ADD starts after the DEL', after);
+  row('a move whose ADD waits for the DEL', before);
+
+  const had: string[] = [];
+  for (const pod of pods) {
+    const added = await callPod(founder, 'ADD', pod, dualStack);
+    addressOf(added);
+    had.push(addressesOf(added));
+  }
+  section.print(`
+Then ${drained} dual-stack names move at once between two nodes. An ADD also counts as failed if it gets other addresses.
+
+| other load | failed ADDs | milliseconds for all | per address, ratio to a new block | CPU of both agents, ms | donor's register writes |
+| --- | ---: | ---: | ---: | ---: | ---: |`);
+  section.print(`| none | ${await drain(first, second, had, blockMs)} |`);
+  occupyCpus();
+  section.print(`| four busy loops per CPU | ${await drain(second, third, had, blockMs)} |`);
   if (process.argv.includes('--write')) section.write();
 } finally {
   await cleanup.run();

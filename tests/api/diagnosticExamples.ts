@@ -228,6 +228,7 @@ export const grantRefusalExamples: Examples<GrantRefusalArguments> = {
     offline: [{}],
     withheld: [{}],
     moving: [{}],
+    contended: [{}],
     'owner-open': [{}],
     fragmented: [{}],
   },

@@ -231,6 +231,75 @@ function freeAfterLastResort(all: Testing, linkMs: number, count: number): strin
     : 'a name lost its address although one was free';
 }
 
+/** The kept addresses that were released first are offline blocks. The container must get the one that is not, within one wait. */
+function lastResortBehindOffline(all: Testing, isInReserve: boolean): string | undefined {
+  const pool = { ...lan, stickyMs: 600 * minute };
+  const { cluster, old, next, address } = stage(all, { pools: [pool] }, 5);
+  const edge = at(cluster, 3);
+  edge.offlineBlocks = 20;
+  reboot(edge);
+  const names = Array.from({ length: 20 }, (_, index) => `edge${index}`);
+  for (const name of names) start(edge, name, 1_000);
+  fill(edge, usable);
+  for (const name of names) stop(cluster, name);
+  wait(cluster, minute);
+  stop(cluster, 'vm');
+  if (isInReserve) {
+    old.isLeaving = true;
+    old.take({ type: 'leave' });
+  }
+  wait(cluster, 3 * minute);
+  const got = start(next);
+  return got === address
+    ? cluster.violation?.message
+    : `the container got [${got}], not [${address}]`;
+}
+
+/** Containers on six nodes want the same kept address first. Each must get one within its wait. */
+function lastResortContended(all: Testing): string | undefined {
+  const pool = { ...lan, prefix: '10.32.0.0/28', stickyMs: 600 * minute };
+  const { cluster, old } = stage(all, { pools: [pool] }, 7);
+  const others = cluster.nodes.filter((node) => node !== old);
+  for (const { name } of others) start(old, name);
+  fill(old, 13);
+  for (const { name } of others) stop(cluster, name);
+  wait(cluster, minute);
+  for (const { containers } of others) containers.add();
+  wait(cluster, 6_000);
+  const starved = others.find(({ containers }) => containers.running.length === 0);
+  return starved ? `the container on ${starved.name} got no address` : cluster.violation?.message;
+}
+
+/** The owner's announcement of the release, and no timer, makes the waiting node ask again. That request is enough. */
+function movesOnRelease(all: Testing): string | undefined {
+  const { cluster, old, next } = stage(all);
+  start(next, 'vm', 1_100);
+  old.pollSoon(0);
+  stop(cluster, 'vm');
+  wait(cluster, 190);
+  return next.containers.running.length === 1
+    ? cluster.violation?.message
+    : 'a move waits for a timer';
+}
+
+/** More addresses move than the donor's rate limit allows for other waiting containers. */
+function nodeDrained(all: Testing): string | undefined {
+  const tuned = { ...small, grantBurst: 4, grantsPerMinute: 24 };
+  const { cluster, old, next } = stage(all, { pools: [lan, lan6], tuning: tuned });
+  const names = Array.from({ length: 20 }, (_, index) => `web${index}`);
+  const had = names.map((name) => start(old, name));
+  wait(cluster, minute);
+  for (const name of names) stop(cluster, name);
+  for (const name of names) next.containers.add(name);
+  wait(cluster, 6_000);
+  const moved = next.containers.running.filter(
+    ({ name = '', addresses }) => addresses.join() === had[names.indexOf(name)],
+  );
+  return moved.length === names.length
+    ? cluster.violation?.message
+    : `only ${moved.length} names moved`;
+}
+
 function expiredOrDropped(all: Testing): string | undefined {
   const { cluster, old, next, address } = stage(all);
   const other = start(old, 'other');
@@ -267,5 +336,10 @@ export const following = {
   freeAfterSlowLastResort: (all: Testing) => freeAfterLastResort(all, 60, 1),
   freeAfterLastResorts: (all: Testing) => freeAfterLastResort(all, 10, 7),
   freeAddressIsSlow,
+  openBehindOffline: (all: Testing) => lastResortBehindOffline(all, false),
+  reserveBehindOffline: (all: Testing) => lastResortBehindOffline(all, true),
+  lastResortContended,
+  movesOnRelease,
+  nodeDrained,
   expiredOrDropped,
 };

@@ -226,6 +226,9 @@ export const grants: readonly Regression[] = [
   },
   existing('lastResortTwice'),
   existing('lastResortInherited'),
+  existing('contendedAwaited'),
+  existing('offlineCalledInUse'),
+  existing('refusedLastResortFirst'),
   {
     name: 'fullWhileWithdrawn',
     says: 'a pool is called full while a free block returns to the reserve',

@@ -13,6 +13,7 @@ export interface GrantRefusalArguments {
     offline: None;
     withheld: None;
     moving: None;
+    contended: None;
     'owner-open': None;
     fragmented: None;
   };
@@ -58,6 +59,7 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
       withheld: () =>
         'the requested block is disputed or excluded, or has an address that is live without an allocation',
       moving: () => 'the requested block is being opened, closed or transferred',
+      contended: () => 'the requested address goes to a container on another node',
       'owner-open': () => 'the requested block is open on its owner, so a container may use it',
       fragmented: () => "the donor's space is too fragmented",
     },

@@ -1,6 +1,6 @@
 /** The run directory's files for addresses that follow names, for the plugin, the allocator and the agent. */
 
-export { seenNames } from '../claims/agent/seenNames.ts';
+export { type SeenName, seenNames } from '../claims/agent/seenNames.ts';
 export { announceName, listNameMs, namesChangedPath } from '../claims/allocation/follow.ts';
 export {
   type HandoverRole,

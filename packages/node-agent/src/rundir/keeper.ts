@@ -236,7 +236,8 @@ function isInUse(context: BlockContext, kept: Kept | undefined): boolean {
   if (kept?.outcome.kind !== 'wiped' && staysBorrowed(context, kept)) return true;
   if (kept?.outcome.kind !== 'published') return false;
   const { pool, prefix } = kept;
-  return (seenBlocks(context, new Set([pool])).get(`${pool} ${prefix}`)?.used ?? 0) > 0;
+  const seen = blockUsage(context.files, context.place, pool, prefixOf(prefix));
+  return typeof seen !== 'string' && seen.some(({ used }) => used > 0);
 }
 
 /** Every block in the directory. */

@@ -33,6 +33,8 @@ interface Seen {
   /** When its lease began. */
   firstMs: number;
   wokenMs: number;
+  /** When its request for one address was last repeated. */
+  repeatedMs?: number;
   /** The last kind of shortage for which it was woken. */
   shortage?: string;
 }
@@ -72,7 +74,7 @@ export class Waiters {
       if (queue.length === 0) this.#wishes.delete(name);
       const isShort = queue.length > 0 && this.#serve(wish, queue, hasOpened);
       const isCounted = wish.requested === undefined && queue.length > 0;
-      if (freshNames.has(name) || isShort)
+      if (freshNames.has(name) || (isShort && (isCounted || this.#isRepeatDue(queue))))
         tell(
           isCounted
             ? { ...wish, count: queue.length }
@@ -80,6 +82,15 @@ export class Waiters {
         );
     }
     if (this.#wishes.size > 0) this.#timer = setTimeout(() => this.look(), lookMs).unref();
+  }
+
+  /** Each requested address has a wish of its own, so repeating all at each look would take quadratic time. */
+  #isRepeatDue([first]: readonly Queued[]): boolean {
+    const nowMs = this.#context.nowMs();
+    if (first === undefined || nowMs - (first.repeatedMs ?? first.firstMs) < 2 * lookMs)
+      return false;
+    first.repeatedMs = nowMs;
+    return true;
   }
 
   /** A block has opened or closed. */

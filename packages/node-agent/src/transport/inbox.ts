@@ -35,6 +35,7 @@ export async function readMessages(
     maxDataLength: 1 + maxFrameBytes,
     maxBufferSize: 2 * maxFrameBytes,
   });
+  const shareTurn = turnSharer(stream);
   try {
     if (!(await ready)) throw new Error('no outgoing stream to this peer');
     for (;;) {
@@ -54,6 +55,7 @@ export async function readMessages(
       const whyNot = typeof told === 'object' ? await told : told;
       if (whyNot === undefined) {
         await letWait(stream, waitMs);
+        await shareTurn(frame.length);
         continue;
       }
       const signal = AbortSignal.timeout(partingMs);
@@ -66,6 +68,32 @@ export async function readMessages(
     stream.abort(error as Error);
     return name.startsWith('InvalidDataLength') ? message : undefined;
   }
+}
+
+/** After this many frames in a row, timers and other connections get a turn of the event loop. */
+const framesPerTurn = 16;
+/** With more unread bytes than this the reader does not wait: a stream ends when its buffer overflows. */
+const maxBacklogBytes = maxFrameBytes / 4;
+
+/** Returns a function to await after each frame. Pausing the stream would not do, because resuming it adds a whole window to the buffer. */
+function turnSharer(stream: Stream): (frameBytes: number) => Promise<void> {
+  let [unread, frames] = [0, 0];
+  let resume: (() => void) | undefined;
+  stream.addEventListener('message', ({ data }) => {
+    unread += data.byteLength;
+    if (unread > maxBacklogBytes) resume?.();
+  });
+  return async (frameBytes) => {
+    const prefixBytes = Math.ceil(Math.log2(frameBytes + 1) / 7);
+    unread -= prefixBytes + frameBytes;
+    frames = unread > 0 ? frames + 1 : 0;
+    if (frames < framesPerTurn || unread > maxBacklogBytes) return;
+    frames = 0;
+    await new Promise<void>((resolve) => {
+      resume = resolve;
+      setImmediate(resolve);
+    });
+  };
 }
 
 /** Work that a peer may cause at once: about what it takes to learn all that a large cluster knows. */

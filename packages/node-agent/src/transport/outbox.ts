@@ -7,8 +7,8 @@ import { lpStream } from '@libp2p/utils';
 
 /** A queue in front of a stream. */
 export interface Outbox {
-  /** False when the queue is full: the frame is dropped. */
-  push(frame: Uint8Array): boolean;
+  /** False when the queue is full: the frame is dropped. An urgent frame overtakes the others, and has some room beyond the bound. */
+  push(frame: Uint8Array, isUrgent?: boolean): boolean;
   /** What the peer says when it turns this node away; undefined once the stream has ended without a word. */
   readonly refusal: Promise<string | undefined>;
   /**
@@ -20,11 +20,15 @@ export interface Outbox {
 
 /** Longest refusal that is read. Bytes. */
 const maxWords = 2048;
+/** The bound for urgent frames, as a multiple of that for others. */
+const urgentRoom = 1.25;
 
 /** Frames over this stream, at most `maxQueuedBytes` of them waiting. */
 export function createOutbox(stream: Stream, maxQueuedBytes: number): Outbox {
   const frames = lpStream(stream, { maxDataLength: 1 + maxFrameBytes });
   const waiting: Uint8Array[] = [];
+  const urgent: Uint8Array[] = [];
+  const take = (): Uint8Array | undefined => urgent.shift() ?? waiting.shift();
   let queuedBytes = 0;
   let pumping = false;
   let pumped: Promise<void> = Promise.resolve();
@@ -32,7 +36,7 @@ export function createOutbox(stream: Stream, maxQueuedBytes: number): Outbox {
   async function pump(): Promise<void> {
     pumping = true;
     try {
-      for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+      for (let next = take(); next !== undefined; next = take()) {
         await frames.write(next);
         queuedBytes -= next.length;
       }
@@ -48,9 +52,9 @@ export function createOutbox(stream: Stream, maxQueuedBytes: number): Outbox {
       (words) => Buffer.from(words.subarray()).toString('utf8', 0, maxWords),
       () => undefined,
     ),
-    push: (frame) => {
-      if (queuedBytes + frame.length > maxQueuedBytes) return false;
-      waiting.push(frame);
+    push: (frame, isUrgent = false) => {
+      if (queuedBytes + frame.length > maxQueuedBytes * (isUrgent ? urgentRoom : 1)) return false;
+      (isUrgent ? urgent : waiting).push(frame);
       queuedBytes += frame.length;
       if (!pumping) pumped = pump();
       return true;

@@ -19,6 +19,13 @@ import type { Traffic } from './traffic.ts';
 import type { DialFault, Log } from './types.ts';
 import { wentUnanswered } from './watchedMuxer.ts';
 
+/** A peer takes this node for unreachable if these are late. None depends on an earlier message. */
+const urgentTypes: ReadonlySet<Message['type']> = new Set([
+  'heartbeat',
+  'heartbeatReply',
+  'registerAnswer',
+]);
+
 const openTimeoutMs = allowedMs(4);
 /** Pause before a lost stream is opened again on a connection that stands; grows with each failure. */
 const reopenPauseMs = 500;
@@ -122,7 +129,7 @@ export class Sessions {
       const bytes = spoken.encode(message);
       if (bytes === undefined) return 'unspoken';
       const frame = this.#options.squeezer.squeeze(bytes);
-      if (!outbox.push(frame)) return 'slow';
+      if (!outbox.push(frame, urgentTypes.has(message.type))) return 'slow';
       this.#options.traffic.sent(frame.length, to);
       return 'queued';
     } catch (error) {

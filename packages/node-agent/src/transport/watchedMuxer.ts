@@ -2,6 +2,7 @@
  * Many streams over one connection, which ends when its peer is gone without a word: the machine lost power, or the link broke. Such
  * a question takes 12 bytes and no stream of its own: in an idle cluster they are most of the traffic.
  */
+import { setImmediate as immediate, setTimeout as sleep } from 'node:timers/promises';
 import type { StreamMuxer, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
 
@@ -70,15 +71,17 @@ export function watchedMuxer(everyMs: number = askEveryMs): () => StreamMuxerFac
         connection.addEventListener('message', () => {
           heardMs = performance.now();
         });
-        const ask = (): void => {
-          if (performance.now() - heardMs < everyMs / 2) return;
-          const signal = AbortSignal.timeout(everyMs / 2);
-          muxer.ping({ signal }).catch((error: Error) => {
-            clearInterval(timer);
-            // Where the peer hung up meanwhile it has ended.
-            if (signal.aborted) for (const stream of muxer.streams) unanswered.add(stream);
-            connection.abort(error);
-          });
+        const ask = async (): Promise<void> => {
+          const askedMs = performance.now();
+          if (askedMs - heardMs < everyMs / 2) return;
+          muxer.ping().catch((error: Error) => connection.abort(error));
+          await sleep(everyMs / 2, undefined, { ref: false });
+          // Timers run before sockets are read, so the answer may be waiting for a busy agent. Any data counts as one.
+          await immediate();
+          if (heardMs >= askedMs) return;
+          clearInterval(timer);
+          for (const stream of muxer.streams) unanswered.add(stream);
+          connection.abort(new DOMException('the peer did not answer a ping', 'TimeoutError'));
         };
         const timer = setInterval(ask, everyMs).unref();
         connection.addEventListener('close', () => clearInterval(timer));

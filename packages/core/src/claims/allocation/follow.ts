@@ -57,7 +57,9 @@ export function claimOwn(
     // A container on another node may have ended a moment ago. Only a running agent finds that out.
     const isInUse = maySecond && context.isAgentRunning?.() !== false;
     const lack = { resting: 0, leftMs: 0, isInUse };
-    if (context.waitForSpace({ ...wish, requested: line.address }, lack)) continue;
+    // A VM's pod must also look for a handover, for which the agent does not wake it.
+    const isMoving = !context.isVm;
+    if (context.waitForSpace({ ...wish, requested: line.address, isMoving }, lack)) continue;
     return isInUse && !context.isPausing?.() ? 'second' : whyNotFollowed(context, wish.pool, line);
   }
 }

@@ -85,7 +85,7 @@ export class Asker<T extends Ticket> {
     if (isNew || nowMs >= dueAtMs) {
       askForBlock(host.files, place, pool.name, asked);
       // The agent repeats the wishes of tickets by itself.
-      const isRepeated = ticket !== undefined && requested === undefined;
+      const isRepeated = ticket && (!requested || wish.isMoving);
       dueAtMs = nowMs + (isRepeated ? renewWishMs : renewMsOf(pool));
       this.#dueAtMs.set(name, dueAtMs);
     }

@@ -1,8 +1,15 @@
 /** A certain block, for a container that wants an address of it: asked for beside the rounds, and given if nobody uses it. */
 import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
+import type { MemberId } from '../../crypto/types.ts';
 import { type Diagnostic, grantRefusal } from '../../diagnostics/index.ts';
-import { containing, heldPrefixes, reserveBlocks, reservedBlock } from '../../estate/index.ts';
+import {
+  containing,
+  type Estate,
+  heldPrefixes,
+  reserveBlocks,
+  reservedBlock,
+} from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { estateFor, isClosable, shutEmpty, yieldKept } from '../blocks/index.ts';
 import { type BlockStock, maxCounted } from '../contract/index.ts';
@@ -60,15 +67,35 @@ export function whyNotThis(
   const usable = estateFor(turn, 'grantNamed');
   const isBlock = prefix.length === pool.blockLength;
   if (!isBlock) return grantRefusal('no-reserve', 'not-a-block', {});
+  if (isMarkedOffline(turn.state, pool.name, block))
+    return grantRefusal('no-reserve', 'offline', {});
   if (!yieldKept(turn, { pool: pool.name, prefix: block }))
     return grantRefusal('no-reserve', 'in-use', {});
   if (reservedBlock(usable, pool, prefix) === undefined) {
     const hasReserve =
       reserveBlocks(estateFor(turn, 'count').holdings, pool.name, pool.blockLength) > 0;
     shutEmpty(turn, { pool: pool.name, prefix: block }, graceMs, hasReserve);
-    return grantRefusal('no-reserve', 'in-use', {});
+    const has = ({ holdings }: Estate): boolean =>
+      containing(holdings, pool.name, prefix) !== undefined;
+    const isWithheld = has(estateOf(turn.state)) && !has(usable);
+    return grantRefusal('no-reserve', isWithheld ? 'withheld' : 'in-use', {});
   }
   return whyNoFragment(turn, pool);
+}
+
+/** True for a kept address that a container on another node than the requester's is about to get. */
+export function isContended({ state }: Turn, from: MemberId, pool: string, block: Cidr): boolean {
+  if (isAwaitedHere(state, pool, block)) return true;
+  const { to = from } = state.promised.get(blockKey(pool, block)) ?? {};
+  return to !== from && isKept(state, pool, block);
+}
+
+/** True for an open, unused block that is kept for a name and may move. */
+export function isIdleKept({ state }: Turn, pool: string, prefix: Cidr): boolean {
+  const key = blockKey(pool, prefix);
+  const { phase, used } = state.blocks.get(key) ?? {};
+  const stays = isMarkedOffline(state, pool, prefix) || state.held.has(key);
+  return phase === 'open' && used === 0 && isKept(state, pool, prefix) && !stays;
 }
 
 /** What the owner does about the block of a requested address. With neither field, it grants the block from its reserve. */
@@ -107,6 +134,7 @@ function judgeOpen(turn: Turn, { name }: Pool, prefix: Cidr, seen?: BlockStock):
     return { why: grantRefusal('no-reserve', 'offline', {}) };
   const moving = grantRefusal('no-reserve', 'moving', {});
   if (isKept(state, name, prefix)) {
+    if (block?.phase === 'open') return { closes: true };
     yieldKept(turn, { pool: name, prefix });
     return { why: moving };
   }

@@ -33,6 +33,7 @@ import {
   blockKey,
   estateOf,
   type Intent,
+  isKept,
   type NodeState,
   raise,
   send,
@@ -41,7 +42,7 @@ import {
   watermarksOf,
 } from '../state/index.ts';
 import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
-import { judgeRequested, whyNotThis } from './certain.ts';
+import { isContended, isIdleKept, judgeRequested, whyNotThis } from './certain.ts';
 import { ownStamp } from './generations.ts';
 import { onAck, resendTo } from './outbox.ts';
 import { partnerOf } from './partners.ts';
@@ -133,8 +134,8 @@ function grantRequested(
   const { why, closes } = judgeRequested(turn, pool, block, seen);
   if (why !== undefined && !closes) return why;
   const isRenewal = closes && state.promised.get(blockKey(pool.name, block))?.to === to;
-  if (!isRenewal && !takeToken(turn, to, waitingCost))
-    return grantRefusal('too-fast', 'rate-limit', {});
+  const cost = isKept(state, pool.name, block) ? keptCost : waitingCost;
+  if (!isRenewal && !takeToken(turn, to, cost)) return grantRefusal('too-fast', 'rate-limit', {});
   const grant = { kind: 'grant' as const, to, pool: pool.name, length: pool.blockLength };
   if (closes) promise(turn, to, pool, block);
   else intend(turn, { ...grant, minLeft: 0, prefix: block });
@@ -161,7 +162,10 @@ function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): v
   const asked = block === undefined ? message.length : pool.blockLength;
   const length = withinQuota(turn, from, pool, asked, isWaiting);
   if (length === undefined) return refuse(grantRefusal('quota', 'pool', {}));
-  const closes = isWaiting && isClosable(turn, pool.name, block);
+  if (isWaiting && isContended(turn, from, pool.name, block))
+    return refuse(grantRefusal('no-reserve', 'contended', {}));
+  const closes =
+    isWaiting && (isClosable(turn, pool.name, block) || isIdleKept(turn, pool.name, block));
   const kept = block === undefined || closes ? undefined : whyNotThis(turn, pool, block);
   if (kept !== undefined) return refuse(kept);
   if (!takeToken(turn, from, isWaiting ? waitingCost : 1))
@@ -193,7 +197,7 @@ const promiseMs = 5_000;
 /** Closes an open block for a container that waits on another node. The run directory keeps it open if it is in use. */
 function promise(turn: Turn, to: MemberId, { name }: Pool, block: Cidr): void {
   sliceOf(turn.state, 'exchange').promised.set(blockKey(name, block), { to, atMs: turn.env.nowMs });
-  shut(turn, 'spare', name, block);
+  shut(turn, isKept(turn.state, name, block) ? 'moved' : 'spare', name, block);
 }
 
 /**
@@ -256,6 +260,8 @@ const mostAtFullPace = 1_000;
 
 /** What a block for a waiting container costs in tokens. With single-address blocks, each container may need a grant. */
 const waitingCost = 1 / 4;
+/** The same for an address that follows its name. The default burst then covers a drained node of 120 dual-stack pods. */
+const keptCost = 1 / 12;
 
 /** At least the number of grants to a member that count against the publishing limit. A checkpoint takes the earlier ones out. */
 function grantsInLog({ state, env }: Turn, to: MemberId): number {
@@ -266,7 +272,7 @@ function grantsInLog({ state, env }: Turn, to: MemberId): number {
 
 /**
  * Each grant is an entry that this node signs, and 262,144 are all that it may publish between checkpoints: at 120 a minute one member
- * would use them up in a day and a half. This way it gets some 8,000 in a day, and 57,000 in a year, or 1.6 times as many at `waitingCost`.
+ * would use them up in a day and a half. This way it gets some 8,000 in a day, and 57,000 in a year, or 2.3 times as many at `keptCost`.
  */
 function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
   const { env } = turn;

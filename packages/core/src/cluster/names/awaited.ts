@@ -1,6 +1,6 @@
 /**
- * Kept addresses that containers on this node wait for. Their blocks are requested several times a second, because the donor refuses
- * until it has seen the release and returned the block to its reserve.
+ * Kept addresses that containers on this node wait for. The node requests such a block at once, and again when its owner announces the
+ * release. Timers repeat a request that was lost, or refused for another reason.
  *
  * A container without a name gets a kept address only as a last resort: once a survey has found no free address, or no block has
  * arrived for two seconds and none is on its way.
@@ -8,8 +8,9 @@
 import { overlaps, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
+import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import type { Input, NameBinding, Piece } from '../contract/index.ts';
+import type { Input, Message, NameBinding, Piece } from '../contract/index.ts';
 import { seemsAlive } from '../members/index.ts';
 import { backlogOf, type Names, sliceOf, type Turn, unusableIn } from '../state/index.ts';
 import { hasOnlyKept, isOfferPending, seek } from '../supply/index.ts';
@@ -21,6 +22,16 @@ const askAgainMs = 200;
 const lastResortMs = 2_000;
 /** After this many milliseconds another kept address is tried. Below `awaitedMs`, or the same one would be chosen again. */
 const fetchMs = 1_200;
+/** A name's request is repeated after this many milliseconds without news. Sooner would add to the work of a busy donor. */
+const lostMs = 1_000;
+/** For this many milliseconds after a refusal with a lasting cause, all other kept addresses are tried first. */
+const rememberMs = 60_000;
+const lastingCauses: ReadonlySet<unknown> = new Set([
+  'offline',
+  'withheld',
+  'fragmented',
+  'contended',
+]);
 
 /** A container waits for a certain address, or for any. */
 export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>): void {
@@ -30,7 +41,7 @@ export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' 
   if (names === undefined || pool === undefined || !isFollowing(pool)) return;
   if (input.requested !== undefined) {
     const at = { pool: pool.name, prefix: input.requested };
-    if (names.kept.has(keyOf(at))) waitFor(turn, names, at, false);
+    if (names.kept.has(keyOf(at))) waitFor(turn, names, at);
     return;
   }
   if (input.isFreeOnly) return;
@@ -46,10 +57,38 @@ export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' 
   for (const each of names.awaited.values())
     if (each.isLastResort && env.nowMs - each.sinceMs < askAgainMs) return;
   if (fetching(turn, names, pool) >= backlogOf(state, pool.name, env.nowMs)) return;
+  fetchLastResort(turn, names, pool, excluded);
+}
+
+function fetchLastResort(turn: Turn, names: Names, pool: Pool, excluded: readonly Cidr[]): void {
+  for (const [key, atMs] of names.refusedAtMs)
+    if (turn.env.nowMs - atMs >= rememberMs) names.refusedAtMs.delete(key);
   const oldest = releasedFirst(turn, names, pool, excluded);
   if (oldest === undefined) return;
-  waitFor(turn, names, oldest, true);
+  waitFor(turn, names, oldest, excluded);
   refresh(turn, names, false);
+}
+
+/** A member has refused a block. A last resort that its owner will not grant is replaced at once. */
+export function onKeptRefused(
+  turn: Turn,
+  from: MemberId,
+  { pool: name, block: prefix = '', cause }: Extract<Message, { type: 'refusal' }>,
+): void {
+  const { state, env } = turn;
+  const { names } = sliceOf(state, 'names');
+  const key = keyOf({ pool: name, prefix });
+  const [awaited, pool] = [names?.awaited.get(key), state.pools.get(name)];
+  if (!names || !awaited || !pool || env.replica.view.lookup(name, prefix)?.owner !== from) return;
+  if (cause !== 'in-use') awaited.askAtMs = Math.min(awaited.askAtMs, env.nowMs + askAgainMs);
+  if (awaited.excluded === undefined || !lastingCauses.has(cause)) return;
+  const isRepeated = names.refusedAtMs.has(key);
+  names.refusedAtMs.set(key, env.nowMs);
+  // All candidates have been refused, so the next one can wait for its turn.
+  if (isRepeated) return;
+  names.awaited.delete(key);
+  refresh(turn, names, false);
+  fetchLastResort(turn, names, pool, awaited.excluded);
 }
 
 /** The kept addresses that are on their way. One too many would go to the next container, even if a free address exists by then. */
@@ -69,21 +108,23 @@ function isCoolingDown({ state }: Turn, { name }: Pool): boolean {
   return searches.some(({ pool, shortage }) => pool === name && shortage?.kind === 'cooldown');
 }
 
+/** `excluded` is given only for a last resort. */
 function waitFor(
   { env }: Turn,
   names: Names,
   { pool, prefix }: Piece,
-  isLastResort: boolean,
+  excluded?: readonly Cidr[],
 ): void {
   const key = keyOf({ pool, prefix });
-  const { sinceMs = env.nowMs } = names.awaited.get(key) ?? {};
+  const isLastResort = excluded !== undefined;
   // For the name's own container, the supply module has just asked.
-  const askAtMs = env.nowMs + (isLastResort ? 0 : askAgainMs);
+  const firstMs = env.nowMs + (isLastResort ? 0 : lostMs);
+  const { sinceMs = env.nowMs, askAtMs = firstMs } = names.awaited.get(key) ?? {};
   const untilMs = env.nowMs + awaitedMs;
-  names.awaited.set(key, { pool, prefix, sinceMs, untilMs, askAtMs, isLastResort });
+  names.awaited.set(key, { pool, prefix, sinceMs, untilMs, askAtMs, isLastResort, excluded });
 }
 
-/** Of the kept addresses that the container could get, the one that was released first. */
+/** Of the kept addresses that the container could get, the one that was released first. Refused ones come last. */
 function releasedFirst(
   turn: Turn,
   names: Names,
@@ -97,10 +138,13 @@ function releasedFirst(
     if (owner === undefined || barred.some((each) => overlaps(each, block))) return false;
     return seemsAlive(turn, owner) && usableCount(bookPool(pool), block, []) > 0;
   };
+  const refusedMs = (each: Piece): number =>
+    names.refusedAtMs.get(keyOf(each)) ?? Number.MIN_SAFE_INTEGER;
   return [...names.kept.values()]
     .filter((each) => each.pool === pool.name && each.releasedAtMs !== undefined)
     .filter((each) => !names.awaited.has(keyOf(each)))
     .sort((one, other) => (one.releasedAtMs ?? 0) - (other.releasedAtMs ?? 0))
+    .sort((one, other) => refusedMs(one) - refusedMs(other))
     .find(isUsable);
 }
 
@@ -123,8 +167,8 @@ export function awaitedDue(turn: Turn, names: Names): void {
       names.awaited.delete(key);
       if (awaited.isLastResort) refresh(turn, names, false);
     } else if (env.nowMs >= awaited.askAtMs) {
-      awaited.askAtMs = env.nowMs + askAgainMs;
-      seek(turn, pool, awaited.prefix);
+      awaited.askAtMs = env.nowMs + (awaited.isLastResort ? askAgainMs : lostMs);
+      seek(turn, pool, awaited.prefix, !awaited.isLastResort, true);
     }
   }
 }

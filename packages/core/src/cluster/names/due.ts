@@ -45,6 +45,7 @@ function noNames(): Names {
     seen: undefined,
     seenAtMs: 0,
     awaited: new Map(),
+    refusedAtMs: new Map(),
     shortages: new Map(),
     pools: undefined,
     dueAtMs: 0,

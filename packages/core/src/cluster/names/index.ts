@@ -4,6 +4,7 @@
  * Tells by: the event `names`.
  * Never: decide who owns an address. A wrong or missing binding costs a name its address, and duplicates none.
  */
+export { onKeptRefused } from './awaited.ts';
 export { namesDue, namesWakeMs } from './due.ts';
 export { nameListsOf } from './lists.ts';
 export { compareNames, onNames } from './spread.ts';

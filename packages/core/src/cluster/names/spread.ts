@@ -6,7 +6,7 @@ import { bitsOf, covers, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Message, NameBinding } from '../contract/index.ts';
 import { isLargeCluster, type Names, send, sliceOf, type Turn } from '../state/index.ts';
-import { hashOf, isFollowing, merge, refresh, wallOf } from './table.ts';
+import { hashOf, isFollowing, keyOf, merge, refresh, wallOf } from './table.ts';
 
 /** A peer gets the whole table at most this often, and an owner corrects bindings this long after receiving them. Milliseconds. */
 const pauseMs = 1_000;
@@ -59,6 +59,10 @@ export function onNames(
     if (isLargeCluster(state)) sendAll(turn, { type: 'names', bindings: added }, from);
     names.dueAtMs = Math.min(names.dueAtMs, env.nowMs + pauseMs);
     refresh(turn, names, true);
+    for (const binding of added) {
+      const awaited = names.awaited.get(keyOf(binding));
+      if (awaited && binding.releasedAtMs !== undefined) awaited.askAtMs = env.nowMs;
+    }
   }
   if (hash === undefined || names.bindings.size === 0) return;
   const sentAtMs = names.sentAtMs.get(from) ?? Number.NEGATIVE_INFINITY;

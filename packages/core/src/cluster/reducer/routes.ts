@@ -43,7 +43,7 @@ import {
 import { onHandover } from '../handover/index.ts';
 import { beginLeaving } from '../leaving/index.ts';
 import { heard, onAnnounce, onMembership } from '../members/index.ts';
-import { onNames } from '../names/index.ts';
+import { onKeptRefused, onNames } from '../names/index.ts';
 import {
   onCollect,
   onErrand,
@@ -295,6 +295,7 @@ function onExchange(
     case 'refusal':
       onRefusal(turn, from, message);
       onRequestRefused(turn, from, message);
+      onKeptRefused(turn, from, message);
       return onOfferRefused(turn, from, message);
     case 'survey':
       return onSurvey(turn, from, message, blocks);

@@ -20,6 +20,7 @@ import {
   type AddressRequest,
   blockKey,
   estateOf,
+  isAwaitedHere,
   isOutsideZone,
   mayOpen,
   type State,
@@ -53,7 +54,8 @@ export function onRequested(turn: Turn, name: string, address: Cidr): void {
     : { pool: name, block, owner, sinceMs: env.nowMs, atMs: env.nowMs };
   request.atMs = env.nowMs;
   requests.set(key, request);
-  seek(turn, pool, block, true);
+  // The names module repeats the request for a kept address.
+  if (!isSame || !isAwaitedHere(state, name, block)) seek(turn, pool, block, true);
   if (whyNotHere(turn, pool) === undefined) askGuardians(turn, pool, request);
   request.obstacle = obstacleOf(turn, pool, request);
 }

@@ -13,6 +13,8 @@ interface Awaited extends Piece {
   askAtMs: number;
   /** It is kept for another name, and the pool has no other. */
   readonly isLastResort: boolean;
+  /** What the container of a last resort cannot use. */
+  readonly excluded: readonly Cidr[] | undefined;
 }
 
 /** Maps of addresses are keyed by `blockKey`. */
@@ -26,6 +28,8 @@ export interface Names {
   /** The wall-clock time of the last look that `bindings` cover. */
   seenAtMs: number;
   readonly awaited: Map<string, Awaited>;
+  /** When an owner last refused each last resort for a lasting reason. */
+  readonly refusedAtMs: Map<string, number>;
   /** Since when containers have waited for any address without a block arriving, and when one last said so. By pool. */
   readonly shortages: Map<string, { readonly sinceMs: number; readonly lastMs: number }>;
   /** The pools that `kept` was computed for. */

@@ -38,14 +38,20 @@ export function isCrumbled(estate: Estate, { prefix, blockLength }: Pool): boole
 }
 
 /** Gets the block of this address. `isRequested`: a container waits for that very address. */
-export function seek(turn: Turn, pool: Pool, requested: Cidr, isRequested = false): void {
+export function seek(
+  turn: Turn,
+  pool: Pool,
+  requested: Cidr,
+  isRequested = false,
+  isWaiting: boolean = isRequested,
+): void {
   const { state, env } = turn;
   if (!mayOpen(state) || state.isLeaving || isCrumbled(estateOf(state), pool)) return;
   if (pool.disabled === true || isOutsideZone(state, pool.name)) return;
   const block = formatPrefix(blockOf(bookPool(pool), prefixOf(requested)));
   if (openThis(turn, pool, block) || state.quarantined) return;
   sliceOf(state, 'supply').sought.set(blockKey(pool.name, block), { pool, block, atMs: env.nowMs });
-  askForThis(turn, pool, block, isRequested, isRequested);
+  askForThis(turn, pool, block, isWaiting, isRequested);
 }
 
 /** Opens those that have come. Called in every step. */

@@ -3,7 +3,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { seenNames, writeNames } from '@hedgerow/core/internal/nameFiles';
 import { bindingsOf, isFollowing, nameListsOf } from '@hedgerow/core/internal/names';
-import { nodeFiles } from '../../rundir/index.ts';
+import { nodeFiles, watchReleases } from '../../rundir/index.ts';
+import { oncePerTurn } from '../../support/turns.ts';
 import { placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -20,17 +21,20 @@ export function watchNames(parts: Parts): Tasks['names'] {
   let soon: NodeJS.Immediate | undefined;
   let storing: NodeJS.Timeout | undefined;
   let isStopped = false;
+  const watch = watchReleases(place, oncePerTurn(look));
   function tell(): void {
     const lists = nameListsOf(shell.state, env);
     for (const { name } of parts.pools) writeNames(nodeFiles, place, name, lists.get(name));
   }
   function look(): void {
-    if (isStopped || shell.state.names === undefined) return;
+    if (isStopped || shell.state.names === undefined) return watch([]);
     const atMs = Date.now();
     const pools = parts.pools.filter(isFollowing);
     const addresses = pools.flatMap(({ name }) => seenNames(nodeFiles, place, name));
-    if (shell.state.names.seen === undefined || !isDeepStrictEqual(addresses, last))
+    if (shell.state.names.seen === undefined || !isDeepStrictEqual(addresses, last)) {
+      watch(addresses);
       shell.dispatch({ type: 'namesSeen', addresses, atMs });
+    }
     last = addresses;
     tell();
   }
@@ -55,6 +59,7 @@ export function watchNames(parts: Parts): Tasks['names'] {
     },
     stop() {
       isStopped = true;
+      watch([]);
       clearImmediate(soon);
       if (storing !== undefined) store();
     },

@@ -1,0 +1,30 @@
+/** Notices by inotify that the container of a name has ended. Without a watch, the run directory's poll finds that out within a second. */
+import { type FSWatcher, watch } from 'node:fs';
+import { prefixOf } from '@hedgerow/core/address';
+import { blockPath, type RunPlace } from '@hedgerow/core/claims';
+import type { SeenName } from '@hedgerow/core/internal/nameFiles';
+
+/** Returns a function that watches the blocks of the names that are in use, and ends all other watches. */
+export function watchReleases(
+  place: RunPlace,
+  onChange: () => void,
+): (names: readonly SeenName[]) => void {
+  let watchers = new Map<string, FSWatcher | undefined>();
+  function start(path: string): FSWatcher | undefined {
+    try {
+      return watch(path, onChange).on('error', onChange).unref();
+    } catch {
+      return undefined;
+    }
+  }
+  return (names) => {
+    const before = watchers;
+    watchers = new Map();
+    for (const { pool, prefix, key, sinceMs, releasedAtMs } of names) {
+      if (key === '' || releasedAtMs !== undefined) continue;
+      const id = `${pool} ${prefix} ${sinceMs}`;
+      watchers.set(id, before.get(id) ?? start(blockPath(place, pool, 'blocks', prefixOf(prefix))));
+    }
+    for (const [id, watcher] of before) if (!watchers.has(id)) watcher?.close();
+  };
+}
