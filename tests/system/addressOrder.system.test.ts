@@ -1,4 +1,5 @@
 // The order of docs/reference/cni.md across two real agents, for the plugin and the library.
+import { globSync, readFileSync } from 'node:fs';
 import { must } from '@hedgerow/core';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -24,7 +25,11 @@ beforeAll(async () => {
     `${name}=10.${at}.0.0/24,range=10.${at}.0.10-10.${at}.0.11,sticky=1d,cooldown=0s`,
     `${name}-spare=10.${at}.1.0/24,range=10.${at}.1.10,sticky=1d,cooldown=0s`,
   ]);
-  const token = await alder.init(...specs);
+  const token = await alder.init(
+    ...specs,
+    'four=10.2.0.0/24,block=32,sticky=1d',
+    'six=fd00::/120,block=128,sticky=1d',
+  );
   await alder.start().untilReady();
   await birch.join(token);
   await birch.start().untilReady();
@@ -84,3 +89,22 @@ it.each(Object.entries(callers))('the %s follows the order on any node', async (
   // Only the kept address is left.
   expect(await add(alder, 'db-3')).toBe(own);
 });
+
+it('20 dual-stack names move at once with the default wait, and keep their addresses', async () => {
+  const pools = ['four', 'six'];
+  const pods = Array.from({ length: 20 }, (_, at) => `web-${at}`);
+  const had = await Promise.all(pods.map((pod) => callPod(alder, 'ADD', pod, { pools, waitMs })));
+  expect(new Set(had.map(addressOf)).size).toBe(20);
+  const { runDir } = birch.place;
+  await until('birch knows all names', async () => {
+    const lists = globSync(`${runDir}/**/{four,six}/names`).map((path) =>
+      readFileSync(path, 'utf8'),
+    );
+    return lists.join().match(/ used /g)?.length === 40;
+  });
+  const moves = pods.map(async (pod) => {
+    await callPod(alder, 'DEL', pod, { pools });
+    return (await callPod(birch, 'ADD', pod, { pools })).answer;
+  });
+  expect(await Promise.all(moves)).toEqual(had.map(({ answer }) => answer));
+}, 120_000);

@@ -173,7 +173,7 @@ function keptUntilFull(all: Testing): string | undefined {
 /** A plugin gives up as soon as a survey has a result, so there must be none while the kept address is fetched. */
 function lastResortAwaited(all: Testing): string | undefined {
   const pool = { ...lan, prefix: '10.32.0.0/29', stickyMs: 600 * minute };
-  const { cluster, next } = stage(all, { pools: [pool] });
+  const { cluster, next } = stage(all, { pools: [pool], linkMs: 60 });
   stop(cluster, 'vm');
   wait(cluster, minute);
   if (fill(next, 4).length < 4) return 'the situation does not come about: the pool is not used up';

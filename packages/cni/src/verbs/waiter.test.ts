@@ -91,3 +91,14 @@ test('a search that was preempted past the deadline is not the last', () => {
   clock.passedMs += 10_000;
   expect([wait(wish, none), wait(wish, none)]).toEqual([true, false]);
 });
+
+test.each([
+  [true, 30],
+  [false, 5],
+])('an ADD whose name moves here only renews its wish; default wait: %s', (mayExtend, seconds) => {
+  const { files, place, sleeps, waiting } = stage(true);
+  const agent = { ...must(readAgent({ files }, place)), wakesWaiters: true } as AgentFile;
+  const wait = waiter({ ...waiting, agent, mayExtend }, 5_000);
+  while (wait({ ...wish, requested: pool.prefix, isMoving: true }, none));
+  expect(sleeps).toEqual(Array(seconds).fill(1_000));
+});

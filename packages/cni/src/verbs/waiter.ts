@@ -44,7 +44,7 @@ export function waiter(
     waiting.patience ??= new Patience(port, () => port.nowMs(), new Asker(port), waitMs);
     const { patience } = waiting;
     const pause = patience.pause(place, agent, wish, shortage);
-    if (pause === undefined) return false;
+    if (!pause) return false;
     const { ticket, dueInMs, leftMs } = pause;
     isServed ??= agent?.wakesWaiters === true && isRunning(port, agent);
     const sleepMs = isServed && !wish.requested ? longestSleepMs : dueInMs;
@@ -59,15 +59,19 @@ export function waiter(
 }
 
 /**
- * True if many ADDs wait, or blocks have opened during the wait and gone to others, as at the end of a burst. The agent must be alive, and
+ * True if many ADDs wait, a name moves here, or blocks have opened during the wait and gone to others, as at the end of a burst. The agent must be alive, and
  * have reported no obstacle.
  */
-function isBurst({ port, place }: Waiting, { pool, requested }: PoolWish, waitMs: number): boolean {
+function isBurst(
+  { port, place }: Waiting,
+  { pool, requested, isMoving }: PoolWish,
+  waitMs: number,
+): boolean {
   const tickets = port.files.readdir(ticketsPath(place));
   const blocks = port.files.lstat(areaPath(place, pool.name, 'blocks'));
   if (typeof tickets === 'string' || typeof blocks === 'string') return false;
-  const isMoving = !requested && port.wallMs() - blocks.mtimeMs < waitMs;
-  if (tickets.length < burstSize && !isMoving) return false;
+  const isComing = requested ? isMoving : port.wallMs() - blocks.mtimeMs < waitMs;
+  if (tickets.length < burstSize && !isComing) return false;
   const read = readAgent(port, place);
   const agent = read.ok ? read.value : undefined;
   const { isBlocked, shortage } = agent?.pools[pool.name] ?? {};

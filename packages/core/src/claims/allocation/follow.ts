@@ -47,18 +47,17 @@ export function claimOwn(
   const { poolNow = (pool) => pool } = context;
   for (let chain = first; ; chain = chain.map((wish) => ({ ...wish, pool: poolNow(wish.pool) }))) {
     const own = latestOwn(context, chain);
-    if (own === undefined) return undefined;
+    if (!own) return undefined;
     const { wish, line, follows, runs } = own;
     const claimed = claimHere(context, own);
-    if (claimed !== undefined) return claimed;
+    if (claimed) return claimed;
     if (!follows) return runs && 'second';
-    const maySecond = runs !== undefined && context.isVm !== true;
+    const maySecond = runs !== undefined && !context.isVm;
     if (maySecond && runs === 'here') return 'second';
     // A container on another node may have ended a moment ago. Only a running agent finds that out.
     const isInUse = maySecond && context.isAgentRunning?.() !== false;
     const lack = { resting: 0, leftMs: 0, isInUse };
-    // A VM's pod must also look for a handover, for which the agent does not wake it.
-    const isMoving = !context.isVm;
+    const isMoving = isInUse || line.state === 'released';
     if (context.waitForSpace({ ...wish, requested: line.address, isMoving }, lack)) continue;
     return isInUse && !context.isPausing?.() ? 'second' : whyNotFollowed(context, wish.pool, line);
   }
@@ -95,12 +94,12 @@ function latestOwn(context: WishContext, chain: readonly PoolWish[]): Own | unde
   let latest: Own | undefined;
   for (const wish of chain) {
     const own = ownIn(context, wish);
-    if (own === undefined) continue;
+    if (!own) continue;
     // A guest keeps its address while its node is unreachable or forgotten, even if the pool would no longer allocate it.
     const mayRun = context.isVm === true && own.line.untilMs === 0 && own.line.state !== 'released';
     if (own.runs === undefined && !mayRun && !(isAllowed(own) && (own.follows || own.isOpen)))
       continue;
-    if (latest === undefined || releasedMs(own) > releasedMs(latest)) latest = own;
+    if (!latest || releasedMs(own) > releasedMs(latest)) latest = own;
   }
   return latest;
 }
@@ -115,13 +114,13 @@ function ownIn(context: WishContext, wish: PoolWish): Own | undefined {
   if (key === undefined || !pool.stickyMs) return undefined;
   const names = readNames(files, place, pool);
   const line = localLine(context, pool, key, names) ?? names?.ofKey(key);
-  if (line === undefined || !contains(pool.prefix, line.address)) return undefined;
+  if (!line || !contains(pool.prefix, line.address)) return undefined;
   const { address } = line;
   const block = blockOf(pool, address);
   const isOpen = blockState(files, place, pool.name, block) === 'open';
   const own = { wish, line, follows: names !== undefined, isOpen };
   const holder = holderAt(files, place, { pool: pool.name, block, address });
-  if (holder === undefined) {
+  if (!holder) {
     if (leftOf(line, pool, context.wallMs()) === 0) return undefined;
     return { ...own, runs: line.state === 'used' ? 'elsewhere' : undefined };
   }

@@ -157,6 +157,6 @@ export interface PoolWish {
   readonly fallbacks?: readonly PoolWish[];
   /** Set by `attach` while it has other pools to try: an address that is kept for a name will not do. */
   readonly isFreeOnly?: boolean;
-  /** @internal `requested` follows the container's name from another node. */
+  /** @internal `requested` follows the container's name from a reachable node, without a handover. The agent will wake the ADD. */
   readonly isMoving?: boolean;
 }

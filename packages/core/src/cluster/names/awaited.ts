@@ -23,7 +23,7 @@ const lastResortMs = 2_000;
 /** After this many milliseconds another kept address is tried. Below `awaitedMs`, or the same one would be chosen again. */
 const fetchMs = 1_200;
 /** A name's request is repeated after this many milliseconds without news. Sooner would add to the work of a busy donor. */
-const lostMs = 1_000;
+const lostMs = 500;
 /** For this many milliseconds after a refusal with a lasting cause, all other kept addresses are tried first. */
 const rememberMs = 60_000;
 const lastingCauses: ReadonlySet<unknown> = new Set([

@@ -36,6 +36,8 @@ const liveMs = 2_000;
 const askAgainMs = 190;
 /** The guardians are asked once a connected owner has left a request unanswered for this long. */
 const unansweredMs = 350;
+/** The same for a kept address, whose request is repeated less often. */
+const keptUnansweredMs = 1_200;
 
 /** A plugin or program waits for this address. */
 export function onRequested(turn: Turn, name: string, address: Cidr): void {
@@ -65,7 +67,8 @@ function askGuardians(turn: Turn, pool: Pool, request: AddressRequest): void {
   const { owner, block } = request;
   if (owner === undefined || owner === state.member) return;
   const waitedMs = Math.min(env.nowMs - request.sinceMs, silentMs(turn, owner));
-  request.isUnanswered = waitedMs >= unansweredMs || !seemsAlive(turn, owner);
+  const limitMs = isAwaitedHere(state, pool.name, block) ? keptUnansweredMs : unansweredMs;
+  request.isUnanswered = waitedMs >= limitMs || !seemsAlive(turn, owner);
   if (!request.isUnanswered) return;
   for (const { member } of guardiansKnown(turn, owner)?.members ?? []) {
     if (member === owner) continue;
