@@ -1,4 +1,4 @@
-// The CNI plugin beside release 0.1.1, host-local and whereabouts, in one run:
+// The CNI plugin beside release 0.1.2, host-local and whereabouts, in one run:
 //   npm run bench -- --only cni [--whereabouts PATH] [--quick] [--write]
 
 import * as fs from 'node:fs';
@@ -17,13 +17,13 @@ import { measureCluster } from './cni/cluster.ts';
 import { measureOutage } from './cni/outage.ts';
 import { plotsOf } from './cni/plots.ts';
 import { report } from './cni/report.ts';
-import { type Extent, ours, type Results } from './cni/results.ts';
+import { type Extent, ours, type Results, withOpenBlocks } from './cni/results.ts';
 import { whereabouts } from './cni/whereabouts.ts';
 import { circumstances, createSection, machine, progress } from './page.ts';
 import { cniTitle } from './readme.ts';
 import { buildOfVersion } from './releases.ts';
 
-const release = '0.1.1';
+const release = '0.1.2';
 const hostLocalPath = '/usr/lib/cni/host-local';
 const samplesFile = fileURLToPath(new URL('../.cache/bench/cni.json', import.meta.url));
 
@@ -108,7 +108,13 @@ async function measure(): Promise<Results> {
   const groups = [pair, ...peers.map((peer) => [peer])];
   for (const held of extent.held)
     results.latencies.push(...(await measureLatency(caller, groups, held, extent)));
-  for (const { name, network } of peers)
+  const floor = hedgerowAlone(
+    caller,
+    withOpenBlocks,
+    thisBuild.hedgerowIpam,
+    Math.max(...extent.bursts),
+  );
+  for (const { name, network } of [floor, ...peers])
     results.bursts.push(...(await measureBursts(caller, name, () => network(0), extent)));
   if (central !== undefined) {
     progress('whereabouts: the API server is killed');
@@ -119,7 +125,7 @@ async function measure(): Promise<Results> {
   }
   for (const [name, programs] of builds)
     await measureCluster(cleanup, caller, name, programs, results);
-  const order = groups.flat().map(({ name }) => name);
+  const order = [...pair, floor, ...peers].map(({ name }) => name);
   for (const rows of [results.bursts, results.outages])
     rows.sort((a, b) => order.indexOf(a.allocator) - order.indexOf(b.allocator));
   return results;

@@ -12,7 +12,9 @@ interface Part {
 
 /** What one measures, and how long that takes on two idle processors. */
 const parts: Readonly<Record<string, Part>> = {
-  cni: { file: 'cni.ts', what: 'the plugin beside release 0.1.1 and its peers: five minutes' },
+  cni: { file: 'cni.ts', what: 'the plugin beside release 0.1.2 and its peers: five minutes' },
+  small: { file: 'smallPool.ts', what: '50 ADDs at once in a small pool of 12 nodes: two minutes' },
+  singles: { file: 'singleBlocks.ts', what: '100 and 1,000 single-address blocks: a minute' },
   held: { file: 'held.ts', what: 'an agent with 1,000 and 10,000 addresses held: two minutes' },
   listing: { file: 'listing.ts', what: '`addr ls --all` on 20 agents: two minutes' },
   cluster: {
@@ -84,6 +86,7 @@ Runs benchmarks and prints tables. Progress goes to standard error.
 ${names.map((name) => `              ${name.padEnd(11)}${parts[name]?.what}`).join('\n')}
 Options of cni: --whereabouts PATH (of its executable; adds it, on a real API server), --quick (a short run),
                 --reuse (reports the samples of the last run again)
+Options of small: --whereabouts PATH
 Options of held: --held 1000,10000, --idle 60
 Options of cluster: --nodes 3,10,20,50, --idle 60, --quick
 Options of members: --nodes 50,1000,5000, --idle 60

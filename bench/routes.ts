@@ -13,7 +13,7 @@ import {
   throughTunnel,
   writeFilter,
 } from '../packages/node-agent/src/host/routes/index.ts';
-import { createSection } from './page.ts';
+import { circumstances, createSection, machine } from './page.ts';
 import { table } from './tables.ts';
 
 if (!process.argv.includes('--inside')) {
@@ -93,6 +93,7 @@ const section = createSection('Routes through the tunnel');
 section.print(
   'One round of `routes: vxlan` in a real kernel, with two prefixes per member (`npm run bench -- --only routes`). Each cell is one run.\n',
 );
+section.print(`Machine: ${machine('.')}; ${circumstances()}.\n`);
 // The first row warms up.
 section.print(table(['members', 'first round', 'one member joins', 'no change'], rows.slice(1)));
 if (process.argv.includes('--write')) section.write();

@@ -55,7 +55,8 @@ ${table(['<measure', ...names], lines)}
 
 [Method](${link}): a single call is timed from \`fork\` to exit, and Hedgerow serves it from an open block, without an agent or a cooldown. Slower calls have fewer
 samples, down to ${fewest}. A burst is timed from the moment when all its processes have started. It meets a node that has never allocated, so the agent
-must open blocks meanwhile. Calls that still run after ${quote(text, /still run after (\S+ s)/)} count as unfinished.
+must open blocks meanwhile. Calls that still run after ${quote(text, /still run after (\S+ s)/)} count as unfinished. A burst takes much longer
+[in a small pool](${sourceOf(report, 'A burst in a small pool').link}), whose addresses must come from other nodes.
 
 host-local does less: its addresses are unique only on one host. whereabouts has its default settings, and an API server on loopback
 that shares the CPUs. Peers: ${quote(text, /^Peers: (.*)\.$/m)}.
@@ -81,7 +82,6 @@ At the median, a joining agent had its first address ${cellOf(joined.rows, 'firs
 
 function scale(report: string): string {
   const { text, rows, link } = sourceOf(report, 'Thousands of nodes, simulated');
-  const week = sourceOf(report, 'Thirty nodes without an operator, simulated');
   const sizes = valuesOf(rows, 'nodes');
   const lines = Object.entries({
     'first address of a joining node, median ms': 'first address, median ms',
@@ -91,17 +91,12 @@ function scale(report: string): string {
     'time to converge after a partition, s': 'partition, s',
     'survivors that allocate after 30 % of the nodes fail': 'allocating',
   }).map(([title, column]) => [title, ...sizes.map((nodes) => cellOf(rows, column, { nodes }))]);
-  const usable = (wanted: Row): string => cellOf(week.rows, 'fewest usable blocks', wanted);
   return `## Scale, simulated
 
 ${table(['<nodes', ...sizes], lines)}
 
 [Method](${link}): the real protocol code runs in virtual time, with a latency of ${quote(text, /latency is (\d+ ms)/)} and no CPU time. Nodes join one after the other, and
-each requests a block at once. The failures follow in turn, with the default heartbeat and reclaim delay.
-
-Constant node loss costs space. In [a run without an operator](${week.link}), one of ${quote(week.text, /one of (\d+) nodes dies/)} nodes died and was replaced every
-${quote(week.text, /Every (\d+ minutes)/)}, with ${quote(week.text, /(`--forget-after \w+`)/)}. Of ${quote(week.text, /pool has (\d+) blocks/)} blocks, as few as ${usable({ day: '1' })} were usable on day 1, and ${usable({})} on day ${cellOf(week.rows, 'day')}.
-A dead node's blocks are unusable until it is forgotten, and its open ones until the hold-down has ended.`;
+each requests a block at once. The failures follow in turn, with the default heartbeat and reclaim delay.`;
 }
 
 function sourceOf(report: string, title: string): Source {

@@ -17,13 +17,13 @@ interface Network extends Program {
   unreleased?(): Promise<number>;
 }
 
-/** A Hedgerow plugin without an agent, on a run directory whose open blocks have free addresses. */
-export function hedgerowAlone(caller: Caller, name: string, plugin: string): Allocator {
+/** A Hedgerow plugin without an agent, on a run directory whose open blocks have at least `free` free addresses. */
+export function hedgerowAlone(caller: Caller, name: string, plugin: string, free = 1): Allocator {
   const path = caller.install(plugin);
   return {
     name,
     async network(held) {
-      const runDir = openRun(caller.directory(), held, 1).root;
+      const runDir = openRun(caller.directory(), held, free).root;
       return caller.program(path, { type: 'hedgerow-ipam', runDir, waitMs: 0 });
     },
   };

@@ -54,7 +54,7 @@ export async function measureBursts(
   caller: Caller,
   allocator: string,
   fresh: () => Promise<Program>,
-  extent: Extent,
+  extent: Pick<Extent, 'bursts' | 'rounds' | 'repeatLimitMs' | 'burstLimitMs'>,
 ): Promise<readonly Bursts[]> {
   const all: Bursts[] = [];
   for (const size of extent.bursts) {

@@ -31,36 +31,18 @@ export async function measureCluster(
   results: Results,
 ): Promise<void> {
   const { extent } = results;
-  const [home, plugin] = [caller.directory(), caller.install(programs.hedgerowIpam)];
+  const plugin = caller.install(programs.hedgerowIpam);
   const networkOf = ({ place }: AgentProcess, more: object = {}): Program =>
     caller.program(plugin, { type: 'hedgerow-ipam', runDir: place.runDir, ...more });
-  const nodeOf = async (name: string) => {
-    const node = await createNode(cleanup, home, name);
-    node.install(programs);
-    // The run directory is in memory, as /run is. The database belongs on a disk.
-    mkdirSync(dirname(node.place.stateDir));
-    symlinkSync(createHome(cleanup), node.place.stateDir);
-    return node;
-  };
-  const first = await nodeOf('n0');
-  const token = await first.init(`default=${subnet}`);
-  const founder = first.start();
-  await founder.untilReady();
+  const { founder, grow } = await foundCluster(cleanup, caller, programs, `default=${subnet}`);
   const newBlocks = async (nodes: number): Promise<void> => {
     progress(`${allocator}: new blocks in a cluster of ${nodes}`);
     const ms = await timeNewBlocks(caller, founder, networkOf, `of${nodes}`, extent.newBlocks);
     results.newBlocks.push({ allocator, nodes, ms });
   };
   await newBlocks(1);
-  const fresh: AgentProcess[] = [];
-  for (let at = 1; at < clusterSize(extent); at += 1) {
-    const node = await nodeOf(`n${at}`);
-    await node.join(token);
-    fresh.push(node.start());
-  }
+  const fresh = await grow(clusterSize(extent));
   const all = [founder, ...fresh];
-  for (const agent of all) await untilGuarded(agent, all.length);
-  await sleep(settleMs);
   await newBlocks(all.length);
   const next = (): AgentProcess => fresh.pop() ?? fail('no fresh node is left');
   results.bursts.push(
@@ -71,6 +53,49 @@ export async function measureCluster(
   const outage = await measureOutage(caller, networkOf(victim), victim.kill, extent.outageLimitMs);
   results.outages.push({ allocator, down: "the node's agent", ...outage });
   await Promise.all(all.map((agent) => agent.kill()));
+}
+
+/** A cluster of one agent. */
+interface Founded {
+  readonly founder: AgentProcess;
+  /** Adds agents up to this size, and returns them once the cluster has settled. Call it once. */
+  grow(size: number): Promise<AgentProcess[]>;
+}
+
+/** Starts a founder with default settings. */
+export async function foundCluster(
+  cleanup: Cleanup,
+  caller: Caller,
+  programs: Programs,
+  ...pools: readonly string[]
+): Promise<Founded> {
+  const home = caller.directory();
+  const nodeOf = async (name: string) => {
+    const node = await createNode(cleanup, home, name);
+    node.install(programs);
+    // The run directory is in memory, as /run is. The database belongs on a disk.
+    mkdirSync(dirname(node.place.stateDir));
+    symlinkSync(createHome(cleanup), node.place.stateDir);
+    return node;
+  };
+  const first = await nodeOf('n0');
+  const token = await first.init(...pools);
+  const founder = first.start();
+  await founder.untilReady();
+  return {
+    founder,
+    async grow(size) {
+      const joined: AgentProcess[] = [];
+      for (let at = 1; at < size; at += 1) {
+        const node = await nodeOf(`n${at}`);
+        await node.join(token);
+        joined.push(node.start());
+      }
+      for (const agent of [founder, ...joined]) await untilGuarded(agent, size);
+      await sleep(settleMs);
+      return joined;
+    },
+  };
 }
 
 async function untilGuarded(agent: AgentProcess, nodes: number): Promise<void> {

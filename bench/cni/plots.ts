@@ -24,7 +24,7 @@ export function plotsOf({ extent, latencies, bursts }: Results): Readonly<Record
     (size): Group => ({
       title: `${count(size)} at once`,
       rows: bursts
-        .filter((each) => each.size === size)
+        .filter((each) => each.size === size && names.includes(each.allocator))
         .map((each) =>
           row(each.allocator, each.rounds.flat(), 99, successes(each, extent.burstLimitMs)),
         ),

@@ -3,7 +3,7 @@
 import { table } from '../tables.ts';
 import { subnet } from './caller.ts';
 import { clusterSize } from './cluster.ts';
-import { count, figure, ours, percentile, type Results } from './results.ts';
+import { count, figure, ours, percentile, type Results, withOpenBlocks } from './results.ts';
 
 /** With fewer samples, the 99th percentile is the maximum. */
 const enough = 100;
@@ -67,6 +67,11 @@ ${table(['held', 'ADD', 'DEL'], rows)}`;
 }
 
 function bursts({ extent, bursts: all }: Results): string {
+  const p99 = (name: string, size: number): number =>
+    percentile(
+      all.find((each) => each.allocator === name && each.size === size)?.rounds.flat() ?? [],
+      99,
+    );
   const rows = all
     .toSorted((a, b) => a.size - b.size)
     .map(({ allocator, size, rounds, failed, unfinished, duplicates }) => [
@@ -74,17 +79,19 @@ function bursts({ extent, bursts: all }: Results): string {
       allocator,
       ...[rounds.length, failed, unfinished, duplicates].map(count),
       ...[50, 99, 100].map((percent) => figure(percentile(rounds.flat(), percent))),
+      figure(p99(allocator, size) / p99('host-local', size)),
     ]);
   const counts = ['rounds', 'failed', 'unfinished', 'duplicates'];
   return `### Bursts
 
 All processes start first, and then their input ends at the same moment. Times count from that moment, and cover the ADDs that succeeded in all rounds.
 Each round has an empty network. For Hedgerow that is a node that has just joined and has never allocated, so its agent must open blocks during the burst.
+"${withOpenBlocks}" is the floor: enough blocks are open beforehand, as with a higher \`low-free\`, and no agent runs.
 No further round begins after ${extent.repeatLimitMs / 1000} s. Calls that still run after ${extent.burstLimitMs / 1000} s are killed, and count as unfinished.
 
 ![The time of ADDs in a burst, by allocator](images/cni-burst.svg)
 
-${table(['ADDs at once', '<allocator', ...counts, 'p50', 'p99', 'slowest'], rows)}`;
+${table(['ADDs at once', '<allocator', ...counts, 'p50', 'p99', 'slowest', "p99 ÷ host-local's"], rows)}`;
 }
 
 function newBlocks({ extent, newBlocks: all }: Results): string {

@@ -2,6 +2,8 @@
 
 /** The name of this build in the tables. */
 export const ours = 'Hedgerow';
+/** This build on a node whose open blocks suffice for a burst. */
+export const withOpenBlocks = 'Hedgerow, no wait';
 
 /** Single calls of one allocator. */
 export interface Latency {

@@ -16,6 +16,7 @@ export async function whereabouts(
   caller: Caller,
   api: ApiServer,
   plugin: string,
+  range: string = subnet,
 ): Promise<Allocator> {
   const path = caller.install(plugin);
   const string = { type: 'string' };
@@ -35,11 +36,11 @@ export async function whereabouts(
       const namespace = `network-${networks++}`;
       await api.ask('/api/v1/namespaces', { metadata: { name: namespace } });
       const pools = `/apis/${group}/${version}/namespaces/${namespace}/ippools`;
-      const pool = poolOf(held);
+      const pool = poolOf(range, held);
       await api.ask(`${pools}?fieldManager=whereabouts`, pool);
       const program = caller.program(path, {
         type: 'whereabouts',
-        range: subnet,
+        range,
         configuration_path: defaults,
         kubernetes: { kubeconfig: api.kubeconfig(namespace) },
       });
@@ -55,7 +56,7 @@ export async function whereabouts(
 }
 
 /** A pool is named after its range, and lists allocations by their offset in it. */
-function poolOf(held: number) {
+function poolOf(range: string, held: number) {
   const allocations = Array.from({ length: held }, (_, at) => [
     at + 1,
     { id: `held${at}`, podref: `default/held${at}`, ifname: 'eth0' },
@@ -63,8 +64,8 @@ function poolOf(held: number) {
   return {
     apiVersion: `${group}/${version}`,
     kind: 'IPPool',
-    metadata: { name: subnet.replace('/', '-') },
-    spec: { range: subnet, allocations: Object.fromEntries(allocations) },
+    metadata: { name: range.replace('/', '-') },
+    spec: { range, allocations: Object.fromEntries(allocations) },
   };
 }
 

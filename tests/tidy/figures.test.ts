@@ -42,6 +42,15 @@ it('the manual has the figures of the report', async () => {
   await expect(summaryOf(page)).toMatchFileSnapshot('../../docs/reference/benchmarks.md');
 });
 
+it('the index of the report links to every section', () => {
+  const links = page.match(/(?<=^\| \[.*\]\(#)[^)]+/gm) ?? [];
+  const titles = page.match(/(?<=^## ).*/gm) ?? [];
+  const anchors = titles.map((title) =>
+    title.toLowerCase().replace(/[,']/g, '').replaceAll(' ', '-'),
+  );
+  expect(links.toSorted()).toEqual(anchors.toSorted());
+});
+
 it('new figures in the report reach the manual', () => {
   const changed = page.replace(/(?<=^\| 0 \| Hedgerow \| )\S+/m, '98.76');
   expect(summaryOf(changed)).toContain('| one ADD with 0 addresses held, median ms | 98.76 |');
