@@ -66,12 +66,15 @@ export class Waiters {
     this.stop();
     for (const { name, ...wish } of fresh) this.#wishes.set(name, wish);
     // Usage first: an ADD that finishes in between is then counted too little, not twice.
-    if (hasOpened || this.#wishes.size > 0) tellUsage();
+    const isAnyCounted = [...this.#wishes.values()].some(({ requested }) => !requested);
+    if (hasOpened || isAnyCounted) tellUsage();
     const queues = this.#queues();
     const freshNames = new Set(fresh.map(({ name }) => name));
     for (const [name, wish] of this.#wishes) {
       const queue = queues.get(name) ?? [];
       if (queue.length === 0) this.#wishes.delete(name);
+      // The block of a requested address can only have arrived by opening.
+      if (wish.requested && fresh.length > 0 && !hasOpened && !freshNames.has(name)) continue;
       const isShort = queue.length > 0 && this.#serve(wish, queue, hasOpened);
       const isCounted = wish.requested === undefined && queue.length > 0;
       if (freshNames.has(name) || (isShort && (isCounted || this.#isRepeatDue(queue))))
@@ -81,14 +84,15 @@ export class Waiters {
             : { ...wish, ...vmWaiting(this.#context, wish) },
         );
     }
-    if (this.#wishes.size > 0) this.#timer = setTimeout(() => this.look(), lookMs).unref();
+    const pauseMs = isAnyCounted ? lookMs : lookMs * this.#wishes.size;
+    if (this.#wishes.size > 0) this.#timer = setTimeout(() => this.look(), pauseMs).unref();
   }
 
   /** Each requested address has a wish of its own, so repeating all at each look would take quadratic time. */
   #isRepeatDue([first]: readonly Queued[]): boolean {
     const nowMs = this.#context.nowMs();
-    if (first === undefined || nowMs - (first.repeatedMs ?? first.firstMs) < 2 * lookMs)
-      return false;
+    const pauseMs = 2 * lookMs * this.#wishes.size;
+    if (first === undefined || nowMs - (first.repeatedMs ?? first.firstMs) < pauseMs) return false;
     first.repeatedMs = nowMs;
     return true;
   }

@@ -24,6 +24,8 @@ const lastResortMs = 2_000;
 const fetchMs = 1_200;
 /** A name's request is repeated after this many milliseconds without news. Sooner would add to the work of a busy donor. */
 const lostMs = 500;
+/** With more awaited addresses than this, requests are repeated half as often, and no sooner after a refusal. */
+const fewAwaited = 4;
 /** For this many milliseconds after a refusal with a lasting cause, all other kept addresses are tried first. */
 const rememberMs = 60_000;
 const lastingCauses: ReadonlySet<unknown> = new Set([
@@ -80,7 +82,8 @@ export function onKeptRefused(
   const key = keyOf({ pool: name, prefix });
   const [awaited, pool] = [names?.awaited.get(key), state.pools.get(name)];
   if (!names || !awaited || !pool || env.replica.view.lookup(name, prefix)?.owner !== from) return;
-  if (cause !== 'in-use') awaited.askAtMs = Math.min(awaited.askAtMs, env.nowMs + askAgainMs);
+  if (cause !== 'in-use' && names.awaited.size <= fewAwaited)
+    awaited.askAtMs = Math.min(awaited.askAtMs, env.nowMs + askAgainMs);
   if (awaited.excluded === undefined || !lastingCauses.has(cause)) return;
   const isRepeated = names.refusedAtMs.has(key);
   names.refusedAtMs.set(key, env.nowMs);
@@ -167,7 +170,8 @@ export function awaitedDue(turn: Turn, names: Names): void {
       names.awaited.delete(key);
       if (awaited.isLastResort) refresh(turn, names, false);
     } else if (env.nowMs >= awaited.askAtMs) {
-      awaited.askAtMs = env.nowMs + (awaited.isLastResort ? askAgainMs : lostMs);
+      const pauseMs = names.awaited.size > fewAwaited ? 2 * lostMs : lostMs;
+      awaited.askAtMs = env.nowMs + (awaited.isLastResort ? askAgainMs : pauseMs);
       seek(turn, pool, awaited.prefix, !awaited.isLastResort, true);
     }
   }

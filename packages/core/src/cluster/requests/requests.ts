@@ -37,7 +37,7 @@ const askAgainMs = 190;
 /** The guardians are asked once a connected owner has left a request unanswered for this long. */
 const unansweredMs = 350;
 /** The same for a kept address, whose request is repeated less often. */
-const keptUnansweredMs = 1_200;
+const keptUnansweredMs = 2_000;
 
 /** A plugin or program waits for this address. */
 export function onRequested(turn: Turn, name: string, address: Cidr): void {
