@@ -13,11 +13,11 @@ export function withFigures(readme: string, page: string): string {
 
 /** None while the section is not measured. */
 function pluginFigures(rows: readonly Row[]): string {
-  if (!rows.some((row) => 'allocator' in row)) return '';
+  if (!rows.some((row) => 'ADD p50' in row)) return '';
   const cell = (column: string, wanted: Row): string => cellOf(rows, column, wanted);
   const add = (allocator: string): string => cell('ADD p50', { allocator, held: '0' });
   const peers = ['host-local', 'whereabouts']
-    .filter((allocator) => rows.some((row) => row['allocator'] === allocator))
+    .filter((allocator) => rows.some((row) => 'held' in row && row['allocator'] === allocator))
     .map((allocator) => `${allocator}: ${add(allocator)} ms`);
   // The last row is that of the largest burst.
   const size = cell('ADDs at once', { allocator: 'Hedgerow' });
