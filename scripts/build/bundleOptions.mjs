@@ -79,7 +79,8 @@ const loadedAtFirstUse = {
     );
     onLoad({ filter: /.*/, namespace: 'deferred' }, ({ path, pluginData }) => {
       const named = rarelyUsed[path].map(
-        (name) => `export const ${name} = /* @__PURE__ */ deferred(() => require('${path}').${name});`,
+        (name) =>
+          `export const ${name} = /* @__PURE__ */ deferred(() => require('${path}').${name});`,
       );
       return { contents: [deferred, ...named].join('\n'), resolveDir: pluginData };
     });
@@ -96,7 +97,11 @@ const patches = [
     'String(a.multiaddr) < String(b.multiaddr) ? -1 : 1',
   ],
   // The decoder would find the end of every chunk by an exception, with its stack trace.
-  [/utils.dist.src.length-prefixed-decoder\.js$/, 'while (true)', 'while (this.buffer.byteLength > 0)'],
+  [
+    /utils.dist.src.length-prefixed-decoder\.js$/,
+    'while (true)',
+    'while (this.buffer.byteLength > 0)',
+  ],
 ];
 
 const withPatches = {

@@ -63,8 +63,8 @@ export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' 
 }
 
 function fetchLastResort(turn: Turn, names: Names, pool: Pool, excluded: readonly Cidr[]): void {
-  for (const [key, atMs] of names.refusedAtMs)
-    if (turn.env.nowMs - atMs >= rememberMs) names.refusedAtMs.delete(key);
+  for (const [key, atMs] of names.refusedAtMs ?? [])
+    if (turn.env.nowMs - atMs >= rememberMs) names.refusedAtMs?.delete(key);
   const oldest = releasedFirst(turn, names, pool, excluded);
   if (oldest === undefined) return;
   waitFor(turn, names, oldest, excluded);
@@ -85,8 +85,8 @@ export function onKeptRefused(
   if (cause !== 'in-use' && names.awaited.size <= fewAwaited)
     awaited.askAtMs = Math.min(awaited.askAtMs, env.nowMs + askAgainMs);
   if (awaited.excluded === undefined || !lastingCauses.has(cause)) return;
-  const isRepeated = names.refusedAtMs.has(key);
-  names.refusedAtMs.set(key, env.nowMs);
+  const isRepeated = names.refusedAtMs?.has(key);
+  names.refusedAtMs?.set(key, env.nowMs);
   // All candidates have been refused, so the next one can wait for its turn.
   if (isRepeated) return;
   names.awaited.delete(key);
@@ -142,7 +142,7 @@ function releasedFirst(
     return seemsAlive(turn, owner) && usableCount(bookPool(pool), block, []) > 0;
   };
   const refusedMs = (each: Piece): number =>
-    names.refusedAtMs.get(keyOf(each)) ?? Number.MIN_SAFE_INTEGER;
+    names.refusedAtMs?.get(keyOf(each)) ?? Number.MIN_SAFE_INTEGER;
   return [...names.kept.values()]
     .filter((each) => each.pool === pool.name && each.releasedAtMs !== undefined)
     .filter((each) => !names.awaited.has(keyOf(each)))

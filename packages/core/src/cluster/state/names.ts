@@ -14,7 +14,7 @@ interface Awaited extends Piece {
   /** It is kept for another name, and the pool has no other. */
   readonly isLastResort: boolean;
   /** What the container of a last resort cannot use. */
-  readonly excluded: readonly Cidr[] | undefined;
+  readonly excluded?: readonly Cidr[] | undefined;
 }
 
 /** Maps of addresses are keyed by `blockKey`. */
@@ -29,7 +29,7 @@ export interface Names {
   seenAtMs: number;
   readonly awaited: Map<string, Awaited>;
   /** When an owner last refused each last resort for a lasting reason. */
-  readonly refusedAtMs: Map<string, number>;
+  readonly refusedAtMs?: Map<string, number>;
   /** Since when containers have waited for any address without a block arriving, and when one last said so. By pool. */
   readonly shortages: Map<string, { readonly sinceMs: number; readonly lastMs: number }>;
   /** The pools that `kept` was computed for. */

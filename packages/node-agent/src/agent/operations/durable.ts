@@ -206,7 +206,7 @@ function forNames(message: string): string {
   const holdDown = 'That lasts 24 h by default; `hedgerow addr show` prints the time left';
   return message
     .replace(/(a container|containers) there use.*/, `${inUse}, or allocate on that node`)
-    .replace(/(?<=owner was forgotten).*/, ` without --now. ${holdDown}`)
+    .replace(/(?<=owner was forgotten).*/, ` without \`now\`. ${holdDown}`)
     .replace('start the container on', 'allocate on');
 }
 

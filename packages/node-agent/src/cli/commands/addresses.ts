@@ -60,7 +60,8 @@ const addrLs: CommandSpec = {
     }
     const local = await callAgent(run, 'GET /v1/addresses');
     if (!local.ok) return local;
-    const rows = (await withDockerNames(local.value)).filter((row) => matchesName(row, name ?? ''));
+    const named: typeof local.value = await withDockerNames(local.value);
+    const rows = named.filter((row) => matchesName(row, name ?? ''));
     const none = (): string => 'no address on this node matches; add --all to search all nodes';
     return say(context, rows, name && rows.length === 0 ? none : addressesText);
   },
