@@ -29,6 +29,8 @@ const config: KnipConfig = {
         'bench/{routes,main,bytes,churn,cluster,cni,crowd,docker,held,listing,liveMap,members,podman,replica,thousands,view,weight}.ts',
         'bench/{checkpoints,guardianSets,zones,library,names,replacements,simulator,unattended}.ts',
         'bench/durable.ts',
+        'bench/singleBlocks.ts',
+        'bench/smallPool.ts',
         'bench/spawner/entry.ts',
         'bench/held/probe.mjs',
         'examples/*.ts',
