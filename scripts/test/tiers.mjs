@@ -9,7 +9,8 @@ const PATTERNS = {
   soak: [
     '**/*.soak.test.ts',
     'tests/model/register/*.test.ts',
-    'tests/system/crash.test.ts',
+    'tests/system/{crash,forgotten,lifecycle,revoked}.test.ts',
+    'tests/{callers/migratePage,cni/arm64,network/holdDownProbe,packages/git}.test.ts',
     'tests/sim/{apart,deadMembers,generated,guide,hubs,longLived,newcomer,partialMesh}.test.ts',
     'tests/sim/{guardianSituations,lostGuardians}.test.ts',
     'tests/sim/{quarantine,replaced,replica,scattered,unforgotten,wiped}.test.ts',
@@ -17,9 +18,9 @@ const PATTERNS = {
   system: [
     '**/*.system.test.ts',
     'tests/{browser,callers,chaos,conformance,kubernetes,network,packages,redteam}/**',
-    'tests/cni/{arm64,fileSystems,interrupted,upheaval}.test.ts',
+    'tests/cni/{fileSystems,interrupted,upheaval}.test.ts',
     'tests/system/{firstNode,forgetAfter,largeCluster}.test.ts',
-    'tests/system/{authorities,demo,diskFull,forgotten,lifecycle,monitoring,revoked}.test.ts',
+    'tests/system/{authorities,demo,diskFull,monitoring}.test.ts',
   ],
 };
 
