@@ -260,4 +260,16 @@ export const grants: readonly Regression[] = [
     ],
     test: ['ownership/view.test.ts', '10.0.128.0/18 returns, ann merges the pool'],
   },
+  {
+    name: 'plannedWithOldZones',
+    says: 'a joining node requests space in the step in which it learns that the pool excludes its zone',
+    patches: [
+      {
+        file: 'cluster/supply/watermarks.ts',
+        search: '!== pool.zone?.join()) return;',
+        replace: '!== pool.zone?.join());',
+      },
+    ],
+    test: ['cluster/exchange/asker.test.ts', 'whose new zones it has not applied yet'],
+  },
 ];

@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { FreeHint, Message, Tuning } from '../contract/index.ts';
+import { hear } from '../reducer/happenings.ts';
 import { announced, granted, network, pieceOf, pool } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
+import { textsOf } from '../reducer/testTexts.ts';
+import { sliceOf } from '../state/index.ts';
 
 type Refusal = Extract<Message, { type: 'refusal' }>;
 
@@ -31,6 +34,23 @@ function inStock(peers: readonly string[]): { readonly node: TestNode; readonly 
 function requests(said: readonly string[]): readonly string[] {
   return said.filter((text) => text.includes(': request'));
 }
+
+it('a joining node requests no space of a pool whose new zones it has not applied yet', () => {
+  const node = newcomer(['a']);
+  const { state, env } = node.turn();
+  const requested = (zones: object) => {
+    const pools = { current: new Map([[pool.name, { ...pool, ...zones }]]) };
+    const replica = new Proxy(node.replica, {
+      get: (real, key) => (key === 'pools' ? pools : Reflect.get(real, key)),
+    });
+    const turn = { ...node.turn(), env: { ...env, replica } };
+    sliceOf(state, 'exchange').demands.clear();
+    hear(turn, { type: 'joined' });
+    return requests(textsOf(turn.effects));
+  };
+  expect(requested({})).toHaveLength(1);
+  expect(requested({ zone: ['elsewhere'] })).toEqual([]);
+});
 
 describe('who has nothing left asks', () => {
   it('nobody while nobody is connected, and says so', () => {

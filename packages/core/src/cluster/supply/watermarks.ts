@@ -53,6 +53,8 @@ const freshMs = 1_000;
 function ensureSpace(turn: Turn, pool: Pool): void {
   const { state, env } = turn;
   if (!mayOpen(state) || state.isLeaving) return;
+  // `poolsDue` applies new zones later in this step, and then plans again.
+  if (env.replica.pools.current.get(pool.name)?.zone?.join() !== pool.zone?.join()) return;
   onDemandDue(turn, pool);
   if (isOutsideZone(state, pool.name)) {
     sliceOf(state, 'supply').wanted.delete(pool.name);
