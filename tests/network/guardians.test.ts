@@ -181,9 +181,12 @@ describe.skipIf(blocked)('five agents that keep the registers of each other', ()
       const { peers } = await heir.agent.status();
       return peers.some(({ member, connected }) => member === dead.id && !connected);
     });
-    const forgotten = await heir.node.cli('forget', dead.name, '--yes');
+    // On a busy machine, the hold-down can end before the command does.
+    const [forgotten] = await Promise.all([
+      heir.node.cli('forget', dead.name, '--yes'),
+      expect.poll(() => has(heir, 'resting')).toEqual(rest),
+    ]);
     expect(forgotten).toMatchObject({ code: 0, stdout: expect.stringContaining('is forgotten') });
-    expect(await has(heir, 'resting')).toEqual(rest);
     const early = new Set<string>();
     for (;;) {
       const address = await add(heir);

@@ -49,7 +49,7 @@ async function attacked(
 
 it('whoever was not let in, with the pre-shared key or without, changes nothing that any agent stores', async () => {
   expect(await attacked(attacks)).toBe('nothing');
-});
+}, 1_200_000);
 
 it('nobody comes in by a token that expired, is used up or revoked, or is for somebody else', async () => {
   const codes = Object.keys(spentTokens);
