@@ -1,5 +1,6 @@
 // Situations for the handover of a VM's address, with the files and the code of the plugin. Each says what is wrong, or nothing.
 import type { Checker, Cluster, SimNode } from '@hedgerow/core/testing';
+import { lookAtNames } from '../../../packages/core/src/testing/machine/names.ts';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { start } from './following.ts';
 import { at, forget, minute, privateState, separate, type Testing, wait } from './stage.ts';
@@ -310,6 +311,24 @@ function targetStalls(all: Testing): string | undefined {
     : 'the block did not open';
 }
 
+/** Both pods end, and the target never accepts the grant. */
+function targetNeverAccepts(all: Testing): string | undefined {
+  const { cluster, holder, target, other, prefix, problem } = midway(all);
+  target.crash('crash', true);
+  // The holder withdraws the block before it has looked at its names.
+  const before = holder.run.seenNames?.() ?? [];
+  holder.run.seenNames = () => before;
+  for (const node of [target, holder]) endPod(node);
+  wait(cluster, 5_000);
+  holder.run.seenNames = () => [];
+  lookAtNames(holder);
+  wait(cluster, 5_000);
+  if (problem !== undefined || holdingOn(holder, prefix))
+    return 'the situation does not come about: no grant';
+  const binding = other.state?.names?.bindings.get(`${lan.name} ${prefix}`);
+  return binding?.releasedAtMs === undefined ? 'the name still counts as in use' : undefined;
+}
+
 /** A release of an earlier migration arrives again. */
 function staleRelease(all: Testing): string | undefined {
   const made = midway(all);
@@ -419,4 +438,5 @@ export const handingOver = {
   targetRebootsMidway: interrupted(['borrowed', 'reboot', 'target']),
   targetCrashesMidway: interrupted(['bothRun', 'crash', 'target']),
   targetCrashesAccepted: interrupted(['accepted', 'crash', 'target']),
+  targetNeverAccepts,
 };

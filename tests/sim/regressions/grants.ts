@@ -272,4 +272,10 @@ export const grants: readonly Regression[] = [
     ],
     test: ['cluster/exchange/asker.test.ts', 'whose new zones it has not applied yet'],
   },
+  {
+    name: 'nameInUseAfterHandover',
+    says: 'a name stays in use for as long as the target of its handover does not accept the grant',
+    patches: [{ file: 'cluster/names/due.ts', search: ' && !isHandedOver(turn, at)', replace: '' }],
+    situation: 'targetNeverAccepts',
+  },
 ];

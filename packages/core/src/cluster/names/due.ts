@@ -152,7 +152,8 @@ function corrections(turn: Turn, names: Names): readonly NameBinding[] | undefin
     const holding = ownHolding(turn, at);
     const known = names.bindings.get(key);
     if (holding?.use === 'resting') return heldDown(names, known);
-    const use = holding && correction(turn, known, seen.get(key));
+    if (holding === undefined && !isHandedOver(turn, at)) return [];
+    const use = correction(turn, known, seen.get(key));
     return use === undefined ? [] : [rebound(names, at, use)];
   });
 }
@@ -161,6 +162,15 @@ function ownHolding({ state, env }: Turn, { pool, prefix }: Piece): Holding | un
   const owned = env.replica.view.lookup(pool, prefix);
   if (owned?.owner !== state.member || owned.disputed) return undefined;
   return containing(estateOf(state).holdings, pool, prefixOf(prefix));
+}
+
+/** A handover grants an address as soon as its container ends. This node writes its binding until the target accepts it. */
+function isHandedOver({ state, env }: Turn, { pool, prefix }: Piece): boolean {
+  const isGranted = estateOf(state).outbox.some(
+    ({ promisedTo, record: { body } }) =>
+      promisedTo && body.pool === pool && body.prefix === prefix,
+  );
+  return isGranted && env.replica.view.lookup(pool, prefix)?.owner === state.member;
 }
 
 /** An address in its hold-down may still be in use on the forgotten node, so the time of its name does not run. */
