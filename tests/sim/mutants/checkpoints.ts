@@ -257,4 +257,14 @@ const trusting: readonly Mutant[] = [
   ),
 ];
 
-export const checkpoints: readonly Mutant[] = [...deciding, ...keeping, ...trusting];
+/** L11 excuses votes without a checkpoint only if too many voters are dead. */
+const neverTaken = one(
+  'oneVoterDown',
+  'checkpointNeverTaken',
+  'a quorum of living members votes for a base, and no member takes it',
+  'cluster/checkpoints/vote.ts',
+  'if (base !== undefined) take(',
+  'if (false) take(',
+);
+
+export const checkpoints: readonly Mutant[] = [...deciding, ...keeping, ...trusting, neverTaken];

@@ -165,6 +165,16 @@ function minorityGrows(all: Testing): string | undefined {
   return age(alone, 1) ? 'both sides make a checkpoint' : cluster.violation?.message;
 }
 
+/** L11 excuses a late checkpoint while too many of its voters are out of service. One of five is not too many. */
+function oneVoterDown(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 5);
+  at(cluster, 4).crash('crash', true);
+  fillLogs(at(cluster, 0));
+  wait(cluster, 3 * minute);
+  const bounded = all.allCheckers().find(({ invariant }) => invariant === 'L11');
+  return bounded?.settled?.(cluster);
+}
+
 /** By name. */
 export const deciding = {
   falseRows,
@@ -178,4 +188,5 @@ export const deciding = {
   cutOfNothing: (all: Testing): string | undefined => earlyCut(all, false),
   cutBeforeRuling,
   minorityGrows,
+  oneVoterDown,
 } as const;

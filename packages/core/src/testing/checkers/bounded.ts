@@ -140,12 +140,14 @@ function isVoting({ state, member, cluster }: Machine): boolean {
  * True if members have voted for a base of whose voters too many are dead, quarantined or Byzantine, and not forgotten. Those may have
  * completed its quorum, so no other base can replace it, however many members have joined since.
  */
-function awaitsDeadVoters({ cluster, state, replica }: Machine): boolean {
+function awaitsDeadVoters({ cluster, replica }: Machine): boolean {
   const mayVote = (member: string): boolean => cluster.nodesOf(member).some(isVoting);
   const isLiving = (member: string): boolean =>
     replica?.present.has(member) === true && replica.admissions.isAdmitted(member);
   return (replica?.proposals?.all() ?? []).some(({ id, votes }) => {
-    const voters = state?.checkpoints?.voters.get(id) ?? [];
+    // A quarantined node does not compute bases, so it does not know their voters.
+    const known = cluster.nodes.map(({ state }) => state?.checkpoints?.voters.get(id));
+    const voters = known.find((each) => each !== undefined) ?? [];
     const living = voters.filter(isLiving);
     const quorum = checkpointQuorum(voters.length);
     return votes.size > 0 && living.length >= quorum && living.filter(mayVote).length < quorum;
