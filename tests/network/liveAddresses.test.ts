@@ -176,8 +176,7 @@ describe.skipIf(blocked)('an agent with the rights that ship', () => {
     expect((await b.node.cli('doctor')).stdout).toContain('cannot inspect all its containers');
 
     await b.container('late', '10.93.0.5');
-    // If n2's own watch finds the container first, the operator learns of it by gossip.
-    await untilEndSays(/may still run on n2/);
+    await expect(end()).rejects.toThrow(/may still run on n2/);
     await until('n2 imports again', () => b.agent.ask('/v1/migrations', step));
     await untilEndSays(/"blind"/);
     await b.agent.stop();

@@ -89,6 +89,7 @@ export function createTasks(parts: Parts, initial: HostFindings): Tasks {
     effects: runEffects(parts),
     host: watchHost(parts, initial.near),
     migrationHolds: watchHeld(parts),
+    strays: watchStrays(parts),
     unreachable: watchUnreachable(parts),
     isolation: watchIsolation(parts),
   };
@@ -117,7 +118,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.host,
     announceAddresses(parts),
     tasks.migrationHolds,
-    watchStrays(parts),
+    tasks.strays,
     tasks.unreachable,
     tasks.isolation,
     probeHoldDowns(parts),

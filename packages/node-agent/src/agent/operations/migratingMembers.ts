@@ -20,7 +20,7 @@ import { outdatedMembers } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { decodeAnswer } from '../status/about.ts';
 import { askNode } from '../status/nodes.ts';
-import { holdStrays } from './strays.ts';
+import { holdStrays, isImporting } from './strays.ts';
 
 /** The feature level from which agents obey fences. */
 const fenceLevel = 1;
@@ -155,7 +155,9 @@ async function look(parts: Parts): Promise<Answer> {
     ...pools.map((pool) => holdStrays(parts, pool)),
   ]);
   await parts.tasks.kernel.look();
-  return [unseen.slice(0, maxUnseen), pools.filter((_, at) => found[at])];
+  // This node's own watch may have found one first, and its statement may not have reached the operator yet.
+  const running = pools.filter((pool, at) => found[at] || isImporting(parts, pool));
+  return [unseen.slice(0, maxUnseen), running];
 }
 
 async function ask(parts: Parts, member: MemberId): Promise<Answer | undefined> {

@@ -18,8 +18,18 @@ const lookAgainMs = 1_500;
 /** A step that cannot be taken within this time is left to the next look. Milliseconds. */
 const patienceMs = 2_000;
 
+const lastLooks = new WeakMap<Parts, Promise<unknown>>();
+
 /** Looks once, if this node has imported in an open migration of the pool. True if it found one. */
-export async function holdStrays(parts: Parts, pool: string): Promise<boolean> {
+export function holdStrays(parts: Parts, pool: string): Promise<boolean> {
+  // An overlapping look would skip the addresses that the other has just held, while the node still counts as imported.
+  const next = (): Promise<boolean> => lookForStrays(parts, pool);
+  const look = lastLooks.get(parts)?.then(next, next) ?? next();
+  lastLooks.set(parts, look);
+  return look;
+}
+
+async function lookForStrays(parts: Parts, pool: string): Promise<boolean> {
   const first = await straysIn(parts, pool, oldRangeOf(parts, pool));
   if (first.length === 0) return false;
   // An undo, an import or the end may come in between.
@@ -33,6 +43,7 @@ export async function holdStrays(parts: Parts, pool: string): Promise<boolean> {
   await take(parts, pool, () =>
     isImported() ? { step: 'begin', range: held, isImport: true } : undefined,
   );
+  await untilStored(parts);
   return true;
 }
 
@@ -52,6 +63,12 @@ export function oldRangeOf({ shell: { state } }: Parts, pool: string): readonly 
   if (fence?.state !== 'open' || stageOf(fence, state.member) !== 'imported') return [];
   const own = fence.statements.get(state.member)?.own ?? [];
   return own.length > 0 ? own : minus(fence.range, fence.othersOwn);
+}
+
+/** True while this node's import is unfinished, or after it was taken back. */
+export function isImporting({ shell: { state } }: Parts, pool: string): boolean {
+  const fence = state.fences?.get(pool);
+  return fence?.state === 'open' && stageOf(fence, state.member) === 'importing';
 }
 
 /** Those that can be seen. */
@@ -76,12 +93,16 @@ async function straysIn(
 
 /** Waits until no other statement is being stored, and only then asks for the step. */
 async function take(
-  { shell }: Parts,
+  parts: Parts,
   pool: string,
   stepOf: () => FenceStep | undefined,
 ): Promise<void> {
+  await untilStored(parts);
+  const step = stepOf();
+  if (step !== undefined) parts.shell.dispatch({ type: 'migration', pool, step });
+}
+
+async function untilStored({ shell }: Parts): Promise<void> {
   const untilMs = performance.now() + patienceMs;
   while (isStating(shell.state) && performance.now() < untilMs) await sleep(20);
-  const step = stepOf();
-  if (step !== undefined) shell.dispatch({ type: 'migration', pool, step });
 }

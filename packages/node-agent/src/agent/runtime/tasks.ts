@@ -55,6 +55,8 @@ export interface Tasks {
   };
   /** `problem`: why this node cannot see whether the addresses that a migration holds are still in use. */
   readonly migrationHolds: Task & { problem(): string | undefined };
+  /** Call `changed` when a fence has changed. */
+  readonly strays: Task & { changed(): void };
   readonly unreachable: Task & {
     /** Why `forgetAfterMs` has no effect at present. */
     warning?(): string | undefined;

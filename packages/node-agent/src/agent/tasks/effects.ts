@@ -155,6 +155,7 @@ function onEvent(parts: Parts, event: ClusterEvent): void {
       return;
     case 'fences':
       parts.poolFiles.write();
+      parts.tasks.strays.changed();
       // Which overlaps with host networks are expected depends on the migrations.
       return parts.tasks.host.look();
     case 'alarm':

@@ -1,12 +1,17 @@
 /** Watches the containers of this host during and after a migration. */
 
 import { formatAddress, type Prefix } from '@hedgerow/core/address';
-import { stageOf } from '@hedgerow/core/internal/fence';
 import { addressesHere, addressesOfHost, inSandboxes } from '../../host/leaks/index.ts';
-import { holdLastStrays, holdStrays, oldRangeOf, tickMs } from '../operations/strays.ts';
+import {
+  holdLastStrays,
+  holdStrays,
+  isImporting,
+  oldRangeOf,
+  tickMs,
+} from '../operations/strays.ts';
 import { placeOf, restMsOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
-import type { Task, Tasks } from '../runtime/tasks.ts';
+import type { Tasks } from '../runtime/tasks.ts';
 import { every, unlessRunning } from './schedule.ts';
 
 /** Between two looks at the interfaces. Milliseconds. */
@@ -50,17 +55,12 @@ export function watchHeld(parts: Parts): Tasks['migrationHolds'] {
   return { ...every(lookEveryMs, unlessRunning(check)), problem: () => problem };
 }
 
-function isImporting({ shell: { state } }: Parts, pool: string): boolean {
-  const fence = state.fences?.get(pool);
-  return fence?.state === 'open' && stageOf(fence, state.member) === 'importing';
-}
-
 function heldIn({ shell: { state } }: Parts, pool: string): readonly Prefix[] {
   return state.fences?.get(pool)?.held.get(state.member) ?? [];
 }
 
 /** Looks for stray addresses while this node has imported and the migration is open, and once more when it ends. */
-export function watchStrays(parts: Parts): Task {
+export function watchStrays(parts: Parts): Tasks['strays'] {
   const watched = new Map<string, readonly Prefix[]>();
   let lookedMs = performance.now();
   async function check(): Promise<void> {
@@ -77,6 +77,20 @@ export function watchStrays(parts: Parts): Task {
       watched.delete(pool);
       await holdLastStrays(parts, pool, last);
     }
+    const fences = [...(parts.shell.state.fences?.values() ?? [])];
+    if (watched.size === 0 && fences.every(({ state }) => state !== 'open')) timer.stop();
   }
-  return every(tickMs, unlessRunning(check));
+  const timer = every(tickMs, unlessRunning(check));
+  let isRunning = false;
+  return {
+    changed: () => void (isRunning && timer.start()),
+    start() {
+      isRunning = true;
+      timer.start();
+    },
+    stop() {
+      isRunning = false;
+      timer.stop();
+    },
+  };
 }
