@@ -14,7 +14,7 @@ import type { Steps } from '../support/turns.ts';
 import type { AllocationLog } from './allocationLog.ts';
 import type { AddressPlace } from './holder.ts';
 import { nodeFiles as files } from './nodeFiles.ts';
-import { claimedNames } from './runAddresses.ts';
+import { claimedNames, claimsStamp } from './runAddresses.ts';
 
 /** The clocks of a file and of a line may differ by this much. */
 const toleranceMs = 50;
@@ -32,16 +32,21 @@ export function* auditSteps(
   log.isInDoubt = false;
   for (const [key, ms] of releasedMs) if (ms < sinceMs - toleranceMs) releasedMs.delete(key);
   const cooldowns = yield* cooldownsSince(place, sinceMs);
-  const claimed = yield* claimedNames(files, place);
+  const stamp = `${held.size} ${yield* claimsStamp(files, place)}`;
+  const isUnchanged = stamp === log.agreedStamp && !isInDoubt && cooldowns.size === 0;
+  log.agreedStamp = stamp;
+  const claimed = isUnchanged ? undefined : yield* claimedNames(files, place);
   const differences: { key: string; logged: string | undefined; line: string }[] = [];
-  for (const key of new Set([...claimed.keys(), ...held.keys()])) {
-    const [at, logged] = [claimed.get(key), held.get(key)?.claim];
+  for (const key of new Set(claimed && [...claimed.keys(), ...held.keys()])) {
+    const [at, logged] = [claimed?.get(key), held.get(key)?.claim];
     if (at && logged && !isInDoubt && !cooldowns.has(key)) continue;
     const address = parseAddressName(key);
     const line =
       at && address
         ? missingLine(place, { ...at, address }, logged)
         : logged && `${Date.now()} ${key} ${logged}`;
+    // An ADD in progress may complete without another change to its block.
+    if (line || !logged) log.agreedStamp = undefined;
     if (line) differences.push({ key, logged, line });
     yield;
   }

@@ -1,7 +1,9 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
+import { prefixOf } from '@hedgerow/core/address';
+import { blockPath } from '@hedgerow/core/claims';
 import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { silent } from '../contract/log.ts';
 import { atOnce } from '../support/turns.ts';
 import { auditSteps } from './allocationAudit.ts';
@@ -66,4 +68,21 @@ test('a cooldown without a logged release is a gap', () => {
   fs.mkdirSync(`${place.boot}/pools/p/resting/10.0.0.9`, { recursive: true });
   atOnce(atOnce(auditSteps(place, log, 0)));
   expect(drain()).toMatchObject([{ cause: 'unreported' }]);
+});
+
+test('an audit reads a block again only after a change', () => {
+  const { drain, place, log } = setUp();
+  const block = blockPath(place, 'p', 'blocks', prefixOf('10.0.0.0/26'));
+  fs.mkdirSync(`${block}/10.0.0.9`, { recursive: true });
+  const audit = () => atOnce(atOnce(auditSteps(place, log, 0)));
+  drain(allocation);
+  audit();
+  const readdir = vi.spyOn(nodeFiles, 'readdir');
+  onTestFinished(() => readdir.mockRestore());
+  audit();
+  expect(readdir).not.toHaveBeenCalledWith(block);
+  fs.rmdirSync(`${block}/10.0.0.9`);
+  audit();
+  expect(readdir).toHaveBeenCalledWith(block);
+  expect(drain()).toMatchObject([{ cause: 'unreported' }, { code: 'released', inferred: true }]);
 });

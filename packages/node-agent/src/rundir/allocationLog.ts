@@ -60,6 +60,8 @@ export class AllocationLog {
   readonly releasedMs: Map<string, number> = new Map();
   /** Set at the start and after a gap: the next audit must compare every holder. */
   isInDoubt = true;
+  /** Identifies the state of the blocks at the last audit, if they agreed with `held`. */
+  agreedStamp: string | undefined;
   readonly #queue: string;
   readonly #log: Log;
   #unsaved: string[] = [];

@@ -138,6 +138,21 @@ export function* claimedNames(
   return claimed;
 }
 
+/** A text that changes with the result of `claimedNames`, and is much cheaper to get. */
+export function* claimsStamp(files: Files, place: RunPlace): Steps<string> {
+  const parts: string[] = [];
+  for (const pool of namesIn(files, poolsPath(place))) {
+    for (const path of areas.map((area) => areaPath(place, pool, area))) {
+      for (const name of namesIn(files, path)) {
+        const stat = files.lstat(`${path}/${name}`);
+        parts.push(typeof stat === 'string' ? stat : `${name} ${stat.nlink} ${stat.mtimeMs}`);
+        yield;
+      }
+    }
+  }
+  return parts.join();
+}
+
 function blocksOf(files: Files, place: RunPlace, durable?: DurableAddresses): readonly PoolBlock[] {
   const all = namesIn(files, poolsPath(place)).flatMap((pool) =>
     namesInAreas(files, (area) => areaPath(place, pool, area))

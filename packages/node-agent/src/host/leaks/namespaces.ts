@@ -42,9 +42,15 @@ export const machineNamespaces: Namespaces = {
   },
 };
 
+/** All namespaces are on this device. Comparing it saves a system call for each. */
+let nsfsDevice: number | undefined;
+
 /** The inode of the namespace that is mounted at a path; undefined if none is. */
 export function inodeOrProblem(path: string): string | Blind | undefined {
   try {
+    const { dev, ino } = statSync(path);
+    nsfsDevice ??= statSync('/proc/self/ns/net', { throwIfNoEntry: false })?.dev;
+    if (dev === nsfsDevice) return String(ino);
     return statfsSync(path).type === nsfs ? String(statSync(path).ino) : undefined;
   } catch (error) {
     const code = codeOf(error);
