@@ -28,7 +28,7 @@ it('new figures on the page reach the README', () => {
 | idle agent in a cluster of 15, resident MB | 77 | 99 | 0.78 |
 `;
   expect(withFigures(readme, changed)).toContain(`
-- An ADD on an empty node takes 1.5 ms (host-local: 2.5 ms).
+- One allocation (a CNI ADD) on a node without containers takes 1.5 ms (host-local: 2.5 ms).
 - 1,000 ADDs at once on a fresh node take at most 1.3 s after their processes have started, and 5 fail in 3 rounds.
 - An idle agent in a cluster of 15 uses 77 MB.
 `);
