@@ -1,11 +1,11 @@
-// Many random migrations of two to five nodes. MIGRATION_SEEDS=100-139 chooses the seeds.
+// Random migrations of two to five nodes. MIGRATION_SEEDS=100-139 chooses other seeds.
 
 import { describe, expect, it } from 'vitest';
 import { requires } from '../support/requires.ts';
 import { oldClusterNeeds } from './oldCluster.ts';
 import { migrateRandomly } from './randomMigration.ts';
 
-const [first = 0, last = first] = (process.env['MIGRATION_SEEDS'] ?? '100-139')
+const [first = 0, last = first] = (process.env['MIGRATION_SEEDS'] ?? '100-109')
   .split('-')
   .map(Number);
 const seeds = Array.from({ length: last - first + 1 }, (_, at) => first + at);

@@ -1,4 +1,4 @@
-// A sample of random migrations. migration.soak.test.ts runs many more.
+// A sample of random migrations. migration.soak.test.ts runs more.
 
 import { describe, expect, it } from 'vitest';
 import { requires } from '../support/requires.ts';
