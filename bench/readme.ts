@@ -26,7 +26,7 @@ function pluginFigures(rows: readonly Row[]): string {
   const lost = burst('failed') + burst('unfinished');
   const failures = lost === 0 ? 'none fails' : `${lost} fail in ${burst('rounds')} rounds`;
   return `- One allocation (a CNI ADD) on a node without containers takes ${add('Hedgerow')} ms (${peers.join(', ')}).
-- ${size} ADDs at once on a fresh node take at most ${(Math.ceil(burst('slowest') / 100) / 10).toFixed(1)} s after their processes have started, and ${failures}.
+- ${size} ADDs at once on a fresh node of a large pool take at most ${(Math.ceil(burst('slowest') / 100) / 10).toFixed(1)} s after their processes have started, and ${failures}.
 `;
 }
 

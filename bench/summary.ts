@@ -27,6 +27,7 @@ ${[peers, agent, scale].map((part) => part(report)).join('\n\n')}
 
 function peers(report: string): string {
   const { text, rows, link, machine } = sourceOf(report, cniTitle);
+  const small = sourceOf(report, 'A burst in a small pool');
   const measured = valuesOf(rows, 'allocator');
   const names = ['Hedgerow', 'host-local', 'whereabouts'].filter((name) => measured.includes(name));
   const line = (title: string, columns: readonly string[], wanted: Row): readonly string[] => [
@@ -41,10 +42,17 @@ function peers(report: string): string {
     ),
     ...valuesOf(rows, 'ADDs at once').flatMap((size) => [
       line(`${size} ADDs at once, slowest success in ms`, ['slowest'], { 'ADDs at once': size }),
-      line('failed / unfinished, in all rounds', ['failed', 'unfinished'], {
+      line('rounds / failed / unfinished', ['rounds', 'failed', 'unfinished'], {
         'ADDs at once': size,
       }),
     ]),
+    [
+      `${quote(small.text, /^(\d+) ADDs/m)} ADDs at once in a small pool, median / slowest ms`,
+      ...names.map((name) => {
+        const row = small.rows.find(({ allocator }) => allocator === name);
+        return row ? `${row['p50']} / ${row['slowest']}` : 'not measured';
+      }),
+    ],
   ];
   const fewest = Math.min(
     ...valuesOf(rows, 'samples').map((cell) => Number.parseInt(cell.replaceAll(',', ''), 10)),
@@ -55,8 +63,8 @@ ${table(['<measure', ...names], lines)}
 
 [Method](${link}): a single call is timed from \`fork\` to exit, and Hedgerow serves it from an open block, without an agent or a cooldown. Slower calls have fewer
 samples, down to ${fewest}. A burst is timed from the moment when all its processes have started. It meets a node that has never allocated, so the agent
-must open blocks meanwhile. Calls that still run after ${quote(text, /still run after (\S+ s)/)} count as unfinished. A burst takes much longer
-[in a small pool](${sourceOf(report, 'A burst in a small pool').link}), whose addresses must come from other nodes.
+must open blocks meanwhile. Calls that still run after ${quote(text, /still run after (\S+ s)/)} count as unfinished. These pools are a /16.
+[The small pool](${small.link}) is a /26, whose addresses must come from ${Number(quote(small.text, /one of (\d+) nodes/)) - 1} other agents on the same machine.
 
 host-local does less: its addresses are unique only on one host. whereabouts has its default settings, and an API server on loopback
 that shares the CPUs. Peers: ${quote(text, /^Peers: (.*)\.$/m)}.
@@ -70,14 +78,15 @@ function agent(report: string): string {
   const lines = rows.map((row) => columns.map((column) => cellOf([row], column)));
   return `## The agent
 
-${table(columns, lines)}
+${table(columns.with(2, 'resident MB, median / maximum'), lines)}
 
 [Method](${link}): a few real agents restart on databases that hold the entries of a cluster of each size. The other members do not
-run, so this is the cost of the replicated set, without that of connections. Figures are medians over the agents; memory also has the maximum.
+run, so this is the cost of the replicated set, without that of connections. Figures are medians over the agents.
 Machine: ${machine}.
 
 The [largest cluster of real agents](${joined.link}) had ${cellOf(joined.rows, 'agents')}, all on one machine (${joined.machine}).
-At the median, a joining agent had its first address ${cellOf(joined.rows, 'first address, s')} s after its start.`;
+At the median, a joining agent had its first address ${cellOf(joined.rows, 'first address, s')} s after its start.
+The README's memory figure comes from [a smaller cluster](${sourceOf(report, 'Start-up and memory').link}).`;
 }
 
 function scale(report: string): string {
@@ -87,7 +96,7 @@ function scale(report: string): string {
     'first address of a joining node, median ms': 'first address, median ms',
     'connections per node, median': 'connections, median',
     'connections per node, maximum': 'connections, maximum',
-    'time to forget a dead node, s': 'forget, s',
+    'time to forget a dead node, before its hold-down, s': 'forget, s',
     'time to converge after a partition, s': 'partition, s',
     'survivors that allocate after 30 % of the nodes fail': 'allocating',
   }).map(([title, column]) => [title, ...sizes.map((nodes) => cellOf(rows, column, { nodes }))]);
@@ -96,7 +105,7 @@ function scale(report: string): string {
 ${table(['<nodes', ...sizes], lines)}
 
 [Method](${link}): the real protocol code runs in virtual time, with a latency of ${quote(text, /latency is (\d+ ms)/)} and no CPU time. Nodes join one after the other, and
-each requests a block at once. The failures follow in turn, with the default heartbeat and reclaim delay.`;
+each requests a block at once. Then the table's failures strike one at a time, with the default heartbeat and reclaim delay.`;
 }
 
 function sourceOf(report: string, title: string): Source {

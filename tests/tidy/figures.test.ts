@@ -29,7 +29,7 @@ it('new figures on the page reach the README', () => {
 `;
   expect(withFigures(readme, changed)).toContain(`
 - One allocation (a CNI ADD) on a node without containers takes 1.5 ms (host-local: 2.5 ms).
-- 1,000 ADDs at once on a fresh node take at most 1.3 s after their processes have started, and 5 fail in 3 rounds.
+- 1,000 ADDs at once on a fresh node of a large pool take at most 1.3 s after their processes have started, and 5 fail in 3 rounds.
 - An idle agent in a cluster of 15 uses 77 MB.
 `);
 });
