@@ -108,4 +108,16 @@ export const census: readonly Regression[] = [
       'a rolled-back owner votes in the register that a census returns to it',
     ],
   },
+  {
+    name: 'acceptedSpaceLeaked',
+    says: 'a census undoes the write in which a member accepted the space of a forgotten donor',
+    patches: [
+      {
+        file: 'cluster/census/contradiction.ts',
+        search: 'if (lost === undefined) continue;',
+        replace: 'continue;',
+      },
+    ],
+    test: ['cluster/census/contradiction.test.ts', 'lacks space which it has accepted'],
+  },
 ];

@@ -8,7 +8,6 @@
  * their registers back first. A census that ended early is simply done again.
  */
 
-import { overlaps, prefixOf } from '../../address/index.ts';
 import { sha256Hex, utf8 } from '../../crypto/bytes.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { notForgotten } from '../../diagnostics/index.ts';
@@ -23,7 +22,7 @@ import {
   type Stuck,
 } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import type { CensusAnswer, CensusOf, Input, Piece } from '../contract/index.ts';
+import type { CensusAnswer, CensusOf, Input } from '../contract/index.ts';
 import { isPublishing, knownDurable, publishProof } from '../guarding/index.ts';
 import { isInReach, isOwnSealed } from '../members/index.ts';
 import { reportEnd } from '../recovery/index.ts';
@@ -40,6 +39,7 @@ import {
 } from '../state/index.ts';
 import { isChangeOnItsWay, isOnItsWay } from '../writes/index.ts';
 import { publishAdditions } from './additions.ts';
+import { contradiction } from './contradiction.ts';
 import { inheritFrom } from './inheritance.ts';
 import {
   countedMembers,
@@ -212,7 +212,7 @@ function giveBack(turn: Turn, census: Census): void {
   const overrides = missing.flatMap((each) => consentOf(turn, census, each) ?? []);
   // One that has moved to other guardians meanwhile is stuck no more, and consents to nothing: what it decides there would be lost.
   if (overrides.length < missing.length) return startRound(census, []);
-  const found = contradiction(census.stuck, census.answers);
+  const found = contradiction(env.replica.view, census.stuck, census.answers);
   sliceOf(state, 'census').censuses.contradicted = found?.member;
   if (found !== undefined) return fail(turn, census, found.problem);
   for (const override of overrides) {
@@ -272,52 +272,6 @@ export function censusWakeMs({ censuses }: NodeState): number {
   const census = censuses.taken;
   if (census === undefined || census.inherits !== undefined) return Number.POSITIVE_INFINITY;
   return Math.min(census.nextAtMs, census.deadlineMs);
-}
-
-// What speaks against giving registers back to owners that lost their guardians.
-
-/**
- * The first thing that two answers do not agree on, in words. An owner knows what its register decided but for its
- * last write; others may have read that and acted on it before the guardians were lost.
- */
-function contradiction(
-  stuck: readonly Stuck[],
-  answers: ReadonlyMap<MemberId, CensusAnswer>,
-): { readonly member: MemberId; readonly problem: string } | undefined {
-  for (const { member } of stuck) {
-    const own = answers.get(member);
-    if (own === undefined) continue;
-    for (const [other, answer] of answers) {
-      if (other === member) continue;
-      const problem = between(member, own, other, answer);
-      if (problem !== undefined) return { member, problem };
-    }
-  }
-  return undefined;
-}
-
-function between(
-  member: MemberId,
-  own: CensusAnswer,
-  other: MemberId,
-  answer: CensusAnswer,
-): string | undefined {
-  const theirs = answer.dealings.find((each) => each.member === member);
-  const ours = own.dealings.find((each) => each.member === other);
-  const isAhead =
-    (theirs?.taken ?? 0) > (ours?.out ?? 0) || (theirs?.given ?? 0) > (ours?.taken ?? 0);
-  const advice = `its register has lost its quorum and cannot be recovered: stop ${member} and forget it with \`unsafe\` as well`;
-  if (isAhead)
-    return `${other} has recorded grants from or to ${member} that are missing from that member's own state; ${advice}`;
-  const leaving = answer.leaving.filter(({ to }) => to !== member);
-  const both = own.held.find((each) =>
-    [...answer.held, ...leaving].some((piece) => meet(each, piece)),
-  );
-  return both && `both ${member} and ${other} own ${both.prefix} of pool ${both.pool}; ${advice}`;
-}
-
-function meet(one: Piece, other: Piece): boolean {
-  return one.pool === other.pool && overlaps(prefixOf(one.prefix), prefixOf(other.prefix));
 }
 
 // What turns up later of a member that was given up. Example: a grant to it was still in the register of another
