@@ -120,4 +120,16 @@ export const census: readonly Regression[] = [
     ],
     test: ['cluster/census/contradiction.test.ts', 'lacks space which it has accepted'],
   },
+  {
+    name: 'remainderLeaked',
+    says: 'a member that gets its register back drops a whole holding of which it had granted a part',
+    patches: [
+      {
+        file: 'cluster/register/givenBack.ts',
+        search: 'remainderOf(view, estate.member, each)',
+        replace: 'each',
+      },
+    ],
+    test: ['cluster/register/givenBack.test.ts', 'holding that was granted in part'],
+  },
 ];

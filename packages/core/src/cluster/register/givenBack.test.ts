@@ -110,6 +110,14 @@ describe('a register that a census gives back', () => {
     expect(node.holds).not.toContain('10.0.0.128/25 reserve');
   });
 
+  it('keeps the remainder of a holding that was granted in part', () => {
+    const node = left();
+    node.learns(granted('10.0.0.128/26', 'z'));
+    node.learns(givenBack('a', 2, 'b'));
+    expect(node.holds).toContain('10.0.0.192/26 reserve');
+    expect(node.holds.join()).not.toContain('10.0.0.128/');
+  });
+
   it('keeps what this node took and had not published yet, though the set shows it with its giver', () => {
     const holdings = [pieceOf(granted('10.0.4.0/26', 'b'))];
     const node = new TestNode({ member: 'b', past: { guardians: setOf(2, 'c', 'd'), holdings } });

@@ -7,6 +7,7 @@
  * Space that the view gives to others by now is let go: they took it over while this node was silent.
  */
 
+import { covers, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import {
   type Estate,
@@ -101,13 +102,23 @@ function takeBack(turn: Turn, set: GuardianSet): void {
  * The estate without what others took over. A record of this node that is not in the set yet is no reason to let go.
  */
 function ours(view: OwnershipView, estate: Estate): Estate {
-  const holdings = estate.holdings.filter(({ pool, prefix, record }) => {
+  const parts = estate.holdings.flatMap((each) => remainderOf(view, estate.member, each));
+  const holdings = parts.filter(({ pool, prefix, record }) => {
     const status = view.status(record);
     if (status !== 'active' && status !== 'dominated') return true;
     return view.lookup(pool, prefix)?.owner === estate.member;
   });
   const current = holdings.map((each) => asCoalesced(view, estate.member, each));
   return { ...estate, holdings: normalise(current) };
+}
+
+/** A write that this node never stored may have granted only a part of a holding. */
+function remainderOf(view: OwnershipView, member: MemberId, holding: Holding): readonly Holding[] {
+  const { pool, prefix, record } = holding;
+  if (view.status(record) !== 'active' || view.lookup(pool, prefix) !== undefined) return [holding];
+  return [...view.ownedBy(member)]
+    .filter((each) => each.record === record && covers(prefixOf(prefix), prefixOf(each.prefix)))
+    .map((each) => ({ ...holding, prefix: each.prefix }));
 }
 
 /** A guardian may have published a `coalesce` that this node did not know to be decided. A grant from the earlier record would contradict it. */
