@@ -57,13 +57,18 @@ function allPhases(): readonly Phase[] {
     .filter((name) => !isReseeded(name))
     .map((name): Part => ({ name, command: 'vitest', args: ['run', name] }));
   const computing = files.filter(({ name }) => /^tests\/(sim|model)\//.test(name));
+  const busy = files.filter(({ name }) =>
+    /^tests\/system\/(checkpoints|choice|crash)\./.test(name),
+  );
   return [
     {
       width: Math.min(8, availableParallelism()),
       parts: [properties, ...computing, ...mutantParts()],
     },
     // These spend much of their time waiting for agents.
-    { width: 4, parts: files.filter((file) => !computing.includes(file)) },
+    { width: 4, parts: files.filter((file) => ![...computing, ...busy].includes(file)) },
+    // Each runs enough agents to use two cores.
+    { width: 1, parts: busy },
     // It measures latencies, so it runs alone.
     { width: 1, parts: [program('redteam', 'tests/redteam/main.ts', '--check')] },
   ];

@@ -74,6 +74,12 @@ it('a node that knows none of the running members waits for its operator', patie
   await cluster.stop('cedar');
   for (const name of ['elm', 'fir']) await cluster.join(name);
   await cluster.untilGuarded();
+  // If birch stopped during a vote, that base would need cedar for its quorum: a stated limit.
+  await cluster.advance(1);
+  await until('no checkpoint is due', () => {
+    const { entries = 0, dueAt = 0 } = birch.status().checkpoint ?? {};
+    return entries < dueAt;
+  });
   await cluster.stop('birch');
   await cluster.forget(birch.member);
   await cluster.advance(2);
