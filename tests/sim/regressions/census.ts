@@ -132,4 +132,40 @@ export const census: readonly Regression[] = [
     ],
     test: ['cluster/register/givenBack.test.ts', 'holding that was granted in part'],
   },
+  {
+    name: 'lostEpochUnanswered',
+    says: 'a guardian that lost an epoch ignores its seed, so the owner never starts or answers a census',
+    patches: [
+      {
+        file: 'cluster/guarding/acceptors.ts',
+        search: "return refuse(turn, from, ask, 'abstains');",
+        replace: 'return;',
+      },
+    ],
+    test: ['cluster/guarding/acceptors.test.ts', 'an epoch that it has lost'],
+  },
+  {
+    name: 'takeBackUnfinished',
+    says: 'a published take-back is never completed once the recipient is retired',
+    patches: [
+      {
+        file: 'cluster/recovery/endGrants.ts',
+        search: 'if (!isForgottenThere(turn, member, entry)) return false;',
+        replace: 'return false;',
+      },
+    ],
+    test: ['cluster/recovery/endGrants.test.ts', 'completes a take-back'],
+  },
+  {
+    name: 'heldGrantUnpublished',
+    says: 'space stays listed under a force-forgotten donor because its holder lacks the record',
+    patches: [
+      {
+        file: 'cluster/census/witness.ts',
+        search: 'for (const owner of owners) publishAccepted(turn, owner);',
+        replace: '',
+      },
+    ],
+    test: ['cluster/census/witness.test.ts', 'publishes a grant that it holds'],
+  },
 ];

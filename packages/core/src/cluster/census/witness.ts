@@ -8,6 +8,7 @@
 import { encode } from 'cborg';
 import { sha256Hex } from '../../crypto/bytes.ts';
 import type { MemberId } from '../../crypto/types.ts';
+import { recordId } from '../../entries/names.ts';
 import { acknowledgedCounter, heldPrefixes, isShut } from '../../estate/index.ts';
 import { isStuckSigned, signConsent } from '../../register/index.ts';
 import {
@@ -19,7 +20,7 @@ import {
 } from '../contract/index.ts';
 import { feed, latestKept } from '../guarding/index.ts';
 import { isReachable, knownMembers } from '../members/index.ts';
-import { dropRecovery } from '../recovery/index.ts';
+import { dropRecovery, ensureInSet } from '../recovery/index.ts';
 import { isStuck, ownStuck } from '../register/index.ts';
 import {
   type Counting,
@@ -93,12 +94,26 @@ export function countDue(turn: Turn): CensusAnswer | undefined {
     dropRecovery(turn, member);
   }
   if (!fenceAll(turn, counting)) return undefined;
+  for (const owner of owners) publishAccepted(turn, owner);
   if (isOnItsWay(state, ({ kind }) => kind === 'publish' || kind === 'republish')) return undefined;
   const isLost = isStuck(turn, owners);
   if (!isLost && (!state.booted || !shutOut(turn, owners))) return undefined;
   sliceOf(state, 'census').censuses.answered = { ...counting, isAnswered: true };
   const counted = count(turn, counting.of, !isLost);
   return answer(turn, counting.from, isLost ? { ...counted, ...ownWord(turn, stuck) } : counted);
+}
+
+/**
+ * A node that stops while it accepts a grant may hold the space without the record, and relies on the donor to send that again. If it
+ * is the donor's guardian, its copy of the donor's register is the last source.
+ */
+function publishAccepted(turn: Turn, donor: MemberId): void {
+  const outbox = latestKept(turn.state, donor)?.record.accepted?.cell.value.outbox ?? [];
+  const { holdings } = estateOf(turn.state);
+  for (const { record } of outbox) {
+    const id = recordId(record.body);
+    if (holdings.some((each) => each.record === id)) ensureInSet(turn, record);
+  }
 }
 
 /** What this node says of itself when it is stuck; that it goes on alone, once all others have heard so. */

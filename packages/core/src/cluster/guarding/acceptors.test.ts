@@ -33,6 +33,14 @@ describe('a guardian that is asked about a register', () => {
     expect(asked(node, prepare)).toEqual(['x: refused unseeded']);
   });
 
+  it('abstains when it is seeded for an epoch that it has lost', () => {
+    const stop = { version: 1, mark: '', value: node.estate, next: setOf(2, 'g', 'h', 'x') };
+    const seed = { from: setOf(1, 'x'), stop, ballot, votes: [] };
+    expect(asked(node, { type: 'seed', owner: 'x', epoch: 2, seed })).toEqual([
+      'x: refused abstains',
+    ]);
+  });
+
   it('keeps it from now on when its owner asks that, and says so once that is stored', () => {
     node.isDiskSlow = true;
     expect(asked(node, enlist(setOf(2, 'g', 'h', 'x')))).toEqual(['persistAcceptor']);

@@ -87,6 +87,8 @@ export function keptNow({ state, env }: Turn, owner: MemberId): Kept | undefined
 export function onAsk(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): void {
   const key = keptKey(ask.owner, ask.epoch);
   const kept = turn.state.acceptors.get(key);
+  // Every guardian enlists before a seed exists, so this store has lost or dropped the epoch, and may have voted in it.
+  if (kept === undefined && ask.type === 'seed') return refuse(turn, from, ask, 'abstains');
   if (kept === undefined && !enlist(turn, from, ask)) return refuse(turn, from, ask, 'unseeded');
   if (kept && !isProposer(turn, from, ask, kept)) return refuse(turn, from, ask, 'invalid');
   if (kept && isOutOfPlace(turn, from, ask, kept)) return;
@@ -193,9 +195,9 @@ function refuse(
   turn: Turn,
   from: MemberId,
   { owner, epoch, ...ask }: Ask<Estate, Change>,
-  because: 'unseeded' | 'heard' | 'invalid',
+  because: 'unseeded' | 'abstains' | 'heard' | 'invalid',
 ): void {
-  if (ask.type !== 'prepare' && ask.type !== 'accept') return;
+  if (ask.type !== 'prepare' && ask.type !== 'accept' && ask.type !== 'seed') return;
   const { member, store } = turn.state;
   const answer: Answer<Estate> = {
     owner,
@@ -203,7 +205,7 @@ function refuse(
     guardian: { member, store },
     type: 'refused',
     of: ask.type,
-    ballot: ask.ballot,
+    ballot: ask.type === 'seed' ? seedBallot : ask.ballot,
     because,
     promised: seedBallot,
   };

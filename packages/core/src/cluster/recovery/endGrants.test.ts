@@ -72,6 +72,23 @@ it('takes back what it had not accepted', () => {
   });
 });
 
+it('completes a take-back whose record is in force, without the register of the recipient', () => {
+  const turn = turnWith([...entries], 0);
+  const { view } = turn.env.replica;
+  endGrantToGone(turn, estate, entries[0], as);
+  const [{ body }] = turn.state.queue[0].entries;
+  turn.state.endedRegisters.set(gone, { in: {}, floor: 1, certificate: Uint8Array.of(1) });
+  vi.spyOn(view, 'status').mockReturnValue('active');
+  const shown = { ...body, record: recordId(body), disputed: false };
+  const endWith = (piece) => {
+    vi.spyOn(view, 'lookup').mockReturnValue(piece);
+    return [canEndGrant(turn, estate, entries[0]), endGrantToGone(turn, estate, entries[0], as)];
+  };
+  expect(endWith(shown)).toMatchObject([true, { kind: 'takeBack', counter: 1, record: { body } }]);
+  expect(endWith({ ...shown, disputed: true })).toEqual([false, undefined]);
+  expect(endWith({ ...shown, record: '1'.repeat(64) })).toEqual([false, undefined]);
+});
+
 it("takes back nothing below the floor of the recipient's register", () => {
   const below = (told: readonly OutboxEntry[]): Turn => {
     const turn = turnWith(told, 0);

@@ -6,7 +6,7 @@
  *  2. B's register ended without X: X is taken back. Did A's register end too, then X goes on to this node.
  *  3. Nobody knows yet how far B had accepted: a case is opened that looks it up.
  *  4. The grant lies below the floor of B's register, or B is retired and its register is deleted: the grant is dropped if the set shows
- *     it as accepted. Otherwise it stays, and is never taken back.
+ *     it as accepted, and taken back if the set has its take-back record already. Otherwise it stays.
  *
  * Guarantee: nothing leaves an outbox before it is in the set.
  */
@@ -43,6 +43,7 @@ export function endGrants(turn: Turn, estate: Estate, withVotes: WithVotes): Nex
 export function canEndGrant(turn: Turn, estate: Estate, entry: OutboxEntry): boolean {
   const { member, sealed } = estate;
   const { to, counter } = entry;
+  if (isShownTakenBack(turn, estate, entry)) return !(sealed && isOwnSealed(turn));
   if (isForgottenThere(turn, member, entry)) return isShownAccepted(turn, estate, entry);
   const accepted = turn.state.accepted.get(to)?.[member] ?? 0;
   if (counter <= accepted) return true;
@@ -70,6 +71,14 @@ function isShownAccepted(turn: Turn, estate: Estate, { to, counter }: OutboxEntr
     });
 }
 
+/** True if the take-back record of this grant is in force: its writer stopped between publishing it and writing the register. */
+function isShownTakenBack(turn: Turn, { member }: Estate, entry: OutboxEntry): boolean {
+  if (!isForgottenThere(turn, member, entry)) return false;
+  const { body } = entry.record;
+  const shown = turn.env.replica.view.lookup(body.pool, body.prefix);
+  return shown?.record === recordId(successorOf(body, member, 'take-back')) && !shown.disputed;
+}
+
 /**
  * The change that ends one grant to a member that is silent or gone. Undefined while it is not known how far that
  * member had accepted, or while a record that proves it is not in the set yet.
@@ -82,6 +91,7 @@ export function endGrantToGone(
 ): Change | undefined {
   const { state, env } = turn;
   const { to, counter } = entry;
+  if (isShownTakenBack(turn, estate, entry)) return takeBack(turn, estate, entry, withVotes);
   if (isForgottenThere(turn, estate.member, entry))
     return isShownAccepted(turn, estate, entry) ? { kind: 'acknowledged', to, counter } : undefined;
   if (env.replica.registers.isOverridden(to)) {
@@ -96,12 +106,25 @@ export function endGrantToGone(
     startRecovery(turn, to, 'lookUp');
     return undefined;
   }
+  return takeBack(turn, estate, entry, withVotes, ended.certificate);
+}
+
+/** Case 2. The certificate proves the end of the recipient's register; a record that is in force needs none. */
+function takeBack(
+  turn: Turn,
+  estate: Estate,
+  entry: OutboxEntry,
+  withVotes: WithVotes,
+  certificate?: Uint8Array,
+): Change | undefined {
+  const { state, env } = turn;
+  const { to, counter } = entry;
   // What comes back to a register that has ended goes on to this node, which takes nothing any more: others see to it.
   if (estate.sealed && isOwnSealed(turn)) return undefined;
   if (!ensureInSet(turn, withVotes(entry.record))) return undefined;
   const { body } = entry.record;
   const back = signRecord(env.signer, successorOf(body, estate.member, 'take-back'));
-  const record = { ...back, certificate: ended.certificate };
+  const record = { ...back, ...(certificate && { certificate }) };
   if (!ensureInSet(turn, record)) return undefined;
   if (!estate.sealed) return { kind: 'takeBack', to, counter, record };
   const onward = {

@@ -9,6 +9,7 @@ export { errandsDue, onErrandDone } from './errands.ts';
 export { hearers } from './forgetProblems.ts';
 export { handOut, onHandOut } from './handOut.ts';
 export { forgetsMayWork, onErrand, reportEnd } from './serving.ts';
+export { ensureInSet } from './takeIn.ts';
 export { unpublishedDue } from './unpublished.ts';
 export { onCollect, onForget, watchKept } from './watchKept.ts';
 export { onRecoveryAnswer, recoveriesDue } from './work.ts';

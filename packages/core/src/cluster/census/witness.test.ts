@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { fakeSigner } from '../../crypto/index.ts';
+import { recordId, signRecord } from '../../entries/names.ts';
+import { grantBody } from '../../estate/index.ts';
+import { setOf } from '../../register/fixtures.ts';
+import { takeUp } from '../guarding/index.ts';
+import { founder } from '../reducer/testEntries.ts';
+import { running } from '../reducer/testNode.ts';
+import { countDue } from './witness.ts';
+
+it('publishes a grant that it holds from its copy of the donor, and no other grant', () => {
+  const donor = running().estate;
+  const turn = running({ member: 'b' }).turn();
+  const { state } = turn;
+  const reserve = donor.holdings.find(({ use }) => use === 'reserve');
+  const body = grantBody(donor, state.network, reserve.pool, reserve.prefix, 'b');
+  const outbox = [body, { ...body, version: body.version + 1 }].map((each, at) => ({
+    to: 'b',
+    counter: at + 1,
+    record: signRecord(fakeSigner(founder), each),
+  }));
+  const accepted = { cell: { value: { ...donor, outbox } } };
+  takeUp(state, { owner: founder, set: setOf(2, 'b'), accepted, abstains: 'census' });
+  const { value } = state.register;
+  const holdings = [{ ...reserve, version: body.version, record: recordId(body) }];
+  state.register.value = { ...value, estate: { ...value.estate, holdings } };
+  state.censuses.answered = { from: 'c', of: { owners: [founder], stuck: [] }, isAnswered: false };
+  countDue(turn);
+  expect(state.queue).toEqual([{ kind: 'publish', entries: [outbox[0].record] }]);
+});
