@@ -22,8 +22,18 @@ function blocksOf(page: Page): readonly Block[] {
 }
 
 /** The commands below the paragraph that begins so. */
-export function commandsAfter(page: Page, start: string): readonly string[] {
+function commandsAfter(page: Page, start: string): readonly string[] {
   const found = blocksOf(page).find(({ before }) => before.startsWith(start));
   if (found === undefined) throw new Error(`docs/${page} has no commands after "${start}"`);
   return found.commands;
 }
+
+/** The blocks that the package tests type. */
+export const typed = {
+  first: commandsAfter('how-to/install.md', 'On the first machine:'),
+  others: commandsAfter('how-to/install.md', 'On every other machine'),
+  look: commandsAfter('how-to/install.md', 'Then, on any of them:'),
+  archive: commandsAfter('how-to/install.md', '## Any other Linux'),
+  upgrade: commandsAfter('how-to/upgrade.md', '[Build the new package]'),
+  remove: commandsAfter('how-to/upgrade.md', '## Remove'),
+};

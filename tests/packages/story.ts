@@ -5,17 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { addressOf, callCni } from '../support/cni.ts';
 import type { Machine } from './machine.ts';
-import { commandsAfter } from './page.ts';
-
-/** The blocks of commands that are typed here, by the beginning of the paragraph before each. */
-const typed = {
-  first: 'On the first machine:',
-  others: 'On every other machine',
-  look: 'Then, on any of them:',
-  archive: '## Any other Linux',
-  upgrade: 'Upgrade one node at a time',
-  remove: '## Remove',
-} as const;
+import { typed } from './page.ts';
 
 /** Where systemd finds what a boot starts. */
 const wanted = 'etc/systemd/system/multi-user.target.wants';
@@ -23,16 +13,16 @@ const units = 'lib/systemd/system/hedgerow.service';
 
 /** Both machines become members of one cluster, whose containers get different addresses. */
 export async function install(debian: Machine, other: Machine): Promise<void> {
-  const token = await typeAll(debian, commandsAfter('how-to/install.md', typed.first));
-  await typeAll(other, commandsAfter('how-to/install.md', typed.archive));
-  const [, ...further] = commandsAfter('how-to/install.md', typed.others);
+  const token = await typeAll(debian, typed.first);
+  await typeAll(other, typed.archive);
+  const [, ...further] = typed.others;
   await typeAll(other, further, token);
   // Only a machine with systemd can have it started at each boot.
   const [helper, link] = ['usr/bin/deb-systemd-helper', `${wanted}/hedgerow.service`].map((path) =>
     lstatSync(join(debian.root, path), { throwIfNoEntry: false }),
   );
   expect(link === undefined).toBe(helper === undefined);
-  const [status = '', members = ''] = commandsAfter('how-to/install.md', typed.look);
+  const [status = '', members = ''] = typed.look;
   expect((await debian.type(status)).stdout).toContain('ready');
   expect((await other.type(members)).stdout.match(/12D3KooW/g)?.length).toBeGreaterThanOrEqual(2);
   expect((await debian.type('/usr/lib/netavark/hedgerow info')).stdout).toContain('api_version');
@@ -47,10 +37,10 @@ export async function install(debian: Machine, other: Machine): Promise<void> {
 export async function upgradeAndRemove(debian: Machine): Promise<void> {
   const options = join(debian.root, 'etc/hedgerow/config.yaml');
   writeFileSync(options, `${readFileSync(options, 'utf8')}name: alder\n`);
-  await typeAll(debian, commandsAfter('how-to/upgrade.md', typed.upgrade));
+  await typeAll(debian, typed.upgrade);
   expect(readFileSync(options, 'utf8')).toContain('\nname: alder\n');
   expect((await call(debian, '/opt/cni/bin/hedgerow-ipam', 'DEL')).ok).toBe(true);
-  const [leave = '', purge = ''] = commandsAfter('how-to/upgrade.md', typed.remove);
+  const [leave = '', purge = ''] = typed.remove;
   expect((await debian.type(leave)).stdout).toContain('This node has left');
   expect(await debian.untilEnded()).toBe(0);
   const { stdout, stderr } = await debian.type(purge);

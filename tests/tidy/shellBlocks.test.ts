@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { typed } from '../packages/page.ts';
 import { allBlocks, blocksIn, commandsOf, type FencedBlock } from './fencedBlocks.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -58,4 +59,8 @@ it.each([
   expect(blocksIn('docs/getting-started.md', text).map(problemOf)).toEqual([
     problem === undefined ? undefined : expect.stringContaining(problem),
   ]);
+});
+
+it.each(Object.entries(typed))('the package tests find their commands: %s', (_, commands) => {
+  expect(commands.join('\n')).toContain('hedgerow');
 });
