@@ -38,3 +38,19 @@ it('an agent that stays busy is left alone for nine minutes, and not for eleven'
   expect(usedMb()).toBeLessThan(before - 30);
   await tidying.close();
 });
+
+it('an idle agent whose heap grows by half waits ten minutes for its next collection', async () => {
+  let bytes = 100;
+  const tidying = tidyMemory(
+    () => 0,
+    () => bytes,
+  );
+  vi.advanceTimersByTime(20_000);
+  bytes = 150;
+  const before = litter();
+  vi.advanceTimersByTime(9 * 60_000);
+  expect(usedMb()).toBeGreaterThan(before - 30);
+  vi.advanceTimersByTime(2 * 60_000);
+  expect(usedMb()).toBeLessThan(before - 30);
+  await tidying.close();
+});

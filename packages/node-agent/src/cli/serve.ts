@@ -103,6 +103,8 @@ async function serveMap(
 const lookMs = 20_000;
 /** Since the last time so much must have come: an agent at rest makes nothing that lasts. */
 const growth = 1.2;
+/** Heartbeats and leak checks reach that within minutes, and a collection costs about 200 ms. Without sustained work, this applies for `mostLooks`. */
+const idleGrowth = 2;
 /** An agent that used more of a processor since the last look is still busy: it would compile anew what it needs, and fill memory again. */
 const busyShare = 0.01;
 /** One that is always busy is tidied at one of so many looks. */
@@ -112,18 +114,22 @@ const mostLooks = 30;
 const thoroughly = { type: 'major', execution: 'sync', flavor: 'last-resort' } as const;
 
 /** Looks three times a minute, until it is closed. `cpuMs`: what this process has used so far. */
-export function tidyMemory(cpuMs: () => number = usedCpuMs): { close(): Promise<void> } {
+export function tidyMemory(
+  cpuMs: () => number = usedCpuMs,
+  usedBytes: () => number = usedHeapBytes,
+): { close(): Promise<void> } {
   let collect: Collect | undefined;
   // A start leaves garbage as well, the more the larger the set is.
   let leftBytes = 0;
-  let [lastMs, busyLooks] = [cpuMs(), 0];
+  let [lastMs, busyLooks, waitLooks] = [cpuMs(), 0, 0];
   const timer = setInterval(() => {
     const isBusy = cpuMs() - lastMs > busyShare * lookMs;
     busyLooks = isBusy ? (busyLooks + 1) % mostLooks : 0;
-    if (busyLooks === 0 && usedBytes() >= growth * leftBytes) {
+    waitLooks = busyLooks > 1 ? 0 : waitLooks - 1;
+    if (busyLooks === 0 && usedBytes() >= (waitLooks > 0 ? idleGrowth : growth) * leftBytes) {
       collect ??= exposeCollector();
       collect(thoroughly);
-      leftBytes = usedBytes();
+      [leftBytes, waitLooks] = [usedBytes(), mostLooks];
     }
     lastMs = cpuMs();
   }, lookMs).unref();
@@ -140,7 +146,7 @@ function exposeCollector(): Collect {
   return collect;
 }
 
-function usedBytes(): number {
+function usedHeapBytes(): number {
   return getHeapStatistics().used_heap_size;
 }
 
