@@ -1,17 +1,29 @@
 // A copy of the register code with a fault patched in.
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Code } from './code.ts';
 import type { Mutant } from './mutants.ts';
 
 /** The code with the fault in it, run by `use`; the copy is gone afterwards. */
 export async function withMutant<T>(mutant: Mutant, use: (code: Code) => T): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), 'hedgerow-mutant-'));
+  const home = mkdtempSync(join(tmpdir(), 'hedgerow-mutant-'));
+  const folder = join(home, 'register');
   try {
     const source = new URL('../../../packages/core/src/register', import.meta.url);
     cpSync(source, folder, { recursive: true });
+    // The copy imports the rest of core from its original place.
+    for (const name of readdirSync(new URL('.', source)))
+      if (name !== 'register') symlinkSync(fileURLToPath(new URL(name, source)), join(home, name));
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     for (const [file, from, to] of mutant.edits) {
       const path = join(folder, file);
@@ -23,6 +35,6 @@ export async function withMutant<T>(mutant: Mutant, use: (code: Code) => T): Pro
       import(/* @vite-ignore */ pathToFileURL(join(folder, file)).href);
     return use({ ...(await load('acceptor.ts')), ...(await load('proposer.ts')) });
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(home, { recursive: true });
   }
 }
