@@ -1,5 +1,5 @@
 // What held addresses cost the agent: CPU time and the longest turn of its event loop, beside release 0.1.2. Run with
-//   npm run bench -- --only held [--held 1000,10000] [--idle 60] [--write]
+//   npm run bench -- --only held [--held 1000,10000] [--idle 180] [--write]
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import { buildOfVersion } from './releases.ts';
 const { values } = parseArgs({
   options: {
     held: { type: 'string', default: '1000,10000' },
-    idle: { type: 'string', default: '60' },
+    idle: { type: 'string', default: '180' },
     write: { type: 'boolean', default: false },
   },
 });
@@ -61,6 +61,8 @@ async function measure(start: () => Promise<Subject>): Promise<ReadonlyMap<strin
     const turnMs = Math.max(...all.map((each) => each.turnMs));
     rows.set(name, { cpuMs: median(all.map((each) => each.cpuMs)), turnMs });
   }
+  await sleep(60_000);
+  rows.set('the next minute, with the collection of their garbage', await subject.read());
   await sleep(Number(values.idle) * 1000);
   rows.set(`idle for ${values.idle} s`, await subject.read());
   await subject.endHalf();

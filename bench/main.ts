@@ -74,6 +74,7 @@ const parts: Readonly<Record<string, Part>> = {
     file: 'weight.ts',
     what: 'start-up CPU and idle cost beside 0.1.2: four minutes',
   },
+  floor: { file: 'floor.ts', what: "the share of Hedgerow's own code in a start: two minutes" },
   bytes: { file: 'bytes.ts', what: 'bytes of a register: seconds' },
 };
 
@@ -87,7 +88,7 @@ ${names.map((name) => `              ${name.padEnd(11)}${parts[name]?.what}`).jo
 Options of cni: --whereabouts PATH (of its executable; adds it, on a real API server), --quick (a short run),
                 --reuse (reports the samples of the last run again)
 Options of small: --whereabouts PATH
-Options of held: --held 1000,10000, --idle 60
+Options of held: --held 1000,10000, --idle 180
 Options of cluster: --nodes 3,10,20,50, --idle 60, --quick
 Options of members: --nodes 50,1000,5000, --idle 60
 Options of crowd: --nodes 10,50,100,300, --links 1,50, --troubles 300
