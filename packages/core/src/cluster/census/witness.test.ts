@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { assert, expect, it } from 'vitest';
 import { fakeSigner } from '../../crypto/index.ts';
 import { recordId, signRecord } from '../../entries/names.ts';
 import { grantBody } from '../../estate/index.ts';
@@ -13,6 +13,7 @@ it('publishes a grant that it holds from its copy of the donor, and no other gra
   const turn = running({ member: 'b' }).turn();
   const { state } = turn;
   const reserve = donor.holdings.find(({ use }) => use === 'reserve');
+  assert(reserve);
   const body = grantBody(donor, state.network, reserve.pool, reserve.prefix, 'b');
   const outbox = [body, { ...body, version: body.version + 1 }].map((each, at) => ({
     to: 'b',
@@ -20,11 +21,12 @@ it('publishes a grant that it holds from its copy of the donor, and no other gra
     record: signRecord(fakeSigner(founder), each),
   }));
   const accepted = { cell: { value: { ...donor, outbox } } };
-  takeUp(state, { owner: founder, set: setOf(2, 'b'), accepted, abstains: 'census' });
+  const kept = { owner: founder, set: setOf(2, 'b'), accepted, abstains: 'census' };
+  takeUp(state, kept as never);
   const { value } = state.register;
   const holdings = [{ ...reserve, version: body.version, record: recordId(body) }];
-  state.register.value = { ...value, estate: { ...value.estate, holdings } };
-  state.censuses.answered = { from: 'c', of: { owners: [founder], stuck: [] }, isAnswered: false };
+  Object.assign(state.register, { value: { ...value, estate: { ...value.estate, holdings } } });
+  Object.assign(state.censuses, { answered: { from: 'c', of: { owners: [founder], stuck: [] } } });
   countDue(turn);
-  expect(state.queue).toEqual([{ kind: 'publish', entries: [outbox[0].record] }]);
+  expect(state.queue).toEqual([{ kind: 'publish', entries: [outbox[0]?.record] }]);
 });

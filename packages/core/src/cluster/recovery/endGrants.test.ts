@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { assert, describe, expect, it, vi } from 'vitest';
 import { fakeSigner, fakeVerify } from '../../crypto/index.ts';
 import { recordId, signRecord } from '../../entries/names.ts';
 import type { RecordBody, SignedRecord } from '../../entries/types.ts';
@@ -76,11 +76,17 @@ it('completes a take-back whose record is in force, without the register of the 
   const turn = turnWith([...entries], 0);
   const { view } = turn.env.replica;
   endGrantToGone(turn, estate, entries[0], as);
-  const [{ body }] = turn.state.queue[0].entries;
-  turn.state.endedRegisters.set(gone, { in: {}, floor: 1, certificate: Uint8Array.of(1) });
+  const [intent] = turn.state.queue;
+  assert(intent?.kind === 'publish');
+  const { body } = intent.entries[0] as SignedRecord;
+  sliceOf(turn.state, 'recovery').endedRegisters.set(gone, {
+    in: {},
+    floor: 1,
+    certificate: Uint8Array.of(1),
+  });
   vi.spyOn(view, 'status').mockReturnValue('active');
   const shown = { ...body, record: recordId(body), disputed: false };
-  const endWith = (piece) => {
+  const endWith = (piece: typeof shown) => {
     vi.spyOn(view, 'lookup').mockReturnValue(piece);
     return [canEndGrant(turn, estate, entries[0]), endGrantToGone(turn, estate, entries[0], as)];
   };
