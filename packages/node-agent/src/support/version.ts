@@ -1,2 +1,2 @@
 /** The version of this program, as `hedgerow --version` prints it: that of the package (a test holds it there). */
-export const version = '0.1.0';
+export const version = '0.2.0';
