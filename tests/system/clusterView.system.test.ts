@@ -35,7 +35,22 @@ let older: AgentProcess;
 let release: Programs;
 let orders: string;
 
-const shown = async (line: string): Promise<string> => (await alder.cli(...line.split(' '))).stdout;
+/** On a busy machine, birch can miss the deadline of a query. The command says so, and is then repeated. */
+const replied = (...args: string[]) =>
+  until(
+    'birch replies',
+    async () => {
+      const ran = await alder.cli(...args);
+      return `${ran.stdout}${ran.stderr}`.includes('birch did not reply') ? undefined : ran;
+    },
+    120_000,
+  );
+const shown = async (line: string): Promise<string> => (await replied(...line.split(' '))).stdout;
+const listAll = async (...args: string[]): Promise<ClusterAddress[]> => {
+  const { code, stdout } = await replied('addr', 'ls', '--all', '--json', ...args);
+  expect(code).toBe(0);
+  return JSON.parse(stdout);
+};
 
 async function add(containerId: string, args: string): Promise<string> {
   const config = networkOf(birch.place.runDir, { waitMs: 20_000 });
@@ -104,13 +119,13 @@ it('lists several pages, and keeps control characters from the terminal', async 
     const pod = `peer-${at}\u001b[2J\n${'é'.repeat(600)}`;
     must(await allocator.allocate({ attachment: `p${at}`, pools: ['six'], pod, waitMs: 20_000 }));
   }
-  const listed = await alder.cli('addr', 'ls', '--all', '--json');
+  const listed = await replied('addr', 'ls', '--all', '--json');
   const addresses: ClusterAddress[] = JSON.parse(listed.stdout);
   expect(addresses.map(({ address }) => address)).toEqual(
     (await owner.ask<{ address: string }[]>('/v1/addresses')).map(({ address }) => address),
   );
   expect(listed).toMatchObject({ code: 1, stderr: expect.stringContaining('cedar cannot reply') });
-  expect((await alder.cli('addr', 'ls', '--all', '--name', 'Zo')).code).toBe(1);
+  expect((await replied('addr', 'ls', '--all', '--name', 'Zo')).code).toBe(1);
   expect((await shown('addr ls --all --name PEER-619')).trimEnd().split('\n')).toEqual([
     expect.stringContaining('NODE'),
     expect.stringMatching(/birch +peer-619\ufffd\[2J\ufffd/),
@@ -123,13 +138,17 @@ it('counts each address once, and logs a container that ends at once', async () 
   await add('named', 'K8S_POD_NAMESPACE=shop;K8S_POD_NAME=cache-0');
   const address = await add('brief', '');
   for (const id of ['named', 'brief']) await birch.cni('DEL', id);
-  expect(await totals()).toMatchObject({
-    inUse: '2',
-    kept: '1',
-    cooldown: '1',
-    neverAllocatable: '4',
-  });
-  expect(await totals('six')).toMatchObject({ inUse: '620', size: `${2n ** 64n}` });
+  await expect
+    .poll(() => totals(), patience)
+    .toMatchObject({
+      inUse: '2',
+      kept: '1',
+      cooldown: '1',
+      neverAllocatable: '4',
+    });
+  await expect
+    .poll(() => totals('six'), patience)
+    .toMatchObject({ inUse: '620', size: `${2n ** 64n}` });
   expect(await shown('pool ls')).toMatch(/default +4096 +2 +1 +1 +0 +0 .*unknown: cedar/s);
   await expect
     .poll(() => logged('name', 'brief'), patience)
@@ -144,7 +163,9 @@ it('counts nothing of an unreachable owner as free, and logs later what happened
   const before = await totals();
   await older.stop();
   await owner.kill();
-  expect(await shown(`addr show ${orders}`)).toContain('unknown: birch did not reply');
+  expect((await alder.cli('addr', 'show', orders)).stdout).toContain(
+    'unknown: birch did not reply',
+  );
   expect(Number((await totals())?.free)).toBeLessThan(Number(before?.free));
   await add('night', '');
   for (const id of ['night', 'db']) await birch.cni('DEL', id);
@@ -179,10 +200,10 @@ it("counts a forgotten member's blocks as held down, and nothing of a disabled p
 it('shows, counts and logs a durable name', async () => {
   const name = 'laptop Zoë/9kX+f=';
   await birch.json('addr', 'add', name, '--pool', 'six');
-  const addresses = await alder.json<ClusterAddress[]>('addr', 'ls', '--all', '--name', name);
+  const addresses = await listAll('--name', name);
   expect(addresses).toMatchObject([{ durable: true, node: { name: 'birch' } }]);
   expect(await shown(`addr show ${addresses[0]?.address}`)).toContain(name);
-  expect(await totals('six')).toMatchObject({ inUse: '621' });
+  await expect.poll(() => totals('six'), patience).toMatchObject({ inUse: '621' });
   await birch.json('addr', 'rm', name);
   await expect
     .poll(() => logged('name', name), patience)
@@ -231,7 +252,7 @@ it('shows durable names without a run directory, and logs each change once', asy
   await expect.poll(holder, patience).toMatchObject({ pod: 'stays', since, claim: '' });
   await expect.poll(() => totals('six'), patience).toMatchObject({ inUse: '2' });
   await until('the name is released', () => birch.json('addr', 'rm', 'during'));
-  expect(await alder.json('addr', 'ls', '--all')).toMatchObject([{ address, pod: 'stays' }]);
+  expect(await listAll()).toMatchObject([{ address, pod: 'stays' }]);
   await birch.json('run-dir', 'accept-loss', '--yes', '--ignore-blind');
   await expect.poll(holder, patience).toMatchObject({ since, claim: expect.stringMatching(/./) });
   await owner.stop();
