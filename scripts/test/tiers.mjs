@@ -9,7 +9,7 @@ const PATTERNS = {
   soak: [
     '**/*.soak.test.ts',
     'tests/model/register/*.test.ts',
-    'tests/system/{crash,forgotten,lifecycle,revoked}.test.ts',
+    'tests/system/{authorities,choice,crash,forgotten,lifecycle,revoked}.test.ts',
     'tests/{callers/migratePage,cni/arm64,network/holdDownProbe,packages/git}.test.ts',
     'tests/sim/{apart,deadMembers,generated,guide,hubs,longLived,newcomer,partialMesh}.test.ts',
     'tests/sim/{guardianSituations,lostGuardians}.test.ts',
@@ -20,7 +20,7 @@ const PATTERNS = {
     'tests/{browser,callers,chaos,conformance,kubernetes,network,packages,redteam}/**',
     'tests/cni/{fileSystems,interrupted,upheaval}.test.ts',
     'tests/system/{firstNode,forgetAfter,largeCluster}.test.ts',
-    'tests/system/{authorities,demo,diskFull,monitoring}.test.ts',
+    'tests/system/{demo,diskFull,monitoring}.test.ts',
   ],
 };
 

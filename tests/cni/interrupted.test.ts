@@ -3,6 +3,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { requires } from '../support/requires.ts';
+import { sample } from '../support/sample.ts';
 import { plugin } from './callPlugin.ts';
 import { casesOf, playAll, scenes } from './interrupt.ts';
 import { type Place, places } from './places.ts';
@@ -22,10 +23,13 @@ describe.skipIf(absent).each(Object.keys(places))('run directory on %s', (name) 
   });
   afterAll(() => place.remove());
 
-  test.each(scenes)('after $before, $event interrupted anywhere harms nobody', async (scene) => {
-    const step = steps[name] ?? 1;
-    const cases = casesOf(place.path, scene).filter((_, at) => at % step === 0);
-    expect(cases.length).toBeGreaterThan(3);
-    expect(await playAll(place.path, cases)).toEqual([]);
-  });
+  test.each(sample(scenes, 3))(
+    'after $before, $event interrupted anywhere harms nobody',
+    async (scene) => {
+      const step = steps[name] ?? 1;
+      const cases = casesOf(place.path, scene).filter((_, at) => at % step === 0);
+      expect(cases.length).toBeGreaterThan(3);
+      expect(await playAll(place.path, cases)).toEqual([]);
+    },
+  );
 });

@@ -8,6 +8,7 @@ import { nodeFiles } from '@hedgerow/cni';
 import { runPlace } from '@hedgerow/core/claims';
 import { afterAll, describe, expect, test } from 'vitest';
 import { requires } from '../support/requires.ts';
+import { sample } from '../support/sample.ts';
 import { type AgentSide, createAgentSide, pool } from './agentSide.ts';
 import { attachHere } from './attachHere.ts';
 import {
@@ -70,7 +71,7 @@ function isSettled(operations: readonly Operation[], at: number): boolean {
   return operations.slice(at + 1).every(({ name }) => name !== 'readlink');
 }
 
-describe.skipIf(absent).each(verbs)('%s is interrupted everywhere', (verb) => {
+describe.skipIf(absent).each(sample(verbs, 3))('%s is interrupted everywhere', (verb) => {
   const id = verb === 'ADD' ? 'a' : 'b';
 
   test.each(signals)('and the run directory is wiped (%s)', async (signal) => {

@@ -65,12 +65,13 @@ describe('mutants', () => {
 
   it('show in situations in which nothing is wrong without them', async () => {
     const original = await loadTesting(undefined);
-    for (const play of sample(Object.values(situations), 4)) expect(play(original)).toBe(undefined);
+    for (const play of sample(Object.values(situations), 12))
+      expect(play(original)).toBe(undefined);
   });
 
   // The soak tier runs all mutants through their command line.
   const shown = mutants.filter(({ situation }) => situation !== undefined);
-  it.each(shown.filter((_, at) => at % 8 === 0).map((each) => [each.name, each] as const))(
+  it.each(shown.filter((_, at) => at % 24 === 0).map((each) => [each.name, each] as const))(
     '%s shows',
     async (_, mutant) => {
       const limits = { firstSeed: 0, maxSeeds: 0, nodes: 5, shrinkRuns: 0 };
