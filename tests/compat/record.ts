@@ -49,7 +49,11 @@ const settings: Readonly<Record<string, unknown>> = {
   zone: 'rack-2',
   'node-address': ['192.0.2.7'],
   peer: ['/ip4/192.0.2.8/tcp/4800'],
-  routes: 'host-gw',
+  routes: 'vxlan',
+  'tunnel-port': 4803,
+  'tunnel-mtu': 1400,
+  'export-table': 120,
+  'hold-down-probe': 'off',
   'preserve-source': 'on',
   'leak-collection': 'off',
   'probe-addresses': 'on',
@@ -70,7 +74,7 @@ const settings: Readonly<Record<string, unknown>> = {
 };
 
 async function recordConfig({ tree }: ReleaseBuild, home: string): Promise<Recording['config']> {
-  const source = join(tree, 'packages/node-agent/dist/config');
+  const source = join(tree, 'packages/node-agent/dist/cli/config');
   const { allOptions } = await import(join(source, 'options.js'));
   const { loadConfig } = await import(join(source, 'load.js'));
   const lines = allOptions.map(({ key }: { key: string }) => {

@@ -74,8 +74,7 @@ it('the configuration file of 623671a means the same, under the names of today',
   expect(load(text)).toMatchObject({ config, warnings: [] });
 });
 
-it('speaks the direct protocol of the last release, byte for byte', () => {
-  const { direct } = openable.toSorted((a, b) => b.recordedAtMs - a.recordedAtMs)[0] ?? {};
+it.each(openable)('speaks the direct protocol of $release, byte for byte', ({ direct }) => {
   const spoken = directVersions.find(({ version }) => version === direct?.version);
   expect(direct?.messages.length).toBeGreaterThan(60);
   for (const text of direct?.messages ?? []) {
