@@ -53,13 +53,13 @@ function forkedAnew(before: NaiveView, after: NaiveView): readonly string[] {
   });
 }
 
-/** True when this record shares a parent, at some address, with one that was active before. */
-function equivocates(record: SignedRecord, before: NaiveView, after: NaiveView): boolean {
+/** True when this record shares a parent, at some address, with one that is active, or that waited for it and becomes active with it. */
+function equivocates(record: SignedRecord, after: NaiveView): boolean {
   const id = recordId(record.body);
   return everywhere.some(({ pool, address }) => {
     const groups = after.at(pool, address)?.forks ?? [];
     const own = groups.find((group) => group.includes(id)) ?? [];
-    return own.some((other) => other !== id && before.standing(other) === 'active');
+    return own.some((other) => other !== id);
   });
 }
 
@@ -125,7 +125,7 @@ test('after each record the view and what it says of the change are as defined',
         expect(change.changed).toEqual(changedPieces(before, after));
         expect(namesIn(change.disputes)).toEqual(forkedAnew(before, after));
         const standing = after.standing(recordId(record.body));
-        const disputed = standing === 'active' && equivocates(record, before, after);
+        const disputed = standing === 'active' && equivocates(record, after);
         expect(assessed).toBe(disputed ? 'disputed' : standing);
         before = after;
       });
