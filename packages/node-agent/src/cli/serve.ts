@@ -103,7 +103,7 @@ async function serveMap(
 const lookMs = 20_000;
 /** Since the last time so much must have come: an agent at rest makes nothing that lasts. */
 const growth = 1.2;
-/** Heartbeats and leak checks reach that within minutes, and a collection costs about 200 ms. Without sustained work, this applies for `mostLooks`. */
+/** Replaces `growth` for ten minutes after a collection, unless the agent gets busy. Otherwise idle garbage would cause one every minute or two. */
 const idleGrowth = 2;
 /** An agent that used more of a processor since the last look is still busy: it would compile anew what it needs, and fill memory again. */
 const busyShare = 0.01;
