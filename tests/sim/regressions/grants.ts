@@ -278,4 +278,12 @@ export const grants: readonly Regression[] = [
     patches: [{ file: 'cluster/names/due.ts', search: ' && !isHandedOver(turn, at)', replace: '' }],
     situation: 'targetNeverAccepts',
   },
+  {
+    name: 'borrowedInQuarantine',
+    says: 'a revoked node still gives a borrowed address to a migrating VM',
+    patches: [
+      { file: 'cluster/blocks/quarantine.ts', search: 'closeBorrowed(turn);', replace: '' },
+    ],
+    test: ['cluster/blocks/quarantine.test.ts', 'only after a wipe: revoked'],
+  },
 ];

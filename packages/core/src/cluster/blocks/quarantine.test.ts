@@ -5,6 +5,7 @@ import { running, TestNode } from '../reducer/testNode.ts';
 import { textsOf } from '../reducer/testTexts.ts';
 import { raise } from '../state/index.ts';
 import { quarantine } from './quarantine.ts';
+import { borrow, giveBack, keepBorrowed } from './shared.ts';
 import { isServing } from './shut.ts';
 import { bring } from './testBlock.ts';
 
@@ -50,6 +51,28 @@ describe('quarantine', () => {
       return node.isBooted;
     };
     expect([boots('wiped'), boots('clone')]).toEqual([true, false]);
+  });
+});
+
+describe('a borrowed block', () => {
+  const borrowed = { pool: pool.name, prefix: '10.0.9.1/32' };
+
+  it.each(['revoked', 'forgotten', 'clone', 'rolled-back', 'wiped'] as const)(
+    'stays available to its VM only after a wipe: %s',
+    (code) => {
+      const node = running();
+      borrow(node.turn(), borrowed, 'vm');
+      expect(stopping(node, code).includes(`closeBlock ${borrowed.prefix}`)).toBe(code !== 'wiped');
+    },
+  );
+
+  it('closes if its withdrawal fails during a quarantine', () => {
+    const node = running();
+    giveBack(node.turn(), borrowed);
+    stopping(node, 'revoked');
+    const turn = node.turn();
+    keepBorrowed(turn, borrowed);
+    expect(turn.effects).toEqual([{ type: 'closeBlock', ...borrowed }]);
   });
 });
 

@@ -7,6 +7,7 @@
 
 import type { Alarm } from '../contract/index.ts';
 import { alarmOf, lower, lowerAll, raise, sliceOf, type Turn } from '../state/index.ts';
+import { closeBorrowed } from './shared.ts';
 import { shutAll } from './shut.ts';
 
 /**
@@ -21,6 +22,7 @@ export function quarantine(turn: Turn, subject: string, alarm: Alarm): void {
   const slice = sliceOf(turn.state, 'blocks');
   slice.quarantined = true;
   slice.isInDoubt ||= closes;
+  closeBorrowed(turn);
   // A warning of the same kind may stand already: that another process is heard, say.
   const isWarning = alarmOf(turn, alarm.code, subject)?.countsLive !== true;
   if (closes && isWarning) lower(turn, alarm.code, subject);

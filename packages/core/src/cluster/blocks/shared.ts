@@ -57,6 +57,14 @@ export function keepBorrowed(turn: Turn, at: Piece): void {
   const isOwn = block.phase === 'open';
   block.phase = 'borrowed';
   if (isOwn) reopenShared(turn, at);
+  closeBorrowed(turn);
+}
+
+/** A node that has stopped allocating closes its borrowed blocks to their VMs too. A running pod keeps its address and its promise. */
+export function closeBorrowed({ state, effects }: Turn): void {
+  if (!state.isInDoubt) return;
+  for (const { pool, prefix, phase } of state.blocks.values())
+    if (phase === 'borrowed') effects.push({ type: 'closeBlock', pool, prefix });
 }
 
 /** Withdraws a borrowed block. For one that is not here, `withdrawn` proves that it was not wiped under a running pod either. */
