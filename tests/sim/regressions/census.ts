@@ -150,8 +150,20 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/endGrants.ts',
-        search: 'if (!isForgottenThere(turn, member, entry)) return false;',
+        search: 'if (!isRetired(turn.env.replica, entry.to)) return false;',
         replace: 'return false;',
+      },
+    ],
+    test: ['cluster/recovery/endGrants.test.ts', 'completes a take-back'],
+  },
+  {
+    name: 'takeBackTrustedEarly',
+    says: 'a donor trusts a take-back record below the floor, which no honest member publishes',
+    patches: [
+      {
+        file: 'cluster/recovery/endGrants.ts',
+        search: 'if (!isRetired(turn.env.replica, entry.to)) return false;',
+        replace: 'if (!isForgottenThere(turn, member, entry)) return false;',
       },
     ],
     test: ['cluster/recovery/endGrants.test.ts', 'completes a take-back'],

@@ -72,7 +72,7 @@ it('takes back what it had not accepted', () => {
   });
 });
 
-it('completes a take-back whose record is in force, without the register of the recipient', () => {
+it('completes a take-back whose record is in force, but only once the recipient is retired', () => {
   const turn = turnWith([...entries], 0);
   const { view } = turn.env.replica;
   endGrantToGone(turn, estate, entries[0], as);
@@ -90,6 +90,9 @@ it('completes a take-back whose record is in force, without the register of the 
     vi.spyOn(view, 'lookup').mockReturnValue(piece);
     return [canEndGrant(turn, estate, entries[0]), endGrantToGone(turn, estate, entries[0], as)];
   };
+  expect(endWith(shown)).toEqual([false, undefined]);
+  const checkpoint = { base: { tombstones: new Set([gone]) } };
+  vi.spyOn(turn.env.replica, 'checkpoint', 'get').mockReturnValue(checkpoint as never);
   expect(endWith(shown)).toMatchObject([true, { kind: 'takeBack', counter: 1, record: { body } }]);
   expect(endWith({ ...shown, disputed: true })).toEqual([false, undefined]);
   expect(endWith({ ...shown, record: '1'.repeat(64) })).toEqual([false, undefined]);

@@ -6,7 +6,7 @@
  *  2. B's register ended without X: X is taken back. Did A's register end too, then X goes on to this node.
  *  3. Nobody knows yet how far B had accepted: a case is opened that looks it up.
  *  4. The grant lies below the floor of B's register, or B is retired and its register is deleted: the grant is dropped if the set shows
- *     it as accepted, and taken back if the set has its take-back record already. Otherwise it stays.
+ *     it as accepted, and taken back if B is retired and the set has its take-back record already. Otherwise it stays.
  *
  * Guarantee: nothing leaves an outbox before it is in the set.
  */
@@ -71,9 +71,12 @@ function isShownAccepted(turn: Turn, estate: Estate, { to, counter }: OutboxEntr
     });
 }
 
-/** True if the take-back record of this grant is in force: its writer stopped between publishing it and writing the register. */
+/**
+ * True if the take-back record of this grant is in force: its writer stopped between publishing it and writing the register.
+ * Any member can publish one, so it counts only after a checkpoint, which a contradicting record prevents, has retired the recipient.
+ */
 function isShownTakenBack(turn: Turn, { member }: Estate, entry: OutboxEntry): boolean {
-  if (!isForgottenThere(turn, member, entry)) return false;
+  if (!isRetired(turn.env.replica, entry.to)) return false;
   const { body } = entry.record;
   const shown = turn.env.replica.view.lookup(body.pool, body.prefix);
   return shown?.record === recordId(successorOf(body, member, 'take-back')) && !shown.disputed;
