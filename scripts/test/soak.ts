@@ -38,9 +38,11 @@ function program(name: string, ...args: readonly string[]): Part {
 }
 
 function mutantParts(): readonly Part[] {
-  return Array.from({ length: Math.ceil(mutants.length / MUTANTS_PER_PART) }, (_, at) => {
+  // An equivalent mutant would use all its seeds, and pass whatever they show.
+  const killable = mutants.filter(({ equivalent }) => equivalent === undefined);
+  return Array.from({ length: Math.ceil(killable.length / MUTANTS_PER_PART) }, (_, at) => {
     const first = at * MUTANTS_PER_PART;
-    const names = mutants.slice(first, first + MUTANTS_PER_PART).map(({ name }) => name);
+    const names = killable.slice(first, first + MUTANTS_PER_PART).map(({ name }) => name);
     const title = `mutants ${first + 1}-${first + names.length}`;
     return program(title, 'tests/sim/mutants/cli.ts', '--again', '--shrink', '0', ...names);
   });
@@ -60,13 +62,17 @@ function allPhases(): readonly Phase[] {
   const busy = files.filter(({ name }) =>
     /^tests\/system\/(checkpoints|choice|crash)\./.test(name),
   );
+  const isLong = ({ name }: Part): number => Number(name.endsWith('.soak.test.ts'));
+  const waiting = files
+    .filter((file) => ![...computing, ...busy].includes(file))
+    .sort((a, b) => isLong(b) - isLong(a));
   return [
     {
       width: Math.min(8, availableParallelism()),
       parts: [properties, ...computing, ...mutantParts()],
     },
-    // These spend much of their time waiting for agents.
-    { width: 4, parts: files.filter((file) => ![...computing, ...busy].includes(file)) },
+    // These spend much of their time waiting for agents. The long ones start first, so that none runs alone at the end.
+    { width: 4, parts: waiting },
     // Each runs enough agents to use two cores.
     { width: 1, parts: busy },
     // It measures latencies, so it runs alone.

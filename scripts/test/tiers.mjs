@@ -11,15 +11,20 @@ const PATTERNS = {
     'tests/model/register/*.test.ts',
     'tests/system/{authorities,choice,crash,forgotten,lifecycle,revoked}.test.ts',
     'tests/{callers/migratePage,cni/arm64,network/holdDownProbe,packages/git}.test.ts',
+    'tests/system/{addressOrder.system,firstNode,forgetAfter,largeCluster}.test.ts',
+    'tests/callers/{importUnseen,mainPlugins}.test.ts',
+    'tests/network/{forgetHeard,guardians,sharedHosts,unsafe}.test.ts',
+    'tests/{cni/upheaval,conformance/suite,packages/pack,redteam/stolenFirstNode}.test.ts',
+    // These build 0.1.1.
+    'tests/compat/{fence,gossip,levels,ranges}.system.test.ts',
     'tests/sim/{apart,deadMembers,generated,guide,hubs,longLived,newcomer,partialMesh}.test.ts',
     'tests/sim/{guardianSituations,lostGuardians}.test.ts',
-    'tests/sim/{quarantine,replaced,replica,scattered,unforgotten,wiped}.test.ts',
+    'tests/sim/{quarantine,replaced,replica,scattered,seeds,unforgotten,wiped}.test.ts',
   ],
   system: [
     '**/*.system.test.ts',
     'tests/{browser,callers,chaos,conformance,kubernetes,network,packages,redteam}/**',
-    'tests/cni/{fileSystems,interrupted,upheaval}.test.ts',
-    'tests/system/{firstNode,forgetAfter,largeCluster}.test.ts',
+    'tests/cni/{fileSystems,interrupted}.test.ts',
     'tests/system/{demo,diskFull,monitoring}.test.ts',
   ],
 };

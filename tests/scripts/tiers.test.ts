@@ -30,8 +30,8 @@ it.each([
 });
 
 it('the soak tier runs all cases of a file that samples them', () => {
-  expect(tierOf('tests/sim/seeds.test.ts')).toBe('quick');
-  expect(testFiles('soak')).toContain('tests/sim/seeds.test.ts');
+  expect(tierOf('tests/sim/mainMix.test.ts')).toBe('quick');
+  expect(testFiles('soak')).toContain('tests/sim/mainMix.test.ts');
   vi.stubEnv('TEST_TIER', 'quick');
   expect(sample([1, 2, 3, 4, 5], 2)).toEqual([1, 3, 5]);
   vi.stubEnv('TEST_TIER', 'soak');

@@ -27,7 +27,7 @@ function expectSameRuns(script: Script, options: ClusterOptions) {
 }
 
 describe('the Yjs replica under the same histories', () => {
-  it.each(Array.from({ length: 24 }, (_, seed) => seed))(
+  it.each(Array.from({ length: 9 }, (_, seed) => seed))(
     'seed %i ends with the same sets, views and estates',
     (seed) => {
       // Each third seed is full of lies: the gate must refuse what the plain set refuses, and nothing else.

@@ -58,6 +58,7 @@ async function hunt(mutant: Mutant): Promise<Kill> {
     nodes: Number(values.nodes),
     shrinkRuns: Number(values.shrink),
     shrinkSteps: Number(values['shrink-steps']),
+    ...(mutant.faults && { faults: mutant.faults }),
     ...(values.invariant === undefined ? {} : { invariant: values.invariant }),
   };
   const { seed = 0 } = (values.again && recorded().find(({ name }) => name === mutant.name)) || {};

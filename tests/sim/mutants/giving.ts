@@ -126,11 +126,14 @@ export const giving: readonly Mutant[] = [
       },
     ],
   },
-  mutant(
-    'lastBlocksCirculate',
-    'reserve is granted to nodes that only top up their own reserve',
-    donor,
-    'return needed ? 0 : watermarksOf(state, pool).reserveBlocks;',
-    'return needed ? 0 : 0;',
-  ),
+  {
+    ...mutant(
+      'lastBlocksCirculate',
+      'reserve is granted to nodes that only top up their own reserve',
+      donor,
+      'return needed ? 0 : watermarksOf(state, pool).reserveBlocks;',
+      'return needed ? 0 : 0;',
+    ),
+    test: ['cluster/exchange/donor.test.ts', 'keeps them from who only fills up a reserve'],
+  },
 ];

@@ -28,20 +28,29 @@ export const ordering: readonly Mutant[] = [
     '  notStored(turn, flight);',
     '  if (flight.isSelf) stored(turn, flight); else notStored(turn, flight);',
   ),
-  mutant(
-    'forgetAfterFailure',
-    'a failed write is not retried',
-    writes,
-    '  putBack(turn, again);',
-    '',
-  ),
-  mutant(
-    'keepPlacesAfterFailure',
-    'log positions of entries that were never stored are not reused',
-    writes,
-    '  env.replica.abandon();',
-    '',
-  ),
+  {
+    ...mutant(
+      'forgetAfterFailure',
+      'a failed write is not retried',
+      writes,
+      '  putBack(turn, again);',
+      '',
+    ),
+    test: [
+      'cluster/commit/commit.test.ts',
+      'is tried again after a pause, with what came meanwhile',
+    ],
+  },
+  {
+    ...mutant(
+      'keepPlacesAfterFailure',
+      'log positions of entries that were never stored are not reused',
+      writes,
+      '  env.replica.abandon();',
+      '',
+    ),
+    faults: { writeError: 0.3, diskFull: 6 },
+  },
   shownIn(
     'countOutdated',
     mutant(

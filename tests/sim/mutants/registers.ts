@@ -28,13 +28,16 @@ export const registers: readonly Mutant[] = [
     "  if (compareBallots(ballot, record.promised) < 0) return refused(record, type, 'promised', ballot);",
     '',
   ),
-  mutant(
-    'nextNotPromised',
-    "an acceptance does not promise its proposer's next ballot",
-    judge,
-    'promised: nextBallot(ballot), accepted',
-    'promised: ballot, accepted',
-  ),
+  {
+    ...mutant(
+      'nextNotPromised',
+      "an acceptance does not promise its proposer's next ballot",
+      judge,
+      'promised: nextBallot(ballot), accepted',
+      'promised: ballot, accepted',
+    ),
+    test: ['register/acceptor.test.ts', 'promise the next ballot of their proposer'],
+  },
   {
     name: 'reuseBallots',
     says: 'two starts of a proposer use the same ballots',

@@ -1,3 +1,4 @@
+import type { Faults } from '@hedgerow/core/testing';
 import type { Situation } from './situations.ts';
 
 /** One deliberate breakage of the protocol: texts of core's sources and what stands there instead. */
@@ -10,6 +11,8 @@ export interface Mutant {
   readonly situation?: Situation;
   /** A test that must fail under this mutant. It takes precedence over a situation. */
   readonly test?: UnitTest;
+  /** The fault rates of its random runs, if drawn ones seldom reach it. */
+  readonly faults?: Faults;
   /** Why no run can tell it from the original, if that is so. */
   readonly equivalent?: string;
 }
