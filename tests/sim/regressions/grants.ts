@@ -279,6 +279,18 @@ export const grants: readonly Regression[] = [
     situation: 'targetNeverAccepts',
   },
   {
+    name: 'smallPoolOpenedAtOnce',
+    says: 'nodes that start together open more than half of a small pool as spares',
+    patches: [
+      {
+        file: 'cluster/supply/plan.ts',
+        search: '? 1 : maxBlocksAtOnce',
+        replace: '? 64 : maxBlocksAtOnce',
+      },
+    ],
+    test: ['cluster/supply/plan.test.ts', 'the spares of a small pool'],
+  },
+  {
     name: 'borrowedInQuarantine',
     says: 'a revoked node still gives a borrowed address to a migrating VM',
     patches: [

@@ -46,6 +46,11 @@ describe('the supply plan', () => {
     expect(plan([half], { said: { lowFree: 10_000 } }).open).toHaveLength(64);
   });
 
+  it('2: the spares of a small pool open one by one', () => {
+    const small = new Map([[pool.name, 200]]);
+    expect(plan([half], { small, said: { lowFree: 200 } }).open).toHaveLength(1);
+  });
+
   it('2: a node that keeps no reserve still requests space for offline blocks', () => {
     const said = { reserveBlocks: 0 };
     const offline = { count: 2, stored: undefined, withdrawn: new Map() };

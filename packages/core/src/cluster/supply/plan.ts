@@ -123,9 +123,11 @@ function batchFrom(
   first: Cidr,
 ): readonly Cidr[] {
   const isExhausted = state.wanted.has(pool.name) || freeCommitted(state, pool) === 0;
+  // The low mark of a small pool falls as the node learns of more members, so its spares open one by one.
+  const most = state.small.has(pool.name) ? 1 : maxBlocksAtOnce;
   const count = isExhausted
     ? batchOf(state, pool, nowMs)
-    : Math.min(maxBlocksAtOnce, blocksWith(pool, need.lacking));
+    : Math.min(most, blocksWith(pool, need.lacking));
   if (count <= 1) return [first];
   const unusable = [...excluded, ...fencedIn(state, pool.name)];
   return [...new Set([first, ...blocksFor(spare, pool, unusable, count)])];
