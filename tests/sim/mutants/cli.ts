@@ -58,11 +58,11 @@ async function hunt(mutant: Mutant): Promise<Kill> {
     nodes: Number(values.nodes),
     shrinkRuns: Number(values.shrink),
     shrinkSteps: Number(values['shrink-steps']),
-    ...(mutant.faults && { faults: mutant.faults }),
+    ...mutant.runs,
     ...(values.invariant === undefined ? {} : { invariant: values.invariant }),
   };
   const { seed = 0 } = (values.again && recorded().find(({ name }) => name === mutant.name)) || {};
-  if (seed > 0) {
+  if (seed > 0 && !mutant.test && !mutant.situation) {
     const found = await kill(mutant, { ...options, firstSeed: seed, maxSeeds: 1 });
     if (found.message !== undefined) return { ...found, seeds: seed + 1 };
   }

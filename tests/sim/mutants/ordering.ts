@@ -49,7 +49,7 @@ export const ordering: readonly Mutant[] = [
       '  env.replica.abandon();',
       '',
     ),
-    faults: { writeError: 0.3, diskFull: 6 },
+    runs: { faults: { writeError: 0.3, diskFull: 6 }, invariant: 'L4', lastsMs: 600_000 },
   },
   shownIn(
     'countOutdated',

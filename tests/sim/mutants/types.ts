@@ -11,8 +11,8 @@ export interface Mutant {
   readonly situation?: Situation;
   /** A test that must fail under this mutant. It takes precedence over a situation. */
   readonly test?: UnitTest;
-  /** The fault rates of its random runs, if drawn ones seldom reach it. */
-  readonly faults?: Faults;
+  /** Narrows its random runs, if the default ones seldom reach it. */
+  readonly runs?: { readonly faults: Faults; readonly invariant: string; readonly lastsMs: number };
   /** Why no run can tell it from the original, if that is so. */
   readonly equivalent?: string;
 }
