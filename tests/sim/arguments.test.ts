@@ -43,3 +43,16 @@ it.each([
   const { code, stderr } = await run(process.execPath, ['--conditions=hedgerow-source', cli, word]);
   expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(message) });
 });
+
+it.each([
+  ['--invariant S99 --nodes 0', 2, /invariant S99.*at least 1/s],
+  ['--seed 1', 2, /Usage: /],
+  ['--seeds 0 ownWriteUnknown', 0, /0 of 1 killed, 1 equivalent/],
+])('npm run sim:mutants -- %s exits with %i', async (line, code, says) => {
+  const cli = fileURLToPath(new URL('mutants/cli.ts', import.meta.url));
+  const ran = await run(process.execPath, ['-C', 'hedgerow-source', cli, ...line.split(' ')], {
+    timeoutMs: 300_000,
+  });
+  expect(ran.stdout + ran.stderr).toMatch(says);
+  expect(ran.code).toBe(code);
+});

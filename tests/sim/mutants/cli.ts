@@ -3,24 +3,42 @@
 // `--again` starts with the seed that found each mutant last time, which is several times faster.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { allCheckers } from '@hedgerow/core/testing';
 import { sourceCommit } from '../report/commit.ts';
 import { type MutantResult, withMutants } from '../report/protocolMutants.ts';
 import { mutants } from './all.ts';
 import { type Kill, kill } from './kill.ts';
 import type { Mutant } from './types.ts';
 
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: {
-    seeds: { type: 'string', default: '100' },
-    nodes: { type: 'string', default: '5' },
-    record: { type: 'boolean', default: false },
-    again: { type: 'boolean', default: false },
-    shrink: { type: 'string', default: '1000' },
-    'shrink-steps': { type: 'string', default: '20000000' },
-    invariant: { type: 'string' },
-  },
-});
+const USAGE =
+  'Usage: npm run sim:mutants -- [--again] [--record] [--seeds N] [--nodes N] [--shrink N] [--shrink-steps N] [--invariant S1] [NAME...]\n';
+
+function readArguments() {
+  try {
+    return parseArgs({
+      allowPositionals: true,
+      options: {
+        seeds: { type: 'string', default: '100' },
+        nodes: { type: 'string', default: '5' },
+        record: { type: 'boolean', default: false },
+        again: { type: 'boolean', default: false },
+        shrink: { type: 'string', default: '1000' },
+        'shrink-steps': { type: 'string', default: '20000000' },
+        help: { type: 'boolean' },
+        invariant: { type: 'string' },
+      },
+    });
+  } catch (error) {
+    process.stderr.write(`${(error as Error).message}\n${USAGE}`);
+    return process.exit(2);
+  }
+}
+
+const { values, positionals } = readArguments();
+if (values.help) {
+  process.stdout.write(USAGE);
+  process.exit(0);
+}
 const RESULTS = new URL('../report/mutants.json', import.meta.url);
 const PAGE = new URL('../report/README.md', import.meta.url);
 
@@ -32,6 +50,12 @@ const problems = [
     .filter((flag) => !/^\d+$/.test(values[flag]))
     .map((flag) => `--${flag} needs a whole number.\n`),
 ];
+const invariants = new Set(allCheckers().map(({ invariant }) => invariant));
+if (values.invariant !== undefined && !invariants.has(values.invariant))
+  problems.push(
+    `No checker has the invariant ${values.invariant}. Name one of: ${[...invariants].join(' ')}\n`,
+  );
+if (Number(values.nodes) === 0) problems.push('--nodes needs at least 1.\n');
 if (problems.length > 0) {
   process.stderr.write(problems.join(''));
   process.exit(2);
@@ -43,8 +67,10 @@ const commit = values.record ? sourceCommit() : undefined;
 const chosen = mutants.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
 const events: number[] = [];
 const survivors: string[] = [];
+let killed = 0;
 for (const mutant of chosen) {
   const found = await hunt(mutant);
+  if (found.message !== undefined) killed += 1;
   if (found.events !== undefined) events.push(found.events);
   if (found.message === undefined && mutant.equivalent === undefined) survivors.push(mutant.name);
   process.stdout.write(`${mutant.name}: ${told(found)} (${mutant.says})\n`);
@@ -96,9 +122,8 @@ function record({ name, says, equivalent }: Mutant, found: Kill): void {
 }
 
 events.sort((a, b) => a - b);
-const median = events[Math.floor(events.length / 2)] ?? '-';
-process.stdout.write(
-  `${chosen.length - survivors.length} of ${chosen.length} killed, median trace ${median} events\n`,
-);
+const median = events.length > 0 ? `, median trace ${events[events.length >> 1]} events` : '';
+const equivalent = chosen.length - killed - survivors.length;
+process.stdout.write(`${killed} of ${chosen.length} killed, ${equivalent} equivalent${median}\n`);
 if (survivors.length > 0) process.stdout.write(`survivors: ${survivors.join(' ')}\n`);
 process.exitCode = survivors.length > 0 ? 1 : 0;

@@ -29,9 +29,9 @@ function mutantsSection(mutants: readonly MutantResult[]): string {
   return [
     TITLE,
     '',
-    `\`npm run sim:mutants -- --record\` puts deliberate bugs into the protocol, one at a time. The checkers and core's own assertions ("own") detect ${killed.length} of ${mutants.length}:`,
+    `\`npm run sim:mutants -- --record\` puts deliberate bugs into the protocol, one at a time. Checkers, tests and core's own assertions ("own") detect ${killed.length} of ${mutants.length}:`,
     `${random.length} in random runs, ${killed.length - random.length - played.length} in a unit test, and ${played.length} in a scripted situation (\`tests/sim/mutants/situations.ts\`). ${alike.length} are equivalent to the original code.`,
-    'A violation counts only if the original code passes the same run. "Seeds needed" is an upper bound, because `--again` tries the recorded seed first. "Events" is the length of the trace when it was last shrunk.',
+    'Random runs use `mixFaults` on five nodes, not the main mix, and count only if the original code passes. The soak tier runs all situations on the original code. "Seeds needed" is an upper bound, because `--again` tries the recorded seed first. "Events" is the length of the trace when it was last shrunk.',
     'The reverted fixes in `tests/sim/regressions` are further mutants, which their own tests must kill.',
     '',
     table(['mutant', 'bug', 'seeds needed', 'detected by', 'events', 'commit'], mutants.map(rowOf)),
