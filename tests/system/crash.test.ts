@@ -167,6 +167,11 @@ async function killEverywhere(live: (killAt: string) => Promise<Outcome>): Promi
   for (const each of works) if (each.status === 'rejected') throw each.reason;
   // A run may commit less often than the first one did, but most of them die where they should.
   expect(killed).toBeGreaterThan(2 * commits);
+  // Which commit accepts a grant differs between runs, so one pass can miss that phase.
+  for (let pass = 0; pass < 5 && phases.size < 3; pass += 1) {
+    ways.push(...steps.map((n) => `after ${n}`));
+    await work();
+  }
   expect([...phases.keys()].sort()).toEqual([
     'accepted, not acknowledged',
     'granted, not accepted',

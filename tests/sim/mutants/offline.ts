@@ -115,14 +115,24 @@ export const offline: readonly Mutant[] = [
     'if (isMarkedOffline(state, pool.name, block.prefix)) continue;',
     '',
   ),
-  one(
-    'keptThoughRequested',
-    'offlineClosedOnRequest',
-    'an empty offline block is closed when another node requests an address in it',
-    'cluster/blocks/shut.ts',
-    'if (isOpen && isMarkedOffline(state, pool, prefix)) return [];',
-    '',
-  ),
+  {
+    name: 'offlineClosedOnRequest',
+    says: 'an empty offline block is closed when another node requests an address in it',
+    situation: 'keptThoughRequested',
+    // Either check alone keeps the block open.
+    patches: [
+      {
+        file: 'cluster/blocks/shut.ts',
+        search: 'if (isOpen && isMarkedOffline(state, pool, prefix)) return [];',
+        replace: '',
+      },
+      {
+        file: 'cluster/exchange/certain.ts',
+        search: 'if (isMarkedOffline(turn.state, pool.name, block))',
+        replace: 'if (false)',
+      },
+    ],
+  },
   one(
     'doubtedOnce',
     'offlineDoubtForgotten',
