@@ -75,4 +75,16 @@ export const checkpoints: readonly Regression[] = [
       'prevents a force-forget although one sponsor admitted all its voters',
     ],
   },
+  {
+    name: 'withdrawnCalledLost',
+    says: 'a node reports as duplicated a block that it released and another member reclaimed',
+    patches: [
+      {
+        file: 'cluster/blocks/disputes.ts',
+        search: "state.blocks.get(blockKey(pool, prefix))?.phase !== 'withdrawn'",
+        replace: 'true',
+      },
+    ],
+    test: ['cluster/blocks/disputes.test.ts', 'a checkpoint gives away a block that is withdrawn'],
+  },
 ];

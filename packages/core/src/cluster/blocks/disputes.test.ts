@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { overlaps, prefixOf } from '../../address/index.ts';
 import { pool } from '../reducer/testEntries.ts';
 import { running } from '../reducer/testNode.ts';
+import { closeContradicted } from './disputes.ts';
 import { estateFor } from './estateFor.ts';
 import { letGo, noteFound } from './letGo.ts';
 
@@ -23,3 +24,18 @@ it.each([
     expect(holdings.length).toBeGreaterThan(1);
   },
 );
+
+it.each([
+  ['open', 'closed', ['checkpoint']],
+  ['withdrawing', 'closed', ['checkpoint']],
+  ['withdrawn', 'withdrawn', []],
+] as const)('a checkpoint gives away a block that is %s', (before, after, alarms) => {
+  const node = running();
+  const turn = node.turn();
+  for (const block of turn.state.blocks.values()) Object.assign(block, { phase: before });
+  const view = { hasBase: true, status: () => 'void', lookup: () => ({ owner: 'b' }) };
+  const replica = Object.create(node.replica, { checkpoint: { value: {} }, view: { value: view } });
+  closeContradicted({ ...turn, env: { ...turn.env, replica } });
+  expect(node.blocks).toEqual([`10.0.0.0/26 ${after}`]);
+  expect(node.alarms).toEqual(alarms);
+});

@@ -8,7 +8,7 @@ import { alarm } from '../../diagnostics/index.ts';
 import type { Holding } from '../../estate/index.ts';
 import type { OwnershipView } from '../../ownership/index.ts';
 import type { Dispute } from '../../ownership/types.ts';
-import { estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
+import { blockKey, estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
 import { shut } from './shut.ts';
 
 /** Closes this node's disputed blocks and raises the alarms. Called when records are new in the set, or ruled about. */
@@ -58,8 +58,12 @@ export function isContradicted(state: NodeState, view: OwnershipView, holding: H
 export function closeContradicted(turn: Turn): void {
   const { state, env } = turn;
   if (env.replica.checkpoint === undefined || !state.booted) return;
-  const blocks = estateOf(state).holdings.filter(
+  const contradicted = estateOf(state).holdings.filter(
     (each) => each.use === 'committed' && isContradicted(state, env.replica.view, each),
+  );
+  // A withdrawn block has no containers. The guardians may have decided its release, and a reclaim, without this node knowing.
+  const blocks = contradicted.filter(
+    ({ pool, prefix }) => state.blocks.get(blockKey(pool, prefix))?.phase !== 'withdrawn',
   );
   for (const { pool, prefix } of blocks) shut(turn, 'doubt', pool, prefix);
   const [first] = blocks;
