@@ -7,11 +7,11 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
-  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { moveIntoCache } from '../setup/moveIntoCache.mjs';
 import { cache } from '../setup/paths.mjs';
 import { quiet, say } from '../setup/progress.mjs';
 import { fetchSources } from './debianSources.mjs';
@@ -106,9 +106,8 @@ function rename(folder, before, after) {
 function keep(made, store, version) {
   const place = join(store, version);
   rename(made, made, place);
-  rmSync(place, { recursive: true, force: true });
   mkdirSync(store, { recursive: true });
-  renameSync(made, place);
+  moveIntoCache(made, place, join(place, MARK));
 }
 
 async function unpack(name, aside) {

@@ -2,9 +2,10 @@
 // Both come as the package of one platform, which holds the program itself: npm may refuse to run the
 // install scripts by which the generic packages would find it.
 
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { environment, installEnvironment } from './environment.mjs';
+import { moveIntoCache } from './moveIntoCache.mjs';
 import { cache } from './paths.mjs';
 import { Failure, quiet, step } from './progress.mjs';
 
@@ -88,8 +89,7 @@ async function fetchPackage({ name, version, directory, program, advice, isForei
     const args = ['install', '--prefix', beside, ...flags, `${name}@${version}`];
     await quiet('npm', args, { cwd: beside, env: installEnvironment(environment([])) });
     if (!isForeign) await quiet(program.replace(directory, beside), ['--version']);
-    rmSync(directory, { recursive: true, force: true });
-    renameSync(beside, directory);
+    moveIntoCache(beside, directory, program);
   } catch (error) {
     rmSync(beside, { recursive: true, force: true });
     throw new Failure(`${error.message}\n${advice}`);

@@ -1,9 +1,10 @@
 // What Kubernetes takes, by version: the types that its own client for JavaScript was generated with, out of the published schema.
 // Fetched from npm, once for a tree.
 
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { moveIntoCache } from '../../scripts/setup/moveIntoCache.mjs';
 import { mustRun } from '../support/run.ts';
 
 const kept = fileURLToPath(new URL('../../.cache/kubernetes', import.meta.url));
@@ -39,7 +40,7 @@ async function fetchClient(version: string, folder: string): Promise<void> {
   const wish = ['pack', '--silent', `@kubernetes/client-node@${version}`];
   const { stdout } = await mustRun('npm', [...wish, '--pack-destination', aside], options);
   await mustRun('tar', ['-xzf', join(aside, stdout.trim()), '-C', aside], options);
-  renameSync(aside, folder);
+  moveIntoCache(aside, folder);
 }
 
 /** By name: the type, and whether it has to be there. */

@@ -1,11 +1,12 @@
 // What machines have before anything is installed there.
 
-import { cpSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { layBaseSystem } from '../../scripts/package/contents/baseSystem.ts';
 import type { Target } from '../../scripts/package/targets.ts';
 import { findMirror } from '../../scripts/setup/apt.mjs';
+import { moveIntoCache } from '../../scripts/setup/moveIntoCache.mjs';
 import { mustRun, type Ran, run } from '../support/run.ts';
 import type { Substitutes } from './machine.ts';
 
@@ -67,7 +68,7 @@ async function makeDebian(): Promise<void> {
     const args = ['--variant=minbase', suite, aside, mirror];
     // What it mounts in there goes with the namespace, also when it fails.
     await mustRun('unshare', ['--mount', 'debootstrap', ...args], { timeoutMs: 1_800_000 });
-    renameSync(aside, kept);
+    moveIntoCache(aside, kept);
   } finally {
     rmSync(aside, { recursive: true, force: true });
   }

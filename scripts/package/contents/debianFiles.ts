@@ -3,17 +3,10 @@
 
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { openApt } from '../../setup/apt.mjs';
+import { moveIntoCache } from '../../setup/moveIntoCache.mjs';
 import { cache } from '../../setup/paths.mjs';
 import { quiet, step } from '../../setup/progress.mjs';
 import type { Target } from '../targets.ts';
@@ -114,7 +107,7 @@ async function fetchFiles(
     }
     writeFileSync(join(aside, 'parts.json'), JSON.stringify(parts));
     rmSync(download, { recursive: true });
-    renameSync(aside, folder);
+    moveIntoCache(aside, folder);
   } finally {
     rmSync(aside, { recursive: true, force: true });
   }

@@ -1,0 +1,34 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { moveIntoCache } from '../../scripts/setup/moveIntoCache.mjs';
+
+let home = '';
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), 'hedgerow-cache-'));
+});
+afterEach(() => rmSync(home, { recursive: true }));
+
+function folderWith(name: string, file: string) {
+  mkdirSync(join(home, name));
+  writeFileSync(join(home, name, file), name);
+  return join(home, name);
+}
+
+it('keeps the copy of the first process, and removes that of the second', () => {
+  const folder = join(home, 'tool');
+  for (const name of ['first', 'second']) moveIntoCache(folderWith(name, 'program'), folder);
+  expect(readFileSync(join(folder, 'program'), 'utf8')).toBe('first');
+  expect(readdirSync(home)).toEqual(['tool']);
+});
+
+it('replaces an incomplete folder', () => {
+  const folder = folderWith('tool', 'leftover');
+  moveIntoCache(folderWith('new', 'program'), folder, join(folder, 'program'));
+  expect(readdirSync(folder)).toEqual(['program']);
+});
+
+it('throws if the cache stays empty', () => {
+  expect(() => moveIntoCache(join(home, 'missing'), join(home, 'tool'))).toThrow('ENOENT');
+});
