@@ -232,7 +232,9 @@ export class ClaimsRunDir implements RunDir {
     const claims = claimsOf(files, place, attachment);
     if (typeof claims === 'string') return [];
     const held = heldBy({ files, place, attachment }, claims);
-    return [...this.pools.keys()].flatMap((name) =>
+    // A rolled-back agent may not know a pool in which containers have addresses.
+    const pools = new Set([...this.pools.keys(), ...held.map(({ pool }) => pool)]);
+    return [...pools].flatMap((name) =>
       held
         .filter(({ pool }) => pool === name)
         .map(({ address }) => space.numberOf(name, formatAddress(address))),
