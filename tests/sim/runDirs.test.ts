@@ -40,7 +40,7 @@ type Step = readonly [keyof typeof kinds, number];
 /** One of the two, with a database of its own. */
 class Side {
   readonly disk: Disk;
-  private readonly run: RunDir;
+  readonly run: RunDir;
   private nowMs = 1_000_000;
   private seed = 1;
 
@@ -156,4 +156,12 @@ test('nothing is told as wiped that nobody wiped, however the database goes back
     }),
     { numRuns: 500 },
   );
+});
+
+test('a DEL reports an address in a pool that the agent no longer knows', () => {
+  const side = new Side(claimsRunDir);
+  side.play(['publish', 0]);
+  expect(side.play(['add', 0])).toContain('got 1');
+  side.run.setPools(new Map());
+  expect(side.play(['del', 0])).toEqual(['freed 1', 'held 0,0,0,0,0,0']);
 });

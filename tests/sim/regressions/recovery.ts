@@ -282,4 +282,17 @@ export const recovery: readonly Regression[] = [
     ],
     situation: 'departedGuardianRuns',
   },
+  {
+    name: 'forgottenPoolUnseen',
+    says: 'the simulator overlooks addresses in a pool that a rolled-back agent does not know',
+    fix: 'e3d07057',
+    patches: [
+      {
+        file: '../../node-agent/src/testing/claimsRunDir.ts',
+        search: ', ...held.map(({ pool }) => pool)]',
+        replace: ']',
+      },
+    ],
+    test: ['../../../tests/sim/runDirs.test.ts', 'a pool that the agent no longer knows'],
+  },
 ];
