@@ -295,4 +295,28 @@ export const recovery: readonly Regression[] = [
     ],
     test: ['../../../tests/sim/runDirs.test.ts', 'a pool that the agent no longer knows'],
   },
+  {
+    name: 'inheritedOpenedEarly',
+    says: 'an heir opens a block after its hold-down, before the commit is stored',
+    patches: [
+      {
+        file: 'cluster/commit/commit.ts',
+        search: "if (isChangeOnItsWay(state, 'commit', ({ block }) => block === prefix)) return;",
+        replace: '',
+      },
+    ],
+    test: ['cluster/commit/carryOut.test.ts', 'a commit that is not stored yet'],
+  },
+  {
+    name: 'inheritedOpenedTwice',
+    says: 'an heir opens a block twice, and releases it while it is open',
+    patches: [
+      {
+        file: 'cluster/commit/commit.ts',
+        search: "if (phase === 'opening' || phase === 'withdrawing') return;",
+        replace: '',
+      },
+    ],
+    test: ['cluster/commit/carryOut.test.ts', 'in one write open the block once'],
+  },
 ];

@@ -3,6 +3,7 @@ import type { Change } from '../../estate/index.ts';
 import { granted, pool } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
 import { textsOf } from '../reducer/testTexts.ts';
+import { intend } from '../writes/index.ts';
 import { carryOut, durable } from './commit.ts';
 
 const at = { pool: pool.name, block: '10.0.0.64/26' } as const;
@@ -43,3 +44,18 @@ it('what follows from a stored boot: all committed blocks are opened', () => {
 });
 
 const holding = { pool: pool.name, prefix: '10.0.1.0/26', version: 2, record: '0' } as const;
+
+const rested = { kind: 'rested', pool: pool.name, prefix: holding.prefix } as const;
+const commit = { kind: 'commit', pool: pool.name, block: holding.prefix } as const;
+
+it('the end of a hold-down leaves the opening to a commit that is not stored yet', () => {
+  const node = new TestNode({ past: { holdings: [{ ...holding, use: 'committed' }] } });
+  intend(node.turn(), { kind: 'change', change: commit });
+  expect(after(node, rested)).toEqual([]);
+  expect(after(node, commit)).toEqual(['publishBlock 10.0.1.0/26']);
+});
+
+it('the end of a hold-down and a commit in one write open the block once', () => {
+  const node = new TestNode({ past: { holdings: [{ ...holding, use: 'committed' }] } });
+  expect([...after(node, rested), ...after(node, commit)]).toEqual(['publishBlock 10.0.1.0/26']);
+});

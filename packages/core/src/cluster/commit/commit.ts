@@ -47,7 +47,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { intend, putBack, takeOut } from '../writes/index.ts';
+import { intend, isChangeOnItsWay, putBack, takeOut } from '../writes/index.ts';
 import { checkChange, fold } from './fold.ts';
 
 /** Starts what can be started now: a proposal to the guardians, a persist. */
@@ -276,6 +276,8 @@ export function carryOut(
 /** A promised address arrives committed, or is so after its hold-down. A pod here may have it already. */
 function openHandedOver(turn: Turn, durable: Durable, { pool: name, prefix }: Piece): void {
   const { state } = turn;
+  // The estate may already show a later commit. That one opens the block when it is stored.
+  if (isChangeOnItsWay(state, 'commit', ({ block }) => block === prefix)) return;
   const pool = state.pools.get(name);
   const holding = containing(estateOf(state).holdings, name, prefixOf(prefix));
   const { phase = 'borrowed' } = state.blocks.get(blockKey(name, prefix)) ?? {};
@@ -295,5 +297,9 @@ function openCommitted(
 ): void {
   const { state } = turn;
   if (containing(estateOf(state).holdings, pool, prefixOf(block)) === undefined) return;
+  // An earlier change of the same write may have opened it. If the run directory answers that with `withdrawn`, the node
+  // releases the block, which a second request would leave open.
+  const phase = state.blocks.get(blockKey(pool, block))?.phase;
+  if (phase === 'opening' || phase === 'withdrawing') return;
   openBlock(turn, durable, state.pools.get(pool) as Pool, block, true);
 }
