@@ -165,3 +165,14 @@ test('a DEL reports an address in a pool that the agent no longer knows', () => 
   side.run.setPools(new Map());
   expect(side.play(['del', 0])).toEqual(['freed 1', 'held 0,0,0,0,0,0']);
 });
+
+test('a block that was reported as withdrawn does not reopen', () => {
+  const side = new Side(claimsRunDir);
+  side.play(['publish', 0]);
+  expect(side.play(['withdraw', 0])).toContain('withdrawn 10.0.0.0/29 ');
+  side.run.aim('reopen', 'p0', '10.0.0.0/29');
+  expect(side.play(['second', 0])).toContain('withdrawn 10.0.0.0/29 ');
+  expect(side.play(['add', 0])).toContain('got nothing');
+  side.play(['publish', 0]);
+  expect(side.play(['add', 0])).toContain('got 1');
+});

@@ -319,4 +319,16 @@ export const recovery: readonly Regression[] = [
     ],
     test: ['cluster/commit/carryOut.test.ts', 'in one write open the block once'],
   },
+  {
+    name: 'withdrawnReopened',
+    says: 'the run directory reopens a block that the node is about to release',
+    patches: [
+      {
+        file: '../../node-agent/src/rundir/keeper.ts',
+        search: 'publishStep(context, block, false)',
+        replace: 'publishStep(context, block, wasWithdrawn)',
+      },
+    ],
+    test: ['../../../tests/sim/runDirs.test.ts', 'does not reopen'],
+  },
 ];

@@ -212,8 +212,9 @@ function step(context: BlockContext, block: Kept, wasWithdrawn: boolean): BlockO
   if (block.goal === 'withdraw') return withdrawStep(context, block);
   if (block.handover?.role === 'borrow') return borrowStep(context, block, block.handover.vm);
   if (block.goal === 'close') return closeStep(context, block);
-  const reopened = block.goal === 'reopen' ? reopenStep(context, block) : undefined;
-  return reopened ?? publishStep(context, block, wasWithdrawn);
+  if (block.goal === 'publish') return publishStep(context, block, wasWithdrawn);
+  // A withdrawn block stays withdrawn: the node may have asked before it got that report, and then releases the block.
+  return reopenStep(context, block) ?? publishStep(context, block, false);
 }
 
 /** An earlier process was killed while it took the block out of the reach of new addresses. */
