@@ -48,11 +48,12 @@ export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' 
   }
   if (input.isFreeOnly) return;
   const before = names.shortages.get(pool.name);
-  const sinceMs = before && env.nowMs - before.lastMs < awaitedMs ? before.sinceMs : env.nowMs;
-  names.shortages.set(pool.name, { sinceMs, lastMs: env.nowMs });
+  const current = before && env.nowMs - before.lastMs < awaitedMs ? before : undefined;
+  const { sinceMs = env.nowMs, firstMs = env.nowMs } = current ?? {};
+  names.shortages.set(pool.name, { sinceMs, firstMs, lastMs: env.nowMs });
   const { excluded = [] } = input;
   const isDue =
-    env.nowMs - sinceMs >= lastResortMs || hasOnlyKept(state, pool.name, excluded, sinceMs);
+    env.nowMs - firstMs >= lastResortMs || hasOnlyKept(state, pool.name, excluded, sinceMs);
   if (!isDue || isCoolingDown(turn, pool)) return;
   if (isOfferPending(state, pool.name)) return;
   // The previous one may still be on its way.
@@ -158,7 +159,7 @@ export function onSpaceArrived({ state, env }: Turn, block: Piece): void {
   const awaited = names?.awaited.get(keyOf(block));
   const isServed = awaited?.isLastResort && backlogOf(state, block.pool, env.nowMs) <= 1;
   if (shortage !== undefined && (awaited === undefined || isServed))
-    names?.shortages.set(block.pool, { ...shortage, sinceMs: env.nowMs });
+    names?.shortages.set(block.pool, { sinceMs: env.nowMs, lastMs: shortage.lastMs });
 }
 
 /** Requests the awaited blocks again, and forgets those that no container waits for any more. */

@@ -30,8 +30,11 @@ export interface Names {
   readonly awaited: Map<string, Awaited>;
   /** When an owner last refused each last resort for a lasting reason. */
   readonly refusedAtMs?: Map<string, number>;
-  /** Since when containers have waited for any address without a block arriving, and when one last said so. By pool. */
-  readonly shortages: Map<string, { readonly sinceMs: number; readonly lastMs: number }>;
+  /** Since when no block has arrived for containers that wait for any address, the first request since then, and the last request. By pool. */
+  readonly shortages: Map<
+    string,
+    { readonly sinceMs: number; readonly firstMs?: number; readonly lastMs: number }
+  >;
   /** The pools that `kept` was computed for. */
   pools: PoolsByName | undefined;
   /** When `bindings` are next compared with this node's addresses, and `kept` is computed again. */
