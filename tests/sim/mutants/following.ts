@@ -231,6 +231,25 @@ function freeAfterLastResort(all: Testing, linkMs: number, count: number): strin
     : 'a name lost its address although one was free';
 }
 
+/** One container is served, and the next starts 1.4 s later. That pause is not part of its wait. */
+function waitAfterPause(all: Testing): string | undefined {
+  const { cluster, old } = stage(all);
+  stop(cluster, 'vm');
+  wait(cluster, minute);
+  // Without a quorum no other block opens.
+  isolate(old);
+  const fetchesAfter = (ms: number): boolean => {
+    wait(cluster, ms);
+    old.take({ type: 'wanted', pool: lan.name });
+    return old.state?.names?.awaited.size === 1;
+  };
+  fetchesAfter(0);
+  for (const { pool, prefix } of old.state?.blocks.values() ?? [])
+    old.take({ type: 'published', pool, prefix });
+  if ([1_400, 900, 900].some(fetchesAfter)) return 'a kept address is fetched within 2 s';
+  return fetchesAfter(400) ? undefined : 'no kept address is fetched after 2 s';
+}
+
 /** The kept addresses that were released first are offline blocks. The container must get the one that is not, within one wait. */
 function lastResortBehindOffline(all: Testing, isInReserve: boolean): string | undefined {
   const pool = { ...lan, stickyMs: 600 * minute };
@@ -336,6 +355,7 @@ export const following = {
   freeAfterSlowLastResort: (all: Testing) => freeAfterLastResort(all, 60, 1),
   freeAfterLastResorts: (all: Testing) => freeAfterLastResort(all, 10, 7),
   freeAddressIsSlow,
+  waitAfterPause,
   openBehindOffline: (all: Testing) => lastResortBehindOffline(all, false),
   reserveBehindOffline: (all: Testing) => lastResortBehindOffline(all, true),
   lastResortContended,

@@ -298,4 +298,17 @@ export const grants: readonly Regression[] = [
     ],
     test: ['cluster/blocks/quarantine.test.ts', 'only after a wipe: revoked'],
   },
+  {
+    name: 'pauseCountedAsWait',
+    says: 'the time since the previous container was served counts as the wait of the next',
+    fix: '82ae722a',
+    patches: [
+      {
+        file: 'cluster/names/awaited.ts',
+        search: 'env.nowMs - firstMs >= lastResortMs',
+        replace: 'env.nowMs - sinceMs >= lastResortMs',
+      },
+    ],
+    situation: 'waitAfterPause',
+  },
 ];
