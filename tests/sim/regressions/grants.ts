@@ -311,4 +311,16 @@ export const grants: readonly Regression[] = [
     ],
     situation: 'waitAfterPause',
   },
+  {
+    name: 'exclusionsNotAdded',
+    says: 'a full block with both fenced and excluded addresses ends the search for another block',
+    patches: [
+      {
+        file: 'cluster/supply/wishes.ts',
+        search: '[...excluded, ...unusableIn(state, pool.name)]',
+        replace: 'excluded',
+      },
+    ],
+    test: ['cluster/supply/search.test.ts', 'add up: with 61 in use'],
+  },
 ];

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { waiting } from '../../diagnostics/index.ts';
 import type { Message, Stock } from '../contract/index.ts';
 import { stockOf } from '../exchange/index.ts';
-import { founder, pool, root } from '../reducer/testEntries.ts';
+import { founder, granted, pool, root } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 
 const block = { pool: pool.name, prefix: '10.0.0.0/26' } as const;
@@ -81,6 +81,28 @@ it.each<[string, Partial<Stock>, string]>([
   node.hears(founder, { type: 'stock', pool: pool.name, id, ...none, owned: 65_536, ...stock });
   expect(node.waiting.find(({ code }) => code === 'space')?.cause).toBe(cause);
 });
+
+it.each([
+  [60, false],
+  [61, true],
+])(
+  'withheld and excluded addresses add up: with %i in use, a survey starts: %s',
+  (used, isFull) => {
+    const prefix = '10.0.0.64/26';
+    const node = running({ member: 'b' });
+    node.meets(founder);
+    node.hears(founder, { type: 'grant', counter: 1, record: granted(prefix, 'b') });
+    node.does({ type: 'withheld', pool: pool.name, prefixes: ['10.0.0.66/31'] });
+    node.does({ type: 'usage', blocks: [{ pool: pool.name, prefix, used }] });
+    node.waits(2_000);
+    node.does({ type: 'wanted', pool: pool.name, excluded: ['10.0.0.127/32'] });
+    node.clock.nowMs += 100;
+    const effects = node.take({ type: 'tick' });
+    expect(effects.some((each) => each.type === 'send' && each.message.type === 'survey')).toBe(
+      isFull,
+    );
+  },
+);
 
 it('an heir whose only free addresses are in hold-down says when that ends', () => {
   const record = running().estate.holdings[0]?.record ?? '';

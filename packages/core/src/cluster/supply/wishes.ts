@@ -11,7 +11,15 @@ import { bookPool, usableCount } from '../../book/index.ts';
 import { type Estate, pickCommit, pickOutside, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf } from '../blocks/index.ts';
-import { backlogOf, isKept, type State, sliceOf, type Turn, type Wish } from '../state/index.ts';
+import {
+  backlogOf,
+  isKept,
+  type State,
+  sliceOf,
+  type Turn,
+  unusableIn,
+  type Wish,
+} from '../state/index.ts';
 import { isChangeOnItsWay } from '../writes/index.ts';
 
 /** A plugin that waits says so once a second: a wish that was not repeated for this long is over. */
@@ -78,11 +86,13 @@ export function freeFor(
   sinceMs: number = Number.NEGATIVE_INFINITY,
 ): number {
   const book = bookPool(pool);
+  // `usable` leaves out fenced and withheld addresses, but a network may exclude others in the same block.
+  const unusable = excluded.length > 0 ? [...excluded, ...unusableIn(state, pool.name)] : [];
   let free = 0;
   for (const { pool: name, prefix, phase, usable, used, openedAtMs } of state.blocks.values()) {
     if (name !== pool.name || (phase !== 'open' && phase !== 'opening')) continue;
     if (usable <= used || openedAtMs <= sinceMs || isKept(state, name, prefix)) continue;
-    free += Math.max(0, Math.min(usable, usableCount(book, prefixOf(prefix), excluded)) - used);
+    free += Math.max(0, Math.min(usable, usableCount(book, prefixOf(prefix), unusable)) - used);
   }
   return free;
 }
