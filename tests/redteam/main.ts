@@ -1,6 +1,6 @@
 // `npm run redteam [-- SECONDS]`: each attack alone, for ten seconds or so many, on three real agents. Writes what was
 // measured into tests/redteam/README.md, and fails when a bound is broken. Other work on the machine shows in the latencies.
-// With `--check` it leaves the page unchanged.
+// With `--check` it leaves the page unchanged, and only prints the latencies.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { must } from '@hedgerow/core';
@@ -46,7 +46,8 @@ for (const [who, name] of trials) {
       return cleanup.run();
     });
     calming.push(calmed);
-    process.stdout.write(`${who}, ${name}: done\n`);
+    const ratio = (outcome.addMs[1] / outcome.addMs[0]).toFixed(1);
+    process.stdout.write(`${who}, ${name}: done, ADD latency × ${ratio}\n`);
   } catch (error) {
     await cleanup.run();
     throw error;
@@ -58,7 +59,7 @@ const cleanup = createCleanup();
 const joined = await createStand(cleanup)
   .then((stand) => countJoins(cleanup, stand))
   .finally(() => cleanup.run());
-const problems = [...rows.flatMap(problemsOf)];
+const problems = rows.flatMap((row) => problemsOf(row, !isCheck));
 if (joined < 10) problems.push(`halfOpen: ${joined} of 10 nodes joined`);
 process.stdout.write(`${[...problems, `${problems.length} bounds broken`].join('\n')}\n`);
 process.exit(problems.length === 0 ? 0 : 1);

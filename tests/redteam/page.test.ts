@@ -46,6 +46,7 @@ it('each bound that is broken is named', () => {
     'thief, slow: an ADD takes 1.8 times as long',
     'thief, slow: 70000 bytes in the log',
   ]);
+  expect(problemsOf(worse, false)).toEqual(problemsOf(worse).filter((line) => !/ADD/.test(line)));
   expect(problemsOf({ ...row, who: 'member', changed: 'entries' })).toEqual([]);
   expect(problemsOf({ ...row, who: 'member', changed: 'blocks' })).toHaveLength(1);
 });

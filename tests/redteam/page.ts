@@ -53,14 +53,15 @@ function tableOf(rows: readonly Row[]): string {
   return [head, '| --- | --- | --- | --- | --- | --- | --- | --- | --- |', ...lines].join('\n');
 }
 
-/** Which bounds a row breaks, in words; empty when all is well. */
-export function problemsOf(row: Row): readonly string[] {
+/** Which bounds a row breaks, in words; empty when all is well. Latency counts only if `isTimed`, because it needs a quiet machine. */
+export function problemsOf(row: Row, isTimed = true): readonly string[] {
   const [before, meanwhile] = row.addMs;
   const found = [
     mayChange[row.who] !== row.changed && row.changed !== 'nothing' && `${row.changed} changed`,
     row.mostMb > bounds.memory * row.idleMb && `${row.mostMb.toFixed(0)} MB of memory`,
     row.calmS >= bounds.calmS && `memory was not as before after ${row.calmS.toFixed(0)} s`,
-    meanwhile > bounds.addLatency * before &&
+    isTimed &&
+      meanwhile > bounds.addLatency * before &&
       `an ADD takes ${(meanwhile / before).toFixed(1)} times as long`,
     row.logBytes > bounds.logBytes && `${row.logBytes} bytes in the log`,
   ];
