@@ -323,4 +323,16 @@ export const grants: readonly Regression[] = [
     ],
     test: ['cluster/supply/search.test.ts', 'add up: with 61 in use'],
   },
+  {
+    name: 'refusedAsBlockOpens',
+    says: 'an ADD is refused its requested address when the block opens between two of its checks',
+    patches: [
+      {
+        file: 'claims/allocation/claimWish.ts',
+        search: 'stateNow !== state',
+        replace: 'false',
+      },
+    ],
+    test: ['claims/allocation/movingBlock.test.ts', 'when the block opens meanwhile'],
+  },
 ];

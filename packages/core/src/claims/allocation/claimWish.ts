@@ -7,6 +7,7 @@ import type { Address } from '../../address/types.ts';
 import { blockOf, explainReserved, reservedReason } from '../../book/index.ts';
 import { ok, type Result } from '../../result.ts';
 import type { HeldAddress } from '../layout/entry.ts';
+import { blockState } from '../layout/marks.ts';
 import { blockPath } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import { endRest, restLeft } from '../layout/resting.ts';
@@ -190,6 +191,7 @@ export function claimThis(
       const why = explainReserved(pool, block, reason);
       return refuseFor(pool, 'taken', `${formatAddress(requested)} cannot be allocated: ${why}`);
     }
+    const state = blockState(files, place, pool.name, block);
     const stat = files.lstat(blockPath(place, pool.name, 'blocks', block));
     const isOpen = typeof stat !== 'string' && stat.kind === 'directory';
     if (isOpen) {
@@ -205,6 +207,9 @@ export function claimThis(
     const whose = isOpen ? undefined : mayOpen(files, place, pool, requested);
     const mayCome = whose !== undefined || (!isOpen && isClosing(files, place, pool, requested));
     if (mayCome && context.waitForSpace(wish, noneRests)) continue;
+    // The agent may have opened or closed the block between the checks above.
+    const stateNow = blockState(files, place, pool.name, block);
+    if (!mayCome && typeof stateNow === 'string' && stateNow !== state) continue;
     // What may be opened a moment later can be asked for again.
     const code = whose === 'own' ? 'no-space' : 'not-here';
     return refuseFor(pool, code, whyNotHere(files, place, pool, requested));

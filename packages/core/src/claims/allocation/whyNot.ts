@@ -39,8 +39,8 @@ export function whyNotGiven(
 ): string | undefined {
   if (takenBy(files, place, pool, address) !== undefined)
     return whyTaken(files, place, pool, address);
-  const isOpen = blockState(files, place, pool.name, blockOf(pool, address)) === 'open';
-  const isFine = isOpen || mayOpen(files, place, pool, address) !== undefined;
+  const state = blockState(files, place, pool.name, blockOf(pool, address));
+  const isFine = state === 'open' || state === 'absent';
   return isFine ? undefined : whyNotHere(files, place, pool, address);
 }
 
