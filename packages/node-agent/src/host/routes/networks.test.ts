@@ -16,10 +16,13 @@ test('networks are those with neighbours: no loopback, no link-local ones, no si
       addr_info: [inet('192.0.2.1', 24), inet('fe80::1', 64), inet('fd00::9', 64)],
     },
     { ifname: 'veth1', addr_info: [inet('10.244.0.1', 32)] },
-    { ifname: 'cni0', linkinfo: { info_kind: 'bridge' }, addr_info: [inet('10.244.0.1', 16)] },
+    { ifname: 'cni0', addr_info: [inet('10.244.0.1', 16)] },
     { ifname: 'eth1' },
   ];
-  const run = answers({ '-json -details address show up': JSON.stringify(rows) });
+  const run = answers({
+    '-json address show up': JSON.stringify(rows),
+    '-json link show type bridge': '[{},{"ifname":"cni0"}]',
+  });
   const found = (await hostNetworks(run)).map(({ device, isBridge, prefix }) => [
     ...[device, isBridge, formatPrefix(prefix)],
   ]);

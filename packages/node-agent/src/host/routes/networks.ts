@@ -36,7 +36,10 @@ export async function hostNetworks(run: RunIp = readIp): Promise<readonly HostNe
 
 /** The same with addresses that have no network around them: keepalived and the like bring those. */
 export async function hostPlaces(run: RunIp = readIp): Promise<readonly HostNetwork[]> {
-  return parsePlaces(await ask(run, ['-json', '-details', 'address', 'show', 'up']));
+  // `-details` would show the kind of each link, but Ubuntu's `ip` then crashes or prints invalid JSON for VXLAN devices.
+  const addresses = await ask(run, ['-json', 'address', 'show', 'up']);
+  const bridges = rowsOf<LinkRow>(await ask(run, ['-json', 'link', 'show', 'type', 'bridge']));
+  return parsePlaces(addresses, bridges);
 }
 
 /** True when a host with these networks is on the same as with those. */
@@ -74,18 +77,17 @@ async function ask(run: RunIp, args: readonly string[]): Promise<string> {
 
 interface LinkRow {
   readonly ifname?: unknown;
-  readonly linkinfo?: { readonly info_kind?: unknown };
   readonly addr_info?: readonly { readonly local?: unknown; readonly prefixlen?: unknown }[];
 }
 
-/** Reads `ip -json -details address show`. Leaves out loopback and link-local networks. */
-function parsePlaces(json: string): readonly HostNetwork[] {
-  return rowsOf<LinkRow>(json).flatMap(({ ifname, linkinfo, addr_info: infos = [] }) =>
+/** Reads `ip -json address show`. Leaves out loopback and link-local networks. */
+function parsePlaces(json: string, bridges: readonly LinkRow[]): readonly HostNetwork[] {
+  return rowsOf<LinkRow>(json).flatMap(({ ifname, addr_info: infos = [] }) =>
     infos.flatMap(({ local, prefixlen }) => {
       const address = parseAddress(String(local));
       if (!address.ok || /^(127\.|::1$|fe[89ab]|169\.254\.)/i.test(String(local))) return [];
       const prefix = enclosingPrefix(address.value, Number(prefixlen));
-      const isBridge = linkinfo?.info_kind === 'bridge';
+      const isBridge = bridges.some((bridge) => bridge.ifname === ifname);
       return [{ device: String(ifname), isBridge, address: address.value, prefix }];
     }),
   );

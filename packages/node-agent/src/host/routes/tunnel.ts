@@ -25,7 +25,6 @@ export interface TunnelSettings {
 
 interface LinkRow {
   readonly ifname: string;
-  readonly ifalias?: string;
   readonly address?: string;
   readonly mtu: number;
   readonly flags: readonly string[];
@@ -84,14 +83,14 @@ export async function syncDevice(
 ): Promise<void> {
   const { network, port, family, hosts, source, addresses } = settings;
   const [device, mac] = [tunnelDevice(network), macOf(settings.self)];
-  const links = await ipRows<LinkRow>('-details address show');
+  const links = await ipRows<LinkRow>('address show');
   const linkWith = (address: string | undefined): LinkRow | undefined =>
     links.find(({ addr_info: infos }) => infos.some(({ local }) => local === address));
   const local = linkWith(source) ? source : { 4: '0.0.0.0', 6: '::' }[family];
   const kind = `vxlan id ${tunnelId(network)} local ${local} dstport ${port} nolearning`;
   const found = links.find(({ ifname }) => ifname === device);
   // The kernel cannot change most of these settings, and does not report all of them. The alias records them.
-  const kept = found?.ifalias === kind && found.address === mac ? found : undefined;
+  const kept = found?.address === mac && (await aliasOf(device)) === kind ? found : undefined;
   if (kept === undefined) {
     if (found !== undefined) await runBatch([`link delete ${device}`]);
     // udev replaces a MAC address that the creating call did not set.
@@ -113,6 +112,12 @@ export async function syncDevice(
       .filter((each) => !addresses.includes(each.local))
       .map((each) => `address delete ${each.local}/${each.prefixlen} dev ${device}`),
   ]);
+}
+
+/** `ip address` shows the alias only with `-details`, which Ubuntu's `ip` cannot print for a VXLAN device. */
+async function aliasOf(device: string): Promise<string | undefined> {
+  const [link] = await ipRows<{ ifalias?: string }>(`link show dev ${device}`);
+  return link?.ifalias;
 }
 
 /** Makes the forwarding and neighbour entries those that the routes need, with at most four processes. */
