@@ -31,8 +31,14 @@ export interface RoutedCluster extends Subnets {
   readonly members: readonly [Member, Member, Member];
 }
 
+const defaultPools = ['default=10.244.0.0/16,rest=1s', 'six=fd00:244::/112,block=122,rest=1s'];
+
 /** Resolves when all members are ready. */
-export async function createRoutedCluster(cleanup: Cleanup, mode: string): Promise<RoutedCluster> {
+export async function createRoutedCluster(
+  cleanup: Cleanup,
+  mode: string,
+  pools: readonly string[] = defaultPools,
+): Promise<RoutedCluster> {
   const home = createHome(cleanup);
   const subnets = await createSubnets(cleanup);
   let token = '';
@@ -40,11 +46,7 @@ export async function createRoutedCluster(cleanup: Cleanup, mode: string): Promi
     const host = await subnets.addHost(name);
     await shellIn(host, `${forward} net.ipv6.conf.default.accept_dad=0`);
     const node = await createNode(cleanup, home, name, [...host.enter, ...unitRights()], '');
-    if (token === '')
-      token = await node.init(
-        'default=10.244.0.0/16,rest=1s',
-        'six=fd00:244::/112,block=122,rest=1s',
-      );
+    if (token === '') token = await node.init(...pools);
     else await node.join(token);
     const agent = node.start(...timing, '--routes', mode);
     await agent.untilReady();
@@ -67,11 +69,12 @@ export async function statusOf({ agent }: Member): Promise<Status> {
 
 let pods = 0;
 
-/** Connects a container with a standard plugin, by default `ptp`. */
+/** Connects a container with a standard plugin, by default `ptp`. `podName` is its name in Kubernetes. */
 export async function startPod(
   cluster: Subnets,
   { host, node }: Member,
   more: object = {},
+  podName?: string,
 ): Promise<Pod> {
   const container = await cluster.addContainer(`pod${pods++}`);
   await shellIn(container, 'sysctl -qw net.ipv6.conf.default.accept_dad=0');
@@ -92,6 +95,7 @@ export async function startPod(
       netns: container.path,
       path: `${debianPluginDir}:${dirname(hedgerow)}`,
       prefix: host.enter,
+      ...(podName && { args: `IgnoreUnknown=1;K8S_POD_NAMESPACE=lab;K8S_POD_NAME=${podName}` }),
     });
   const ips = await until('the container starts', async () => {
     const added = await call('ADD');

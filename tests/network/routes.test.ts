@@ -96,6 +96,28 @@ describe.skipIf(blocked)('routes by host-gw', () => {
     expect(await whole()).toEqual(before);
   });
 
+  test.each([
+    ['10.0.9.1/32', '192.0.2.3'],
+    ['fd00::9/128', '2001:db8::3'],
+  ])('to %s replace that of 0.2.0, and yield to a local container', async (prefix, via) => {
+    const address = prefix.replace(/\/.*/, '');
+    await ip(host, ['route', 'add', prefix, 'via', via, 'proto', `${routeProtocol}`]);
+    wants([prefix, via]);
+    const routes = start();
+    await routes.settled();
+    expect(await ours()).toEqual([`${address} via ${via}`]);
+
+    await ip(host, ['route', 'add', prefix, 'dev', 'eth0']);
+    expect(await ip(host, ['route', 'get', address])).not.toContain('via');
+    wants();
+    await routes.settled();
+    await routes.stop();
+    expect(problems).toEqual([]);
+    expect(await ours()).toEqual([]);
+    expect(await whole()).toContainEqual(expect.stringContaining(`${address} dev eth0`));
+    await ip(host, ['route', 'del', prefix]);
+  });
+
   test('that cannot be are told with the reason, and the others come all the same', async () => {
     await ip(host, ['route', 'add', '10.1.0.0/24', 'via', '192.0.2.9', 'proto', 'static']);
     wants(

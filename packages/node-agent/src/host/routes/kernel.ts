@@ -3,7 +3,7 @@
  * protocol number are ever read, replaced or removed; everything else is left alone.
  */
 
-import { covers, mergePrefixes, prefixOf } from '@hedgerow/core/address';
+import { bitsOf, covers, mergePrefixes, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
 import { type IpOutput, type RunIp, readIp, rowsOf, runIp } from './runIp.ts';
 
@@ -12,6 +12,18 @@ import { type IpOutput, type RunIp, readIp, rowsOf, runIp } from './runIp.ts';
  * rtnetlink.h, where routing daemons have 8 to 18, 42, 99 and 186 to 192.
  */
 export const routeProtocol = 104;
+
+/**
+ * The metric of our routes to single addresses. When such an address moves to this host, `ptp` may add its route before ours is gone.
+ * If both had the default metric (0, or 1024 for IPv6), the kernel would refuse that route, and `ptp` would ignore the refusal.
+ * Wider routes keep the default, so that the kernel reports a conflict with another program's route.
+ */
+const singleAddressMetric = 4710;
+
+function isSingleAddress(text: string): boolean {
+  const { family, length } = prefixOf(text);
+  return length === bitsOf(family);
+}
 
 /** One change of the kernel's table. */
 export type RouteChange = { readonly action: 'add' | 'replace' | 'delete'; readonly route: Route };
@@ -59,11 +71,14 @@ async function listFamily(run: RunIp, family: string): Promise<readonly Route[]>
 
 /** Reads `ip -json route show`. A host route stands there without its length. */
 export function parseRoutes(json: string, bits: number): readonly Route[] {
-  return rowsOf<{ dst?: unknown; gateway?: unknown }>(json).flatMap((row) => {
+  return rowsOf<{ dst?: unknown; gateway?: unknown; metric?: number }>(json).flatMap((row) => {
     if (typeof row.dst !== 'string') return [];
     const dst = row.dst === 'default' ? (bits === 32 ? '0.0.0.0/0' : '::/0') : row.dst;
     const prefix = dst.includes('/') ? dst : `${dst}/${bits}`;
-    return [{ prefix, via: typeof row.gateway === 'string' ? row.gateway : '' }];
+    const route = { prefix, via: typeof row.gateway === 'string' ? row.gateway : '' };
+    const { metric = 0 } = row;
+    const isOutdated = isSingleAddress(prefix) && metric !== singleAddressMetric;
+    return [isOutdated ? { ...route, outdatedMetric: metric } : route];
   });
 }
 
@@ -72,7 +87,9 @@ function batchLine({ action, route }: RouteChange): string {
   const via = action === 'delete' && route.via === '' ? '' : ` via ${route.via}`;
   const verb = action === 'delete' ? 'del' : action;
   const device = route.tunnel === undefined ? '' : ` dev ${route.tunnel.device} onlink`;
-  return `route ${verb} ${route.prefix}${via}${device} proto ${routeProtocol}`;
+  const line = `route ${verb} ${route.prefix}${via}${device} proto ${routeProtocol}`;
+  if (!isSingleAddress(route.prefix)) return line;
+  return `${line} metric ${route.outdatedMetric ?? singleAddressMetric}`;
 }
 
 /** `ip -force -batch` names each failed line after what the kernel said of it. */
@@ -130,6 +147,8 @@ export async function removeLeftRoutes(
 export interface Route {
   readonly prefix: string;
   readonly via: string;
+  /** Set on a listed route with the wrong metric, as 0.2.0 wrote it. The kernel cannot change a metric, so the route must be deleted. */
+  readonly outdatedMetric?: number;
   /** If it leads through a VXLAN device: the host and the MAC address that `via` stands for. */
   readonly tunnel?: { readonly device: string; readonly host: string; readonly mac: string };
 }

@@ -138,7 +138,8 @@ describe('the kernel table', () => {
   });
 
   test('reads host routes and an empty table', () => {
-    const json = '[{"dst":"10.0.0.1","gateway":"192.0.2.1"},{"dst":"10.1.0.0/16","dev":"eth0"}]';
+    const json =
+      '[{"dst":"10.0.0.1","gateway":"192.0.2.1","metric":4710},{"dst":"10.1.0.0/16","dev":"eth0"}]';
     expect(parseRoutes(json, 32)).toEqual([
       { prefix: '10.0.0.1/32', via: '192.0.2.1' },
       { prefix: '10.1.0.0/16', via: '' },

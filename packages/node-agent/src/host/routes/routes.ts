@@ -170,7 +170,8 @@ export function routeChanges(
   present: readonly Route[],
   wanted: readonly Route[],
 ): readonly RouteChange[] {
-  const there = new Map(present.map((route) => [route.prefix, route]));
+  const current = present.filter((route) => route.outdatedMetric === undefined);
+  const there = new Map(current.map((route) => [route.prefix, route]));
   const keep = new Set(wanted.map((route) => route.prefix));
   const changes: RouteChange[] = [];
   for (const route of wanted) {
@@ -180,7 +181,8 @@ export function routeChanges(
     changes.push({ action: old === undefined ? 'add' : 'replace', route });
   }
   for (const route of present) {
-    if (!keep.has(route.prefix)) changes.push({ action: 'delete', route });
+    const isStale = !keep.has(route.prefix) || route.outdatedMetric !== undefined;
+    if (isStale) changes.push({ action: 'delete', route });
   }
   return changes;
 }
