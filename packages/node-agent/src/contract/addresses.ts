@@ -72,7 +72,7 @@ export interface AddressDetail {
   readonly holder?: AddressHolder;
   /** The remaining hold-down, in milliseconds, if this node inherited the address from a forgotten member. */
   readonly holdDownLeftMs?: number;
-  /** Present if that is only the time until the next check. The waiting code `hold-down` says why. */
+  /** Present if `holdDownLeftMs` is only the time until the next check. The waiting code `hold-down` says why. */
   readonly holdDownExtended?: true;
   /** The remaining cooldown of a released address, in milliseconds. */
   readonly restLeftMs?: number;
@@ -121,7 +121,7 @@ export interface ReleaseReport {
   readonly holder: AddressHolder;
 }
 
-/** An address that no longer follows its name. */
+/** An address that is no longer kept for its sticky name. */
 export interface DroppedName {
   /** The address, in canonical form. */
   readonly address: string;
@@ -195,8 +195,8 @@ export interface AddressMethods {
   /** The same, with positional arguments. */
   releaseAddress(address: string, force?: boolean): Result<ReleaseReport>;
   /**
-   * Stops keeping an address for the name that it follows, on all nodes. The name's next container gets another address. Releases
-   * nothing. Codes: `address`, `not-kept`.
+   * Stops keeping an address for its sticky name, on all nodes. The name's next container gets another address.
+   * Releases nothing. Codes: `address`, `not-kept`.
    */
   dropName(address: string): Result<DroppedName>;
   /** Releases leaked addresses now. With `dryRun`, only reports what it would release. Rejects with `bad-option`. */

@@ -11,7 +11,7 @@ export const twoKeysWarning: string =
   'with two authority keys, a change of the keys needs both, so a lost key can never be replaced. Create a third with ' +
   '"hedgerow authority create FILE", and add it with "hedgerow authority set KEY KEY KEY", run once with each of the two';
 
-/** Why a node cannot forget members after this time; undefined if it can, or if no time is set. */
+/** Explains why `afterMs` is not a valid `forgetAfterMs`. Undefined if it is valid or not set. */
 export function forgetAfterProblem(
   afterMs: number | undefined,
   heartbeatMs: number,

@@ -1,4 +1,4 @@
-/** The agent as a library has it. */
+/** The library interface of the agent: its options, events and methods. */
 
 import type { Result } from '@hedgerow/core';
 import type { Alarm, ClusterEvent, Tuning } from '@hedgerow/core/cluster';

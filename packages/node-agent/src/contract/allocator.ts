@@ -1,4 +1,4 @@
-/** What a program asks for, and what it gets. */
+/** The interface through which programs allocate addresses, with its requests and results. */
 import type { Refusal, Result } from '@hedgerow/core';
 import type { RequestRefusal } from '@hedgerow/core/book';
 import type { AttachRefusal, HostRefusal } from '@hedgerow/core/claims';
@@ -53,9 +53,9 @@ export interface Wish extends AddressWish {
 
 /** An allocated address. */
 export interface Allocation {
-  /** Canonical text. */
+  /** The address in canonical form. */
   readonly address: string;
-  /** With the prefix length that containers see. */
+  /** The address with the prefix length that containers see. */
   readonly cidr: string;
   /** Undefined if the pool has no gateway. */
   readonly gateway: string | undefined;
@@ -78,7 +78,7 @@ export interface Holder {
 /** A pool that addresses can be allocated from. */
 export interface OpenPoolInfo {
   readonly name: string;
-  /** Canonical text. */
+  /** The pool's prefix in canonical form. */
   readonly prefix: string;
   /** Whether containers see the whole pool as their subnet, or a block of it. */
   readonly subnet: 'pool' | 'block';

@@ -12,7 +12,7 @@ export interface MissingMember extends NamedMember {
 
 /** An address, with the holder and the remaining times that its owner reports. */
 export interface ClusterAddressDetail extends AddressDetail {
-  /** The member that reported them. */
+  /** The member that reported the holder and the times. */
   readonly reportedBy?: MemberId;
   readonly missing?: MissingMember;
 }
@@ -41,7 +41,9 @@ export interface PoolTotals {
   readonly kept: string;
   readonly cooldown: string;
   readonly heldDown: string;
-  /** Fenced, used by a host or without an allocation, in a closed block, or in a disabled pool. */
+  /**
+   * Addresses that are fenced, used by a host, in use without an allocation, in a closed block, or in a disabled pool.
+   */
   readonly withheld: string;
   /** Includes the static area. */
   readonly free: string;

@@ -22,7 +22,7 @@ const reasons: Readonly<Record<MissingMember['reason'], string>> = {
   pending: 'has not replied yet (ask again)',
 };
 
-/** `birch did not reply`. */
+/** Says why a member's addresses are unknown, such as `birch did not reply`. */
 export function missingText(missing: MissingMember): string {
   return `${nameOrId(missing)} ${reasons[missing.reason]}`;
 }

@@ -1,20 +1,23 @@
-/** What an operator wants to know of. The log, `hedgerow events`, the local API and programs have the same entries. */
+/**
+ * The entries of the event log for operators. The log, `hedgerow events`, the local API and programs all get the same
+ * entries.
+ */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { RecordId } from '@hedgerow/core/entries';
 
 /** The stable code of an event, for programs. */
 export type EntryCode =
-  /** This node is ready, cut off, in quarantine... */
+  /** This node's state changed, for example to ready, isolated or quarantined. */
   | 'state'
-  /** A block of this node takes new addresses, or takes none any more. */
+  /** This node started or stopped allocating from a block. */
   | 'block'
   /** Space went from one member to another. */
   | 'space'
   | 'guardians'
   | 'pool'
-  /** Somebody belongs to the cluster now, or does not any more. */
+  /** A member joined the cluster, or is no longer part of it. */
   | 'member'
-  /** A member is not heard, or is heard again. */
+  /** A member became unreachable, or reachable again. */
   | 'peer'
   | 'waiting'
   | 'alarm';

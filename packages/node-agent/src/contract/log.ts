@@ -8,5 +8,5 @@ export interface Log {
 
 const nothing = (): void => {};
 
-/** Says nothing. */
+/** A logger that discards everything. */
 export const silent: Log = { debug: nothing, info: nothing, warn: nothing, error: nothing };

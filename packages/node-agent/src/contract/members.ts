@@ -44,7 +44,7 @@ export interface AuthoritiesReport {
   readonly sequence: number;
   readonly authorities: readonly {
     readonly key: MemberId;
-    /** So many members are there by its word alone. */
+    /** The number of members whose only admission comes from this authority. */
     readonly admitted: number;
   }[];
 }

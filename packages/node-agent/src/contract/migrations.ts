@@ -19,7 +19,7 @@ export type MigrationStep = { readonly pool: string } & (
       readonly isNewPool?: boolean;
     }
   | {
-      /** The old allocator no longer runs on this node. Both lists are added to what the node has. */
+      /** The old allocator no longer runs on this node. `own` and `held` are added to what the node reported before. */
       readonly step: 'imported';
       /** Ranges that only this node's old allocator used: this node may allocate there at once. */
       readonly own?: readonly Cidr[];
@@ -39,11 +39,16 @@ export type MigrationStep = { readonly pool: string } & (
       readonly force?: boolean;
     }
   | {
-      /** Lifts the range on all nodes, and drops the held addresses of departed members. Operators only. */
+      /**
+       * Lifts the fence around the range on all nodes, and drops the held addresses of departed members. Operators
+       * only.
+       */
       readonly step: 'end';
-      /** Go on although some members never began to import, as nodes that never had the old allocator. */
+      /**
+       * End the migration although some members never began to import, such as nodes that never ran the old allocator.
+       */
       readonly force?: boolean;
-      /** Go on also where an import is unfinished or was undone. Implies `ignoreBlind`. */
+      /** End the migration even if a member's import is unfinished or was undone. Implies `ignoreBlind`. */
       readonly abandon?: boolean;
       /** Go on although some members cannot inspect all their containers, or do not answer. */
       readonly ignoreBlind?: boolean;

@@ -25,7 +25,7 @@ export interface PoolReport {
   readonly disabled?: true;
   /** The zones whose nodes use the pool. Absent: all nodes. */
   readonly zone?: readonly string[];
-  /** Those of them that have no member. Absent if all have one. */
+  /** The zones in `zone` that have no member. Absent if all have one. */
   readonly emptyZones?: readonly string[];
   /** Present if the pool does not serve this node: the node's zone, or '', and those of the pool. */
   readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };

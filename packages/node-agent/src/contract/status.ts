@@ -1,6 +1,6 @@
 /**
- * What a node tells about itself: a stable interface for programs, as JSON on the command line and the
- * local API. Fields are only ever added.
+ * A node's status reports: a stable interface for programs, as JSON on the command line and the local API. Fields are
+ * only ever added.
  */
 import type { Cidr } from '@hedgerow/core/address';
 import type { AddNote } from '@hedgerow/core/claims';
@@ -91,7 +91,7 @@ export interface RecoveryStatus {
 export interface OfflineStatus {
   /** How many blocks of each pool the node is configured to keep. */
   readonly wanted: number;
-  /** Those that it has. */
+  /** The offline blocks that the node currently has. */
   readonly blocks: readonly { readonly pool: string; readonly prefix: Cidr }[];
   /**
    * `standby`: a start could use them until `until`. `in-use`: this start is using them. `expired`: `until` has passed.
@@ -117,7 +117,7 @@ export interface PoolStatus {
   readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };
   /** Milliseconds until the first of its holdings leaves the hold-down. Absent if none is in hold-down. */
   readonly holdDownLeftMs?: number;
-  /** Present if that is only the time until the next check. The waiting code `hold-down` says why. */
+  /** Present if `holdDownLeftMs` is only the time until the next check. The waiting code `hold-down` says why. */
   readonly holdDownExtended?: true;
 }
 
@@ -312,12 +312,12 @@ export interface BlockUse extends Pick<HoldingStatus, 'prefix' | 'use' | 'closed
   readonly usable: number;
 }
 
-/** What a member said of its blocks, for the live map. */
+/** The block usage that a member last reported, for the live map. */
 export interface UseTold {
   readonly member: MemberId;
-  /** It said so this long ago. */
+  /** The time since the member reported it. */
   readonly ageMs: number;
-  /** None where it gives no answer any more. */
+  /** Empty if the member no longer replies. */
   readonly pools: readonly PoolUse[];
 }
 
