@@ -51,7 +51,7 @@ const config: KnipConfig = {
     tests: {
       entry: [
         ...programsIn('tests'),
-        'api/main.ts',
+        'generators/main.ts',
         'compat/{record,surfaceRecord}.ts',
         // Started by deprecated.test.ts.
         'compat/examples623671a/*.ts',

@@ -62,7 +62,7 @@ function kindOf(file: string): Kind | undefined {
 class ClusterFirst extends BaseSequencer {
   override async sort(specifications: TestSpecification[]): Promise<TestSpecification[]> {
     const isCluster = ({ moduleId }: TestSpecification): number =>
-      Number(moduleId.endsWith('/kubernetes/cluster.test.ts'));
+      Number(moduleId.endsWith('/kubernetes/cluster.system.test.ts'));
     return (await super.sort(specifications)).sort((a, b) => isCluster(b) - isCluster(a));
   }
 }

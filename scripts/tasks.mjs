@@ -33,7 +33,7 @@ export const TOOLS = {
 const LINT = ['biome', ['check', '--error-on-warnings']];
 
 const TASKS = {
-  api: (tools, args) => run(tools, 'tests/api/main.ts', args),
+  api: (tools, args) => run(tools, 'tests/generators/main.ts', args),
   surface: (tools, args) => run(tools, 'tests/compat/surfaceRecord.ts', args),
   example: runExample,
   prepare,

@@ -1,4 +1,4 @@
-# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.test.ts -u
+# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.system.test.ts -u
 # An agent on each node. It has no access to the Kubernetes API, so pods get addresses while that API is down.
 apiVersion: apps/v1
 kind: DaemonSet

@@ -1,4 +1,4 @@
-# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.test.ts -u
+# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.system.test.ts -u
 # GKE admits pods of these priority classes outside kube-system only under a quota. This one limits nothing.
 apiVersion: v1
 kind: ResourceQuota

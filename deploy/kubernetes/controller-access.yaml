@@ -1,4 +1,4 @@
-# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.test.ts -u
+# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.system.test.ts -u
 # The controller's rights outside the namespace. They have no effect without its ServiceAccount.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -15,7 +15,7 @@ export const WHOLE = [
 
 /** Slow files, and a part of the name of the tests that run. */
 export const BY_NAME = {
-  'tests/kubernetes/chart.test.ts': 'is the source of the generated files',
-  'tests/sim/guide.test.ts': 'lists every event',
+  'tests/kubernetes/chart.system.test.ts': 'is the source of the generated files',
+  'tests/sim/guide.soak.test.ts': 'lists every event',
   'tests/sim/mutants.test.ts': 'fits the source',
 };

@@ -60,7 +60,7 @@ function allPhases(): readonly Phase[] {
     .map((name): Part => ({ name, command: 'vitest', args: ['run', name] }));
   const computing = files.filter(({ name }) => /^tests\/(sim|model)\//.test(name));
   const busy = files.filter(({ name }) =>
-    /^tests\/system\/(checkpoints|choice|crash)\./.test(name),
+    /^tests\/agents\/(checkpoints|choice|crash)\./.test(name),
   );
   const isLong = ({ name }: Part): number => Number(name.endsWith('.soak.test.ts'));
   const waiting = files

@@ -1,38 +1,12 @@
 // Assigns every test file to one of three tiers: quick (`npm test`), system and soak.
 
 import { globSync, readFileSync } from 'node:fs';
-import { join, matchesGlob } from 'node:path';
+import { join } from 'node:path';
 import { root } from '../setup/paths.mjs';
 
-/** The first tier with a matching pattern gets a file. A file that matches none is in the quick tier. */
-const PATTERNS = {
-  soak: [
-    '**/*.soak.test.ts',
-    'tests/model/register/*.test.ts',
-    'tests/system/{authorities,choice,crash,forgotten,lifecycle,revoked}.test.ts',
-    'tests/{callers/migratePage,cni/arm64,network/holdDownProbe,packages/git}.test.ts',
-    'tests/system/{addressOrder.system,firstNode,forgetAfter,largeCluster}.test.ts',
-    'tests/callers/{importUnseen,mainPlugins}.test.ts',
-    'tests/network/{forgetHeard,guardians,sharedHosts,unsafe}.test.ts',
-    'tests/{cni/upheaval,conformance/suite,packages/pack,redteam/stolenFirstNode}.test.ts',
-    // These build 0.1.1.
-    'tests/compat/{fence,gossip,levels,ranges}.system.test.ts',
-    'tests/sim/{apart,deadMembers,generated,guide,hubs,longLived,newcomer,partialMesh}.test.ts',
-    'tests/sim/{guardianSituations,lostGuardians}.test.ts',
-    'tests/sim/{quarantine,replaced,replica,scattered,seeds,unforgotten,wiped}.test.ts',
-  ],
-  system: [
-    '**/*.system.test.ts',
-    'tests/{browser,callers,chaos,conformance,kubernetes,network,packages,redteam}/**',
-    'tests/cni/{fileSystems,interrupted}.test.ts',
-    'tests/system/{demo,diskFull,monitoring}.test.ts',
-  ],
-};
-
-/** The tier of a test file, given its path from the top of the tree. */
+/** The tier of a test file: `*.system.test.ts` and `*.soak.test.ts` name theirs, and every other file is quick. */
 export function tierOf(file) {
-  const tiers = Object.keys(PATTERNS);
-  return tiers.find((tier) => PATTERNS[tier].some((glob) => matchesGlob(file, glob))) ?? 'quick';
+  return /\.(system|soak)\.test\.ts$/.exec(file)?.[1] ?? 'quick';
 }
 
 /**

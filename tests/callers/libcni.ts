@@ -1,5 +1,5 @@
 // What libcni does with the list of a network: https://www.cni.dev/docs/spec/#section-3-execution-of-network-configurations.
-// Container runtimes that are not here call it; replay.test.ts has which calls they make.
+// Container runtimes that are not here call it; replay.system.test.ts has which calls they make.
 
 import { type CniAnswer, type CniCall, callCni } from '../support/cni.ts';
 import type { NetworkList } from './page.ts';

@@ -1,7 +1,7 @@
 // The comparer, on small modules and command lines before and after a change.
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { program } from '../api/commandsPage.ts';
+import { program } from '../generators/commandsPage.ts';
 import { incompatibilities } from './surface/compare.ts';
 import { commandItems } from './surface/programs.ts';
 import { shapeOfSchema } from './surface/shapes.ts';

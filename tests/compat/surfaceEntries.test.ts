@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import { publicEntries, root } from '../api/entries.ts';
+import { publicEntries, root } from '../generators/entries.ts';
 
 /** Entry points of the programs, which the build bundles. */
 const programs = [

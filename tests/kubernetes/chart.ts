@@ -6,7 +6,7 @@ import { helmBin } from './lab/tools.ts';
 import { deploy, type Manifest, parseManifests } from './manifests.ts';
 
 const header =
-  '# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.test.ts -u\n';
+  '# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.system.test.ts -u\n';
 
 const removalNamespace = `apiVersion: v1
 kind: Namespace

@@ -23,7 +23,7 @@ it('every test file of the project runs in its tier', () => {
 it.each([
   ['packages/core/src/pool/pool.test.ts', 'quick'],
   ['tests/compat/new.system.test.ts', 'system'],
-  ['tests/network/new.test.ts', 'system'],
+  ['tests/network/new.test.ts', 'quick'],
   ['tests/network/new.soak.test.ts', 'soak'],
 ])('%s is in the %s tier', (file, tier) => {
   expect(tierOf(file)).toBe(tier);
@@ -41,7 +41,7 @@ it('the soak tier runs all cases of a file that samples them', () => {
 it('the soak tier repeats the property tests of other tiers', () => {
   const repeated = testFiles('soak').filter(isReseeded);
   expect(repeated).toContain('packages/core/src/codec/message.test.ts');
-  expect(repeated).not.toContain('tests/sim/generated.test.ts');
+  expect(repeated).not.toContain('tests/sim/generated.soak.test.ts');
 });
 
 it('the tests that `npm run check` selects exist, because vitest ignores a filter that matches nothing', () => {

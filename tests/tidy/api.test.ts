@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { apiPages, folder } from '../api/pages.ts';
+import { apiPages, folder } from '../generators/pages.ts';
 
 it('the API pages are up to date: `npm run api` writes them', async () => {
   const { pages, warnings } = await apiPages();

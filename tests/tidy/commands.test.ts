@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { type Command, commandsFile, commandsPage, program } from '../api/commandsPage.ts';
+import { type Command, commandsFile, commandsPage, program } from '../generators/commandsPage.ts';
 import { allBlocks, commandsOf, type FencedBlock } from './fencedBlocks.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -51,7 +51,7 @@ it('pages show no command and no option that is not there', () => {
 it('diagnostics and runbooks quote no command and no option that is not there', () => {
   const pages = [
     'docs/reference/diagnostics.md',
-    'tests/api/messages.md',
+    'tests/generators/messages.md',
     ...globSync('docs/runbooks/*.md', { cwd: root }),
   ];
   const quoted = pages.flatMap((page) =>

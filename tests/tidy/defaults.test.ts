@@ -5,7 +5,7 @@ import { defaultTuning as tuning } from '@hedgerow/core/cluster';
 import { describe, expect, it } from 'vitest';
 import { observeEveryMs } from '../../packages/node-agent/src/agent/forgetting/unattended.ts';
 import { allOptions, defaultOf } from '../../packages/node-agent/src/cli/config/index.ts';
-import { type Command, program } from '../api/commandsPage.ts';
+import { type Command, program } from '../generators/commandsPage.ts';
 import { constant, figuresIn } from './constants.ts';
 
 const docs = fileURLToPath(new URL('../../docs/', import.meta.url));

@@ -1,11 +1,11 @@
-// What is generated from the diagnostics catalogue is current, and its advice leads somewhere. tests/api/messages.md is the one
+// What is generated from the diagnostics catalogue is current, and its advice leads somewhere. tests/generators/messages.md is the one
 // snapshot of the wording: after a change, run this file with `-u` and read the diff.
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { alarms, waits } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
-import { alertRules } from '../api/alertRules.ts';
-import { diagnosticsPage, messagesPage, sections } from '../api/diagnosticsPage.ts';
+import { alertRules } from '../generators/alertRules.ts';
+import { diagnosticsPage, messagesPage, sections } from '../generators/diagnosticsPage.ts';
 import { sectionAt } from './anchors.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -17,7 +17,7 @@ it('the reference page is current', async () => {
 });
 
 it('the messages are current', async () => {
-  await expect(messagesPage()).toMatchFileSnapshot(`${root}tests/api/messages.md`);
+  await expect(messagesPage()).toMatchFileSnapshot(`${root}tests/generators/messages.md`);
 });
 
 it('the alert rules are current', async () => {

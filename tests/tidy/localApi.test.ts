@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { streamPath } from '../../packages/node-agent/src/api/handle.ts';
 import { operations } from '../../packages/node-agent/src/api/operations.ts';
-import { responseSchemas, responsesFile } from '../api/responseSchemas.ts';
+import { responseSchemas, responsesFile } from '../generators/responseSchemas.ts';
 
 it('the page lists every route, and no other', () => {
   const page = readFileSync(new URL('../../docs/reference/local-api.md', import.meta.url), 'utf8');

@@ -46,15 +46,18 @@ it('every shell block is run by a named test, or marked as not run', () => {
 });
 
 it.each([
-  ['```sh\nls\n```\n\n<!-- run by tests/system/tutorial.test.ts -->', undefined],
+  ['```sh\nls\n```\n\n<!-- run by tests/agents/tutorial.test.ts -->', undefined],
   ['```console\n$ ls\na\n```\n\n*Not run by the tests: a reason.*', undefined],
   ['```text\nls\n```\n', undefined],
   ['```sh\nls\n```\n\nMore text.', 'follow it with'],
   ['1. Step\n\n   ```sh\n   ls\n   ```\n', 'follow it with'],
   ['```\nls\n```\n', 'name its language'],
   ['```text\n$ ls\n```\n', 'use "console"'],
-  ['```sh\nls\n```\n\n<!-- run by tests/system/missing.test.ts -->', 'is not a test that names'],
-  ['```sh\nls\n```\n\n<!-- run by tests/system/demo.test.ts -->', 'is not a test that names'],
+  ['```sh\nls\n```\n\n<!-- run by tests/agents/missing.test.ts -->', 'is not a test that names'],
+  [
+    '```sh\nls\n```\n\n<!-- run by tests/agents/demo.system.test.ts -->',
+    'is not a test that names',
+  ],
 ])('judges %j', (text, problem) => {
   expect(blocksIn('docs/getting-started.md', text).map(problemOf)).toEqual([
     problem === undefined ? undefined : expect.stringContaining(problem),

@@ -1,4 +1,4 @@
-# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.test.ts -u
+# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.system.test.ts -u
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -13,8 +13,8 @@ import { allOptions, variableOf } from '../../../packages/node-agent/src/cli/con
 import { fileSchema } from '../../../packages/node-agent/src/cli/config/schema.ts';
 import { exitCodeOf, exitCodes } from '../../../packages/node-agent/src/cli/exitCodes.ts';
 import { nameOf } from '../../../packages/node-agent/src/cli/program.ts';
-import { type Command, program } from '../../api/commandsPage.ts';
-import { root } from '../../api/entries.ts';
+import { type Command, program } from '../../generators/commandsPage.ts';
+import { root } from '../../generators/entries.ts';
 import { type JsonSchema, type NamedItem, type Shape, shapeOfSchema, unionOf } from './shapes.ts';
 
 export async function programItems(): Promise<readonly NamedItem[]> {

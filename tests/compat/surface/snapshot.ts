@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
-import { publicEntries, root } from '../../api/entries.ts';
+import { publicEntries, root } from '../../generators/entries.ts';
 import { jsonAnswers } from './jsonAnswers.ts';
 import { programItems } from './programs.ts';
 import type { Item, Shape, Surface } from './shapes.ts';

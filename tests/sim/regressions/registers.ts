@@ -166,7 +166,7 @@ export const registers: readonly Regression[] = [
         replace: 'if (members === undefined) return;\n  register.drawn = [];',
       },
     ],
-    test: ['../../../tests/sim/lostGuardians.test.ts', 'an owner abandons a draw'],
+    test: ['../../../tests/sim/lostGuardians.soak.test.ts', 'an owner abandons a draw'],
   },
   {
     name: 'contradictedNoAdvice',

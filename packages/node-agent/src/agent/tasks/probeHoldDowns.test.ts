@@ -1,4 +1,4 @@
-// Which addresses are probed, on a mocked network. tests/network/holdDownProbe.test.ts sends real packets.
+// Which addresses are probed, on a mocked network. tests/network/holdDownProbe.system.test.ts sends real packets.
 import { EventEmitter } from 'node:events';
 import { prefixOf } from '@hedgerow/core/address';
 import { afterEach, expect, it, vi } from 'vitest';

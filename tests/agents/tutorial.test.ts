@@ -24,7 +24,7 @@ it('the tutorial leads to three nodes, and to addresses that outlive an agent', 
 }, async () => {
   const cleanup = createCleanup();
   try {
-    // tests/packages/up.test.ts runs the blocks with real containers.
+    // tests/packages/up.system.test.ts runs the blocks with real containers.
     const blocks = openPage('getting-started.md')
       .untyped()
       .filter((block) => !block.includes('--network hedgerow'));

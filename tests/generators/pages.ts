@@ -152,7 +152,7 @@ function groupsByTask(agent: DeclarationReflection): ReflectionGroup[] {
   for (const method of agent.getChildrenByKind(ReflectionKind.Method)) {
     const area = method.inheritedFrom?.name.split('.')[0] ?? 'Agent';
     const task = tasks.find(({ title }) => TASKS[title]?.includes(area));
-    if (task === undefined) throw new Error(`Add ${area} to TASKS in tests/api/pages.ts`);
+    if (task === undefined) throw new Error(`Add ${area} to TASKS in tests/generators/pages.ts`);
     task.children.push(method);
   }
   return [...(agent.groups ?? []).filter(({ title }) => title !== 'Methods'), ...tasks];

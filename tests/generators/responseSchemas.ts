@@ -13,7 +13,7 @@ const FRACTIONAL = new Set(['share', 'lastHeardMs', 'triedMs', 'forgetInMs']);
 export function responseSchemas(): string {
   const { properties, definitions } = createGenerator({
     path: join(root, 'packages/node-agent/src/api/operations.ts'),
-    tsconfig: join(root, 'tests/api/tsconfig.json'),
+    tsconfig: join(root, 'tests/generators/tsconfig.json'),
     // The build checks types.
     skipTypeCheck: true,
     topRef: false,

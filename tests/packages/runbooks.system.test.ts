@@ -11,7 +11,7 @@ import { layDocs } from '../../scripts/package/contents/docs.ts';
 import { layNpmPayload } from '../../scripts/package/contents/npmPayload.ts';
 import { documents } from '../../scripts/package/contents/payload.ts';
 import { dist } from '../../scripts/setup/paths.mjs';
-import { sections } from '../api/diagnosticsPage.ts';
+import { sections } from '../generators/diagnosticsPage.ts';
 import { mustRun } from '../support/run.ts';
 
 const top = mkdtempSync(join(tmpdir(), 'hedgerow-runbooks-'));

@@ -75,7 +75,7 @@ const head = `# Diagnostics
 ${note}
 
 \`hedgerow status\`, the log, the live map and the [alert rules](../monitoring/alerts.yaml) use these codes. Each links to its runbook.
-[The full catalogue](../../tests/api/messages.md) has the impact and causes of each, with arguments and sample messages.
+[The full catalogue](../../tests/generators/messages.md) has the impact and causes of each, with arguments and sample messages.
 
 In \`hedgerow status --json\`, each entry of \`alarms\` and \`waiting\` has \`code\`, \`cause\`, \`args\`, \`message\`, \`title\`, \`severity\`,
 \`impact\`, \`steps\` and \`runbook\`. Match on \`code\`: the wording may change, and new codes and causes may be added. Messages name members;
@@ -95,7 +95,7 @@ function entryText({ code, title, severity, impact, steps, runbook, samples }: R
     const names = args.map((name) => `\`${name}\``).join(', ');
     return `| \`${cause}\` | ${names} | ${message.replaceAll('<', '\\<')} |`;
   });
-  const link = posix.relative('tests/api', runbook);
+  const link = posix.relative('tests/generators', runbook);
   return [
     `### \`${code}\`: ${title}`,
     `Severity: ${severity}. ${impact} [Runbook](${link}).`,
@@ -109,7 +109,7 @@ const recoveryIntro = `## Recovery steps
 When a node needs an operator, \`hedgerow status\` and \`hedgerow doctor\` print numbered steps. With \`--json\` they are the list \`recovery\`, whose entries
 have \`action\`, \`members\` (ids), \`summary\`, \`commands\` and \`risk\`. Do not run the commands from a script: no node can tell whether an
 unreachable machine is off. A member is proposed for removal after the reclaim delay, or after three heartbeats if this node waits for it.
-The [actions](../../tests/api/messages.md#recovery-steps) are ${Object.keys(recoveryActions)
+The [actions](../../tests/generators/messages.md#recovery-steps) are ${Object.keys(recoveryActions)
   .map((action) => `\`${action}\``)
   .join(', ')}.`;
 

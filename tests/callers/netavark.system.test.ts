@@ -1,4 +1,4 @@
-// The driver for Podman by replay: no Podman is here. podman5.test.ts has that.
+// The driver for Podman by replay: no Podman is here. podman5.system.test.ts has that.
 
 import { expect, it } from 'vitest';
 import { logLines } from '../support/logLines.ts';
