@@ -1,6 +1,6 @@
 /**
- * Addresses for a program, by the same claims as the plugin's: both may be used on one machine at once. A program can wait
- * without keeping anybody else waiting, so it sleeps between whole attempts, where the plugin sleeps within one.
+ * Allocates addresses for a program. It uses the same claims as the plugin, so both may run on one machine at once. A
+ * program must not block its event loop, so it sleeps between whole attempts, whereas the plugin sleeps within one.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -51,7 +51,10 @@ import {
 } from './ground.ts';
 import { createAsker, sleepOn, type WatchedTicket } from './ticket.ts';
 
-/** One try. `pause`: how to sleep before the next, if waiting may help; `agent`: until the agent is ready. `refusal` is worded only for the last try. */
+/**
+ * The result of one attempt. If waiting may help, `pause` says how to sleep before the next; `agent` means until the
+ * agent is ready. `refusal` is a function because only the last attempt needs its message.
+ */
 type Tried =
   | { readonly ok: true; readonly value: readonly Allocation[]; readonly isListed: () => boolean }
   | {
@@ -60,7 +63,7 @@ type Tried =
       readonly refusal: () => Refused | Promise<Refused>;
     };
 
-/** What stays the same in all tries. */
+/** The validated request, which is the same for all attempts. */
 interface Asked {
   readonly attachment: Attachment;
   readonly excluded: readonly Prefix[];
@@ -71,7 +74,7 @@ interface Asked {
   readonly netns: string;
 }
 
-/** What `AddressWish` says. */
+/** The types of the fields of `AddressWish`, for validation at run time. */
 export const wishKinds: OptionKinds<AddressWish> = {
   requested: 'a list of texts?',
   exclude: 'a list of texts?',
@@ -188,7 +191,7 @@ function attempt(
       attachment: asked.attachment,
       ...asked.named,
       netns: asked.netns,
-      // A program calls us itself: nothing between the two takes an ADD back.
+      // A program calls the allocator directly, so no main plugin in between can undo a repeated ADD.
       repeat: 'answer',
       newAdd: () => randomBytes(16).toString('hex'),
       wallMs: host.wallMs,
@@ -223,10 +226,13 @@ function attempt(
   return { ok: true, value, isListed: () => isListed() || !isRunning(host, agent) };
 }
 
-/** What an agent that starts will mend by itself. */
+/** Refusal codes that clear once the agent starts, so waiting may help. */
 const later: ReadonlySet<string> = new Set(['not-started', 'silent']);
 
-/** The run directory with these pools, where new addresses may be given. */
+/**
+ * Checks that new addresses may be allocated from the run directory, and reads the requested pools and the agent's
+ * file.
+ */
 function lookUp(ground: Ground, { attachment, chains }: Asked) {
   const names = chains.flat();
   const { host } = ground;
@@ -245,7 +251,9 @@ function lookUp(ground: Ground, { attachment, chains }: Asked) {
   return pools.ok ? ok({ place, pools: pools.value, agent: agent.value }) : pools;
 }
 
-/** One wish for each pool and its fallbacks, with the address that is requested of it. */
+/**
+ * Builds one request per pool, with its fallback pools and the specific address that the caller wants from it, if any.
+ */
 function wishesOf(
   ground: Ground,
   named: readonly OpenPool[],

@@ -1,4 +1,4 @@
-/** The allocator: one name in the run directory of a machine. */
+/** The allocator, which serves one network name in a machine's run directory. */
 import { checkOptions, ok, type Refusal, type Result } from '@hedgerow/core';
 import { formatPrefix } from '@hedgerow/core/address';
 import { blockOf } from '@hedgerow/core/book';
@@ -57,7 +57,7 @@ interface Missing {
   readonly ask: () => unknown;
 }
 
-/** So long after the last one that came nothing more is to be expected. Milliseconds. */
+/** How long `prepare` keeps waiting after the last block opened. Milliseconds. */
 const patienceMs = 2_000;
 
 /** Asks the agent to open the blocks of these addresses before they are allocated. See `Allocator.prepare`. */

@@ -1,4 +1,7 @@
-/** The run directory that an allocator works on: entered anew for each call, since agents, boots and operators change it. */
+/**
+ * The run directory that an allocator works on. Each call looks it up again, because agents, reboots and operators
+ * change it.
+ */
 
 import { createHash } from 'node:crypto';
 import { geteuid } from 'node:process';
@@ -23,18 +26,20 @@ import { nodeFiles } from '../rundir/nodeFiles.ts';
 import { readBootId, readUptimeSeconds } from '../rundir/prepareRoot.ts';
 import { checkHolderName } from '../support/holderNames.ts';
 
-/** Where to look, and under which name. */
+/** The context of an allocator: its host, run directory and network name. */
 export interface Ground {
   readonly host: Host;
   /** The run directory. */
   readonly root: string;
   readonly network: string;
   readonly isAdopting?: boolean;
-  /** Only the agent's durable allocations may use their network. */
+  /** Permits the network name that is reserved for the agent's durable allocations. */
   readonly isDurable?: boolean;
 }
 
-/** The pool as it counts for a requested address. */
+/**
+ * The pool to check a requested address against. An import (`isAdopting`) ignores the fence, the ranges and `disabled`.
+ */
 export function forRequests({ isAdopting }: Ground, pool: OpenPool): OpenPool {
   if (isAdopting !== true) return pool;
   // A running container keeps its address, also outside the ranges and in a disabled pool.
@@ -46,7 +51,7 @@ export function forRequests({ isAdopting }: Ground, pool: OpenPool): OpenPool {
 /** A refusal as a result. */
 export type Refused = { readonly ok: false; readonly error: AllocationRefusal };
 
-/** The place of this boot. Codes: those of `HostRefusal`. */
+/** Finds the current boot's part of the run directory. Codes: those of `HostRefusal`. */
 export function enter({ host, root }: Ground): Result<RunPlace, HostRefusal> {
   const place = findPlace(host, root);
   if (!place.ok) return place;
@@ -55,7 +60,7 @@ export function enter({ host, root }: Ground): Result<RunPlace, HostRefusal> {
   return refuseHost('not-started', 'the agent has not been started', advice);
 }
 
-/** What is wrong, and what to do about it, in one message. */
+/** Converts a `HostRefusal` into a refusal whose message includes the advice. */
 export function told({ code, message, advice }: HostRefusal): Refused {
   return refuse(code, `${message}: ${advice}`);
 }
@@ -81,13 +86,13 @@ export function attachmentOf(
   });
 }
 
-/** An address as it is answered. */
+/** Formats an allocated address for the caller. */
 export function allocationOf(pool: OpenPool, address: Parameters<typeof ipEntry>[1]): Allocation {
   const { address: cidr, gateway } = ipEntry(pool, address);
   return { address: formatAddress(address), cidr, gateway, pool: pool.name };
 }
 
-/** Where there is no user id nobody else can have written the run directory either. */
+/** Stands in for the user id on platforms that have none. No other user can have written the run directory there. */
 const noUser = -1;
 
 /** The file system and clocks that allocation uses on Node. */

@@ -1,4 +1,7 @@
-/** What is held under a name, and how it is freed. Needs no agent, and no pools to free by attachment. */
+/**
+ * Lists, inspects and releases the allocations of one network. Needs no running agent, and releasing by attachment
+ * works even if the pools cannot be read.
+ */
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import {
   type Address,
@@ -46,7 +49,7 @@ type Outcome<T> = Result<T, AllocationRefusal>;
 /** See `Allocator.list`. */
 export function list(ground: Ground): Outcome<readonly Held[]> {
   const entered = enter(ground);
-  // Where nobody made a run directory nobody got an address.
+  // Without a run directory, nothing has been allocated.
   if (!entered.ok) return entered.error.code === 'not-started' ? ok([]) : told(entered.error);
   const place = entered.value;
   const pools = allPools(ground, place);
@@ -92,7 +95,7 @@ export function probe(ground: Ground, text: string): ReturnType<Allocator['probe
   return refuse(owner === undefined ? 'not-here' : 'taken', why);
 }
 
-/** An address that may be requested, with the pool that has it. */
+/** Checks that an address may be requested, and finds the pool that contains it. */
 export function locate(
   ground: Ground,
   text: string,
@@ -112,7 +115,7 @@ export function locate(
   return ok({ place, pool, address: found.address });
 }
 
-/** What `Allocator.release` takes: one of both at least. */
+/** The argument of `Allocator.release`. At least one field is required. */
 interface ToFree {
   readonly attachment?: AttachmentId;
   readonly address?: string;
@@ -132,7 +135,8 @@ export function release(
   const entered = enter(ground);
   if (!entered.ok) return entered.error.code === 'not-started' ? ok([]) : told(entered.error);
   const place = entered.value;
-  // A newer version may keep things where this one would not look. Whatever else is wrong there, addresses can be freed.
+  // A newer layout may store claims where this version would not look. No other problem with the agent's file prevents
+  // a release.
   const agent = readAgent(ground.host, place);
   if (!agent.ok && hasNewerLayout(ground.host.files, place.root)) return told(agent.error);
   const pools = readablePools(ground, place);
@@ -206,7 +210,7 @@ interface Taken extends NonNullable<ReturnType<typeof holderAt>> {
   readonly at: Parameters<typeof holderAt>[2];
 }
 
-/** Undefined for what nobody holds here, and what is in no pool. */
+/** Finds the claim on an address. Undefined if the address is not allocated on this node, or is in no pool. */
 function lookAt(ground: Ground, { place, pools }: Found, text: string): Outcome<Taken | undefined> {
   const address = parseAddress(text);
   if (!address.ok) return refuse('bad-request', address.error.message);
@@ -217,7 +221,7 @@ function lookAt(ground: Ground, { place, pools }: Found, text: string): Outcome<
   return ok(holder && { ...holder, at });
 }
 
-/** Frees it by its claim: whoever takes the address meanwhile keeps it. */
+/** Releases an address by undoing its specific claim, so a caller that allocates the address meanwhile keeps it. */
 function releaseAddress(
   ground: Ground,
   { place, pools }: Found,

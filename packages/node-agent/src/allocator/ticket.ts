@@ -1,4 +1,7 @@
-/** The library's ticket: a plain file that it watches with inotify, because Node cannot create a named pipe. */
+/**
+ * The library's ticket, the file through which the agent wakes a caller that waits for a block. It is a plain file
+ * watched with inotify, because Node cannot create a named pipe.
+ */
 import { randomBytes } from 'node:crypto';
 import { type FSWatcher, statSync, watch, writeFileSync } from 'node:fs';
 import type { Files } from '@hedgerow/core/claims';
@@ -10,7 +13,7 @@ export interface WatchedTicket extends Ticket {
   onWake(wake: () => void): void;
 }
 
-/** An asker for one call of the library. The caller must end it. */
+/** Creates the object through which one library call requests blocks from the agent. The caller must call its `end`. */
 export function createAsker(files: Files): Asker<WatchedTicket> {
   return new Asker({
     files,
@@ -49,7 +52,9 @@ function openTicket(files: Files, path: string): WatchedTicket | undefined {
   };
 }
 
-/** How often a call looks again that has no ticket: the agent is not up yet, or is too old to wake it. Milliseconds. */
+/**
+ * The polling interval of a call without a ticket, when the agent is not up yet or is too old to wake it. Milliseconds.
+ */
 const pollMs = 20;
 
 /** Resolves when the agent wakes the ticket, `ms` have passed or the signal aborts. Without a ticket it resolves in time to poll. */

@@ -35,7 +35,7 @@ export interface AddressRoutes {
   'POST /v1/run-dir/loss': Route<{ readonly ignoreBlind?: boolean | undefined }, LossReport>;
 }
 
-/** Their handlers. */
+/** The handlers of the routes for addresses. */
 export const addresses: Handlers<AddressRoutes> = {
   'GET /v1/addresses': {
     id: 'listAddresses',

@@ -8,7 +8,7 @@ export interface CheckpointRoutes {
   'POST /v1/checkpoint/take': Route<{ readonly id: string }, CheckpointReport>;
 }
 
-/** Their handlers. */
+/** The handlers of the routes for checkpoints. */
 export const checkpoints: Handlers<CheckpointRoutes> = {
   'POST /v1/checkpoint/take': {
     id: 'takeCheckpoint',

@@ -14,7 +14,10 @@ import type { Responses, Routes } from './operations.ts';
 
 const timeoutMs = 10_000;
 
-/** What the agent of 623671a answers in the shape of today. It would misread other requests, or ignore some of their fields. */
+/**
+ * The paths that an agent of the release 623671a answers in the current format. It would misread other requests, or
+ * ignore some of their fields.
+ */
 const sharedWith623671a = /^\/v1\/(map|addresses|address|address\/release|gc|leave)$/;
 
 /** A route of the local API, such as `GET /v1/status`. */
@@ -65,7 +68,7 @@ function send<T>(runDir: string, path: string, body?: unknown): Promise<Result<T
   return new Promise((resolve) => {
     const method = body === undefined ? 'GET' : 'POST';
     const headers = body === undefined ? {} : { 'content-type': 'application/json' };
-    // Each question on a connection of its own: one kept from before may lead to an agent that is gone.
+    // Use a new connection for each request: a pooled one may lead to an agent that has exited.
     const how = { socketPath, path, method, headers, timeout: timeoutMs, agent: false };
     const call = request(how, (response) => {
       let text = '';
@@ -130,7 +133,10 @@ function readAnswer<T>(path: string, status: number, text: string): Result<T> {
   }
 }
 
-/** What to do where none runs. The last one may have left word for plugins: that it could not start, or that its node left. */
+/**
+ * The refusal when no agent runs. Includes any reason that the last agent left for plugins, such as a failed start or a
+ * leave.
+ */
 function notRunning(runDir: string, socket: string): Result<never> {
   const read = readAgentFile(nodeFiles, runDir);
   const { ready = false, reasons = [] } = typeof read !== 'string' && read.ok ? read.value : {};
@@ -186,7 +192,7 @@ function agentOfVersion(running: string): Result<never> {
   );
 }
 
-/** For a path that the agent does not serve. Code: `not-found`, as the agent has it. */
+/** For a path that the agent does not serve. Code: `not-found`, the same as the agent's. */
 function agentLacks(path: string): Result<never> {
   return refuse(
     'not-found',

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { AddressPage, ClusterAddressDetail, PoolTotals } from '../contract/clusterView.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 
-/** Their routes. */
+/** The routes for cluster-wide address reports. */
 export interface ClusterViewRoutes {
   'GET /v1/cluster/address': Route<{ readonly address: string }, ClusterAddressDetail>;
   'GET /v1/cluster/addresses': Route<
@@ -13,7 +13,7 @@ export interface ClusterViewRoutes {
   'GET /v1/cluster/totals': Route<Nothing, readonly PoolTotals[]>;
 }
 
-/** Their handlers. */
+/** The handlers of the routes for cluster-wide address reports. */
 export const clusterView: Handlers<ClusterViewRoutes> = {
   'GET /v1/cluster/address': {
     id: 'showClusterAddress',

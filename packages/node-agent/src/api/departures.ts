@@ -1,4 +1,4 @@
-/** Operations on members that go. */
+/** Operations that remove members: `forget` and `leave`. */
 import { ok } from '@hedgerow/core';
 import type { GiveUpOrder, Order } from '@hedgerow/core/entries';
 import * as z from 'zod';
@@ -22,9 +22,9 @@ const forget = z.strictObject({
   member: text,
   now: z.boolean().optional(),
   releaseDurable,
-  /** By a census, where no quorum is left: an authority's orders, for it and for others that were lost together with it. */
+  /** For a force-forget: an authority's orders for this member and for the others that were lost with it. */
   unsafe: z.strictObject({ orders: z.array(giveUpOrder).min(1).max(256) }).optional(),
-  /** An authority's word, where this node's own does not count. */
+  /** An authority's signed order. Required unless this node is an operator. */
   order: z.strictObject({ by: text, signature: base64 }).optional(),
 });
 
@@ -56,7 +56,7 @@ export interface DepartureRoutes {
   >;
 }
 
-/** Their handlers. */
+/** The handlers of the routes for `forget` and `leave`. */
 export const departures: Handlers<DepartureRoutes> = {
   'GET /v1/forget': {
     id: 'getForget',

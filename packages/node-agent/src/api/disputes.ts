@@ -1,4 +1,4 @@
-/** Operations on disputes. What ends one comes signed by an authority: see `POST /v1/members`. */
+/** Operations on disputes. An authority signs the resolution, which is published with `POST /v1/members`. */
 
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
@@ -14,7 +14,7 @@ export interface DisputeRoutes {
   >;
 }
 
-/** Their handlers. */
+/** The handlers of the routes for disputes. */
 export const disputes: Handlers<DisputeRoutes> = {
   'GET /v1/disputes': {
     id: 'listDisputes',

@@ -18,7 +18,7 @@ export interface DurableRoutes {
 
 const text = z.string();
 
-/** Their handlers. */
+/** The handlers of the routes for durable allocations. */
 export const durable: Handlers<DurableRoutes> = {
   'GET /v1/durable': {
     id: 'listDurable',

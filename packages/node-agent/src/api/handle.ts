@@ -1,7 +1,7 @@
 /** The part of an agent that the local API shows. */
 import type { Agent } from '../agent/index.ts';
 
-/** A running agent without what only the program that embeds it may use. */
+/** A running agent, without the methods and fields that are reserved for the program that embeds it. */
 export type AgentHandle = Omit<
   Agent,
   | 'member'
@@ -22,5 +22,5 @@ export function apiSocketPath(runDir: string): string {
   return `${runDir}/api.sock`;
 }
 
-/** Where the API tells what happens as it happens: server-sent events, after the entry that `after` names. */
+/** The path that streams the event log as server-sent events, starting after the entry number `after`. */
 export const streamPath = '/v1/events/stream';

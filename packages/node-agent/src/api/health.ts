@@ -1,6 +1,6 @@
 /**
- * `/healthz` and `/readyz` on a listener of their own, for supervisors, and `/metrics` for Prometheus. Numbers are all that a
- * stranger on the network could read there: the rest is on the Unix socket.
+ * Serves `/healthz` and `/readyz` for supervisors, and `/metrics` for Prometheus, on a separate listener. An
+ * unauthenticated client can read only the state and the metrics there; everything else is on the Unix socket.
  */
 import { createServer } from 'node:http';
 import { ok, type Result } from '@hedgerow/core';
@@ -10,8 +10,12 @@ import type { Metrics } from './metrics.ts';
 import type { ApiServer } from './server.ts';
 
 /**
- * Listens on `host:port`. `/healthz` is 200 while the process answers at all; `/readyz` is 200 when the
- * node serves (ready or isolated) and its host takes the routes to others, else 503 with its state; `/metrics` is there where there are `metrics`. Refusals: `http`.
+ * Listens on `host:port`. Refusals: `http`.
+ *
+ * - `/healthz` is 200 whenever the process responds.
+ * - `/readyz` is 200 if the node is ready or isolated and its host accepts the routes to other nodes, else 503 with its
+ *   state.
+ * - `/metrics` exists only if `metrics` is given.
  */
 export async function startHealth(
   endpoint: string,

@@ -1,4 +1,4 @@
-/** What happened on a node: all at once, or as it happens. */
+/** Serves a node's event log, as a list or as a stream. */
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
 import type { JournalEntry } from '../contract/journal.ts';
@@ -6,7 +6,7 @@ import { type AgentHandle, streamPath } from './handle.ts';
 import type { Handlers, Route } from './operation.ts';
 import { addStream, type Router } from './router.ts';
 
-// A query is text.
+// Query parameters are strings, so the number must be coerced.
 const which = z.strictObject({ after: z.coerce.number().int().min(0).exactOptional() });
 
 /** The routes for the event log; see `addJournalStream` for the stream. */
@@ -14,7 +14,7 @@ export interface JournalRoutes {
   'GET /v1/events': Route<{ readonly after?: number }, readonly JournalEntry[]>;
 }
 
-/** Their handlers. */
+/** The handlers of the routes for the event log. */
 export const journal: Handlers<JournalRoutes> = {
   'GET /v1/events': {
     id: 'listEvents',
@@ -24,7 +24,9 @@ export const journal: Handlers<JournalRoutes> = {
   },
 };
 
-/** Serves entries as server-sent events, each with its number as id, until the reader or the server goes. */
+/**
+ * Serves entries as server-sent events, each with its number as id, until the client disconnects or the server closes.
+ */
 export function addJournalStream(
   router: Router,
   agent: Pick<AgentHandle, 'journal' | 'on' | 'off'>,

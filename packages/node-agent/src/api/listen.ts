@@ -1,4 +1,4 @@
-/** Listens where the configuration says. */
+/** Parses a configured `host:port` and listens on it. */
 import type { Server } from 'node:http';
 import { ok, type Result, refuse } from '@hedgerow/core';
 
@@ -16,7 +16,10 @@ export function endpointOf(text: string): Endpoint {
   return { host, port: Number(text.slice(colon + 1)) };
 }
 
-/** Resolves to the port, which is chosen for port 0. `what`: for the refusal, which has the code `http`. */
+/**
+ * Starts listening and resolves to the port, which the system chooses for port 0. `what` names the service in the
+ * refusal (code `http`).
+ */
 export function listenOn(
   server: Server,
   { host, port }: Endpoint,

@@ -25,7 +25,7 @@ export interface MemberRoutes {
   'POST /v1/members': Route<{ readonly entries: readonly string[] }, Nothing>;
 }
 
-/** Their handlers. */
+/** The handlers of the routes for members and keys. */
 export const members: Handlers<MemberRoutes> = {
   'GET /v1/members': {
     id: 'listMembers',

@@ -16,7 +16,7 @@ export type Measured = Pick<
   'status' | 'pools' | 'map' | 'counts' | 'takeAdds' | 'podUse' | 'on' | 'off'
 >;
 
-/** The measures of one agent. */
+/** The Prometheus metrics of one agent. */
 export interface Metrics {
   readonly contentType: string;
   /** The exposition format, as of now. */
@@ -26,10 +26,10 @@ export interface Metrics {
 
 /** An ADD takes a millisecond or two; one that waits for a block takes seconds. */
 const addBuckets = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5];
-/** Notes of ADDs are taken so often where nobody reads, so that they do not pile up. */
+/** How often the plugins' ADD timings are collected, so that they do not pile up when nothing scrapes the metrics. */
 const takeMs = 60_000;
 
-/** Begins to measure. `version`: of this program. */
+/** Starts collecting metrics. `version` is the version of this program. */
 export function createMetrics(agent: Measured, version: string): Metrics {
   const registry = new Registry();
   const look = { status: agent.status(), counts: agent.counts() };
@@ -88,7 +88,7 @@ function gauge<T extends string>(
   });
 }
 
-/** What is not said anew is gone: a pool's wait that is over has no line. */
+/** Resets the gauge before each collection, so that stale series, such as a cleared waiting code, disappear. */
 function collecting<T extends string>(
   collect: (gauge: Gauge<T>) => void,
 ): CollectFunction<Gauge<T>> {
@@ -184,7 +184,7 @@ function ofCheckpoint(registry: Registry, look: Look): void {
   of('checkpoint_overdue', '1 while a checkpoint is overdue', 'isOverdue');
 }
 
-/** Counters that the agent keeps itself: here they are set to what it says. */
+/** Exports the counters that the agent keeps itself, by copying their values at each scrape. */
 function ofCounts(registry: Registry, look: Look): void {
   const total = (name: string, help: string, read: (counts: Counts) => Total): void => {
     new Counter({
@@ -238,7 +238,7 @@ function ofProcess(registry: Registry): void {
   }).set(performance.timeOrigin / 1000);
 }
 
-/** Returns what ends it. */
+/** Counts grants to and from this node. Returns the function that stops counting. */
 function countGrants(registry: Registry, agent: Measured, self: string): () => void {
   const grants = new Counter({
     name: `${prefix}grants_total`,
@@ -258,7 +258,10 @@ function countGrants(registry: Registry, agent: Measured, self: string): () => v
   return () => agent.off('ownership', count);
 }
 
-/** Returns what takes the notes that plugins left. */
+/**
+ * Registers the histogram of ADD durations. Returns the function that adds the timings that plugins have recorded since
+ * its last call.
+ */
 function countAdds(registry: Registry, agent: Measured): () => Promise<void> {
   const durations = new Histogram({
     name: `${prefix}add_duration_seconds`,
@@ -267,7 +270,7 @@ function countAdds(registry: Registry, agent: Measured): () => Promise<void> {
     buckets: addBuckets,
     registers: [registry],
   });
-  // increase() cannot see the first refusal of a series that begins with it.
+  // Start both series at zero: Prometheus's increase() misses the first event of a series that begins with it.
   for (const outcome of ['given', 'none']) durations.zero({ outcome });
   const take = (): Promise<void> =>
     eachInTurns(agent.takeAdds(), ({ isGiven, ms }) =>

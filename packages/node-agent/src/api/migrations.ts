@@ -34,7 +34,7 @@ export interface MigrationRoutes {
   'POST /v1/migrations': Route<MigrationStep, MigrationReport>;
 }
 
-/** Their handlers. */
+/** The handlers of the routes for migrations. */
 export const migrations: Handlers<MigrationRoutes> = {
   'GET /v1/migrations': {
     id: 'listMigrations',

@@ -47,13 +47,13 @@ export function operationsOf(
   });
 }
 
-/** Bytes as text. */
+/** The schema of a base64 string. */
 export const base64: z.ZodType<string> = z.base64().max(8192);
 
 /** A signed order as JSON carries it: the signature is in base64. */
 export type Encoded<T> = Omit<T, 'signature'> & { readonly signature: string };
 
-/** The bytes behind such a text. */
+/** Decodes a base64 string. */
 export function bytesOf(text: string): Uint8Array {
   return Uint8Array.from(Buffer.from(text, 'base64'));
 }

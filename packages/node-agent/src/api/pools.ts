@@ -1,4 +1,4 @@
-/** Operations on pools. What changes one comes signed by an authority: see `POST /v1/members`. */
+/** Operations on pools. An authority signs each change, which is published with `POST /v1/members`. */
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
 import type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
@@ -18,7 +18,7 @@ export interface PoolRoutes {
   >;
 }
 
-/** Their handlers. */
+/** The handlers of the routes for pools. */
 export const pools: Handlers<PoolRoutes> = {
   'GET /v1/pools': {
     id: 'listPools',

@@ -203,12 +203,15 @@ export function sendError(response: ServerResponse, status: number, error: Refus
 /** Sends one event. `name` and `id` are those of the standard. */
 type Send = (data: unknown, about?: { readonly name?: string; readonly id?: number }) => void;
 
-/** Proxies and readers learn that the stream is alive. */
+/** The interval of keep-alive comments, which show proxies and clients that the stream is alive. */
 const pulseMs = 15_000;
-/** Who reads slower than things happen is cut off, and may ask again. Bytes beside what was sent first. */
+/** A client that falls behind by this many bytes, beyond the initial backlog, is disconnected. It may reconnect. */
 const maxUnread = 1024 * 1024;
 
-/** Serves a stream at `path` until its reader or the server goes. `begin` sends what was, then what comes, until its answer is called. */
+/**
+ * Serves an event stream at `path` until the client disconnects or the server closes. `begin` sends past events,
+ * subscribes to new ones, and returns the function that unsubscribes.
+ */
 export function addStream(
   router: Router,
   path: string,

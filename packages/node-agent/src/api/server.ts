@@ -36,11 +36,13 @@ export async function startApi(runDir: string, agent: AgentHandle): Promise<Resu
   let app = await serve(path, agent);
   if (!app.ok) return app;
   let isReopening = false;
-  /** Who wiped the run directory took the socket with it, and now everybody wants to know what is wrong. */
+  /**
+   * Recreates the socket after the run directory was wiped, which is when operators need the API to see what is wrong.
+   */
   async function reopen(): Promise<void> {
     if (isReopening || existsSync(path) || !existsSync(runDir)) return;
     isReopening = true;
-    // First, because a server takes its socket's path away when it closes.
+    // Close the old server first, because closing unlinks the socket's path.
     if (app.ok) await app.value.close();
     app = await serve(path, agent);
     isReopening = false;
@@ -114,11 +116,11 @@ async function perform(
 }
 
 /**
- * True where whoever asked has hung up. Example: an agent stood still, and the command that it was sent has ended with an error: nothing happens
- * then when it goes on.
+ * True if the client has disconnected. A command that timed out while the agent was suspended must not take effect when
+ * the agent resumes.
  */
 async function hasGone(socket: Socket): Promise<boolean> {
-  // What came together with the request is read by then.
+  // Two turns of the event loop are enough to read an end of stream that arrived with the request.
   for (let turn = 0; turn < 2; turn += 1) await new Promise((next) => setImmediate(next));
   return socket.destroyed || socket.readableEnded;
 }

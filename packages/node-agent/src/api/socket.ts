@@ -1,15 +1,15 @@
-/** Unix sockets that nobody else can open, and what to do with one that a killed agent left. */
+/** Creates Unix sockets that only their owner can open, and removes those that a killed agent left. */
 import { existsSync, lstatSync, unlinkSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { answers } from '../support/sockets.ts';
 
-/** Removes a stale socket. Refuses when somebody still listens there: `already-running`, with these words. */
+/** Removes a stale socket. If a process still listens on it, refuses with `already-running` and the message `taken`. */
 export async function clearSocket(
   path: string,
   taken = `Another agent already serves ${path}. Stop it first, or give this one its own --run directory.`,
 ): Promise<Result<true>> {
-  // Who may not even look there is told so when it listens.
+  // An inaccessible path looks absent here; the later attempt to listen reports that error.
   if (!existsSync(path)) return ok(true);
   if (!lstatSync(path).isSocket())
     return refuse(
@@ -25,7 +25,10 @@ export async function clearSocket(
   }
 }
 
-/** Listens with mode 0600 from the first instant: the umask does it, for listen makes the file at once. */
+/**
+ * Listens on a socket that has mode 0600 from its creation. A temporary umask suffices, because `listen` creates the
+ * file synchronously.
+ */
 export function listenPrivately(server: Server, path: string): Promise<Result<true>> {
   return new Promise((resolve) => {
     const onError = (error: Error): void => {

@@ -16,7 +16,7 @@ export interface StatusRoutes {
   'GET /v1/map': Route<{ readonly pool?: string | undefined }, MapReport>;
 }
 
-/** Their handlers. */
+/** The handlers of the routes for reports. */
 export const status: Handlers<StatusRoutes> = {
   'GET /v1/status': {
     id: 'getStatus',

@@ -15,7 +15,7 @@ const tokenWish = z.strictObject({
   uses: z.int().min(1).max(100_000).exactOptional(),
   role: z.enum(['member', 'sponsor', 'operator']).exactOptional(),
   member: member.exactOptional(),
-  /** What an authority signed; then the rest stands in there. */
+  /** An invitation that an authority signed. It contains the token's options, so the other fields are not needed. */
   prepared: z.strictObject({ signed: base64, bearer: base64.exactOptional() }).exactOptional(),
 });
 
@@ -32,7 +32,7 @@ export interface TokenRoutes {
   'POST /v1/tokens/revoke': Route<{ readonly id: string }, TokenReport>;
 }
 
-/** Their handlers. */
+/** The handlers of the routes for join tokens. */
 export const tokens: Handlers<TokenRoutes> = {
   'POST /v1/tokens': {
     id: 'createToken',

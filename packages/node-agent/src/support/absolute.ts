@@ -1,4 +1,6 @@
-/** Paths of a program. One that depends on the working directory would be another one after the next change of that. */
+/**
+ * Paths that programs pass in must be absolute, because a relative one changes its meaning with the working directory.
+ */
 import { isAbsolute, normalize } from 'node:path';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 

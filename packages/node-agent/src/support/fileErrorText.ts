@@ -1,4 +1,4 @@
-/** Why a file operation failed, for whoever named the file: an errno says little to most people. */
+/** Explains a failed file operation in plain words, because an errno says little to most users. */
 
 const words: Readonly<Record<string, string>> = {
   ENOENT: 'it does not exist',
@@ -14,7 +14,7 @@ const words: Readonly<Record<string, string>> = {
   ENAMETOOLONG: 'its name is too long',
 };
 
-/** With the errno, for those who look it up: `it does not exist (ENOENT)`. */
+/** Describes the error, followed by its errno: `it does not exist (ENOENT)`. */
 export function fileErrorText(error: unknown): string {
   const { code = '', message } = error as { readonly code?: string; readonly message?: string };
   const known = words[code];

@@ -61,7 +61,7 @@ export async function readInputStream(
   return decodeInput(await readStreamBytes(stream, kind));
 }
 
-/** The bytes of such a stream. */
+/** The bytes of a stream such as standard input. Rejects if it exceeds the limit. */
 export async function readStreamBytes(
   stream: AsyncIterable<Uint8Array>,
   kind: InputKind,

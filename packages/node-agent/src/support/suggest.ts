@@ -1,7 +1,7 @@
-/** Guesses what somebody meant to type. */
+/** Suggests corrections for mistyped words. */
 import { closest, distance } from 'fastest-levenshtein';
 
-/** The candidate closest to `word`, or undefined when it is no slip of the hand. There must be candidates. */
+/** The candidate closest to `word`, or undefined if it differs too much for a typo. `candidates` must not be empty. */
 export function suggest(word: string, candidates: readonly string[]): string | undefined {
   const typed = word.toLowerCase();
   const guess = closest(typed, candidates);

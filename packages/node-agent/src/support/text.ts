@@ -7,7 +7,7 @@ export function plural(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : ending}`;
 }
 
-/** A number of addresses. Reports end at 2^53 - 1, where numbers of JSON stop being exact. */
+/** Formats a number of addresses. Reports cap it at 2^53 - 1, beyond which JSON numbers are inexact. */
 export function amount(addresses: number): string {
   return addresses < Number.MAX_SAFE_INTEGER ? `${addresses}` : '2^53 or more';
 }
@@ -17,10 +17,13 @@ export function addressCount(addresses: number): string {
   return addresses === 1 ? '1 address' : `${amount(addresses)} addresses`;
 }
 
-/** Characters of an id that a person reads: the first 8 are the same for all, and nobody makes a key for 8 others. */
+/**
+ * How many characters of an id are shown. All ids share the first 8, and finding a key that matches the next 8 is
+ * impractical.
+ */
 const idLength = 16;
 
-/** The start of a member's id, which commands take for the whole. */
+/** The start of a member's id, which commands accept in place of the full id. */
 export function shortId(member: MemberId): string {
   return member.slice(0, idLength);
 }
@@ -45,12 +48,15 @@ export function shellWord(word: string): string {
  * or overwrite what a person reads.
  */
 const hidden = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
-/** What `paint` and `tint` write; line ends and tabs stay. */
+/** Matches the colour sequences of `paint` and `tint`, and single control characters other than newline and tab. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with an escape character
 const hiddenButOurs = /\u001b\[(?:0|2|3[1-3]|30;48;5;\d{1,3})m|[^\P{Cc}\n\t]/gu;
 const instead = '\ufffd';
 
-/** A report whose texts have none of them. For people alone: JSON escapes them by itself. */
+/**
+ * Copies a report, replacing control and bidirectional characters in its strings. Only for terminal output: JSON has
+ * its own escapes.
+ */
 export function printable<T>(report: T): T {
   const cleaned = (value: unknown): unknown => {
     if (typeof value === 'string') return value.replaceAll(hidden, instead);
@@ -61,7 +67,7 @@ export function printable<T>(report: T): T {
   return cleaned(report) as T;
 }
 
-/** Finished text: our own colours stay where the terminal takes them. */
+/** Replaces control characters in formatted output. Keeps this program's colour sequences if `colour` is set. */
 export function printableText(text: string, colour: boolean): string {
   return text.replaceAll(hiddenButOurs, (found) => (colour && found.length > 1 ? found : instead));
 }

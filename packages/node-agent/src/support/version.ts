@@ -1,2 +1,2 @@
-/** The version of this program, as `hedgerow --version` prints it: that of the package (a test holds it there). */
+/** The version that `hedgerow --version` prints. A test checks that it equals the package's version. */
 export const version = '0.2.0';

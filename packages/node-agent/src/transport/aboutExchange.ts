@@ -1,5 +1,5 @@
-// How members are, for people who look: whoever opens the stream gets one frame. It costs nothing while nobody looks, and
-// no ownership is decided by what is told.
+// Status queries between members: the member that opens the stream receives one frame. There is no traffic unless one
+// asks, and replies never decide ownership.
 import type { MemberId } from '@hedgerow/core/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { lpStream, RateLimiter } from '@libp2p/utils';
@@ -8,12 +8,12 @@ import type { Gate } from './gate.ts';
 
 const maxBytes = 64 * 1024;
 const timeoutMs = 1000;
-/** Who looks more often than it gets answers waits. */
+/** The limit on concurrent queries per connection, in each direction. */
 const maxStreams = 4;
-/** Answers that one member gets in so many seconds. Then it gets none until they are over. */
+/** The rate limit per member: after `maxAnswers`, it gets no answer until the window of `seconds` ends. */
 const [maxAnswers, seconds] = [100, 10];
 
-/** Tells members how this node is. */
+/** Answers members' queries on `protocol` with the result of `answer`. */
 export async function handleAbout(
   node: Libp2p,
   protocol: string,
@@ -41,7 +41,7 @@ export async function handleAbout(
   );
 }
 
-/** What a connected member tells; undefined where it is not connected, too slow, or of a version that does not tell. */
+/** Queries a member. Undefined if it is not connected, is too slow, or runs a version without this protocol. */
 export async function askAbout(
   node: Libp2p,
   protocol: string,

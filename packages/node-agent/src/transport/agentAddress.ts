@@ -19,13 +19,13 @@ const hostCodes = [CODE_IP4, CODE_IP6, CODE_DNS, CODE_DNS4, CODE_DNS6];
 const host = or(...hostCodes.map((code) => value(code)));
 const shape = fmt(and(host, value(CODE_TCP), optional(value(CODE_P2P))));
 
-/** Where an agent listens unless it is told. On a host without IPv6 the first is enough: libp2p goes on without the other. */
+/** The default listen addresses. On a host without IPv6, libp2p continues with the first alone. */
 export const defaultListen: readonly string[] = ['/ip4/0.0.0.0/tcp/4710', '/ip6/::/tcp/4710'];
 
 /** Longest text worth parsing: a DNS name has at most 253 characters. */
 const maxLength = 400;
 
-/** The address of an agent. Throws an error whose message goes on from "this is no address: ". */
+/** Parses an agent's multiaddr. Throws an error whose message is a clause that says why it is invalid. */
 export function parseAgentAddress(text: string): Multiaddr {
   if (text.length > maxLength) throw new Error('it is too long');
   const address = multiaddr(text);

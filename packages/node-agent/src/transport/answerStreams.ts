@@ -1,4 +1,4 @@
-// What is answered on a stream of its own, beside the messages of members.
+// The protocols that use their own streams, apart from the reducer's messages: joins, notices and queries.
 import type { Libp2p } from 'libp2p';
 import { handleAbout } from './aboutExchange.ts';
 import { hostOf } from './dial.ts';
@@ -14,7 +14,7 @@ import {
 import { handleQueries } from './queryExchange.ts';
 import type { TransportOptions } from './types.ts';
 
-/** Registers all of them. */
+/** Registers the handlers for joins, notices and queries. */
 export async function answerStreams(
   node: Libp2p,
   { network, handlers }: Pick<TransportOptions, 'network' | 'handlers'>,

@@ -8,37 +8,38 @@ import { parseDialAddress } from './multiaddrs.ts';
 import { joinProtocol, joinWithLevelProtocol } from './protocols.ts';
 import type { JoinQuestion } from './types.ts';
 
-/** Most places that are tried, those of the token included. */
+/** The maximum number of addresses to try, including those in the token. */
 const maxPlaces = 64;
 
-/** Who asks whom for what. */
+/** The arguments of `askToJoin`. */
 interface Wish {
-  /** Where members may be, in the order in which they are asked. */
+  /** Multiaddrs of members, in the order in which they are tried. */
   readonly dial: readonly string[];
   readonly psk: Uint8Array;
   readonly question: JoinQuestion;
-  /** The key of the member to be. */
+  /** The key of the joining node. */
   readonly key: AgentKey;
-  /** Called before the first member is asked that may let this node in. A refusal ends it. */
+  /** Called after connecting to a member, before the join request is sent. If it refuses, the request is not sent. */
   readonly beforeAsking: () => Result<void>;
-  /** Ends the asking. */
+  /** Cancels the join. */
   readonly signal?: AbortSignal;
 }
 
-/** A refusal, and where a member gave it. */
+/** A refusal, with the address of the member that sent it. */
 interface Heard extends Refusal {
   readonly place?: string;
 }
 
-/** What one place gave. */
+/** The outcome at one address. `isWord` marks a definite refusal, as opposed to a failure to communicate. */
 type Answered =
   | { readonly welcome: Welcome }
   | { readonly elsewhere: readonly string[] }
   | { readonly refusal: Heard; readonly isWord: boolean };
 
 /**
- * Asks until somebody says welcome. The refusal is that of the last member that gave one, or of the last place when none
- * answered, with all of them in its message. `isUnheard`: no member said no, so one may have said yes and not been heard.
+ * Asks members until one admits this node. A refusal has the code of the last member that refused or, if none did, of
+ * the last failed address; its message lists all of them. `isUnheard`: no member refused, so one may have admitted this
+ * node although its reply was lost.
  */
 export async function askToJoin(
   wish: Wish,
@@ -78,7 +79,7 @@ export async function askToJoin(
   return { ok: false, error: { ...why, isUnheard: words.length === 0 } };
 }
 
-/** An answer that was on its way is not known: what was prepared stays. */
+/** The refusal for a cancelled join. A member may already have admitted this node, so the prepared state is kept. */
 const givenUp: Refusal = {
   code: 'aborted',
   message:
@@ -89,7 +90,10 @@ function newOf(told: readonly string[], known: readonly string[]): readonly stri
   return told.filter((place) => !known.includes(place)).slice(0, maxPlaces - known.length);
 }
 
-/** What was said, each once. Where several said something of their own, with where they are: two clocks may be different. */
+/**
+ * Joins the distinct messages. If there are several, each names its member's address, since members may disagree, for
+ * example on the time.
+ */
 function messagesOf(told: readonly Heard[]): string {
   const all = new Map(told.map((each) => [each.message, each]));
   const isOne = all.size === 1;
@@ -98,7 +102,10 @@ function messagesOf(told: readonly Heard[]): string {
     .join(isOne ? '' : '\n  ');
 }
 
-/** `isSentOn`: a member answered that may not let anybody in, and named others. */
+/**
+ * Combines members' refusals (`words`) and connection failures into one refusal. `isSentOn`: a member that may not
+ * admit nodes referred this node to others.
+ */
 function summary(words: readonly Heard[], failures: readonly Heard[], isSentOn: boolean): Refusal {
   const told = words.length > 0 ? words : failures;
   const messages = messagesOf(told);
@@ -119,7 +126,7 @@ function summary(words: readonly Heard[], failures: readonly Heard[], isSentOn: 
   };
 }
 
-/** Asks who is at this place, unless that member was asked at another. */
+/** Sends the join request to the member at this address. Undefined if that member already answered at another address. */
 async function ask(
   node: Libp2p,
   place: string,

@@ -1,4 +1,4 @@
-// Makes what a transport is made of, and joins it.
+// Creates the parts of a transport and connects them.
 
 import { RateLimiter } from '@libp2p/utils';
 import { Doorkeeper } from './doorkeeper.ts';
@@ -8,7 +8,7 @@ import { Libp2pTransport } from './libp2pTransport.ts';
 import { sparingLog } from './sparingLog.ts';
 import type { Transport, TransportOptions } from './types.ts';
 
-/** Who has a wrong key tries again and again: each host is told of once in so many seconds. */
+/** A peer with a wrong key keeps retrying, so each host is logged only once in this many seconds. */
 const toldSeconds = 600;
 
 /** Makes a transport; it neither listens nor dials before `start`. */

@@ -10,14 +10,14 @@ import { writtenMember } from './agentAddress.ts';
 import { explainDial, SameAddressError } from './failures.ts';
 import type { DialFault } from './types.ts';
 
-/** Who dials. */
+/** The node that dials. */
 interface Dialler {
   readonly self: MemberId;
   /** Multiaddrs on which it listens itself. */
   readonly listen: readonly string[];
 }
 
-/** Dials them in their order until one answers. */
+/** Dials the addresses in order until one answers, skipping those that lead to this node. */
 export async function dialPlaces(
   node: Pick<Libp2p, 'dial'>,
   places: readonly Multiaddr[],
@@ -38,7 +38,10 @@ export async function dialPlaces(
   }
 }
 
-/** While the keys change some members have only the one before: a second attempt is made with that one. */
+/**
+ * Dials again after `wrong-key`, once per accepted pre-shared key: during a rotation, some members have only the
+ * previous key.
+ */
 export async function dialWithEachKey(
   node: Pick<Libp2p, 'dial'>,
   places: readonly string[],
@@ -66,7 +69,7 @@ export function remoteAddresses(
   return found;
 }
 
-/** The IP address in the address of a connection, of IPv4 as such. */
+/** The IP address in a connection's multiaddr. An IPv4-mapped IPv6 address is returned as plain IPv4. */
 export function hostOf(address: Multiaddr): string {
   return (address.toString().split('/')[2] ?? '').replace(/^::ffff:(?=\d+\.)/, '');
 }
@@ -81,8 +84,8 @@ export function ownAddresses(): ReadonlySet<string> {
 }
 
 /**
- * Addresses that lead back to this node. Members with the same address on some interface tell it too, and a dial there would meet this
- * agent in place of the member. True when an agent that listens there would answer itself at `address`.
+ * True if dialling `address` would reach this agent itself, given its `listen` multiaddrs and the host's `own`
+ * addresses. That happens when another member advertises an address that this host also has on some interface.
  */
 export function isOwnPlace(
   address: Multiaddr,

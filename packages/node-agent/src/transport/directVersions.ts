@@ -55,7 +55,7 @@ function inVersion10(message: Message): Message {
   return request;
 }
 
-/** True for a register write with such a change. */
+/** True for a register write that contains a change for which `matches` is true. */
 function writes(message: Message, matches: (change: Change) => boolean): boolean {
   if (message.type !== 'register' || message.ask.type !== 'accept') return false;
   const { body } = message.ask;
@@ -67,7 +67,10 @@ const isPartial = (change: Change): boolean =>
 const isAfterVersion9 = (change: Change): boolean =>
   change.kind === 'coalesce' || isPartial(change);
 
-/** Such a message is not sent without the field either: the peer would take it for one from a node with the same history. */
+/**
+ * True if the message names a checkpoint. Version 9 drops it instead of removing the field, because the peer would then
+ * assume that both nodes have the same history.
+ */
 function namesCheckpoint(message: Message): boolean {
   return 'checkpoint' in message && message.checkpoint !== undefined;
 }
@@ -81,7 +84,10 @@ const newStrings = [
   'releaseDurable',
 ].map((text) => Buffer.from(String.fromCharCode(0x60 + text.length) + text));
 
-/** Without the field, an older agent would take such an address for free space. */
+/**
+ * Drops a message that mentions a promised or durable address. Without those fields, an older agent would treat the
+ * address as free space.
+ */
 function unlessPromised(bytes: Uint8Array): Uint8Array | undefined {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   return newStrings.some((text) => buffer.includes(text)) ? undefined : bytes;

@@ -1,9 +1,8 @@
 /**
- * Who may take up room at the door: bounds on connections for each address and each member, which libp2p has for all
- * together only.
+ * Connection admission: limits per host and per member, where libp2p has only a total.
  *
- * Guarantee: whoever opens connections and says nothing keeps nobody else out. Handshakes that are slow make way for new
- * ones, those of the address with the most under way first; an honest one takes milliseconds.
+ * Guarantees that a peer that opens connections and stays silent cannot lock others out. Slow handshakes are aborted to
+ * make room for new ones, starting with the host that has the most pending. An honest handshake takes milliseconds.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { ConnectionGater, MultiaddrConnection, PeerId } from '@libp2p/interface';
@@ -12,9 +11,9 @@ import type { Limits } from './types.ts';
 
 const firstPauseMs = 1000;
 const maxPauseMs = 600_000;
-/** Good conduct for so long after a pause, and all is forgotten. */
+/** A peer's offences are forgiven if it commits no new one for this long after its block ends. */
 const forgivenMs = 3_600_000;
-/** Identities cost nothing: of more than this many the one that offended longest ago is forgotten. */
+/** Identities cost nothing, so the table is bounded. The peer whose last offence is oldest is dropped first. */
 const maxOffenders = 4096;
 
 interface Offender {
@@ -23,8 +22,8 @@ interface Offender {
 }
 
 /**
- * Who broke the protocol. Such a peer is cut off, and kept out for a pause that grows each time: an honest member with broken memory comes
- * back by itself, and a hostile one has a few words an hour.
+ * Tracks peers that violated the protocol. Each is blocked for a time that doubles with every offence, so an honest
+ * member with a transient fault returns by itself, and a hostile one gets only a few messages through per hour.
  */
 export class Standing {
   readonly #offenders = new Map<MemberId, Offender>();
@@ -57,16 +56,19 @@ export class Standing {
 /** Connections of one member: both sides may dial at once, and an old one may linger. */
 const maxPerMember = 4;
 
-/** See the head of this file. */
+/** Decides which connections libp2p accepts, by the limits per host and member and the list of blocked peers. */
 export class Doorkeeper {
   readonly #limits: Pick<Limits, 'maxPending' | 'maxConnections'>;
   readonly #standing = new Standing();
   readonly gate: Gate;
-  /** Members that this node stays connected to, guardians and guarded among them: for these there is always room. */
+  /**
+   * The members that this node stays connected to, including its guardians and those that it guards. They are exempt
+   * from the total limit.
+   */
   kept: ReadonlySet<MemberId> = new Set();
   /** Handshakes under way by host, the oldest first. */
   readonly #pending = new Map<string, Set<MultiaddrConnection>>();
-  /** Connections that stand, by `host ADDRESS` and `member ID`. */
+  /** The number of established connections, by `host ADDRESS` and `member ID`. */
   readonly #open = new Map<string, number>();
   #pendingCount = 0;
   #openCount = 0;
@@ -76,7 +78,7 @@ export class Doorkeeper {
     this.gate = gate;
   }
 
-  /** What libp2p asks: lets in whoever fits within the bounds and is not kept out. */
+  /** The hooks for libp2p, which accept a connection if it is within the limits and its peer is not blocked. */
   gater(): ConnectionGater {
     const isPaused = (peer: PeerId): boolean => this.#standing.isPaused(peer.toString());
     return {
@@ -90,7 +92,7 @@ export class Doorkeeper {
     };
   }
 
-  /** Keeps out who broke the protocol. Returns for how long, in milliseconds. */
+  /** Blocks a peer that violated the protocol. Returns for how long, in milliseconds. */
   keepOut(peer: MemberId): number {
     return this.#standing.offended(peer);
   }
@@ -121,7 +123,10 @@ export class Doorkeeper {
     slowest.abort(new Error('too many pending handshakes'));
   }
 
-  /** The handshake is over: is there room for this one? Half of it is for members only, and no host has the rest alone. */
+  /**
+   * Called after the handshake: true if the connection must be refused; otherwise counts it. Half of `maxConnections`
+   * is reserved for members, and non-members of one host get at most half of the rest.
+   */
   #isFull(peer: PeerId, connection: MultiaddrConnection): boolean {
     this.#end(connection);
     const member = peer.toString();
@@ -146,7 +151,7 @@ export class Doorkeeper {
   }
 }
 
-/** The address at the other end; of IPv6 the network, since a host has as many addresses as it likes. */
+/** The remote IP address. For IPv6 it is the /64 network, because one host can use any number of addresses in it. */
 function hostOf({ remoteAddr }: MultiaddrConnection): string {
   const [, family, host = ''] = remoteAddr.toString().split('/');
   if (family !== 'ip6' || host.startsWith('::')) return host;

@@ -1,11 +1,11 @@
-// What went wrong on the network, in words that say what it means and what to do. libp2p's own errors name
-// a symptom deep inside; several of them may lie in one another.
+// Translates network errors into messages that say what they mean and what to do. libp2p's own errors name low-level
+// symptoms, and may be nested.
 import { type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { maxRoundTripMs } from './protocols.ts';
 import type { DialFault } from './types.ts';
 
-/** A fault, what shows it, and what to tell people. The first that matches wins. */
+/** A fault, the pattern that recognizes it in an error, and its message. The first match in a list wins. */
 interface Known<Fault extends string> {
   readonly fault: Fault;
   readonly shows: RegExp;
@@ -108,8 +108,8 @@ export class SameAddressError extends Error {
 }
 
 /**
- * Why a dial failed. Of several addresses each has an error of its own, in their order, and those are named where
- * what is told is so. `self`: whoever dialled; it may have met itself.
+ * Explains a failed dial. With several addresses, `error` has one error per address, in order, and the message names
+ * only the addresses that had the reported fault. `self` is the dialling node's id, to detect that it reached itself.
  */
 export function explainDial(
   error: unknown,
@@ -125,7 +125,7 @@ export function explainDial(
     const at = places.filter((_, index) =>
       shows.test(seen[Math.min(index, seen.length - 1)] ?? ''),
     );
-    // A place that leads back here says nothing of who was meant to be at the others.
+    // An address that leads back to this node does not explain why the other addresses failed.
     if (at.length === 0 || (fault === 'self' && at.length < places.length)) continue;
     return { code: fault, message: message(at.join(', ')) };
   }
@@ -133,12 +133,12 @@ export function explainDial(
   return { code: 'failed', message: `no connection to ${all}: ${reasonOf(error)}.` };
 }
 
-/** The handshake names whom it found in place of the one who was expected. */
+/** True if the handshake error says that it found this node's identity instead of the expected member's. */
 function metItself(symptoms: string, self: MemberId | undefined): boolean {
   return self !== undefined && symptoms.includes(`identity key ${self} does not match`);
 }
 
-/** Why listening failed, naming the addresses that did. */
+/** Explains a failure to listen, and names the addresses that failed. */
 export function explainListen(error: unknown, listen: readonly string[]): Result<never> {
   const symptoms = symptomsOf(error);
   const blamed = listen.filter((address) => symptoms.includes(`${address}: `));
@@ -148,7 +148,7 @@ export function explainListen(error: unknown, listen: readonly string[]): Result
   return refuse('listen-failed', `Cannot listen on ${where}: ${reasonOf(error)}.`);
 }
 
-/** What an error says of itself, whatever was thrown: streams end with errors that have no message, or with none at all. */
+/** A readable reason for any thrown value. Streams may end with an error that has no message, or with no error at all. */
 export function reasonOf(error: unknown): string {
   const { message = '', name = '', cause } = (error ?? {}) as Partial<Error>;
   if (message !== '') return message;
@@ -173,16 +173,16 @@ export const nothingToDial: Result<never, Refusal<DialFault>> = {
   error: { code: 'bad-address', message: 'There is no address to dial.' },
 };
 
-/** What passes by itself is worth a line in the log; what an operator must mend is worth a warning. */
+/** The log level of a dial fault: `info` if it usually clears by itself, `warn` if an operator must fix it. */
 export function levelOf(fault: DialFault): 'info' | 'warn' {
   return fault === 'refused' || fault === 'no-answer' || fault === 'self' ? 'info' : 'warn';
 }
 
-/** Why somebody is cut off whose gossip was refused. */
+/** The logged reason for blocking a peer whose gossip was rejected. */
 export const refusedGossip =
   'it relayed an update that is malformed or not signed, or it was revoked';
 
-/** Why nothing can be said to a member of this network. */
+/** The message for a member of this cluster that shares no protocol version with this node. */
 export function otherVersion(where: string): string {
   return (
     `other version: the agent at ${where} has no protocol version in common with this agent. Upgrade the ` +

@@ -1,5 +1,5 @@
-// Who gets through to what only members may use. Somebody who is none, as far as this node knows, may greet: two newcomers can
-// meet before either has heard that the other was let in, and the greeting shows that it was.
+// Restricts protocols to members. A peer that is not known as a member may still send `hello`: two new members can
+// connect before either has learned of the other's admission, and `hello` carries the proof.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -7,9 +7,9 @@ import type { GossipSubComponents } from '@libp2p/gossipsub';
 import type { Libp2pEvents, Topology, TypedEventTarget } from '@libp2p/interface';
 import { allowedMs } from './protocols.ts';
 
-/** How long somebody may take to show that it is a member. */
+/** How long a peer may take to prove that it is a member. */
 const patienceMs = allowedMs(2);
-/** How long somebody who is no member may stay: longer than it takes to ask for that, or to greet. */
+/** How long a non-member may stay connected: longer than a join request or a `hello` takes. */
 export const strangerMs = 10_000;
 const lookMs = 50;
 
@@ -21,7 +21,7 @@ export interface Components {
   readonly events: TypedEventTarget<Libp2pEvents>;
 }
 
-/** See the head of this file. */
+/** Tells whether a peer is a member, and can wait for it to prove that. */
 export class Gate {
   /** True for a member. */
   readonly admits: (peer: MemberId) => boolean;
@@ -33,7 +33,7 @@ export class Gate {
     this.isGuest = isGuest;
   }
 
-  /** True as soon as this is a member; false when it is none after some seconds. */
+  /** Resolves to true as soon as the peer is known as a member, or to false after `mostMs`. */
   async awaits(peer: MemberId, mostMs: number = patienceMs): Promise<boolean> {
     const deadlineMs = performance.now() + mostMs;
     while (!this.admits(peer)) {
@@ -45,8 +45,9 @@ export class Gate {
 }
 
 /**
- * What protocols are registered with, for members alone: streams and connections of others wait, and end. All members speak the same
- * protocols, so each is told of as soon as it is connected. libp2p would ask it first which it speaks, by two more streams and a signature.
+ * Wraps libp2p's registrar so that a service sees only members. Streams and connections of other peers wait for proof
+ * of membership, and are dropped without it. All members speak the same protocols, so the service learns of each as
+ * soon as it connects. That saves libp2p's identify exchange, which costs two streams and a signature.
  */
 export function forMembers({ registrar, events }: Components, gate: Gate): Registrar {
   const topologies = new Set<Topology>();

@@ -22,15 +22,15 @@ import type { Verdict } from './types.ts';
 export const maxGossipBytes: number = 256 * 1024;
 
 /**
- * What a message is known by: so many bytes of SHA-256. Two that share them can be made with 2^48 tries, by who wants one of his own
- * messages to get lost; nobody can make one in the place of another's.
+ * A message id is this many bytes of its SHA-256. A collision takes 2^48 tries, and only lets an attacker suppress one
+ * of its own messages. Matching another sender's id is infeasible.
  */
 const messageIdBytes = 12;
 
 /**
- * Each member sends what is new, its own or that of others, to some three others. Whoever missed something hears of it a second later: ids
- * are told to a few more, in two seconds one after the other. Anti-entropy makes up for the rest, so neither has to be certain. To
- * say that one has an update costs others as much as to get it once more, unless it is large.
+ * Each member forwards new updates to about three others. It also advertises their ids to a few more, in two
+ * consecutive seconds, so a peer that missed one learns of it a second later. Anti-entropy repairs the rest, so neither
+ * has to be reliable. IDONTWANT is sent only for large updates, because it costs peers as much as a small duplicate.
  */
 const spread = {
   D: 3,
@@ -45,10 +45,13 @@ const spread = {
   idontwantMinDataSize: 16 * 1024,
 } as const;
 
-/** What libp2p makes gossip with. */
+/** The factory from which libp2p creates the gossip service. */
 export type GossipService = (components: GossipSubComponents & Components) => GossipSub;
 
-/** Takes in what gossip brings, and says whether to pass it on. Undefined: that was no update. */
+/**
+ * Processes a gossiped update, and says whether to forward it. `update` is undefined if the frame was malformed or too
+ * long.
+ */
 type Check = (from: MemberId, update: Uint8Array | undefined) => Verdict;
 
 /**
@@ -68,7 +71,7 @@ export function gossipService(gate: Gate): GossipService {
     doPX: false,
     tagMeshPeers: false,
     ...spread,
-    // Members behind one address are no attack: with the default weight they stop hearing each other.
+    // Several members behind one IP address are normal. With the default penalty, they would stop exchanging gossip.
     scoreParams: { IPColocationFactorWeight: 0 },
     maxInboundDataLength: 2 * maxGossipBytes,
     maxOutboundBufferSize: 16 * maxGossipBytes,
@@ -88,7 +91,7 @@ export function gossipService(gate: Gate): GossipService {
     const service = create(Object.create(components, { registrar }));
     keepOpenStreams(service);
     forwardInBatches(service);
-    // It wants identify only to hear of peers.
+    // gossipsub depends on the identify service only to learn of peers, which `forMembers` reports instead.
     return Object.assign(service, { [serviceDependencies]: [] });
   };
 }
@@ -98,7 +101,10 @@ function streamsOf(service: GossipSub): Map<MemberId, { readonly rawStream: Stre
   return (service as unknown as { streamsOutbound: ReturnType<typeof streamsOf> }).streamsOutbound;
 }
 
-/** Where a peer hangs up while a stream to it is opened, gossipsub would keep that one, and open none on the next connection. */
+/**
+ * Makes gossipsub store only open streams. If a peer disconnects while a stream to it is being opened, gossipsub would
+ * keep the dead stream and open none on the next connection.
+ */
 function keepOpenStreams(service: GossipSub): void {
   const streams = streamsOf(service);
   const set = streams.set.bind(streams);
@@ -151,7 +157,10 @@ function forwardInBatches(service: GossipSub): void {
   };
 }
 
-/** Subscribes; returns what publishes. The promise says who is sent an update, or hears of it from others. */
+/**
+ * Subscribes to the topic and returns the publish function. That resolves to the peers that gossip will reach, directly
+ * or through others.
+ */
 export function startGossip(
   service: GossipSub,
   squeezer: Squeezer,
@@ -164,7 +173,7 @@ export function startGossip(
   });
   service.subscribe(gossipTopic);
   return async (update) => {
-    // A peer may say that it listens before there is a stream to it.
+    // A peer may subscribe before this node has a stream to it.
     const streams = streamsOf(service);
     const subscribers = service
       .getSubscribers(gossipTopic)

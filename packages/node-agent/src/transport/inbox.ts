@@ -1,5 +1,5 @@
-// What a peer sends: frames of one stream, decoded and handed on one by one. The first frame that is not a
-// message ends the stream; frames beyond the limit are never taken into memory.
+// Reads the frames of a peer's stream, and decodes and delivers them one by one. The first frame that is not a message
+// ends the stream. Oversized frames are never read into memory.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { refuse } from '@hedgerow/core';
@@ -16,12 +16,12 @@ const noMessage = refuse(
   `a frame without a valid message of at most ${maxFrameBytes} bytes`,
 );
 
-/** How long last words to somebody who is turned away may take. */
+/** The timeout for sending a rejected peer the reason. */
 const partingMs = 1000;
 
 /**
- * Reads until the stream ends, or until `deliver` says why the peer is turned away: the peer is told. Resolves with the
- * reason when the peer broke the protocol.
+ * Reads until the stream ends, or until `deliver` returns a reason to reject the peer, which is then sent to it.
+ * Resolves to a description of the fault if the peer violated the protocol.
  */
 export async function readMessages(
   stream: Stream,
@@ -96,16 +96,16 @@ function turnSharer(stream: Stream): (frameBytes: number) => Promise<void> {
   };
 }
 
-/** Work that a peer may cause at once: about what it takes to learn all that a large cluster knows. */
+/** The processing time that a peer may use in a burst: about what a full sync of a large cluster takes. */
 const burstMs = 10_000;
-/** After that, the part of the time that is its own. */
+/** The fraction of this node's time that a peer may use once its burst is spent. */
 const share = 0.2;
-/** Shorter waits are put together. */
+/** Shorter waits are skipped until they add up to this. */
 const leastWaitMs = 20;
 
 /**
- * How fast one peer is listened to: who keeps this node busy for long gets a part of its time, and the others the rest. What it sends
- * meanwhile waits at its own end; nothing is lost. The pace of one peer.
+ * Throttles one peer by the processing time that its messages take, so that a busy peer leaves time for the others.
+ * Nothing is lost: what it sends meanwhile queues at its own end.
  */
 export class FairPace {
   readonly #nowMs: () => number;
@@ -129,7 +129,7 @@ export class FairPace {
   }
 }
 
-/** Takes nothing from a stream for so long. */
+/** Pauses reading from the stream for `ms`. */
 async function letWait(stream: Stream, ms: number): Promise<void> {
   if (ms === 0) return;
   stream.pause();

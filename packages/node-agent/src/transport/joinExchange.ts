@@ -1,8 +1,8 @@
-// The join protocol, the one thing that members say to somebody who is none: one question and one answer a stream. The
-// asker proved its key when it connected; whether it may come in is for the handler to say.
+// The join protocol, which members serve to non-members: one question and one answer per stream. The joining node
+// proved its key when it connected, and the handler decides whether to admit it.
 //
-// Question: CBOR `[network, invitation or null, proof or null]`, and in version 3 the asker's feature level after these.
-// Answer: CBOR `[kind, ...]`, see `JoinAnswer`.
+// Question: CBOR `[network, invitation or null, proof or null]`, followed in version 3 by the joining node's feature
+// level. Answer: CBOR, see `JoinAnswer`.
 
 import { createHash } from 'node:crypto';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
@@ -39,7 +39,7 @@ const answerShape: z.ZodType<JoinAnswer> = z.discriminatedUnion('kind', [
   }),
 ]);
 
-/** What a member that lets somebody in hands over. */
+/** The answer of a member that admits the joining node. */
 export type Welcome = Extract<JoinAnswer, { kind: 'welcome' }>;
 
 /** The member's side of one stream. Never throws. */
@@ -66,8 +66,8 @@ export async function answerJoin(
 }
 
 /**
- * The newcomer's side. An answer that welcomes has the genesis whose hash is the network. Codes: `other-network`,
- * `not-hedgerow`.
+ * The joining node's side of one stream. Checks that the genesis in a welcome hashes to the cluster id. Codes:
+ * `other-network`, `not-hedgerow`.
  */
 export async function askJoin(
   stream: Stream,
@@ -94,7 +94,7 @@ export async function askJoin(
   }
 }
 
-/** The two are connected: short messages go through. */
+/** Advice for a timeout on an established connection, where small packets evidently arrive. */
 const largePackets = `It may be busy, or the round trip may exceed ${maxRoundTripMs / 1000} s; or packets are too large for the path: lower the MTU of the interface, or have the router clamp the MSS`;
 
 function otherNetwork(theirs: string, ours: NetworkId): Result<never, Refusal<DialFault>> {

@@ -34,7 +34,7 @@ import type {
 } from './types.ts';
 import { Visits } from './visits.ts';
 
-/** See the head of this file. */
+/** The `Transport` of a real node, built on libp2p. */
 export class Libp2pTransport implements Transport {
   readonly #options: TransportOptions;
   readonly #node: Libp2p<Services>;
@@ -68,7 +68,7 @@ export class Libp2pTransport implements Transport {
         opened: (peer) => {
           this.#redialer.connected(peer);
           call(() => options.handlers.onConnected(peer, this.#sessions.roundTripMs(peer)));
-          // The greeting goes first: what is no greeting means nothing to who does not know this node yet.
+          // Let `hello` go first: a peer that does not know this node yet accepts no other message.
           setImmediate(() => {
             for (const message of this.#visits.begun(peer)) this.send(peer, message);
           });
@@ -142,7 +142,7 @@ export class Libp2pTransport implements Transport {
     this.#publish(update).then(
       (reached) => {
         this.#log('debug', `gossiped ${update.length} bytes to ${reached.size} peers`);
-        // A peer that has just connected did not say yet that it listens to gossip.
+        // A peer that has just connected has not subscribed to gossip yet, so send it the update directly.
         const deaf = this.#sessions.open().filter((peer) => !reached.has(peer));
         for (const peer of deaf) this.send(peer, { type: 'syncUpdate', update, more: false });
       },
@@ -164,7 +164,7 @@ export class Libp2pTransport implements Transport {
   async orderLeave(to: MemberId, order: Uint8Array): Promise<boolean> {
     const protocol = exchangeProtocol(this.#options.network, 'leave');
     const isTold = await tellNotice(this.#node, protocol, to, order);
-    // In a large cluster it may not be connected: it is by the time that somebody asks again.
+    // In a large cluster the member may not be connected. Dial it now, so that a retry succeeds.
     const places = isTold ? [] : this.#options.placesOf?.(to);
     if (places?.length) this.#redialer.call(to, addressesOf(to, places));
     return isTold;

@@ -7,10 +7,10 @@ import { isMemberId } from '../identity/keys/index.ts';
 import { parseAgentAddress, writtenMember } from './agentAddress.ts';
 import type { DialFault } from './types.ts';
 
-/** As much of a bad address as a message repeats. */
+/** How many characters of an invalid address an error message quotes. */
 const maxShown = 400;
 
-/** Places at which one member is dialled, the first that it tells: each may cost seconds. */
+/** Only this many of a member's advertised addresses are dialled, because each may take seconds. */
 export const maxPlaces = 16;
 
 /** A dialable address and whom to expect there. */
@@ -34,10 +34,13 @@ export function parseDialAddress(text: string): Result<DialAddress, Refusal<Dial
   }
 }
 
-/** Announcements are never changed, and all of them are looked at whenever one comes. Text takes little room. */
+/**
+ * Caches `addressesOf`: announcements are immutable, and all are processed whenever one arrives. It stores strings,
+ * which are smaller than parsed multiaddrs.
+ */
 const found = new WeakMap<readonly string[], readonly string[]>();
 
-/** The addresses of a member with its id at the end, so that nobody else can answer: the first that are good. */
+/** A member's first `maxPlaces` valid addresses, each ending in its id so that no other node can answer the dial. */
 export function addressesOf(member: MemberId, texts: readonly string[]): readonly string[] {
   const known = found.get(texts);
   if (known !== undefined) return known;

@@ -1,4 +1,4 @@
-// The libp2p node under a transport, with every bound that libp2p has set on purpose.
+// Creates the libp2p node under a transport, and sets each of libp2p's limits explicitly.
 
 import type { GossipSub } from '@libp2p/gossipsub';
 import type { ConnectionGater } from '@libp2p/interface';
@@ -13,7 +13,7 @@ import { stagedTcp } from './stagedTcp.ts';
 import type { Limits } from './types.ts';
 import { watchedMuxer } from './watchedMuxer.ts';
 
-/** What runs beside our own protocols. */
+/** The libp2p services that run beside Hedgerow's own protocols. */
 export type Services = { gossip: GossipSub };
 
 /** How to make a node. */
@@ -52,14 +52,15 @@ export function createNode(options: NodeOptions, gossip: GossipService): Promise
   });
 }
 
-/** A node that only dials and asks, for a newcomer. */
+/** A node without gossip, which a joining node uses to send its join request. */
 export function createVisitor(options: NodeOptions): Promise<Libp2p> {
   return createLibp2p({ ...common(options), services: {} });
 }
 
 function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { start: false } {
   const { key, keys, listen, advertise, limits, onWrongKey, gater = {} } = options;
-  // libp2p would refuse and close guardians like anybody else: the doorkeeper sees to it that it never comes to that.
+  // At its own limit, libp2p would refuse or close connections even to guardians. Set it so high that the limits of
+  // `Doorkeeper` apply first.
   const maxConnections = 2 * limits.maxConnections + limits.maxVisits;
   return {
     start: false,
@@ -70,16 +71,16 @@ function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { st
     streamMuxers: [watchedMuxer()],
     connectionProtector: provenKey(keys, onWrongKey),
     connectionGater: gater,
-    // The muxer sees to that.
+    // `watchedMuxer` detects dead connections instead.
     connectionMonitor: { enabled: false },
     connectionManager: {
       maxConnections,
-      // The doorkeeper makes room before libp2p refuses somebody.
+      // High enough that `Doorkeeper` aborts slow handshakes before libp2p refuses new ones.
       maxIncomingPendingConnections: 16 * limits.maxPending,
       inboundConnectionThreshold: limits.maxInboundPerSecond,
       maxParallelDials: 16,
       maxPeerAddrsToDial: maxPlaces,
-      // In the order in which the member tells them: it knows which of them leads out.
+      // Keep the advertised order: the member knows best which of its addresses others can reach.
       addressSorter: () => 0,
       // Enough for one address that drops packets, and a slow one after it.
       dialTimeout: allowedMs(1) + handshakeMs,

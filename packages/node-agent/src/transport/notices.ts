@@ -1,4 +1,4 @@
-// What a member tells another one beside their messages: one frame on a stream of its own, and no answer.
+// One-way notices between members, apart from the reducer's messages: one frame on its own stream, and no answer.
 
 import type { MemberId } from '@hedgerow/core/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
@@ -11,7 +11,7 @@ import { allowedMs } from './protocols.ts';
 const maxBytes = 1024;
 const timeoutMs = allowedMs(2);
 
-/** Takes what members tell by this protocol. */
+/** Receives members' notices on this protocol. */
 export async function takeNotices(
   node: Libp2p,
   protocol: string,
@@ -34,7 +34,7 @@ export async function takeNotices(
   });
 }
 
-/** Tells a member. False where it is not connected, does not know the protocol, or is too slow. */
+/** Sends a notice. False if the member is not connected, does not know the protocol, or is too slow. */
 export async function tellNotice(
   node: Libp2p,
   protocol: string,

@@ -1,5 +1,5 @@
-// What waits to be sent to one peer: frames leave in order over one stream, at the pace the peer reads
-// them, and what does not fit into the bound is dropped. The protocol above repeats what matters.
+// The send queue for one peer. Frames leave in order over one stream, as fast as the peer reads them. Frames beyond the
+// size limit are dropped; the reducer resends what matters.
 
 import { maxFrameBytes } from '@hedgerow/core/codec';
 import type { Stream } from '@libp2p/interface';
@@ -9,7 +9,7 @@ import { lpStream } from '@libp2p/utils';
 export interface Outbox {
   /** False when the queue is full: the frame is dropped. An urgent frame overtakes the others, and has some room beyond the bound. */
   push(frame: Uint8Array, isUrgent?: boolean): boolean;
-  /** What the peer says when it turns this node away; undefined once the stream has ended without a word. */
+  /** The peer's reason if it rejects this node; undefined once the stream has ended without one. */
   readonly refusal: Promise<string | undefined>;
   /**
    * Sends what waits, ends the stream, and waits until the peer has read it all and ended it too. Gives up
@@ -23,7 +23,7 @@ const maxWords = 2048;
 /** The bound for urgent frames, as a multiple of that for others. */
 const urgentRoom = 1.25;
 
-/** Frames over this stream, at most `maxQueuedBytes` of them waiting. */
+/** Creates the send queue of a stream, which holds at most `maxQueuedBytes`. */
 export function createOutbox(stream: Stream, maxQueuedBytes: number): Outbox {
   const frames = lpStream(stream, { maxDataLength: 1 + maxFrameBytes });
   const waiting: Uint8Array[] = [];

@@ -1,6 +1,6 @@
-// The cluster's pre-shared key in front of every connection, with a proof that
-// both sides have the same one. Without the proof a wrong key shows as noise, and as a time-out seconds
-// later; with it both sides know within one round trip.
+// Encrypts every connection with the cluster's pre-shared key, and checks that both sides have the same one. Without
+// the check, a wrong key would show as garbage and a timeout seconds later. With it, both sides know within one round
+// trip.
 
 import { createCipheriv, createHmac, randomBytes } from 'node:crypto';
 import type { ConnectionProtector, MessageStream, MultiaddrConnection } from '@libp2p/interface';
@@ -12,8 +12,8 @@ import { SlowHandshakeError } from './stagedTcp.ts';
 const handshakeTimeoutMs = allowedMs(2);
 
 /**
- * What each side sends first under the key. It tells mistakes apart and proves nothing against an
- * attacker, who could echo it; what keeps attackers out is the encryption and the handshake after it.
+ * The first bytes that each side sends encrypted. They only detect a wrong key: an attacker could echo them. The
+ * encryption and the handshake that follows keep attackers out.
  */
 const proof: Uint8Array = new TextEncoder().encode('hedgerow/key-proof/2\n');
 
@@ -27,14 +27,14 @@ class NoHandshakeError extends Error {
   override name = 'NoHandshakeError';
 }
 
-/** Bytes of the salt, and of the hash, by which a dialler names its key. */
+/** The dialler identifies its key by `nameLength` bytes: a salt of `saltLength` bytes, and then a truncated hash. */
 const saltLength = 8;
 const nameLength = 16;
 
 /**
- * A protector for `createLibp2p`. `keys`: those that are accepted, the one to dial with first. Who dials names its key, so
- * that two can be in use while they change; one that was refused somewhere is followed by the next there. `onWrongKey`
- * gets the address of whoever came with another key.
+ * A protector for `createLibp2p`. `keys` returns the accepted keys, the preferred one first. The dialler identifies its
+ * key, so that two can be in use during a rotation. After an address refuses one key, the next dial to it uses the next
+ * key. `onWrongKey` gets the address of an inbound peer with an unknown key.
  */
 export function provenKey(
   keys: () => readonly Uint8Array[],
@@ -43,7 +43,7 @@ export function provenKey(
   const refusals = new Map<string, number>();
   return () => ({
     protect: async (connection, options) => {
-      // libp2p would wait for the time-out of a connection that is gone, and count it until then.
+      // Abort as soon as the connection closes. Otherwise libp2p would count it as pending until the timeout.
       const gone = new AbortController();
       connection.addEventListener('close', () => gone.abort(), { once: true });
       const late = AbortSignal.timeout(handshakeTimeoutMs);
@@ -62,7 +62,7 @@ export function provenKey(
         throw late.aborted ? new SlowHandshakeError('', { cause }) : cause;
       });
       if (stream !== undefined) return stream;
-      // Who dials tells of it as of any other address where nobody was met.
+      // An outbound failure is logged like any other failed dial, so only an inbound one calls `onWrongKey`.
       if (connection.direction === 'outbound') refusals.set(where, refused + 1);
       else onWrongKey(where);
       throw new WrongKeyError('the other side has another pre-shared key');
@@ -76,7 +76,7 @@ interface Agreed {
   readonly psk: Uint8Array;
 }
 
-/** Tells the listener which key follows: by a hash that only those can check who have it. */
+/** Tells the listener which key the dialler uses, by a salted hash that only holders of the key can check. */
 async function announce(
   connection: MessageStream,
   psk: Uint8Array | undefined,
@@ -88,7 +88,10 @@ async function announce(
   return { connection: bytes.unwrap(), psk };
 }
 
-/** The key that the dialler named. Of an unknown one both sides learn by the proof under the first. */
+/**
+ * Finds the key that the dialler identified. If it is unknown, uses the first key, so that the proof fails on both
+ * sides.
+ */
 async function recognise(
   connection: MessageStream,
   keys: readonly Uint8Array[],
@@ -134,14 +137,14 @@ function addressOf(connection: MessageStream): string {
   return remoteAddr === undefined ? 'an unknown address' : String(remoteAddr);
 }
 
-/** The first four bytes count blocks, from 0. */
+/** The length of ChaCha20's IV. Its first four bytes are the block counter, which starts at 0. */
 const startLength = 16;
 const countLength = 4;
 
 type Sent = ReturnType<AbstractMultiaddrConnection['sendData']>;
 type Data = Parameters<AbstractMultiaddrConnection['sendData']>[0];
 
-/** Both sides draw a start and tell it; what follows is encrypted. `key`: 32 bytes. Rejects when the signal says so. */
+/** Exchanges random IVs, and returns the connection encrypted with the 32-byte `key`. Rejects if the signal aborts. */
 export async function underKey(
   connection: MessageStream,
   key: Uint8Array,
@@ -169,10 +172,12 @@ function cipher(key: Uint8Array, start: Uint8Array): Cipher {
 }
 
 /**
- * A connection under the cluster's pre-shared key: ChaCha20 in both directions, each from a start that its sender drew. Noise encrypts for
- * the two peers alone above it: this keeps out who does not have the key. libp2p has `@libp2p/pnet` for that. Its cipher keeps the state of
- * all connections in one memory that only grows: one chunk of 0.7 MB, or some thousand connections, and a thousand messages later the
- * process is dead.
+ * A connection encrypted with the cluster's pre-shared key: ChaCha20 in both directions, each with an IV that its
+ * sender chose. This layer keeps out peers without the key; Noise, above it, makes the traffic private to the two
+ * peers.
+ *
+ * It replaces `@libp2p/pnet`, whose cipher keeps the state of all connections in one memory area that only grows. After
+ * one chunk of 0.7 MB or a few thousand connections, that crashes the process about a thousand messages later.
  */
 class KeyedConnection extends AbstractMultiaddrConnection {
   readonly #below: MultiaddrConnection;

@@ -1,14 +1,14 @@
-// Names on the wire. The network is part of them, so members of two clusters never understand each other.
+// Protocol names. They include the cluster id, so members of different clusters never negotiate a protocol.
 import type { NetworkId } from '@hedgerow/core/crypto';
 import { directVersions } from './directVersions.ts';
 
-/** How many hex digits of the network id stand in names. The whole id is in every signature. */
+/** How many hex digits of the cluster id appear in protocol names. Every signature covers the whole id. */
 const shownDigits = 16;
 
-/** Asking to come in; the same for all networks, for a newcomer is in none yet. */
+/** The protocol for join requests. It names no cluster, because a joining node belongs to none yet. */
 export const joinProtocol = '/hedgerow/join/2';
 
-/** The same, with the feature level of the asker in the question. A joining node prefers it. */
+/** The join protocol whose request includes the joining node's feature level. A joining node prefers it. */
 export const joinWithLevelProtocol = '/hedgerow/join/3';
 
 /** Direct messages between two members of one network, in one version: by default the newest. */
@@ -38,8 +38,8 @@ export function exchangeProtocol(network: NetworkId, exchange: Exchange): string
 }
 
 /**
- * Gossip of entries of the replicated set, and its version. Every message has it, so it is short; it goes between members alone, so it
- * need not name their network.
+ * The gossip topic for entries of the replicated set, with its version. It is short because every message carries it.
+ * Only members gossip, so it need not name the cluster.
  */
 export const gossipTopic = 'e5';
 

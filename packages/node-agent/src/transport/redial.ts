@@ -1,6 +1,6 @@
-// Keeps a node connected: dials every known place until it answers, and again when it is lost. Pauses
-// double with each failure and are jittered, attempts are few at a time, and of two members one goes
-// first, so that a cluster that comes back does not storm itself.
+// Keeps a node connected: dials every known address until it answers, and again when the connection is lost. To avoid a
+// dial storm when a cluster restarts, pauses double with each failure and are jittered, few attempts run at once, and
+// one member of each pair dials first.
 
 import type { Refusal } from '@hedgerow/core';
 import { redialMs } from '@hedgerow/core/cluster';
@@ -17,17 +17,18 @@ import {
 } from './target.ts';
 import type { DialFault, DialState } from './types.ts';
 
-/** Attempts of each kind, in so many seconds. */
+/** The rate limit of `Unmet`: attempts per `duration` seconds, for first attempts and retries separately. */
 const bound = { points: 32, duration: 30 };
 
 /**
- * Bounds attempts at members that were never connected. Anybody can be announced, with sixteen places each, and a dial costs more than an
- * announcement. Whoever does exist dials as well. An attempt that is answered does not count: a census calls a thousand that it never met.
+ * Rate-limits dials to members that were never connected. Fictitious members can be announced with sixteen addresses
+ * each, and a dial costs more than an announcement. A real member also dials from its side. Successful attempts do not
+ * count, because a census may dial a thousand members for the first time.
  */
 class Unmet {
   readonly #attempts = new RateLimiter(bound);
 
-  /** For how many milliseconds there is no attempt at this target. */
+  /** How long the rate limit delays the next dial to this target, in milliseconds. */
   waitMs(target: Target): number {
     const spent = target.isReal ? undefined : this.#attempts.get(kindOf(target));
     return spent !== undefined && spent.consumedPoints >= bound.points ? spent.msBeforeNext : 0;
@@ -42,15 +43,21 @@ class Unmet {
   }
 }
 
-/** A dozen members that are off are tried again and again, and must not keep others from being tried once. */
+/**
+ * First attempts and retries have separate limits, so that retries to stopped members cannot delay the first dial to
+ * others.
+ */
 function kindOf({ failures }: Target): string {
   return failures === 0 ? 'first' : 'again';
 }
 
-/** So long after the last call. */
+/** How long an on-demand target is dialled after the last message for it. */
 const calledMs = 10_000;
 
-/** Members that nobody stays connected to, and for whom there is a message: they are dialled for a moment. */
+/**
+ * On-demand targets: members that this node does not stay connected to, but dials briefly because it has a message for
+ * them.
+ */
 class Called {
   readonly #called = new Map<MemberId, { readonly target: Target; readonly untilMs: number }>();
 
@@ -60,7 +67,7 @@ class Called {
     this.#called.set(member, { target, untilMs: performance.now() + calledMs });
   }
 
-  /** It has come. When the two part it is not dialled again, unless there is more to say. */
+  /** Removes a member that has connected. After a disconnect, it is dialled again only for a new message. */
   end(member: MemberId): void {
     this.#called.delete(member);
   }
@@ -69,7 +76,7 @@ class Called {
     return this.#called.get(member)?.target;
   }
 
-  /** Those that were called a moment ago, and those that are being dialled. */
+  /** The targets that have not expired, or are being dialled. Drops the others. */
   targets(): readonly Target[] {
     const nowMs = performance.now();
     for (const [member, { target, untilMs }] of this.#called) {
@@ -81,10 +88,13 @@ class Called {
 
 /** Pause after the first failure; doubles up to `redialMs`. */
 const firstPauseMs = 250;
-/** A node that reaches nobody waits for its dials and little else: it may make one so often, all its members together. */
+/**
+ * A node with no connected member has little to do but dial, so its backoff is capped at one dial per this interval,
+ * across all members.
+ */
 const alonePauseMs = 4000;
 
-/** Faults that do not pass quickly: pause at once as long as after many failures. */
+/** Faults that do not clear quickly, and therefore get the longest pause at once. */
 const lasting: ReadonlySet<DialFault> = new Set([
   'wrong-key',
   'other-network',
@@ -102,20 +112,20 @@ function pauseAfterMs(fault: DialFault, failures: number, cutOffFrom: number): n
   return Math.min(doubledMs, redialMs, cutOffFrom === 0 ? redialMs : alonePauseMs * cutOffFrom);
 }
 
-/** After a lost connection, and for the member that lets the other go first. */
+/** The pause before redialling a lost connection, and the extra pause of the member that dials second. */
 const againPauseMs = 200;
 const secondPauseMs = 1500;
 /** Dials under way at one time. */
 const maxDials = 8;
-/** Who is called while there is no room is looked at again so soon. */
+/** How soon an on-demand dial is retried while the limit of on-demand connections is reached. */
 const roomPauseMs = 250;
 
-/** See the head of this file. */
+/** Schedules the dials to bootstrap addresses, permanent peers and on-demand targets. */
 export class Redialer {
   readonly #options: RedialOptions;
   readonly #bootstrap = new Map<string, Target>();
   #members = new Map<MemberId, Target>();
-  /** Members that nobody stays connected to, and that somebody has a message for. */
+  /** Members that this node dials only because it has a message for them. */
   readonly #called = new Called();
   #gone: ReadonlySet<MemberId> = new Set();
   readonly #unmet = new Unmet();
@@ -137,8 +147,8 @@ export class Redialer {
   }
 
   /**
-   * A place from the command line, or from a token: that one is a `fallback`, dialled only while no member
-   * is connected, since members tell where they are now.
+   * Adds an address from the configuration or, with `isFallback`, from a token. A fallback is dialled only while no
+   * member is connected, because members announce more recent addresses.
    */
   addBootstrap(address: string, member: MemberId | undefined, isFallback = false): void {
     if (this.#bootstrap.has(address)) return;
@@ -148,8 +158,8 @@ export class Redialer {
   }
 
   /**
-   * The members and where they say that they are; those left out are forgotten. Those who are `gone` for good
-   * are not dialled at places from tokens either.
+   * Replaces the members to stay connected to, and their addresses. Members in `gone` have departed permanently, and
+   * are not dialled at bootstrap addresses either.
    */
   setMembers(
     members: ReadonlyMap<MemberId, readonly string[]>,
@@ -167,7 +177,7 @@ export class Redialer {
     this.#plan();
   }
 
-  /** The peer is there, whoever dialled. */
+  /** Records that the member is connected, whichever side dialled. */
   connected(member: MemberId): void {
     for (const target of this.#targetsOf(member)) {
       target.isReal = true;
@@ -190,7 +200,7 @@ export class Redialer {
     this.#plan();
   }
 
-  /** Somebody wants to talk to this member: do not wait for its turn, unless it failed before. */
+  /** Dials a member at once because there is a message for it, unless it is in backoff after a failure. */
   hurry(member: MemberId): void {
     for (const target of this.#targetsOf(member)) {
       if (target.failures === 0) target.dueMs = 0;
@@ -198,7 +208,7 @@ export class Redialer {
     this.#plan();
   }
 
-  /** There is a message for a member: it is dialled for a moment, whether or not it is one to stay connected with. */
+  /** Dials a member because there is a message for it, even if it is not one to stay connected to. */
   call(member: MemberId, addresses: readonly string[]): void {
     if (this.#members.has(member)) return this.hurry(member);
     this.#called.add(member, addresses);
@@ -233,7 +243,7 @@ export class Redialer {
     return [...known, ...this.#members.values(), ...this.#called.targets()];
   }
 
-  /** Where somebody may be who is not gone, and who is needed. */
+  /** The bootstrap targets, except those of departed members and, while a member is connected, the fallbacks. */
   #places(): readonly Target[] {
     const hasPeer = this.#hasPeer();
     return [...this.#bootstrap.values()].filter(
@@ -284,7 +294,10 @@ export class Redialer {
     this.#timer = setTimeout(() => this.#plan(), Math.max(1, Math.min(...later) - nowMs));
   }
 
-  /** Dials, or says for how long this target has to wait. Who is one to stay connected with never waits for room. */
+  /**
+   * Starts a dial and returns 0, or returns how many milliseconds the target must wait. Only on-demand targets wait for
+   * a free connection slot.
+   */
   #begin(target: Target): number {
     const waitMs = this.#unmet.waitMs(target);
     if (waitMs > 0) return waitMs;
@@ -312,7 +325,7 @@ export class Redialer {
     const isNews = target.refusal?.code !== refusal.code;
     target.failures += 1;
     target.refusal = refusal;
-    // Those that do not answer use up an attempt: the next one begins with those after them.
+    // Addresses that time out use up the whole attempt, so the next attempt starts with later ones.
     if (refusal.code === 'no-answer') target.addresses = rotated(target.addresses);
     const cutOffFrom = this.#hasPeer() ? 0 : this.#members.size;
     const pauseMs = pauseAfterMs(refusal.code, target.failures, cutOffFrom);
@@ -321,12 +334,12 @@ export class Redialer {
   }
 }
 
-/** What the redialer needs of the world. */
+/** The dependencies of the redialer. */
 export interface RedialOptions {
   readonly self: MemberId;
   readonly dial: (addresses: readonly string[]) => Promise<Dialled>;
   readonly isConnected: (member: MemberId) => boolean;
-  /** True where there is room for one more visit, or is now. */
+  /** True if one more on-demand connection may open. May close an idle one to make room. */
   readonly makeRoom: () => boolean;
   readonly onFault: (where: string, refusal: Refusal<DialFault>) => void;
   readonly random: () => number;

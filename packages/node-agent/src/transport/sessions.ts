@@ -1,5 +1,5 @@
-// Conversations with peers. A session begins when our own stream to a connected peer stands, and ends with
-// that stream; between the two, `onConnected` and `onDisconnected` frame every message of the peer.
+// Sessions with peers. A session begins when this node's own stream to a connected peer opens, and ends with that
+// stream. Every message of the peer is delivered between `onConnected` and `onDisconnected`.
 
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
@@ -27,16 +27,19 @@ const urgentTypes: ReadonlySet<Message['type']> = new Set([
 ]);
 
 const openTimeoutMs = allowedMs(4);
-/** Pause before a lost stream is opened again on a connection that stands; grows with each failure. */
+/** The pause before a lost stream is reopened on a live connection. It grows with each failure. */
 const reopenPauseMs = 500;
 const maxReopens = 4;
 const partingMs = 1000;
-/** How long messages that wait may hold up a stop. */
+/** How long queued messages may delay a stop. */
 const lastWordsMs = 500;
 /** Streams a peer may have open each way: one, and one that replaces it. */
 const maxStreams = 2;
 
-/** All that is read from a guest. Its other messages are dropped, because it takes itself and this node for members. */
+/**
+ * The messages accepted from a guest: a non-member that stays connected to exchange a checkpoint. Its other messages
+ * are dropped without penalty, because it believes that both sides are members.
+ */
 const fromGuests: ReadonlySet<Message['type']> = new Set([
   'hello',
   'checkpoint',
@@ -44,19 +47,19 @@ const fromGuests: ReadonlySet<Message['type']> = new Set([
   'checkpointPart',
 ]);
 
-/** What sessions tell. */
+/** The callbacks through which sessions report. */
 interface SessionHandlers {
   readonly opened: (peer: MemberId) => void;
   readonly closed: (peer: MemberId, isSilent: boolean) => void;
   readonly received: (from: MemberId, message: Message) => void;
   readonly offended: (peer: MemberId, fault: string) => void;
-  /** Why somebody who is no member is turned away. */
+  /** The reason to give a non-member for rejecting it. */
   readonly whyNot: (peer: MemberId) => string;
   /** The peer does not take this node for a member, and says why. The connection is closed. */
   readonly turnedAway: (by: MemberId, why: string) => void;
 }
 
-/** What sessions are made of. */
+/** The dependencies of `Sessions`. */
 interface SessionOptions {
   readonly node: Libp2p;
   readonly network: NetworkId;
@@ -68,11 +71,12 @@ interface SessionOptions {
   readonly squeezer: Squeezer;
 }
 
-/** Why a message was not put on its way. */
+/** The reasons for dropping an outgoing message. */
 export const whyDropped = {
   absent: 'it is not connected',
   slow: 'it reads too slowly',
-  // What others put into registers and the set can make one so long: to stop for it would be to stop at their word.
+  // Other members' data in registers and the replicated set can make a message too long. Throwing would let them crash
+  // this agent.
   long: 'the message is too large',
   unspoken: 'its version of the protocol has no such message',
 } as const;
@@ -87,7 +91,7 @@ interface Session {
   roundTripMs?: number;
 }
 
-/** See the head of this file. */
+/** Keeps one session per connected peer, and sends and receives the reducer's messages over it. */
 export class Sessions {
   readonly #options: SessionOptions;
   readonly #handlers: SessionHandlers;
@@ -115,7 +119,7 @@ export class Sessions {
     );
   }
 
-  /** Opens nothing any more and lets last words leave; the node closes what is open. */
+  /** Stops reopening streams, and flushes queued messages. The libp2p node closes the connections. */
   async stop(): Promise<void> {
     this.#stopped = true;
     const signal = AbortSignal.timeout(lastWordsMs);
@@ -169,7 +173,7 @@ export class Sessions {
     return peers.filter((peer) => this.isOpen(peer) && this.#options.gate.admits(peer));
   }
 
-  /** How the session with a connected peer came about, or why not. */
+  /** Opens a session with a connected peer if there is none, and resolves to the outcome. */
   established(peer: PeerId): Promise<Result<unknown, Refusal<DialFault>>> {
     return this.#open(peer, 0).established;
   }
@@ -213,7 +217,7 @@ export class Sessions {
     this.#handlers.opened(member);
   }
 
-  /** On a connection that stands, tries again; a connection that is lost is the redialer's affair. */
+  /** Retries the stream after a pause, if the connection is still open. The redialer handles lost connections. */
   #reopen(peer: PeerId, attempt: number): void {
     if (attempt > maxReopens) return;
     setTimeout(() => {
@@ -236,7 +240,10 @@ export class Sessions {
     }
   }
 
-  /** A peer that does not speak our protocol is in another network, of another version, or a newcomer with nothing to say. */
+  /**
+   * Finds out why a peer does not speak the direct protocol: it is in another cluster, runs another version, or is only
+   * joining.
+   */
   async #askNetwork(connection: Connection): Promise<Result<never, Refusal<DialFault>>> {
     const where = connection.remoteAddr.toString();
     try {
@@ -276,7 +283,7 @@ export class Sessions {
     });
   }
 
-  /** Why, in words for the peer, which has a moment to read them. */
+  /** Rejects a non-member: returns the reason to send it, and closes the connection once it has had time to read that. */
   #turnAway(connection: Connection): string {
     const { remotePeer, remoteAddr } = connection;
     const why = this.#handlers.whyNot(remotePeer.toString());
@@ -285,7 +292,10 @@ export class Sessions {
     return why;
   }
 
-  /** Closes a connection to somebody who is no member by then. It may have another one. */
+  /**
+   * Closes the connection after `afterMs` unless the peer is a member or a guest by then. Its other connections stay
+   * open.
+   */
   #part(connection: Connection, afterMs: number): void {
     setTimeout(() => {
       const [{ gate }, peer] = [this.#options, connection.remotePeer.toString()];

@@ -1,11 +1,11 @@
-/** A log that nobody outside can fill: of lines of one kind it has a few a minute, and none is long. */
+/** A log that remote peers cannot flood: it truncates lines, and allows only a few of each kind per minute. */
 import { RateLimiter } from '@libp2p/utils';
 import type { Log } from './types.ts';
 
 /** Lines of one kind in a minute. */
 const maxLines = 10;
 const seconds = 60;
-/** Characters of a line, and of each text beside it: room for a few addresses. */
+/** The length limit of a line and of each string field: enough for a few addresses. */
 const maxChars = 400;
 
 /** Writes to `log`. Lines are of one kind when they differ in members, addresses and numbers only. */
@@ -21,7 +21,7 @@ export function sparingLog(log: Log): Log {
   };
 }
 
-/** The words before the first one with a digit, a slash or a quote in it, and at most eight. */
+/** The rate-limit key of a line: up to eight of its first words, skipping those with a digit, a slash or a quote. */
 function kindOf(text: string): string {
   const words = text.split(' ', 16).filter((word) => !/[\d/"]/.test(word));
   return words.slice(0, 8).join(' ');

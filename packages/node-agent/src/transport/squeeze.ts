@@ -1,23 +1,23 @@
-// Makes what is sent smaller: most of an entry are the names of its fields and ids that come again and again.
+// Compresses messages, which consist mostly of field names and repeated ids.
 //
-// A frame begins with a byte that says whether the rest was deflated (RFC 1951). Deflating begins with words that every message has, so
-// even a short one, and the first of a connection, is half as long. Both sides must know the same words.
+// A frame's first byte says whether the rest is deflated (RFC 1951). A preset dictionary of common strings halves even
+// a short message, or the first on a connection. Both sides must use the same dictionary.
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { NetworkId } from '@hedgerow/core/crypto';
 import { encode } from 'cborg';
 
 const [plain, deflated] = [0, 1];
 
-/** Shorter ones are not worth the time. Bytes. */
+/** Shorter messages are not worth compressing. Bytes. */
 const leastBytes = 384;
 
 /**
- * Nothing grows by more than this when it is inflated, so that a peer pays for the memory and the time that it takes here. What could be
- * made smaller still is sent as it is.
+ * The highest accepted compression ratio, so that a small frame cannot cost the receiver much memory and time. A
+ * message that compresses better is sent uncompressed.
  */
 const mostGrowth = 64;
 
-/** Little memory for each call, which takes most of the time of a short message. */
+/** zlib settings that use little memory, because allocating it takes most of the time for a short message. */
 const pace = { windowBits: 13, memLevel: 5, level: 4 } as const;
 
 /** What zlib returns with `info: true`, which its types do not cover. */
@@ -37,7 +37,7 @@ function detached(returned: unknown): ZlibResult {
   return result;
 }
 
-/** See the head of this file. */
+/** Compresses and decompresses frames with the dictionary of one cluster. */
 export class Squeezer {
   readonly #dictionary: Uint8Array;
 
@@ -55,7 +55,7 @@ export class Squeezer {
     return isWorth ? framed(deflated, small) : framed(plain, bytes);
   }
 
-  /** The message in a frame; undefined where there is none of at most so many bytes. */
+  /** The message in a frame. Undefined if the frame is malformed or the message exceeds `mostBytes`. */
   unsqueeze(frame: Uint8Array, mostBytes: number): Uint8Array | undefined {
     const bytes = frame.subarray(1);
     if (frame[0] === plain) return bytes.length <= mostBytes ? bytes : undefined;
@@ -65,7 +65,7 @@ export class Squeezer {
     const options = { dictionary, maxOutputLength, info: true, ...room(3 * bytes.length) };
     try {
       const inflated = detached(inflateRawSync(bytes, options));
-      // What follows the end would make a thousand frames of one message.
+      // Reject trailing bytes, which would let a peer make any number of distinct frames from one message.
       return inflated.engine.bytesWritten === bytes.length ? inflated.buffer : undefined;
     } catch {
       return undefined;
@@ -73,7 +73,7 @@ export class Squeezer {
   }
 }
 
-/** What comes out keeps the whole buffer that it was written to: by default 16 KB of its own, however short it is. */
+/** Sizes zlib's output buffer. The result retains that whole buffer, by default 16 KB even for a short message. */
 function room(expectedBytes: number): { readonly chunkSize: number } {
   return { chunkSize: Math.min(constants.Z_DEFAULT_CHUNK, constants.Z_MIN_CHUNK + expectedBytes) };
 }
@@ -86,8 +86,8 @@ function framed(kind: number, bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * What messages have in common, as they are encoded; what comes most often stands last. It is a part of the protocol: whoever changes
- * it gives `directVersions` and `gossipTopic` new numbers.
+ * The compression dictionary: typical encoded messages, the most frequent last. It is part of the protocol, so a change
+ * needs new numbers in `directVersions` and `gossipTopic`.
  */
 export function commonWords(network: NetworkId): Uint8Array {
   const key = '12D3KooW';

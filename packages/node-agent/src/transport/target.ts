@@ -1,24 +1,24 @@
-// A place that is dialled until somebody answers there, and how it fares.
+// The redialer's state for one address or member.
 import type { Refusal, Result } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { DialFault } from './types.ts';
 
-/** What an attempt led to. */
+/** The outcome of a dial: the member that answered, or the fault. */
 export type Dialled = Result<MemberId, Refusal<DialFault>>;
 
-/** A place, or a member, that is dialled until it answers. */
+/** An address or a member that is dialled until it answers. */
 export interface Target {
   member: MemberId | undefined;
-  /** As they were told; those below may be in another order. */
+  /** The addresses in their announced order. `addresses` may be rotated after failures. */
   told: readonly string[];
   addresses: readonly string[];
-  /** True once it was connected, and where an operator or a token named it: it is no invention. */
+  /** True if the target is known to exist: it was connected once, or an operator or a token named it. */
   isReal: boolean;
   failures: number;
   dueMs: number;
   underway: Promise<Dialled> | undefined;
   refusal: Refusal<DialFault> | undefined;
-  /** May be old: not needed while any member is connected. */
+  /** The address comes from a token and may be stale, so it is dialled only while no member is connected. */
   readonly isFallback: boolean;
 }
 
@@ -27,7 +27,7 @@ export function isUnderway(target: Target): boolean {
   return target.underway !== undefined;
 }
 
-/** One that is due in `waitMs`. */
+/** Creates a target whose first dial is due in `waitMs`. */
 export function newTarget(
   member: MemberId | undefined,
   addresses: readonly string[],
@@ -39,7 +39,9 @@ export function newTarget(
   return { member, told: addresses, addresses, isFallback, ...fresh };
 }
 
-/** Where a member says that it is. At a new place it is dialled at once, whatever the old ones gave. */
+/**
+ * Updates a target to a member's announced addresses. If they changed, the backoff is reset and it is dialled at once.
+ */
 export function move(target: Target, addresses: readonly string[]): void {
   if (target.told === addresses) return;
   target.told = addresses;

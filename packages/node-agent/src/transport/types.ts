@@ -85,17 +85,17 @@ interface TransportHandlers {
   onJoin(peer: MemberId, question: JoinQuestion, seenAt: string): JoinAnswer;
   /** A member tells which pre-shared keys are in use, see `tellKeys`. */
   onKeys(from: MemberId, told: Uint8Array): void;
-  /** A member passes on what `orderLeave` has about this node. Whoever may have signed it. */
+  /** A member forwarded an order about this node; see `orderLeave`. The handler must check who signed it. */
   onOrdered?(order: Uint8Array): void;
-  /** A member asks how this node is, see `ask`. It gets no answer where there is none. */
+  /** Answers a member's `ask` for this node's status. Undefined sends no answer. */
   onAsked?(): Uint8Array | undefined;
-  /** The same for `askRoutes`. */
+  /** Answers a member's `askRoutes`. */
   onAskedRoutes?(): Uint8Array | undefined;
-  /** The same for `askAlarms`. */
+  /** Answers a member's `askAlarms`. */
   onAskedAlarms?(): Uint8Array | undefined;
-  /** The same for `query`. */
+  /** Answers a member's `query`. */
   onQuery?(question: Uint8Array): Promise<Uint8Array | undefined>;
-  /** The same for `askToLook`. */
+  /** Answers a member's `askToLook`. */
   onAskedToLook?(): Promise<Uint8Array | undefined>;
   /**
    * Takes an update in, and says whether it may be passed on to others. Must be quick. `from` is the neighbour, not the
@@ -106,17 +106,19 @@ interface TransportHandlers {
 
 /** Bounds of a transport, all with defaults in `defaultLimits`. */
 export interface Limits {
-  /** Connections that others dialled; beyond it only members to stay connected with are taken. */
+  /** The limit on inbound connections. Beyond it, only members that this node stays connected to are accepted. */
   readonly maxConnections: number;
-  /** Connections dialled for a message; for one more, that which has been quiet for longest ends. */
+  /**
+   * The limit on on-demand connections, which are dialled for a message. At the limit, the one idle longest is closed.
+   */
   readonly maxVisits: number;
   /** Inbound connections whose handshake has not ended. */
   readonly maxPending: number;
   /** Inbound connections that one host may open in a second. */
   readonly maxInboundPerSecond: number;
-  /** What waits for one slow peer before messages to it are dropped. */
+  /** How many bytes may queue for one slow peer before messages to it are dropped. */
   readonly maxQueuedBytes: number;
-  /** A connection that nobody stays with is closed by who dialled it when nothing was said for so long. */
+  /** The dialler closes an on-demand connection after this long without a message. */
   readonly idleMs: number;
 }
 
@@ -124,8 +126,8 @@ export interface Limits {
 export interface TransportOptions {
   readonly key: AgentKey;
   /**
-   * 32 bytes that all members share: without them nobody gets as far as a handshake. Two while they change, the one to
-   * dial with first.
+   * The accepted 32-byte pre-shared keys, without which no peer reaches the handshake. During a rotation there are two,
+   * the one to dial with first.
    */
   readonly keys: () => readonly Uint8Array[];
   readonly network: NetworkId;
@@ -133,18 +135,19 @@ export interface TransportOptions {
   readonly listen: readonly string[];
   /** Multiaddrs to tell others, where they differ from those listened on. */
   readonly advertise?: readonly string[];
-  /** Multiaddrs that are dialled until somebody answers there. */
+  /** Multiaddrs that are dialled until an agent answers. */
   readonly bootstrap?: readonly string[];
   /** Multiaddrs of a token: they may be old, and are dialled only while no member is connected. */
   readonly fallback?: readonly string[];
   readonly handlers: TransportHandlers;
-  /** True for a member; others may greet and ask to come in, and no more. Everybody by default. */
+  /** True for a member. Other peers may only send `hello` or a join request. Default: true for all. */
   readonly admits?: (peer: MemberId) => boolean;
   /** True for a non-member that may stay connected, but only to exchange a checkpoint. Default: none. */
   readonly isGuest?: (peer: MemberId) => boolean;
   /**
-   * Where a member is that was not given to `setPeers`. A message to it connects the two; the connection ends when nothing was
-   * said for a minute. Undefined where a message to somebody who is not connected is dropped, which is so by default.
+   * The addresses of a member that is not in `setPeers`. A message to it opens an on-demand connection, which closes
+   * after `idleMs` without traffic. Without addresses, which is the default, a message to an unconnected member is
+   * dropped.
    */
   readonly placesOf?: (member: MemberId) => readonly string[] | undefined;
   /** Versions of the direct protocol to speak. Default: `directVersions`. */
@@ -173,29 +176,32 @@ export interface Transport {
   start(): Promise<Result<void>>;
   /** Sends what waits, within half a second, and closes everything; resolves when the ports are free. */
   stop(): Promise<void>;
-  /** Hands a message to a connected peer's queue. Others are dialled, and get it where `placesOf` knows them; else it is dropped. */
+  /**
+   * Queues a message for a connected peer. An unconnected member is dialled; the message waits for that if `placesOf`
+   * has its addresses, and is dropped otherwise.
+   */
   send(to: MemberId, message: Message): void;
-  /** Tells everybody, best effort: anti-entropy makes up for what is lost. */
+  /** Broadcasts an update, best effort: anti-entropy repairs losses. */
   gossip(update: Uint8Array): void;
-  /** Tells this member which pre-shared keys are in use, or all that are connected. */
+  /** Sends the signed list of pre-shared keys to one member or, without `to`, to all connected members. */
   tellKeys(told: Uint8Array, to?: MemberId): void;
-  /** Passes an order to leave, or the word that it was taken out, on to a connected member. False where it did not take it. */
+  /** Sends a connected member an order to leave, or the notice of its revocation. False if it could not be delivered. */
   orderLeave(to: MemberId, order: Uint8Array): Promise<boolean>;
-  /** How a connected member is, in its own bytes; undefined when it does not say within a second. */
+  /** Asks a connected member for its encoded status. Undefined if it does not reply within a second. */
   ask(member: MemberId): Promise<Uint8Array | undefined>;
-  /** The same for a member's mode of `routes`. */
+  /** Like `ask`, for a member's mode of `routes`. */
   askRoutes(member: MemberId): Promise<Uint8Array | undefined>;
-  /** The same for a member's alarms. In a large cluster it connects first, which may take three more seconds. */
+  /** Like `ask`, for a member's alarms. In a large cluster it connects first, which may take three more seconds. */
   askAlarms(member: MemberId): Promise<Uint8Array | undefined>;
-  /** The same for the result of a new look at its containers, which may take three seconds more. */
+  /** Like `askAlarms`, but has the member inspect its containers again, which may take another three seconds. */
   askToLook(member: MemberId): Promise<Uint8Array | undefined>;
   /** Asks a member about its addresses, and dials it if necessary. */
   query(member: MemberId, question: Uint8Array): Promise<Uint8Array | 'unreachable' | 'too-old'>;
   /** Dials these addresses now and until they are connected; the outcome of the first attempt. */
   dial(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>>;
   /**
-   * The members that are known, with their addresses: dialled until connected. Those who are `gone` for good are
-   * not dialled at all. Replaces both lists before.
+   * Sets the members to stay connected to, with their addresses. Members in `gone` have departed permanently and are
+   * never dialled. Replaces both earlier lists.
    */
   setPeers(peers: readonly PeerAddresses[], gone?: ReadonlySet<MemberId>): void;
   /** Closes all connections to a peer. */
@@ -204,7 +210,7 @@ export interface Transport {
   connected(): readonly MemberId[];
   /** The version of the direct protocol in use with a peer, from `onConnected` on; undefined when it is not connected. */
   versionOf(peer: MemberId): number | undefined;
-  /** IP addresses at the other ends of the connections that stand. */
+  /** The remote IP addresses of the open connections, by member. */
   remoteAddresses(): ReadonlyMap<MemberId, readonly string[]>;
   /** Multiaddrs where others can dial this node, with its member id. */
   addresses(): readonly string[];

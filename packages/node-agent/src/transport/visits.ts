@@ -1,4 +1,7 @@
-/** Connections to members that this node does not stay connected with: they begin with a message, and end when nothing more is said. */
+/**
+ * On-demand connections ("visits") to members that this node does not stay connected to. A message opens one, and it
+ * closes when idle.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Message } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -9,9 +12,9 @@ import type { Redialer } from './redial.ts';
 import type { Traffic } from './traffic.ts';
 import type { TransportOptions } from './types.ts';
 
-/** A dial and the opening of its session. */
+/** How long a message waits for its connection: enough to dial and to open a session. */
 const patienceMs = allowedMs(9);
-/** Messages that wait for one member, and members for whom some wait. */
+/** The limits on queued messages per member, and on members with queued messages. */
 const mostMessages = 32;
 const mostMembers = 256;
 
@@ -21,8 +24,8 @@ interface Call {
 }
 
 /**
- * Messages to members that are not connected, in a large cluster: they wait for the connection that they lead to. A message whose receiver
- * does not come is dropped; the protocol above repeats what matters.
+ * Queues messages to unconnected members of a large cluster while they are dialled. If the member does not connect in
+ * time, its messages are dropped; the reducer resends what matters.
  */
 export class Calls {
   readonly #calls = new Map<MemberId, Call>();
@@ -32,7 +35,7 @@ export class Calls {
     this.#nowMs = nowMs;
   }
 
-  /** Keeps a message for somebody who is being dialled. False where too many wait already. */
+  /** Queues a message for a member that is being dialled. False if a limit is reached. */
   hold(to: MemberId, message: Message): boolean {
     const nowMs = this.#nowMs();
     for (const [member, { untilMs }] of this.#calls) {
@@ -44,13 +47,13 @@ export class Calls {
     const messages = known?.messages ?? [];
     if (messages.length >= mostMessages) return false;
     messages.push(message);
-    // The call that was made last is the last in the map: those before it end before it.
+    // Reinsert the member, so that the map stays in order of expiry.
     this.#calls.delete(to);
     this.#calls.set(to, { messages, untilMs: nowMs + patienceMs });
     return true;
   }
 
-  /** What waited for a member that is connected now, in its order. */
+  /** Removes and returns the queued messages of a member that has connected, in order. */
   take(member: MemberId): readonly Message[] {
     const { messages = [], untilMs = 0 } = this.#calls.get(member) ?? {};
     this.#calls.delete(member);
@@ -58,12 +61,12 @@ export class Calls {
   }
 }
 
-/** An answer comes within this time, or over a connection of its own. Milliseconds. */
+/** A connection idle for this long may be closed to make room. A later answer opens its own connection. Milliseconds. */
 const answerMs = 1_000;
 /** How long `reach` waits for a connection, and how often it checks. Milliseconds. */
 const [reachMs, checkMs] = [3_000, 50];
 
-/** What they are made of. */
+/** The dependencies of `Visits`. */
 interface VisitOptions extends Pick<TransportOptions, 'placesOf'> {
   readonly node: Pick<Libp2p, 'getConnections' | 'peerStore'>;
   readonly redialer: Pick<Redialer, 'call' | 'keeps'>;
@@ -73,7 +76,7 @@ interface VisitOptions extends Pick<TransportOptions, 'placesOf'> {
   readonly disconnect: (peer: MemberId) => Promise<void>;
 }
 
-/** See the head of this file. */
+/** Opens on-demand connections, limits their number, and closes idle ones. */
 export class Visits {
   readonly #options: VisitOptions;
   readonly #calls = new Calls();
@@ -88,7 +91,7 @@ export class Visits {
     const { idleMs } = this.#options;
     this.#timers = [
       setInterval(() => this.#closeIdle(), idleMs / 4).unref(),
-      // What fails is done the next time.
+      // After a failure, the next run does the work.
       setInterval(() => this.#dropPast().catch(() => {}), 10 * idleMs).unref(),
     ];
   }
@@ -97,7 +100,7 @@ export class Visits {
     for (const timer of this.#timers) clearInterval(timer);
   }
 
-  /** True where a message waits for the connection that it leads to. */
+  /** Queues the message and dials its recipient. False if the member has no known address or the queue is full. */
   begin(to: MemberId, message: Message): boolean {
     const places = this.#options.placesOf?.(to);
     if (!places?.length || !this.#calls.hold(to, message)) return false;
@@ -105,7 +108,7 @@ export class Visits {
     return true;
   }
 
-  /** Begins a visit without a message, and waits a few seconds at most until `isOpen`. */
+  /** Opens an on-demand connection without a message, and waits up to `reachMs` until `isOpen`. */
   async reach(member: MemberId, isOpen: () => boolean): Promise<void> {
     const places = this.#options.placesOf?.(member);
     if (isOpen() || !places?.length) return;
@@ -114,17 +117,20 @@ export class Visits {
     while (!isOpen() && performance.now() < deadlineMs) await sleep(checkMs);
   }
 
-  /** What waited for a member that is connected now. */
+  /** Removes and returns the queued messages of a member that has connected. */
   begun(member: MemberId): readonly Message[] {
     return this.#calls.take(member);
   }
 
-  /** True where one more may begin. Example: a census asks a thousand members, and each that has answered makes way for the next. */
+  /**
+   * True if one more on-demand connection may open. At the limit, closes the one idle longest: in a census of a
+   * thousand members, each that has answered makes room for the next.
+   */
   makeRoom(): boolean {
     const { traffic, maxVisits } = this.#options;
     const visited = this.#visited();
     if (visited.length < maxVisits) return true;
-    // Where nothing was said yet the visit is just beginning.
+    // A connection without any traffic yet has just opened, so it does not count as idle.
     const quiet = visited
       .map((peer) => traffic.idleMs(peer))
       .map((ms) => (Number.isFinite(ms) ? ms : 0));
@@ -133,7 +139,7 @@ export class Visits {
     return longest >= answerMs;
   }
 
-  /** Whoever dialled a connection closes it. */
+  /** The peers of the on-demand connections that this node dialled, and must therefore close. */
   #visited(): readonly MemberId[] {
     const { node, redialer, placesOf } = this.#options;
     const dialled = node.getConnections().filter(({ direction }) => direction === 'outbound');
@@ -152,7 +158,10 @@ export class Visits {
     void this.#options.disconnect(peer).finally(() => this.#ending.delete(peer));
   }
 
-  /** libp2p notes everybody who was ever connected or dialled. Where members are, the set says. */
+  /**
+   * Removes unconnected peers from libp2p's peer store, which would keep them all. The replicated set has the members'
+   * addresses.
+   */
   async #dropPast(): Promise<void> {
     const { node } = this.#options;
     for (const { id } of await node.peerStore.all()) {

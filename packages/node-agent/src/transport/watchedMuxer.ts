@@ -1,18 +1,19 @@
 /**
- * Many streams over one connection, which ends when its peer is gone without a word: the machine lost power, or the link broke. Such
- * a question takes 12 bytes and no stream of its own: in an idle cluster they are most of the traffic.
+ * A stream multiplexer that closes its connection when the peer vanishes, as after a power loss or a broken link. It
+ * uses yamux pings, which take 12 bytes and no stream. That matters because pings are most of an idle cluster's
+ * traffic.
  */
 import { setImmediate as immediate, setTimeout as sleep } from 'node:timers/promises';
 import type { StreamMuxer, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
 
 /**
- * Every ten seconds the peer is asked whether it is there, and has half of that to answer. Whoever heard of the other in the last
- * five need not ask: so one question does for both.
+ * The ping interval. The peer has half of it to answer. A side that received data in the last half skips its ping, so
+ * one ping serves both sides.
  */
 const askEveryMs = 10_000;
 
-/** What a stream of `@libp2p/yamux` knows of how much its peer may send. Bytes. */
+/** The private flow-control state of a `@libp2p/yamux` stream: how many bytes its peer may send. */
 interface Window {
   readonly recvWindow: number;
   readonly recvWindowCapacity: number;
@@ -20,7 +21,7 @@ interface Window {
   sendWindowUpdate(): void;
 }
 
-/** Where a muxer of it makes streams. */
+/** The private methods in which a `@libp2p/yamux` muxer creates streams. */
 interface Streams {
   onCreateStream(): Window;
   onRemoteStream(stream: Window): void;
@@ -30,8 +31,8 @@ interface Streams {
 const established = 3;
 
 /**
- * Tells the peer that it may send more once it has used half of what it might, as yamux means it. `@libp2p/yamux` does so after each
- * frame, and so doubles them.
+ * Sends a window update only once half of the window is used, as yamux intends. `@libp2p/yamux` sends one after every
+ * frame, which doubles the number of frames.
  */
 function withSeldomWindows<M extends StreamMuxer>(muxer: M): M {
   const seldom = (stream: Window): Window => {
@@ -49,17 +50,20 @@ function withSeldomWindows<M extends StreamMuxer>(muxer: M): M {
   return muxer;
 }
 
-/** Those of connections whose peer did not answer. A connection tells its streams that it has ended, and not why. */
+/**
+ * The streams of connections that were closed after an unanswered ping. A connection does not tell its streams why it
+ * ended.
+ */
 const unanswered = new WeakSet<object>();
 
-/** True for a stream that ended as its peer did not answer any more: it may live on, behind a broken link. */
+/** True if the stream ended because its peer stopped answering. The peer may still be running behind a broken link. */
 export function wentUnanswered(stream: object): boolean {
   return unanswered.has(stream);
 }
 
 /** For `streamMuxers` of libp2p. */
 export function watchedMuxer(everyMs: number = askEveryMs): () => StreamMuxerFactory {
-  // What it has of its own asks, and does nothing when no answer comes.
+  // yamux's own keep-alive sends pings, but does nothing when they go unanswered.
   const create = yamux({ enableKeepAlive: false });
   return () => {
     const factory = create();

@@ -1,6 +1,6 @@
 /**
- * How members are told apart in pictures: each has a letter out of its name and a colour out of its id, so that both stay with it between
- * two looks, after a restart, and on every node.
+ * Badges distinguish members on maps. The letter comes from the member's name and the colour from its id, so both are
+ * the same across refreshes, restarts and nodes.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 
@@ -15,8 +15,8 @@ const capitals = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ';
 const more = 'abcdefghijklmnopqrstuvwxyz0123456789';
 
 /**
- * Badges for these members. Of those whose names have one initial, the first by name gets it, and the others get a letter out of their
- * id. From the 63rd member on letters are shared.
+ * Assigns badges. If several names share an initial, the first in name order gets it, and the others get a letter
+ * derived from their id. From the 63rd member on, letters are shared.
  */
 export function badgesOf(
   members: Iterable<MemberId>,

@@ -1,6 +1,6 @@
 /**
- * Who may look at the live map. Guarantees that whoever does not know the token learns nothing, that pages of other sites
- * cannot ask through a browser that does, and that nothing is changed through here.
+ * Access control for the live map. Guarantees that a client without the token learns nothing, that other sites cannot
+ * send requests through a browser that has the token, and that no request changes anything.
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -8,19 +8,21 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 
-/** What of a request counts. */
+/** The parts of a request that access control checks. */
 interface Asked {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
   readonly host?: string | undefined;
 }
 
-/** The request as the server behind the guard gets it, or the answer in its place. */
+/** The URL to pass on to the server, without the token, or the response to send instead. */
 export type Admitted =
   | { readonly url: string }
   | { readonly status: number; readonly message: string; readonly to?: string };
 
-/** Goes with every answer: the page has its own scripts and styles, and talks to nobody but its agent. */
+/**
+ * Security headers for every response: the page loads only its own scripts and styles, and connects only to its agent.
+ */
 export const headers: Readonly<Record<string, string>> = {
   'cache-control': 'no-store',
   'content-security-policy':
@@ -33,8 +35,9 @@ export const headers: Readonly<Record<string, string>> = {
 };
 
 /**
- * Judges a request for `/TOKEN/...`. `names`: what this host is called, beside `localhost` and all addresses. A name that
- * somebody else owns may lead here as well (DNS rebinding), and a browser then takes us for that site.
+ * Checks a request for `/TOKEN/...`. `names` are the accepted host names, besides `localhost` and IP addresses. Other
+ * names are refused because an attacker's domain may resolve to this host (DNS rebinding), and a browser would treat
+ * the map as part of that site.
  */
 export function admit(asked: Asked, token: string, names: readonly string[]): Admitted {
   const host = hostOf(asked.host ?? '');
@@ -53,7 +56,7 @@ export function admit(asked: Asked, token: string, names: readonly string[]): Ad
   return { status: 308, message: 'The URL must end in a slash.', to: `/${token}/` };
 }
 
-/** In a time that says nothing of the token, not even its length. */
+/** Compares in constant time. Hashing first also hides the token's length. */
 function isEqual(given: string, token: string): boolean {
   const [one, other] = [given, token].map((text) => createHash('sha256').update(text).digest());
   return one !== undefined && other !== undefined && timingSafeEqual(one, other);
@@ -72,8 +75,8 @@ const tokenBytes = 24;
 const shape = /^[\w-]{32}$/;
 
 /**
- * The secret in the address of the live map. It stays over restarts, so that bookmarks and open pages do. Reads the token of the state
- * directory, or makes one. To have a new one, delete the file. Refusals: `ui`.
+ * Reads the secret in the live map's URL from the state directory, or creates it. It survives restarts, so bookmarks
+ * and open pages keep working. Delete the file to get a new one. Refusals: `ui`.
  */
 export function readToken(stateDir: string): Result<string> {
   const path = join(stateDir, 'ui.token');

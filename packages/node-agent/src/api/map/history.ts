@@ -1,20 +1,20 @@
 /**
- * The last hour, as its first moment and what changed since. The agent keeps one for whoever opens the live map, and the page
- * keeps the same: so it can show any moment of it.
+ * The live map's history of the last hour: an initial snapshot and the changes since. The agent keeps it for pages that
+ * open later, and each page keeps a copy so that it can show any moment.
  */
 import type { Change, Past, Rows, Snapshot } from './snapshot.ts';
 
-/** Nothing is known yet. */
+/** The empty snapshot. */
 export const nothing: Snapshot = { pools: {}, members: {}, pieces: {}, blocks: {}, notices: {} };
 
 const tables = Object.keys(nothing) as readonly (keyof Snapshot)[];
 
-/** What leads from `before` to `after`; undefined when they are the same. */
+/** The change that turns `before` into `after`; undefined if they are equal. */
 export function difference(before: Snapshot, after: Snapshot): Omit<Change, 'atMs'> | undefined {
   const set: Partial<Record<keyof Snapshot, Rows<unknown>>> = {};
   const gone: Partial<Record<keyof Snapshot, readonly string[]>> = {};
   for (const table of tables) {
-    // A table that nobody made anew has not changed.
+    // Tables are immutable, so the same object has the same rows.
     if (before[table] === after[table]) continue;
     const [was, is]: readonly Rows<unknown>[] = [before[table], after[table]];
     const rows = Object.entries(is ?? {}).filter(([key, row]) => !isSame(was?.[key], row));
@@ -23,7 +23,7 @@ export function difference(before: Snapshot, after: Snapshot): Omit<Change, 'atM
     if (lost.length > 0) gone[table] = lost;
   }
   const isEmpty = Object.keys(set).length + Object.keys(gone).length === 0;
-  // Each table has the rows that it had in `after`.
+  // The cast is safe: each table's rows come from the same table of `after`.
   return isEmpty ? undefined : { set: set as Partial<Snapshot>, gone };
 }
 
@@ -31,7 +31,7 @@ function isSame(one: unknown, other: unknown): boolean {
   return one === other || JSON.stringify(one) === JSON.stringify(other);
 }
 
-/** How it is after these changes, in their order. Tables that none of them touches stay the same objects. */
+/** Applies the changes in order and returns the new snapshot. Unchanged tables remain the same objects. */
 function applied(start: Snapshot, changes: readonly Change[]): Snapshot {
   const made: Partial<Record<keyof Snapshot, Record<string, unknown>>> = {};
   for (const { set, gone } of changes) {
@@ -47,7 +47,7 @@ function applied(start: Snapshot, changes: readonly Change[]): Snapshot {
   return { ...start, ...(made as Partial<Snapshot>) };
 }
 
-/** Rows that a change speaks of. */
+/** The number of rows that a change sets or removes. */
 function sizeOf({ set, gone }: Change): number {
   const sizes = tables.map(
     (table) => Object.keys(set[table] ?? {}).length + (gone[table]?.length ?? 0),
@@ -55,12 +55,12 @@ function sizeOf({ set, gone }: Change): number {
   return sizes.reduce((sum, size) => sum + size, 0);
 }
 
-/** How far back it goes. */
+/** How far back the history reaches. */
 export const keptMs: number = 3_600_000;
-/** Rows of all changes together: a busy hour is cut short before it takes much memory. */
+/** The limit on rows across all changes. It shortens the history of a busy hour to bound memory. */
 const maxRows = 50_000;
 
-/** See the head of this file. */
+/** An initial snapshot and the changes since, limited by `keptMs` and `maxRows`. */
 export class History {
   #start: Snapshot;
   #startMs: number;
@@ -76,24 +76,24 @@ export class History {
     this.#now = applied(start, changes);
   }
 
-  /** How it is. */
+  /** The latest snapshot. */
   get now(): Snapshot {
     return this.#now;
   }
 
-  /** All that is kept. The list goes on growing. */
+  /** The whole history. Its list of changes is not a copy, so `add` modifies it. */
   get past(): Past {
     return { start: this.#start, startMs: this.#startMs, changes: this.#changes };
   }
 
-  /** How it was then; before the first moment: as in that. */
+  /** The snapshot at that time, or the oldest one if the history does not reach back that far. */
   at(timeMs: number): Snapshot {
     const after = this.#changes.findIndex(({ atMs }) => atMs > timeMs);
     if (after < 0) return this.#now;
     return applied(this.#start, this.#changes.slice(0, after));
   }
 
-  /** Adds what came next, and lets go of what is too old. */
+  /** Appends a change, and folds those beyond the age or size limit into the initial snapshot. */
   add(change: Change): void {
     this.#now = applied(this.#now, [change]);
     this.#changes.push(change);

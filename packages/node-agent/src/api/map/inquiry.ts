@@ -1,13 +1,13 @@
 /**
- * Asks other members how they use their blocks, for whoever looks at the live map. Guarantees that nobody is asked while nobody
- * looks, no member more than once in ten seconds, and all together at most twice a second, however many pages are open.
+ * Polls other members for their block usage, for the live map. Guarantees that it sends no request while no page is
+ * open, at most one per member in ten seconds, and at most two per second in total, however many pages are open.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { PoolUse, UseTold } from '../../contract/status.ts';
 import type { AgentHandle } from '../handle.ts';
 
 const [everyMs, pauseMs] = [10_000, 500];
-/** What a member said is forgotten when it gave no answer so often since. */
+/** A member's last report is dropped after this many consecutive unanswered requests. */
 const maxMissed = 2;
 
 type Reader = (told: UseTold) => void;
@@ -21,7 +21,7 @@ interface Known {
   readonly toldMs: number;
 }
 
-/** See the head of this file. */
+/** Polls members for their block usage while a reader follows, and passes each reply to all readers. */
 export class Inquiry {
   readonly #agent: Pick<AgentHandle, 'askNode'>;
   readonly #heard: () => readonly MemberId[];
@@ -35,7 +35,7 @@ export class Inquiry {
     this.#heard = heard;
   }
 
-  /** All that is known now, and from then on each answer, until the function that is returned is called. */
+  /** Passes the cached reports to `reader`, and then each new one. Returns the function that unsubscribes. */
   follow(reader: Reader): () => void {
     for (const [member, { pools, toldMs }] of this.#known) {
       if (pools.length > 0) reader({ member, ageMs: performance.now() - toldMs, pools });
@@ -47,7 +47,7 @@ export class Inquiry {
     };
   }
 
-  /** One after the other, as long as somebody follows. */
+  /** Polls members one at a time, as long as there is a reader. */
   async #ask(): Promise<void> {
     if (this.#isAsking) return;
     this.#isAsking = true;
@@ -60,7 +60,7 @@ export class Inquiry {
     this.#isAsking = false;
   }
 
-  /** Whoever was not asked for longest, once it is time. Lets go of those who are not heard any more. */
+  /** The member that was polled longest ago, if it is due. Also drops the reports of unreachable members. */
   #next(): MemberId | undefined {
     const heard = new Set(this.#heard());
     for (const [member, { pools }] of this.#known) {

@@ -1,6 +1,6 @@
 /**
- * Looks at the agent and writes down what changed, for the live map. Guarantees that all its looks together take a small part
- * of one processor, however large the cluster is: after a look that took long the next one waits longer.
+ * Samples the agent and records what changed, for the live map. Guarantees that sampling takes a small fraction of one
+ * CPU, however large the cluster is: a costly sample delays the next one.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { AgentHandle } from '../handle.ts';
@@ -8,22 +8,22 @@ import { difference, History } from './history.ts';
 import type { Change, Past, Snapshot } from './snapshot.ts';
 import { mapTables, statusTables } from './takeSnapshot.ts';
 
-/** What of an agent is looked at. */
+/** The methods of an agent that the recorder uses. */
 export type Watched = Pick<AgentHandle, 'status' | 'map' | 'members' | 'on' | 'off'>;
 
-/** How often to look, and which part of a processor that may take. */
+/** How often to sample, and the fraction of one CPU that sampling may use. */
 interface Pace {
   readonly everyMs: number;
-  /** After a change of who owns what or who is a member. */
+  /** The shorter interval after a change of ownership or membership. */
   readonly soonMs: number;
   readonly share: number;
 }
 
 const watched: Pace = { everyMs: 1000, soonMs: 100, share: 0.01 };
-/** So that the last hour is there when somebody comes. */
+/** The pace while no page is open. Recording continues so that a page that opens later can show the last hour. */
 const alone: Pace = { everyMs: 15_000, soonMs: 5000, share: 0.001 };
 
-/** See the head of this file. */
+/** Records the agent's history by periodic samples, and passes each change to its readers. */
 export class Recorder {
   readonly #agent: Watched;
   readonly #history: History;
@@ -42,15 +42,15 @@ export class Recorder {
     this.#plan();
   }
 
-  /** Members that the agent heard when it was looked at last. */
+  /** The members that were reachable in the last sample. */
   get heard(): readonly MemberId[] {
     const members = Object.entries(this.#history.now.members);
     return members.flatMap(([member, { health }]) => (health === 'heard' ? [member] : []));
   }
 
-  /** The last hour as it is known now, and from then on each change, until the function that is returned is called. */
+  /** Returns the history so far, and passes each later change to `reader` until `end` is called. */
   follow(reader: (change: Change) => void): { readonly past: Past; readonly end: () => void } {
-    // Nobody watched until now: what there is may be old.
+    // Sampling is slow without readers, so the last sample may be stale.
     if (this.#readers.size === 0) this.#look();
     this.#readers.add(reader);
     this.#plan();
@@ -74,7 +74,7 @@ export class Recorder {
 
   readonly #onMembers = (): void => this.#plan(true);
 
-  /** The next look, in place of one that was planned for later. */
+  /** Schedules the next sample, replacing any that was scheduled. */
   #plan(isSoon = false): void {
     const { everyMs, soonMs, share } = this.#readers.size > 0 ? watched : alone;
     const pauseMs = Math.max(isSoon ? soonMs : everyMs, this.#costMs / share);
@@ -103,7 +103,8 @@ export class Recorder {
       for (const read of this.#readers) read({ atMs, ...change });
     }
     this.#lastMs = performance.now();
-    // Not by the clock: on a busy machine a look takes long that costs little, and the map would be old for half a minute.
+    // Use CPU time, not elapsed time: on a busy machine a cheap sample takes long, and would leave the map stale for
+    // half a minute.
     const { user, system } = process.cpuUsage(before);
     this.#costMs = (user + system) / 1000;
   }

@@ -1,4 +1,4 @@
-/** Serves the live map: the page, what it is fed by, and the part of the local API that only answers questions. */
+/** Serves the live map: the page, its event stream, and a read-only part of the local API. */
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { hostname } from 'node:os';
 import { gunzipSync } from 'node:zlib';
@@ -13,7 +13,7 @@ import { admit, headers } from './guard.ts';
 import { Inquiry } from './inquiry.ts';
 import { Recorder } from './recorder.ts';
 
-/** What the page asks, by the ids of the operations. None of them changes anything. */
+/** The ids of the operations that the page calls. All are read-only. */
 const shown: ReadonlySet<string> = new Set([
   'getStatus',
   'getMap',
@@ -43,7 +43,7 @@ export interface Ui extends ApiServer {
   readonly isPrivate: boolean;
 }
 
-/** Refusal: `http` when nobody can listen there. */
+/** Starts serving the live map. Refusal: `http` if it cannot listen on the endpoint. */
 export async function startUi(options: UiOptions, agent: AgentHandle): Promise<Result<Ui>> {
   const { endpoint, token, page } = options;
   const place = endpointOf(endpoint);
@@ -74,7 +74,7 @@ export async function startUi(options: UiOptions, agent: AgentHandle): Promise<R
   return port;
 }
 
-/** Nothing behind it sees a request that was not admitted, or the token. */
+/** A server that passes only admitted requests to `handler`, with the token removed from the URL. */
 function guarded(handler: RequestListener, token: string, names: readonly string[]): Server {
   return createServer((request, response) => {
     const { method, url, headers: given } = request;
@@ -101,7 +101,10 @@ function addFile(app: Router, { path, type, body }: PageFile): void {
   });
 }
 
-/** First `past`, then each `change`; each `entry` of the journal from the first on; each `use` that another member tells. */
+/**
+ * Serves the page's event stream: first `past`, then each `change`, each `entry` of the event log from its start, and
+ * each `use` (block usage) that another member reports.
+ */
 function addHistory(
   app: Router,
   agent: Pick<AgentHandle, 'journal' | 'on' | 'off'>,
@@ -127,28 +130,28 @@ function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || host.startsWith('127.');
 }
 
-/** Where a browser finds it: who listens on all addresses is found by the name of the host. */
+/** The host for the map's URL. A listener on all addresses uses the machine's host name. */
 function visitedAt({ host }: Endpoint): string {
   if (host === '0.0.0.0' || host === '::') return hostname();
   return host.includes(':') ? `[${host}]` : host;
 }
 
 /**
- * The files of the page, which `npm run build` makes of `packages/node-agent/page` and puts into the agent. One file as it goes over the
- * wire.
+ * One file of the page, as it is served. `npm run build` builds them from `packages/node-agent/page` and embeds them in
+ * the agent.
  */
 interface PageFile {
-  /** Below the address of the page; '' is the page itself. */
+  /** Relative to the page's URL; '' is the page itself. */
   readonly path: string;
   readonly type: string;
   /** Compressed by gzip. */
   readonly body: Buffer;
 }
 
-/** The build replaces this name by a text, which stays part of the program's code until somebody asks for it. */
+/** The build replaces this name with a JSON string of the page's files, which is parsed only on demand. */
 declare const HEDGEROW_PAGE: string;
 
-/** Refusal: `ui` where the agent was not built, but runs from its source or as a library. */
+/** Decodes the embedded files of the page. Refusal: `ui` if the agent runs from source or as a library, without them. */
 export function readPage(): Result<readonly PageFile[]> {
   if (typeof HEDGEROW_PAGE === 'undefined') {
     return refuse(

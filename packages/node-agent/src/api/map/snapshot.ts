@@ -1,4 +1,4 @@
-/** What the live map shows of one moment: tables of rows, so that what is different a moment later is a few rows. */
+/** The live map's data for one moment. It consists of tables of rows, so a change can be sent as a few rows. */
 
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
@@ -22,43 +22,49 @@ export interface Snapshot {
   readonly members: Rows<MemberRow>;
   /** Who owns what, by `keyOf` pool and prefix. */
   readonly pieces: Rows<Omit<MapPiece, 'prefix'>>;
-  /** What the node that answers has, by `keyOf` pool and prefix. How others use theirs is asked, and not kept. */
+  /** The serving node's holdings, by `keyOf` pool and prefix. Other members' usage is polled, and has no history. */
   readonly blocks: Rows<Omit<HoldingStatus, 'prefix' | 'version'>>;
-  /** What somebody should look at. A key stays while its words change. */
+  /** Conditions that an operator should look at. A notice keeps its key when its message changes. */
   readonly notices: Rows<NoticeRow>;
 }
 
-/** A member as the node that answers knows it. */
+/** A member as seen by the node that serves the map. */
 export interface MemberRow {
   readonly name: string;
   readonly role?: Role;
-  /** `here`: the node that answers. `silent`: not heard by it. `gone`: it left or was forgotten. */
+  /**
+   * `here`: the serving node. `heard`: reachable from it. `silent`: unreachable. `gone`: it left or was forgotten.
+   * `apart`: not one of its direct peers.
+   */
   readonly health: 'here' | 'heard' | 'silent' | 'gone' | 'apart';
-  /** Of the node that answers. */
+  /** Present only for the node that serves the map. */
   readonly state?: Status['state'];
-  /** To the minute, ISO 8601; missing while it is heard, and when it was never heard since the agent started. */
+  /**
+   * The last contact, ISO 8601, to the minute. Absent while it is reachable, or if there was no contact since the agent
+   * started.
+   */
   readonly silentSince?: string;
-  /** Who keeps its register, and how many of them it takes to write there. */
+  /** The guardians of its register, and their quorum. */
   readonly guardians?: { readonly members: readonly MemberId[]; readonly quorum: number };
 }
 
-/** An alarm, something that is waited for, the recovery plan, or what may not do what was meant. */
+/** An alarm, a waiting code, the recovery plan, or a warning about a possible misconfiguration. */
 export type NoticeRow =
   | { readonly kind: 'alarm'; readonly code: StatusAlarm['code']; readonly message: string }
   | { readonly kind: 'recovery'; readonly steps: readonly RecoveryStatus[] }
   | { readonly kind: 'waiting' | 'warning'; readonly code: string; readonly message: string };
 
-/** Rows that are new or different from this moment on, and keys of those that are no more. */
+/** The rows that were added or changed at one moment, and the keys of those that were removed. */
 export interface Change {
-  /** Milliseconds since the epoch, by the clock of the node that answers. */
+  /** Milliseconds since the epoch, by the clock of the node that serves the map. */
   readonly atMs: number;
   readonly set: Partial<Snapshot>;
   readonly gone: { readonly [Table in keyof Snapshot]?: readonly string[] };
 }
 
-/** A past as it is handed on. */
+/** A history as plain data, in which the agent sends it to the page. */
 export interface Past {
-  /** How it was before the first change. */
+  /** The snapshot before the first change. */
   readonly start: Snapshot;
   readonly startMs: number;
   /** Oldest first. */

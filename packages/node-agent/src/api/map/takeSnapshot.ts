@@ -12,7 +12,7 @@ import { keyOf, type MemberRow, type NoticeRow, type Rows, type Snapshot } from 
 
 const minuteMs = 60_000;
 
-/** The tables that follow from the map, which is made anew only when somebody owns something else. */
+/** The tables derived from the ownership view. They need rebuilding only when ownership changes. */
 export function mapTables({ pools }: MapReport): Pick<Snapshot, 'pools' | 'pieces'> {
   return {
     pools: Object.fromEntries(
@@ -26,7 +26,7 @@ export function mapTables({ pools }: MapReport): Pick<Snapshot, 'pools' | 'piece
   };
 }
 
-/** All other tables. `nowMs`: wall clock. */
+/** The tables derived from the status and the member list. `nowMs` is wall-clock time. */
 export function statusTables(
   status: Status,
   members: readonly MemberReport[],
@@ -43,7 +43,7 @@ export function statusTables(
   };
 }
 
-/** Those who belong to the cluster, and those who are heard though they do not any more. */
+/** Rows for the current members, and for former members that are still connected. */
 function memberRows(
   { member: self, name, state, peers }: Status,
   members: readonly MemberReport[],
@@ -74,12 +74,12 @@ function healthOf(
   if (peer?.connected === true) return { health: 'heard' };
   if (peer?.apart === true) return { health: 'apart' };
   if (typeof peer?.lastHeardMs !== 'number') return { health: 'silent' };
-  // Two clocks say when that was. To the minute they say the same each time.
+  // The time combines the wall clock and a monotonic one, so it jitters. Rounding to the minute keeps the row stable.
   const minute = Math.floor((nowMs - peer.lastHeardMs) / minuteMs);
   return { health: 'silent', silentSince: new Date(minute * minuteMs).toISOString() };
 }
 
-/** What is waited for changes its words from second to second, and has a key without them. */
+/** Builds the notices. The message of a waiting code may change every second, so it is not part of the key. */
 function noticeRows(status: Status): Rows<NoticeRow> {
   const { alarms, waiting, recovery } = status;
   const rows: [string, NoticeRow][] = [];

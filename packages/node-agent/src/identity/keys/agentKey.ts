@@ -10,7 +10,7 @@ import {
 import type { Ed25519PrivateKey } from '@libp2p/interface';
 import { peerIdFromPrivateKey } from '@libp2p/peer-id';
 
-/** A node's private key, with the member id that its public half spells. */
+/** A node's private key, with the member id derived from its public key. */
 export interface AgentKey {
   /** A libp2p peer id with the public key inlined, `12D3KooW...`. */
   readonly member: MemberId;
@@ -35,7 +35,7 @@ export function keyFromSeed(seed: Uint8Array): AgentKey {
   return keyOf(keyObjectOf(seed));
 }
 
-/** The 32 bytes that the key is made of: `keyFromSeed` gives it back. Secret. */
+/** The key's secret 32-byte seed; the inverse of `keyFromSeed`. */
 export function seedOf(key: AgentKey): Uint8Array {
   return key.privateKey.raw.slice(0, seedLength);
 }
@@ -51,7 +51,7 @@ export function keyToBytes(key: AgentKey): Uint8Array {
   return privateKeyToProtobuf(key.privateKey);
 }
 
-/** The key of such bytes, or undefined when they are anything but an Ed25519 key that fits together. */
+/** The inverse of `keyToBytes`. Undefined unless the bytes are an Ed25519 key whose public half matches its seed. */
 export function keyFromBytes(bytes: Uint8Array): AgentKey | undefined {
   try {
     const parsed = privateKeyFromProtobuf(bytes);

@@ -1,5 +1,5 @@
-// The key on disk: complete or absent, and readable by nobody but its owner. A key that others could read
-// is refused, because whoever has it can give this node's addresses away.
+// Key files: complete or absent, and readable only by their owner. A key that other users could read is refused,
+// because anyone who has it can grant away this node's addresses.
 
 import { createCipheriv, createDecipheriv, randomBytes, scryptSync } from 'node:crypto';
 import { lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,11 +15,11 @@ type KeyFault =
   | 'key-owner'
   | 'key-malformed'
   | 'key-io'
-  /** It is closed by a passphrase, and none was given. */
+  /** The key is encrypted, and no passphrase was given. */
   | 'key-sealed'
   | 'key-passphrase';
 
-/** What a key is for, and so what it means when something is wrong with its file. */
+/** The advice in error messages about a key file, which differs between a node's key and an authority's. */
 interface Use {
   readonly missing: string;
   readonly malformed: string;
@@ -53,12 +53,12 @@ export function writeKey(path: string, key: AgentKey): Result<void> {
 }
 
 /**
- * Closes the key of an authority by a passphrase, or by another one. The file has the old or the new bytes, never neither.
- * Codes: `key-exists`, `key-io`.
+ * Encrypts an authority's key file with a passphrase, or changes the passphrase. Replaces the file atomically. Codes:
+ * `key-exists`, `key-io`.
  */
 export function sealKey(path: string, key: AgentKey, passphrase: string): Result<void> {
   const next = `${path}.new`;
-  // Of an earlier attempt that was killed.
+  // An interrupted attempt may have left this file.
   rmSync(next, { force: true });
   const written = writeNew(next, seal(keyToBytes(key), passphrase));
   if (!written.ok) return written;
@@ -88,7 +88,7 @@ export function loadKey(path: string): Result<AgentKey, Refusal<KeyFault>> {
   return load(path, ofNode);
 }
 
-/** Reads the key of an authority: who has it says who is a member. Refused as that of a node is. */
+/** Reads an authority's key, which controls membership. Applies the same file checks as `loadKey`. */
 export function loadAuthorityKey(
   path: string,
   passphrase?: string,
@@ -180,22 +180,22 @@ function checkKeyFile(path: string, use: Use): ReturnType<typeof refuse<KeyFault
   return undefined;
 }
 
-/** First line of the file. Another way to close it gets another line. */
+/** The first line of an encrypted key file. A different encryption scheme needs a different line. */
 const mark = Buffer.from('hedgerow-sealed-key/1\n');
 const lengths = { salt: 16, nonce: 12, tag: 16 } as const;
 const headLength = mark.length + lengths.salt + lengths.nonce + lengths.tag;
 
-/** Some 64 MB and 0.1 to 0.2 seconds a guess. */
+/** Each guess of the passphrase costs about 64 MB and 0.1 to 0.2 seconds. */
 const scrypt = { N: 2 ** 16, r: 8, p: 1, maxmem: 2 ** 27 };
 
-/** Are these the bytes of a sealed key? */
+/** True if the bytes are a key that is encrypted with a passphrase. */
 export function isSealed(bytes: Uint8Array): boolean {
   return Buffer.from(bytes).subarray(0, mark.length).equals(mark);
 }
 
 /**
- * A key behind a passphrase: scrypt (RFC 7914) makes a key of the words, AES-256-GCM closes the bytes with it. A file that was changed, or
- * another passphrase, opens nothing. The bytes, closed by a passphrase. Another text each time.
+ * Encrypts the bytes with AES-256-GCM, under a key that scrypt (RFC 7914) derives from the passphrase. Salt and nonce
+ * are random, so the result differs each time. Decryption fails for a modified file or a wrong passphrase.
  */
 export function seal(bytes: Uint8Array, passphrase: string): Uint8Array {
   const salt = randomBytes(lengths.salt);
@@ -205,7 +205,7 @@ export function seal(bytes: Uint8Array, passphrase: string): Uint8Array {
   return Buffer.concat([mark, salt, nonce, cipher.getAuthTag(), closed]);
 }
 
-/** The bytes that were sealed with this passphrase; undefined for another one, and for a file that was changed. */
+/** Decrypts the result of `seal`. Undefined if the passphrase is wrong or the file was modified. */
 export function unseal(sealed: Uint8Array, passphrase: string): Uint8Array | undefined {
   if (!isSealed(sealed) || sealed.length <= headLength) return undefined;
   const rest = Buffer.from(sealed).subarray(mark.length);
@@ -221,7 +221,7 @@ export function unseal(sealed: Uint8Array, passphrase: string): Uint8Array | und
   }
 }
 
-/** One text in two spellings of Unicode is one passphrase. */
+/** Derives the encryption key. Normalizes first, so that equivalent Unicode spellings are the same passphrase. */
 function keyOf(passphrase: string, salt: Uint8Array): Buffer {
   return scryptSync(passphrase.normalize('NFKC'), salt, 32, scrypt);
 }

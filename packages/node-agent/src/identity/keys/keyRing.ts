@@ -1,15 +1,18 @@
-// Which pre-shared keys a cluster uses: signed by an operator, so that a member that lies changes nothing.
+// The list of a cluster's pre-shared keys. An operator signs it, so that a Byzantine member cannot change it.
 
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import { concat, type Signer, utf8, type Verify } from '@hedgerow/core/crypto';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 
-/** The keys of a time. */
+/** One version of the list of accepted pre-shared keys. */
 export interface KeyRing {
-  /** Counts changes, from 1: the highest counts. */
+  /** Counts the changes, from 1. The highest generation wins. */
   readonly generation: number;
-  /** 32 bytes each, the one to use first; the one before it while they change, and one more where whoever began that was taken out. */
+  /**
+   * 32 bytes each, the preferred key first. During a rotation the previous key follows. There is a third if the
+   * operator that began a rotation was revoked.
+   */
   readonly keys: readonly Uint8Array[];
 }
 
@@ -26,13 +29,13 @@ function signedBytes(network: NetworkId, { generation, keys }: KeyRing): Uint8Ar
   return concat(tag, encode([network, generation, [...keys]]));
 }
 
-/** The bytes that members tell each other. */
+/** Signs and encodes a key ring, for sending to other members. */
 export function signKeyRing(signer: Signer, network: NetworkId, ring: KeyRing): Uint8Array {
   const signature = signer.sign(signedBytes(network, ring));
   return encode([ring.generation, [...ring.keys], signer.member, signature]);
 }
 
-/** The keys of such bytes and who signed them; undefined when nobody did. */
+/** Decodes a signed key ring and returns it with its signer. Undefined if it is malformed or the signature is invalid. */
 export function readKeyRing(
   bytes: Uint8Array,
   network: NetworkId,

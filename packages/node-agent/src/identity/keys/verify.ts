@@ -1,5 +1,5 @@
-// Checks signatures against the public key that a member id contains. Never throws, never waits, and keeps
-// a bounded number of parsed keys, so that strangers with many names cannot fill the memory.
+// Checks signatures against the public key that a member id contains. It is synchronous and never throws. The cache of
+// parsed keys is bounded, so that an attacker with many ids cannot exhaust memory.
 import { createPublicKey, type KeyObject, verify as verifySignature } from 'node:crypto';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { signatureLength, type Verify } from '@hedgerow/core/crypto';
@@ -32,8 +32,8 @@ export function createVerify(capacity: number = cachedKeys): Verify {
 export const verify: Verify = createVerify();
 
 /**
- * True when this is the one spelling of an Ed25519 member id. A key has other texts too (as a CID); they
- * are refused, or one member could pass for two.
+ * True if this is the canonical spelling of an Ed25519 member id. Other encodings of a key, such as a CID, are refused,
+ * or one member could pass for two.
  */
 export function isMemberId(text: string): boolean {
   return publicKeyOf(text) !== undefined;

@@ -1,9 +1,9 @@
 /**
- * What a join token allows, signed by whoever made it. A newcomer shows it to a sponsor, with a proof that it has the token
- * itself: somebody who only saw the invitation on its way cannot use it.
+ * An invitation states what a join token allows, and is signed by the token's issuer. A joining node presents it to a
+ * sponsor with a proof that it has the token itself, so an eavesdropper who saw only the invitation cannot use it.
  *
- * Bytes: CBOR `[[network, id, role, made, expires, uses, counter, member], issuer, signature]`; the issuer signs a tag and
- * the inner list. Times are seconds since 1970, what is absent is null.
+ * Bytes: CBOR `[[network, id, role, made, expires, uses, counter, member], issuer, signature]`; the issuer signs a tag
+ * and the inner list. Times are seconds since 1970, and absent fields are null.
  */
 
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
@@ -12,29 +12,31 @@ import type { Role } from '@hedgerow/core/entries';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 
-/** What the bearer of a token may become. */
+/** The terms on which the bearer of a token may join. */
 export interface Invitation {
   readonly network: NetworkId;
   /** Names the token: the public half of the bearer's key, in the form of a member id. */
   readonly id: MemberId;
   readonly role: Role;
-  /** By the clock of whoever made it, whole seconds. */
+  /** By the issuer's clock, rounded down to whole seconds. */
   readonly madeAtMs: number;
   readonly expiresAtMs: number;
-  /** So many members may join by it. One sponsor counts them, and lets them in alone. */
+  /**
+   * At most `most` members may join with the token. Only the sponsor `counter` admits them, so that it can count them.
+   */
   readonly uses?: { readonly most: number; readonly counter: MemberId };
   /** The only member that it is for. */
   readonly member?: MemberId;
 }
 
-/** An invitation as a sponsor gets it. Nothing is proven by its shape. */
+/** A decoded invitation whose signature has not been verified yet; see `isSigned`. */
 export interface SignedInvitation {
   readonly invitation: Invitation;
   readonly issuer: MemberId;
   readonly signature: Uint8Array;
 }
 
-/** Most bytes of an invitation. */
+/** The size limit of an encoded invitation. */
 export const maxInvitationBytes = 1024;
 
 const invitationTag = utf8('hedgerow/invitation/1\n');
@@ -78,7 +80,7 @@ export function signInvitation(signer: Signer, invitation: Invitation): Uint8Arr
   return encode([fieldsOf(invitation), signer.member, signature]);
 }
 
-/** Reads an invitation; undefined when these bytes are none. */
+/** Decodes an invitation without verifying it. Undefined if the bytes are malformed. */
 export function decodeInvitation(bytes: Uint8Array): SignedInvitation | undefined {
   if (bytes.length > maxInvitationBytes) return undefined;
   try {
@@ -109,12 +111,12 @@ export function isSigned(
   return verify(issuer, signedBytes(invitation), signature);
 }
 
-/** What the bearer signs with the token's key: "this member joins by my token". */
+/** Creates the proof of possession: a statement, signed with the token's key, that `member` joins with this token. */
 export function signBearing(bearer: Signer, member: MemberId): Uint8Array {
   return bearer.sign(concat(bearerTag, utf8(`${bearer.member} ${member}`)));
 }
 
-/** True when whoever has the token named this member. */
+/** Verifies a proof from `signBearing`: true if the holder of the token named this member. */
 export function isBorneBy(
   token: MemberId,
   member: MemberId,

@@ -5,12 +5,12 @@ import type { TokenWish } from '../../contract/tokens.ts';
 import { type Invitation, signInvitation } from './invitation.ts';
 import { decodeToken, encodeToken, type JoinToken, maxDialAddresses } from './token.ts';
 
-/** How long a token is good when nobody says otherwise. */
+/** The default lifetime of a token: 24 hours. */
 const defaultTokenTtlMs = 86_400_000;
-/** A year: nobody should have to remember a token for longer. */
+/** The longest lifetime of a token: one year, so that operators need not keep track of older ones. */
 export const maxTokenTtlMs: number = 365 * 86_400_000;
 
-/** Who makes it, where and when. */
+/** The issuer of an invitation, with its cluster and current time. */
 interface Issuer {
   readonly network: NetworkId;
   /** Signs for an authority, or for a member that may admit others. */
@@ -20,7 +20,7 @@ interface Issuer {
   readonly nowMs: number;
 }
 
-/** Invites whoever has the key of `bearer`, or the one member of the wish. */
+/** Signs an invitation for the holder of the key `bearer`, or only for `member` if that option is set. */
 export function invite(
   { network, signer, counter, nowMs }: Issuer,
   bearer: MemberId,
@@ -38,7 +38,10 @@ export function invite(
   return signInvitation(signer, invitation);
 }
 
-/** The text of a token, with the first 32 addresses. Refused without an address, as nobody could join by it: `no-address`. */
+/**
+ * Encodes a token with the first 32 of its addresses. Code: `no-address` if it has none, since no node could join with
+ * it.
+ */
 export function tokenText(contents: JoinToken): Result<string> {
   const { dial } = contents;
   if (dial.length === 0) {

@@ -1,20 +1,20 @@
-/** Whether an invitation is good, as far as everybody can tell; how often it was used only its sponsor knows. */
+/** The checks of an invitation that any member can make. Only its sponsor knows how often it has been used. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId, NetworkId, Verify } from '@hedgerow/core/crypto';
 import type { Admissions } from '@hedgerow/core/membership';
 import { decodeInvitation, type Invitation, isBorneBy, isSigned } from './invitation.ts';
 
-/** So far two clocks may be apart before somebody should set them. */
+/** The tolerated difference between the clocks of a token's issuer and the node that checks it. */
 const maxClockSkewMs = 600_000;
 
-/** Who shows what. */
+/** The joining node, and the invitation and proof of possession that it presents. */
 interface Shown {
   readonly member: MemberId;
   readonly signed: Uint8Array;
   readonly proof: Uint8Array | undefined;
 }
 
-/** What is known where it is shown. */
+/** The state of the node that checks the invitation. */
 interface Known {
   readonly network: NetworkId;
   readonly nowMs: number;
@@ -25,7 +25,7 @@ interface Known {
 const another = 'Create a new one on a founder or a sponsor with: hedgerow token create';
 
 /**
- * The invitation, if this member may come in by it. Codes: `token-malformed`, `token-network`, `token-member`,
+ * Returns the invitation if it allows this member to join. Codes: `token-malformed`, `token-network`, `token-member`,
  * `token-issuer`, `token-revoked`, `token-expired`, `clock`.
  */
 export function judgeInvitation(
@@ -55,12 +55,12 @@ export function judgeInvitation(
   return checkTimes(invitation, nowMs);
 }
 
-/** The refusal of a token that somebody ended. */
+/** The refusal of a revoked token. */
 export function revoked(token: MemberId): Result<never> {
   return refuse('token-revoked', `The token ${token} was revoked. ${another}`);
 }
 
-/** For whom a token is, to somebody else who uses it. */
+/** The error message for a node, `other`, that presents a token without being its bearer or the member that it names. */
 export function foreignText({ member }: Invitation, other: MemberId): string {
   if (member === undefined) {
     return 'The token is incomplete. Copy the whole line again.';
@@ -90,7 +90,7 @@ function checkTimes(invitation: Invitation, nowMs: number): Result<Invitation> {
   return ok(invitation);
 }
 
-/** A time as people read it. */
+/** Formats a time as ISO 8601, omitting zero milliseconds. */
 export function timeText(ms: number): string {
   return new Date(ms).toISOString().replace('.000Z', 'Z');
 }

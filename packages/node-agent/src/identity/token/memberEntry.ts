@@ -1,4 +1,4 @@
-/** What is said of the cluster itself, as it comes from other members and from the command line. */
+/** Decodes and verifies entries about the cluster as a whole, which come from other members and from the command line. */
 import type { Verify } from '@hedgerow/core/crypto';
 import {
   type ClusterEntry,
@@ -7,7 +7,7 @@ import {
   verifyEntry,
 } from '@hedgerow/core/entries';
 
-/** The entry of these bytes that says who is a member, signed by whom it names; undefined when they are anything else. */
+/** Decodes a membership entry and verifies its writer's signature. Undefined if it is invalid or of another type. */
 export function readMemberEntry(bytes: Uint8Array, verify: Verify): MembershipEntry | undefined {
   const entry = readClusterEntry(bytes, verify);
   switch (entry?.type) {
@@ -20,7 +20,7 @@ export function readMemberEntry(bytes: Uint8Array, verify: Verify): MembershipEn
   }
 }
 
-/** The same, of all that is said of the cluster itself. */
+/** Like `readMemberEntry`, but also accepts pool changes, pool additions and dispute resolutions. */
 export function readClusterEntry(bytes: Uint8Array, verify: Verify): ClusterEntry | undefined {
   const entry = decodeEntry(bytes);
   if (!entry.ok || !verifyEntry(entry.value, verify)) return undefined;

@@ -1,9 +1,9 @@
 /**
- * A join token: what a newcomer needs to find a cluster, to talk to it and to be let in, in one line of text.
+ * A join token: one line of text with all that a node needs to find a cluster, connect to it and be admitted.
  *
- * `hedgerow2-` and base64url of CBOR `[psk (32 bytes), dial addresses, invitation, bearer (32 bytes, or null), checksum]`.
- * The checksum is the first 4 bytes of SHA-256 over CBOR of the other four: it finds a token that was cut off or mistyped.
- * It proves nothing: the keys in it are the secret.
+ * `hedgerow2-` and base64url of CBOR `[psk (32 bytes), dial addresses, invitation, bearer (32 bytes, or null),
+ * checksum]`. The checksum is the first 4 bytes of SHA-256 over CBOR of the other four. It detects a truncated or
+ * mistyped token, and authenticates nothing: the keys in the token are the secret.
  */
 import { createHash } from 'node:crypto';
 import { ok, type Result, refuse } from '@hedgerow/core';
@@ -17,7 +17,7 @@ export interface JoinToken {
   readonly psk: Uint8Array;
   /** Multiaddrs, 1 to 32. */
   readonly dial: readonly string[];
-  /** What a sponsor is shown. */
+  /** The signed invitation, which the joining node presents to a sponsor. */
   readonly signed: Uint8Array;
   /** The seed of the bearer's key, 32 bytes: whoever has it may join. Undefined in a token for one member. Secret. */
   readonly bearer?: Uint8Array;
@@ -28,16 +28,19 @@ export interface ReadToken extends JoinToken {
   readonly invitation: Invitation;
 }
 
-/** As long as an address with a name and a member id may be: what a member tells, a newcomer must take. */
+/**
+ * Fits a multiaddr with a DNS name and a member id. A joining node must accept every address that a member may
+ * advertise.
+ */
 const maxAddressChars = 400;
 
-/** Most addresses of a token. */
+/** The maximum number of addresses in a token. */
 export const maxDialAddresses = 32;
 
 const version = 2;
 const mark = `hedgerow${version}-`;
 const maxTokenCharacters = 24 * 1024;
-/** The longest token, wrapped at 24 columns. */
+/** The number of lines of the longest token when it is wrapped at 24 columns. */
 const maxPieces = 1024;
 
 const bytes32 = z.instanceof(Uint8Array).refine((bytes) => bytes.length === 32);
