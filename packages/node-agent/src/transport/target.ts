@@ -51,12 +51,15 @@ export function move(target: Target, addresses: readonly string[]): void {
   settle(target);
 }
 
-/** Silent addresses take half the time of an attempt each: two are tried in one. */
+/**
+ * Moves the first two addresses to the end. One that does not answer takes half of an attempt's time, so an attempt
+ * tries only two.
+ */
 export function rotated(addresses: readonly string[]): readonly string[] {
   return [...addresses.slice(2), ...addresses.slice(0, 2)];
 }
 
-/** Nothing is wrong with it: the next attempt is due at once. */
+/** Clears the target's failures and backoff, so that the next dial is due at once. */
 export function settle(target: Target): void {
   target.failures = 0;
   target.refusal = undefined;

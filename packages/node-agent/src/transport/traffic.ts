@@ -1,4 +1,4 @@
-/** Counts what is said and heard, and knows when something was last. */
+/** Counts sent and received messages, and records each peer's last activity. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { TransportStats, Verdict } from './types.ts';
 
@@ -15,7 +15,7 @@ export class Traffic {
     rejected: 0,
   };
 
-  /** When something was said last by or to a peer. Monotonic milliseconds. */
+  /** The time of the last message to or from each peer. Monotonic milliseconds. */
   readonly #lastMs = new Map<MemberId, number>();
 
   sent(bytes: number, to: MemberId): void {
@@ -45,7 +45,7 @@ export class Traffic {
     if (verdict === 'reject') this.#count.rejected += 1;
   }
 
-  /** For how long nothing was said. Milliseconds. */
+  /** The time since the last message to or from the peer, in milliseconds. Infinite if there was none. */
   idleMs(peer: MemberId): number {
     return performance.now() - (this.#lastMs.get(peer) ?? Number.NEGATIVE_INFINITY);
   }

@@ -29,37 +29,40 @@ export type DialFault =
   | 'not-admitted'
   | 'failed';
 
-/** What somebody asks who is no member, or not known as one here. */
+/** A join request, from a node that this one does not know as a member. */
 export interface JoinQuestion {
-  /** The network that it means. */
+  /** The id of the cluster that it wants to join. */
   readonly network: NetworkId;
-  /** The invitation of a token, and the proof that the asker has that token. */
+  /** The invitation of a token, and the proof that the joining node has that token. */
   readonly invitation?: Uint8Array;
   readonly proof?: Uint8Array;
-  /** The feature level of the asker. Version 2 of the join protocol does not carry it. */
+  /** The feature level of the joining node. Version 2 of the join protocol does not carry it. */
   readonly level?: number;
 }
 
-/** What a member answers. */
+/** A member's answer to a join request. */
 export type JoinAnswer =
-  /** The asker is a member: the canonical bytes of the genesis, and the entries that prove it, encoded. */
+  /**
+   * The node is admitted. Carries the canonical bytes of the genesis, and the encoded entries that prove its
+   * membership.
+   */
   | {
       readonly kind: 'welcome';
       readonly genesis: Uint8Array;
       readonly proof: readonly Uint8Array[];
     }
   | { readonly kind: 'other-network'; readonly network: string }
-  /** Members that may let the asker in are at these multiaddrs. */
+  /** A referral: the multiaddrs of members that may admit the joining node. */
   | { readonly kind: 'elsewhere'; readonly dial: readonly string[] }
   | { readonly kind: 'refused'; readonly code: string; readonly message: string };
 
-/** Where a member can be dialled, as it says of itself. */
+/** A member and the multiaddrs that it advertises. */
 export interface PeerAddresses {
   readonly member: MemberId;
   readonly dial: readonly string[];
 }
 
-/** One place that is dialled until it is connected, for `status`. */
+/** The state of one address or member that is dialled until it is connected, for `status`. */
 export interface DialState {
   /** Unknown for an address from a token that nobody has answered at yet. */
   readonly member: MemberId | undefined;
@@ -71,19 +74,22 @@ export interface DialState {
   readonly refusal: Refusal<DialFault> | undefined;
 }
 
-/** What the transport tells. Called one at a time, never from inside a call into the transport. */
+/** The transport's callbacks. They are called one at a time, and never from inside a call into the transport. */
 interface TransportHandlers {
-  /** The peer's messages arrive and ours leave. `onMessage` and `send` make sense from here on. `roundTripMs` is an estimate. */
+  /** A session with the peer is open, so messages flow in both directions from now on. `roundTripMs` is an estimate. */
   onConnected(peer: MemberId, roundTripMs?: number): void;
-  /** `isSilent`: it did not answer any more. */
+  /** The session ended. `isSilent`: the peer stopped answering, instead of closing the connection. */
   onDisconnected(peer: MemberId, isSilent: boolean): void;
-  /** From who is no member this is a greeting, and the last message unless it shows that the peer is one. */
+  /**
+   * Delivers a message. From a non-member it is `hello`, and the last one unless it proves membership or the peer is a
+   * guest.
+   */
   onMessage(from: MemberId, message: Message): void;
-  /** Why somebody who is connected is turned away, in words for it. */
+  /** The reason to send a connected non-member for rejecting it. */
   whyNot(peer: MemberId): string;
-  /** Somebody asks to come in, or whether it is known here. `seenAt`: the IP address at its end of the connection. */
+  /** A node asks to join, or whether it is known here. `seenAt` is the IP address at its end of the connection. */
   onJoin(peer: MemberId, question: JoinQuestion, seenAt: string): JoinAnswer;
-  /** A member tells which pre-shared keys are in use, see `tellKeys`. */
+  /** A member sent the signed list of pre-shared keys; see `tellKeys`. */
   onKeys(from: MemberId, told: Uint8Array): void;
   /** A member forwarded an order about this node; see `orderLeave`. The handler must check who signed it. */
   onOrdered?(order: Uint8Array): void;

@@ -18,12 +18,15 @@ import { votingDue } from './vote.ts';
 /** A checkpoint is overdue once it has been due for this many times `checkpointMs`: a day by default. */
 const overdueIntervals = 4;
 
-/** A shell that does not announce the level may not know the effects of checkpoints. */
+/**
+ * True if this node announces the feature level of checkpoints. A shell that does not may be unable to perform their
+ * effects.
+ */
 function takesPart({ level = 0 }: NodeState): boolean {
   return level >= checkpointLevel;
 }
 
-/** Called in every step. */
+/** Advances voting, downloading and taking of checkpoints. Called in every step. */
 export function checkpointsDue(turn: Turn): void {
   const { state, env } = turn;
   if (!takesPart(state)) return;
@@ -62,7 +65,7 @@ export function checkpointsBeat(turn: Turn): void {
 function watchOverdue(turn: Turn): void {
   const { state, env } = turn;
   const slice = checkpointsOf(turn);
-  // A node that was removed, or may have been, has an alarm that says what to do.
+  // No `overdue` alarm on a node that was removed, or may have been: another alarm already says what to do.
   const isWaiting = isDue(turn) && !isSetOutdated(state) && !state.isInDoubt;
   slice.dueSinceMs = isWaiting ? (slice.dueSinceMs ?? env.nowMs) : undefined;
   const limitMs = overdueIntervals * checkpointTuning(state.tuning).checkpointMs;

@@ -49,7 +49,8 @@ export function onCheckpointNotice(turn: Turn, from: MemberId, notice: Notice): 
   const { generation, id } = notice;
   const own = replica.checkpoint?.generation ?? 0;
   const isSame = id === replica.checkpoint?.id;
-  // A retired node does not tell by itself, so it confirms that it has the checkpoint. Otherwise it would be told at every heartbeat.
+  // A retired node sends no notices of its own, so it replies to confirm that it has the checkpoint. Otherwise peers
+  // would notify it at every heartbeat.
   const isConfirming = isSame && isRetired(replica, turn.state.member) && !isRetired(replica, from);
   if (isConfirming || (generation < own && mayBeTold(turn, from))) tell(turn, from);
   if (isSame && isRetired(replica, from)) checkpointsOf(turn).reports.set(from, { id, askAtMs: 0 });

@@ -28,7 +28,10 @@ export interface CheckpointStatus {
   };
 }
 
-/** Every member votes, so the votes alone must not make the next checkpoint due. */
+/**
+ * The number of entries at which a checkpoint is due. It grows with the membership, so that the votes on one checkpoint
+ * cannot make the next one due.
+ */
 function dueAt({ state, env }: Knowledge): number {
   const members = env.replica.present.size;
   return Math.max(checkpointTuning(state.tuning).checkpointEntries + members, 4 * members);
@@ -56,7 +59,7 @@ export function witnessesOf(
   return new Set([...voters, ...reporting.map(([peer]) => peer)]);
 }
 
-/** See `CheckpointStatus`. */
+/** Reports this node's checkpoint, and the progress towards the next. */
 export function checkpointStatus(state: NodeState, env: Pick<Env, 'replica'>): CheckpointStatus {
   const known = { state, env };
   const { generation = 0, id = '' } = env.replica.checkpoint ?? {};

@@ -28,7 +28,7 @@ import { take } from './take.ts';
 /** Guardians that run have connected and reported within this time. Milliseconds. */
 const guardiansMs = 30_000;
 
-/** An operator is asked after this many heartbeats. */
+/** An offer that stays unconfirmed for this many heartbeats raises an alarm. */
 const askAfterHeartbeats = 3;
 
 /** With one faulty member, one of so many independent members is honest. */
@@ -58,7 +58,10 @@ function isComputable(turn: Turn, { id, base }: Checkpoint): boolean {
   return own !== undefined && baseId(own) === id;
 }
 
-/** A false checkpoint can claim any generation, so that counts last. */
+/**
+ * True if offer `one` should replace `other`. Ranks by verdict, then by the number of peers that report it. The
+ * generation counts last, because a false checkpoint can claim any.
+ */
 function isBetter(turn: Turn, one: Offered, other: Offered): boolean {
   const rank = (offered: Offered): number =>
     ['unconfirmed', 'witnessed', 'confirmed'].indexOf(verdictOn(turn, offered));
@@ -67,7 +70,8 @@ function isBetter(turn: Turn, one: Offered, other: Offered): boolean {
     reports.filter(({ id }) => id === checkpoint.id).length;
   const later = one.checkpoint.generation - other.checkpoint.generation;
   if (rank(one) !== rank(other)) return rank(one) > rank(other);
-  // An offer that only waits for its time is not replaced, or frequent checkpoints would keep this node waiting.
+  // Keep an offer that is only waiting out the guardians' time to object, or frequent checkpoints would restart the
+  // wait forever.
   return other.unopposedSinceMs === undefined && (peers(one) - peers(other) || later) > 0;
 }
 
@@ -75,7 +79,8 @@ function verdictOn(turn: Turn, offered: Offered): Verdict {
   const { state, env } = turn;
   if (!continues(env.replica, offered.checkpoint.base)) return 'unconfirmed';
   const { epoch, members, quorum } = guardiansOf(state);
-  // A node whose register a census gave back has no guardians either, but it knows members.
+  // Test the epoch, not the guardians: a node whose register a census returned to it has no guardians either, but it
+  // knows members.
   if (epoch === 1) return suitsJoining(turn, offered) ? 'confirmed' : 'unconfirmed';
   const witnesses = knownWitnesses(turn, offered);
   const guardians = members.filter((member) => member !== state.member);
@@ -85,7 +90,10 @@ function verdictOn(turn: Turn, offered: Offered): Verdict {
   return opposed.length < needed && isWitnessed(turn, offered) ? 'witnessed' : 'unconfirmed';
 }
 
-/** A node that never had guardians may know no members. Only its own sponsor can vouch for a checkpoint alone. */
+/**
+ * True if a node that never had guardians may take the offer. It may know no members, so two independent voters
+ * suffice, or its own sponsor alone.
+ */
 function suitsJoining({ state, env }: Turn, offered: Offered): boolean {
   if (offered.independent >= leastWitnesses) return true;
   const sponsor = env.replica.admissions.standing(state.member)?.by;
@@ -108,7 +116,7 @@ export function isBehind(turn: Turn): boolean {
   return offered !== undefined && isWitnessed(turn, offered);
 }
 
-/** A connected peer that has reported no checkpoint has none. */
+/** True if a connected peer does not have the offered checkpoint. One that has reported no checkpoint has none. */
 function hasAnother(turn: Turn, peer: MemberId, { checkpoint }: Offered): boolean {
   return (
     isConnected(turn.state, peer) && checkpointsOf(turn).reports.get(peer)?.id !== checkpoint.id

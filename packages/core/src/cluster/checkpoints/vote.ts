@@ -87,7 +87,10 @@ function publish(turn: Turn, entries: readonly SignedEntry[]): number {
   return never;
 }
 
-/** The voters of a proposal that these keys have signed for. Any key can sign, so its base is computed only if two of them are members. */
+/**
+ * The eligible voters of a proposal. Finding them means computing its base, and any key can sign, so the result is
+ * undefined unless two of the signing `keys` are members.
+ */
 function votersIfSigned(
   turn: Turn,
   proposal: Proposal,
@@ -116,8 +119,8 @@ function mayVote(turn: Turn): boolean {
 }
 
 /**
- * True if a quorum of these voters passes the test. Each side of a partition could admit members until it has a quorum, so it also
- * fails while half of the previous checkpoint's voters live and do not pass.
+ * True if a quorum of `voters` satisfies `passes`. Also requires that fewer than half of the previous checkpoint's
+ * voters are among those that fail it: otherwise each side of a partition could admit members until it has a quorum.
  */
 function isQuorum(
   { env }: Turn,
@@ -138,7 +141,7 @@ function isSupported(turn: Turn, proposal: Proposal): boolean {
   return isQuorum(turn, voters, (member) => supporters.has(member));
 }
 
-/** False once so many of its voters have ended that the others are no quorum. */
+/** False once so many of a proposal's voters have departed that the rest cannot form a quorum. */
 function canStillWin(turn: Turn, proposal: Proposal): boolean {
   const voters = votersOf(turn, proposal);
   const living = new Set(livingMembers(turn));
@@ -149,7 +152,10 @@ function isVoter(turn: Turn, proposal: Proposal): boolean {
   return votersOf(turn, proposal)?.includes(turn.state.member) === true;
 }
 
-/** A base that a quorum has supported may be decided already, so it is not judged again. */
+/**
+ * True if this node may support the proposal. While it is `locked`, only that base qualifies. A quorum supported it and
+ * it may be decided already, so it is not validated again.
+ */
 function isAcceptable(turn: Turn, proposal: Proposal, locked: Proposal | undefined): boolean {
   if (locked !== undefined) return proposal.id === locked.id && isVoter(turn, proposal);
   const computed = computedFor(turn, proposal);
@@ -171,7 +177,10 @@ function stepMsOf({ state }: Turn): number {
   return Math.min(turnMs, state.tuning.heartbeatMs);
 }
 
-/** Each round is given twice the time of the one before, so a faulty member cannot make the others fill their logs. */
+/**
+ * Publishes this node's support. The wait before it supports another round doubles each time, so a faulty member cannot
+ * make the others fill their logs.
+ */
 function support(turn: Turn, choice: Choice, cut: readonly SignedEntry[]): number {
   const { state, env } = turn;
   const slice = checkpointsOf(turn);

@@ -1,15 +1,15 @@
 /**
- * The one road to the disk and to the register. Intents queue up, are applied together to the estate that the register
- * holds, and go into one write. What follows from them happens when that write is stored.
+ * The only write path to the disk and the register. Intents (pending writes) are queued, applied together to the
+ * register's estate, and combined into one write. Their consequences happen only once that write is stored.
  *
- * While the own store is the register, a write is one persist. Kept by guardians, changes of the estate are decided by
- * them first and stored here after; entries of the set do not wait for that.
+ * While this node stores its register alone, a write is one persist. With guardians, they decide a change of the estate
+ * first and this node stores it afterwards. Entries of the replicated set do not wait for the guardians.
  *
- * Example: B asks for space. A grant is queued, decided by the guardians, stored, and only then sent. A crash before
+ * Example: B requests space. A grant is queued, decided by the guardians, stored, and only then sent. A crash before
  * the persist leaves the grant in the register: the next start reads it there, and sends it.
  *
- * Guarantees: at most one persist and one proposal are in flight; nothing that follows from a write is emitted before
- * its `persisted`; after a failed persist or a conflict the same intents are applied afresh.
+ * Guarantees: at most one persist and one proposal are in flight; no consequence of a write is emitted before its
+ * `persisted`; after a failed persist or a conflict the same intents are applied afresh.
  */
 
 import { prefixOf } from '../../address/index.ts';
@@ -50,7 +50,7 @@ import {
 import { intend, isChangeOnItsWay, putBack, takeOut } from '../writes/index.ts';
 import { checkChange, fold } from './fold.ts';
 
-/** Starts what can be started now: a proposal to the guardians, a persist. */
+/** Starts a proposal to the guardians and a persist, as far as the queue needs them and none is in flight. */
 export function flush(turn: Turn): void {
   const { state, env } = turn;
   if (mayWriteOwn(state) && !awaitsConfirmation(state)) propose(turn);
@@ -66,7 +66,10 @@ export function flush(turn: Turn): void {
   }
 }
 
-/** What a persist takes from the queue: everything while this store is the register, else only entries for the set. */
+/**
+ * Selects the intents that can be persisted directly: all while this node stores its register alone, otherwise only
+ * entries of the replicated set.
+ */
 function isStorable(state: Turn['state']): (intent: Intent) => boolean {
   const isOwn = state.register.self !== undefined && !awaitsConfirmation(state);
   return ({ kind }) => isOwn || kind === 'publish' || kind === 'republish';
@@ -88,8 +91,8 @@ function propose(turn: Turn): void {
 }
 
 /**
- * True for a change that may be written now. A record may leave the outbox only once it is in the set: the guardians
- * decide first and this disk stores later, and after a crash between the two nobody would know of the record.
+ * True if a change may be proposed now. A record may leave the outbox only once it is in the replicated set: the
+ * guardians decide before this node stores, so a crash in between would lose the record.
  */
 function isSafe(turn: Turn, intent: Intent): boolean {
   if (intent.kind !== 'change') return true;
@@ -122,7 +125,7 @@ function storeDecided(turn: Turn): void {
   turn.effects.push(persistEffect(write, value, update));
 }
 
-/** The own store is the register: estate and entries go into one persist. */
+/** Persists the estate and new entries in one write, while this node stores its register alone. */
 function storeBoth(turn: Turn, self: SelfState): void {
   const { state } = turn;
   const all = state.queue;
@@ -179,8 +182,8 @@ function updateOf(
 }
 
 /**
- * Leaves out what is published again when something new is published in the same write: each goes into an update of
- * its own. `hasNews`: the write has something new beside these intents.
+ * Defers `republish` intents if the write also publishes new entries, because each kind needs its own update.
+ * `hasNews`: the write has new content besides these intents.
  */
 function withoutRepublish(
   turn: Turn,
@@ -196,7 +199,7 @@ function withoutRepublish(
   return intents.filter(({ kind }) => kind !== 'republish');
 }
 
-/** A write is stored: what follows from it may happen now. */
+/** A write is stored: publishes its entries and carries out its consequences. */
 export function persisted(turn: Turn, input: Extract<Input, { type: 'persisted' }>): void {
   const { state } = turn;
   const flight = state.inFlight;
@@ -215,9 +218,8 @@ export function persisted(turn: Turn, input: Extract<Input, { type: 'persisted' 
 }
 
 /**
- * The set refused what was stored, since this node had already published something else in the same places: its disk
- * was restored from a snapshot, and it has just met its own later entries. What did not get into the set goes to new
- * places.
+ * Publishes the missing entries of a stored write again, at new log positions. The replicated set refused them because
+ * this node had used those positions before: its disk was rolled back, and it has just received its own later entries.
  */
 function publishAgain(turn: Turn, { entries }: InFlight): void {
   const { replica } = turn.env;
@@ -225,7 +227,7 @@ function publishAgain(turn: Turn, { entries }: InFlight): void {
   if (lost.length > 0) intend(turn, { kind: 'publish', entries: lost });
 }
 
-/** The disk refused a write. Nothing followed from it yet; what it was for is tried again after a pause. */
+/** A disk write failed. It has had no consequences yet, so its intents are retried after a pause. */
 export function persistFailed(turn: Turn, input: Extract<Input, { type: 'persistFailed' }>): void {
   const { state, env } = turn;
   const own = sliceOf(state, 'commit');
@@ -241,14 +243,17 @@ export function persistFailed(turn: Turn, input: Extract<Input, { type: 'persist
   raise(turn, '', alarm('storage', 'write-failed', { detail: input.reason }));
 }
 
-/** The only source of this proof. Call it only when a `persisted` has arrived. */
+/**
+ * Creates the type-level proof that a write is stored. This is its only source; call it only after `persisted` has
+ * arrived.
+ */
 export function durable(): Durable {
   return {} as Durable;
 }
 
-// What follows from a write once it is durable. Nothing here happens before.
+// The consequences of a write. None of them happens before it is durable.
 
-/** What follows from one intent, now that it is stored. */
+/** Carries out the consequences of one stored intent, such as sending a grant or opening a block. */
 export function carryOut(
   turn: Turn,
   durable: Durable,
@@ -273,7 +278,10 @@ export function carryOut(
   }
 }
 
-/** A promised address arrives committed, or is so after its hold-down. A pod here may have it already. */
+/**
+ * Opens the block of a handover. It is committed on arrival or at the end of its hold-down, and a pod here may already
+ * use the address.
+ */
 function openHandedOver(turn: Turn, durable: Durable, { pool: name, prefix }: Piece): void {
   const { state } = turn;
   // The estate may already show a later commit. That one opens the block when it is stored.
@@ -289,7 +297,10 @@ function openHandedOver(turn: Turn, durable: Durable, { pool: name, prefix }: Pi
     openBlock(turn, durable, pool, prefix, false);
 }
 
-/** Where the disk refused the commit for a while, the register may have let go of the block since: a ruling gave it to others. */
+/**
+ * Opens a committed block if this node still owns it. While disk errors delayed the commit, a dispute resolution may
+ * have assigned it to another member.
+ */
 function openCommitted(
   turn: Turn,
   durable: Durable,

@@ -1,4 +1,4 @@
-/** What queued intents make of the estate that the register holds. */
+/** Applies queued intents to the register's estate, to compute the next write. */
 
 import { overlaps, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
@@ -26,7 +26,7 @@ import {
   type Turn,
 } from '../state/index.ts';
 
-/** What intents make of an estate. */
+/** The estate after a batch of intents, with the intents that applied and their changes. */
 export interface Folded {
   readonly estate: Estate;
   readonly applied: readonly Applied[];
@@ -34,8 +34,8 @@ export interface Folded {
 }
 
 /**
- * Applies intents one after the other. One that does not apply any more is dropped; did it come from a member that
- * asks for space, then that member gets a refusal.
+ * Applies intents in order, and drops those that no longer apply. If no space is left for a queued grant, its requester
+ * gets a refusal.
  */
 export function fold(turn: Turn, intents: readonly Intent[]): Folded {
   let estate = estateOf(turn.state);
@@ -43,7 +43,8 @@ export function fold(turn: Turn, intents: readonly Intent[]): Folded {
   const changes: Change[] = [];
   const shut = new Set(intents.map(whomItShuts));
   for (const intent of intents) {
-    // What a member asked for before it was given up: the census would have to take it back at once.
+    // Refuse a grant to a member that this same write fences for a force-forget: the census would have to take it back
+    // at once.
     const isLate = intent.kind === 'grant' && shut.has(intent.to);
     const change = isLate ? undefined : changeOf(turn, estate, intent);
     if (change === undefined) {
@@ -66,7 +67,7 @@ function whomItShuts(intent: Intent): MemberId | undefined {
     : undefined;
 }
 
-/** The change that an intent means now, or undefined when it changes no estate. */
+/** Turns an intent into a change of the current estate. Undefined if it changes nothing there. */
 function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefined {
   if (intent.kind === 'change')
     return intent.change.kind !== 'coalesce' || mayCoalesce(turn) ? intent.change : undefined;
@@ -75,7 +76,8 @@ function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefine
   const pool = state.pools.get(intent.pool);
   if (pool === undefined) return undefined;
   const usable = estateFor(turn, 'transfer', estate);
-  // Who leaves hands on everything; who asks wants what containers may have.
+  // A grant of a named prefix, as in a leave, may cover any transferable space. Otherwise pick only space that
+  // containers can use.
   const { length, minLeft } = intent;
   const isPromised = (each: Holding): boolean =>
     each.prefix === intent.prefix && isSameTarget(each.promisedTo, intent.promisedTo);
@@ -91,12 +93,12 @@ function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefine
   return { kind: 'grant', to: intent.to, counter, record, ...ownStamp(turn), ...promiseOf(intent) };
 }
 
-// What is true of a node's estate before and after each change, checked in production too: a violation is our own bug,
-// and stopping is better than handing out an address twice.
+// Invariants of a node's estate, checked before and after each change, in production too. A violation is a bug in
+// Hedgerow, and stopping is better than allocating an address twice.
 
 /**
- * Throws when this node's estate is wrong as it is, or would be after a change. Which of the two it is says where to look:
- * wrong before, something broke it since the last write; wrong only after, this very change does.
+ * Throws if the current estate or `next` violates an invariant. The message says which: in the first case something
+ * corrupted the estate since the last write, and in the second this change does.
  */
 export function checkChange(state: NodeState, next: Estate): void {
   const before = problemOf(state, estateOf(state));
@@ -114,9 +116,11 @@ function problemOf(state: NodeState, estate: Estate): Refusal | undefined {
   for (const holding of estate.holdings) {
     const pool = state.pools.get(holding.pool);
     const prefix = prefixOf(holding.prefix);
-    // One that was just added is not in the set yet, and one that lost against another never is: nothing opens there.
+    // Skip unknown pools: one that was just added is not in the replicated set yet, and one that lost to a conflicting
+    // addition never will be. No block opens in them.
     if (pool === undefined) continue;
-    // Likewise the addresses by which a pool has just grown. Plugins skip a block outside the prefix that they know.
+    // Check only the family, because the pool may have just grown beyond its known prefix. Plugins skip a block outside
+    // the prefix that they know.
     if (prefixOf(pool.prefix).family !== prefix.family) {
       return { code: 'S3', message: `${holding.prefix} is in no pool` };
     }
@@ -135,9 +139,11 @@ function problemOf(state: NodeState, estate: Estate): Refusal | undefined {
     previous = holding;
   }
   for (const [key, { phase }] of state.blocks) {
-    // Closed and lost blocks may be somebody else's, and take no new addresses. A found one is not judged yet.
+    // Closed and lost blocks may belong to another member, and nothing is allocated from them. A block found at startup
+    // has not been checked against the register yet.
     if (phase === 'closed' || phase === 'lost' || phase === 'found') continue;
-    // A withdrawn one is gone from the run directory, and about to be released. A borrowed one is the holder's.
+    // A withdrawn block has left the run directory, and is about to be released. A borrowed one still belongs to the
+    // node that hands it over.
     if (phase === 'withdrawn' || phase === 'borrowed' || committed.has(key)) continue;
     return { code: 'S4', message: `${key} is in use and not committed` };
   }

@@ -1,7 +1,7 @@
 /**
- * Owns: the one road from the queue to the register and the disk, and what follows.
+ * Owns: the only write path from the queue to the register and the disk, and the consequences of each write.
  * May call: blocks, exchange, register, replication, writes.
- * Tells by: the effects `persist`, and the proof that one is durable.
- * Never: let anything follow from a write that is not stored.
+ * Tells by: the effect `persist`, and the proof `Durable`.
+ * Never: act on a write that is not stored.
  */
 export { flush, persisted, persistFailed } from './commit.ts';

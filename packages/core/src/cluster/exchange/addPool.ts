@@ -1,9 +1,9 @@
 /**
- * Pools that authorities want are added or widened by the node that owns the keystone, in its own register.
+ * The owner of the keystone adds or widens the pools that authorities request, by a write to its own register.
  *
- * Guarantee: no two pools that come about this way share an address or a name. The keystone has one owner at any time. Each addition
- * gives it a new record, in the same write; who has the keystone later knows that record, and all before it, since nobody takes
- * space whose history it does not have. So each addition knows all that were before it, and none is made beside another.
+ * Guarantee: no two pools added this way share an address or a name. The keystone has one owner at a time, and each
+ * addition gives it a new record in the same write. A later owner knows that record and all earlier ones, because no
+ * member accepts space without its history. So each addition sees all earlier ones, and none are concurrent.
  */
 import { prefixOf } from '../../address/index.ts';
 import { encodeEntry } from '../../entries/entryCodec.ts';
@@ -15,12 +15,12 @@ import { mayAccept } from '../register/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 
-/** Adds the next pool that is wanted, if that is for this node to do. Called in every step. */
+/** Adds the next requested pool, if this node owns the keystone. Called in every step. */
 export function addWanted(turn: Turn): void {
   const { state, env } = turn;
   const [wish] = env.replica.pools.wanted;
   if (wish === undefined || !state.booted || state.quarantined || state.isLeaving) return;
-  // As for all space: what only this disk knew of would be lost with it.
+  // Wait for guardians, as for a grant: space that only this disk records would be lost with the disk.
   if (!mayAccept(turn)) return;
   const kept = isChangeOnItsWay(state, 'addPool') ? undefined : holdingOfKeystone(turn);
   if (kept === undefined) return;
@@ -29,8 +29,8 @@ export function addWanted(turn: Turn): void {
 }
 
 /**
- * What this node has the keystone in. Not while the set shows another record there: an addition before this one, or the grant that
- * brought the keystone here, has not arrived, or others dispute it.
+ * This node's holding that contains the keystone. Undefined while it is disputed or the view shows another record for
+ * it, because an earlier addition or the grant that brought it here is not in the replicated set yet.
  */
 function holdingOfKeystone({ state, env }: Turn): Holding | undefined {
   const keystone = keystoneOf(state.genesis);

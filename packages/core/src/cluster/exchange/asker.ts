@@ -1,9 +1,9 @@
 /**
- * The asking side: rounds of requests for space in one pool.
+ * The requester's side of a grant: rounds of requests for space in one pool.
  *
- * A round asks one donor at a time, at random, and rather one that owns much as the view has it. Donors that others
- * name come first; none is asked twice in a round. After a round without success this node pauses, longer each time,
- * and `status` shows what the donors answered.
+ * A round asks one donor at a time, chosen at random and weighted by what it owns in the view. Donors that others
+ * recommend come first, and none is asked twice in a round. After an unsuccessful round this node backs off, and
+ * `status` shows the donors' answers.
  */
 import { prefixOf, sizeOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
@@ -41,18 +41,24 @@ type Refusal = Extract<Message, { type: 'refusal' }>;
 const maxAskedInStock = 3;
 
 /**
- * The same in a large cluster where a block is needed: each must be connected to first, and those that were asked name others that
- * own more. The next round asks others.
+ * The limit on donors that a round dials in a large cluster when a block is needed. Each costs a connection, and their
+ * refusals point to larger owners. The next round asks others.
  */
 const maxAskedInCrowd = 32;
 
-/** So many are asked first that have plenty and must be connected to: they may be off, and somebody waits. */
+/**
+ * Unconnected donors with plenty of space are preferred only for this many first requests of a round: they may be off,
+ * and a container is waiting.
+ */
 const maxFarFirst = 2;
 
-/** So many grants one after the other may not help somebody who waits; then there are pauses. */
+/**
+ * How many consecutive grants may arrive for a waiting ADD whose network excludes addresses before request rounds back
+ * off.
+ */
 const mostInVain = 16;
 
-/** The demand of a pool: one that was added later has none until it is asked for. */
+/** The request state of a pool. It is created on first use, because pools can be added later. */
 function demandOf(state: NodeState, pool: string): Demand {
   const { demands } = sliceOf(state, 'exchange');
   const demand = demands.get(pool) ?? newDemand();
@@ -60,11 +66,14 @@ function demandOf(state: NodeState, pool: string): Demand {
   return demand;
 }
 
-/** Why somebody asks for space. */
+/** Why this node requests space. */
 interface Need {
-  /** No block is left to open here. Such a round takes the place of one, or of a pause, that was only for the reserve. */
+  /**
+   * No block is left to open here. Such a round replaces a round, or ends a pause, that only served to refill the
+   * reserve.
+   */
   readonly needed: boolean;
-  /** Not every block would help. */
+  /** The waiting ADD excludes addresses, so not every block would help. */
   readonly isChoosy: boolean;
 }
 
@@ -75,7 +84,7 @@ export function askForSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need):
   const demand = demandOf(state, pool.name);
   if (demand.round !== undefined && (demand.round.needed || !needed)) return;
   if (env.nowMs < demand.pausedUntilMs && (demand.pausesAll || !needed)) return;
-  // A wish may be older than an address that was freed here.
+  // A plugin's request for a block may be stale: an address may have been released here since.
   const isWaiting = state.wanted.has(pool.name) && freeCommitted(state, pool) === 0;
   const isHungry =
     needed && (isWaiting || isLeftOut(turn, pool, demand.pauseMs)) && foundNothing(demand);
@@ -96,9 +105,9 @@ export function askForSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need):
 }
 
 /**
- * The fair share: the usable blocks by the number of members that there are now, a block at least. Who has next to nothing asks for as much as
- * who has plenty: were it little at a time, all would have crumbs in the end, and each of these takes a record whenever its owner changes.
- * A node asks for more if the ADDs that wait need more.
+ * The prefix length to request: the fair share, which is the usable blocks divided by the member count, and at least
+ * one block. It does not depend on what the node owns. Smaller requests would fragment the pool, and each fragment
+ * costs one record per transfer. A node requests more if its waiting ADDs need more.
  */
 function wantedLength(turn: Turn, pool: Pool): number {
   const { zones } = turn.env.replica;
@@ -125,7 +134,7 @@ function askNext(turn: Turn, pool: Pool, demand: Demand, round: Round): void {
   send(turn, donor, { type: 'request', pool: pool.name, length, needed, inCounter, ...floor });
 }
 
-/** Each pause after a round is twice as long as the one before. */
+/** Ends a round and backs off. Each pause is twice the previous one, up to a limit. */
 function pause({ state, env }: Turn, demand: Demand, round: Round): void {
   const { roundPauseMs, roundPauseMaxMs } = state.tuning;
   demand.round = undefined;
@@ -134,7 +143,10 @@ function pause({ state, env }: Turn, demand: Demand, round: Round): void {
   demand.pausesAll = round.needed;
 }
 
-/** Asks members of the pool's zones, and other owners. Without any, one other member's refusal tells the node that no reserve is left. */
+/**
+ * Picks a donor among the members of the pool's zones and its other owners. If there is none, picks any one member,
+ * whose refusal tells this node that no reserve is left.
+ */
 function pickInZone(turn: Turn, pool: Pool, round: Round): MemberId | undefined {
   if (isOutsideZone(turn.state, pool.name)) return undefined;
   const { view, members } = turn.env.replica;
@@ -163,7 +175,7 @@ function pickDonor(
   if (!isLargeCluster(state) || !round.needed || round.tried.size >= maxAskedInCrowd) {
     return drawByShare(turn, pool, state.peers.keys(), near);
   }
-  // In a large cluster those who have much may not be among the few that are connected.
+  // In a large cluster, the biggest owners may not be among the few connected peers.
   const { registers } = env.replica;
   const all = ownersOf(turn, pool.name);
   const far = (member: MemberId): boolean =>
@@ -181,7 +193,7 @@ function pickDonor(
   );
 }
 
-/** One of these by chance: rather one that owns much, as the view has it. */
+/** Picks one of the eligible members at random, weighted by its share of the pool in the view. */
 function drawByShare(
   { env }: Turn,
   pool: Pool,
@@ -213,7 +225,7 @@ export function onRefusal(turn: Turn, from: MemberId, message: Refusal): void {
   const pool = state.pools.get(message.pool);
   const demand = pool && demandOf(state, pool.name);
   if (message.reason === 'rolled-back' && !answerDoubt(turn, from, message)) return;
-  // What was asked for beside the round says nothing of what else there is.
+  // The refusal of a specific block is not part of the round, and says nothing about the donor's other space.
   if (message.block !== undefined) return;
   if (demand?.round === undefined || demand.round.asked !== from) return;
   learn(demand, from, message);
@@ -228,8 +240,9 @@ function learn(demand: Demand, from: MemberId, { hint, message, reason }: Refusa
 }
 
 /**
- * A grant in this pool was accepted: the round is over. Where somebody waits for addresses that only some blocks have, and none of many
- * that came helped, it is as if there had been none: others miss those blocks, and take them back, a record each time.
+ * Ends the round, because a grant in this pool was accepted. If many consecutive grants have not helped an ADD that
+ * excludes addresses, backs off as after a failure: other members need those blocks and request them back, at one
+ * record per transfer.
  */
 export function roundSucceeded(turn: Turn, pool: string): void {
   const demand = demandOf(turn.state, pool);
@@ -254,15 +267,15 @@ export function roundsDue(turn: Turn): void {
   }
 }
 
-/** Enough is at hand: why donors gave nothing the last time is not shown any more. */
+/** Clears the donors' last refusals from `status`, once this node has enough space. */
 export function forgetAnswers({ state }: Turn, pool: string): void {
   const demand = demandOf(state, pool);
   if (demand.round === undefined) demand.answers = new Map();
 }
 
 /**
- * Something has changed that may help a round, a new connection say: the next one need not wait. Default: in every
- * pool.
+ * Lets the next round start at once, after a change that may help, such as a new connection. Without `pool`, applies to
+ * all pools.
  */
 export function endPause({ state, env }: Turn, pool?: string): void {
   for (const [name, demand] of sliceOf(state, 'exchange').demands) {
@@ -286,14 +299,14 @@ export function donorGone({ state, env }: Turn, member: MemberId): void {
   }
 }
 
-// What this node answers a donor that doubts its disk.
+// How this node answers a donor that suspects it of a rollback.
 
 /**
- * A donor says that the two count different grants. This node's answer decides who is right. Example: the donor says
- * that 7 grants were acknowledged. If this node knows of 7, the donor answered an old request. If it knows of
- * only 5, it reports that, which proves to the donor that this node's disk was rolled back.
+ * Handles a donor's claim that the two nodes' grant counters disagree. Example: the donor says that 7 grants were
+ * acknowledged. If this node knows of 7, the donor answered an old request. If it knows of only 5, it reports that,
+ * which proves to the donor that this node's disk was rolled back.
  *
- * False while the donor is not known to be right: nothing else is asked for until then.
+ * Returns false while the donor is not known to be right. The refusal then does not advance the round.
  */
 function answerDoubt(turn: Turn, from: MemberId, message: Refusal): boolean {
   const { acknowledged, pool } = message;
@@ -311,8 +324,8 @@ function answerDoubt(turn: Turn, from: MemberId, message: Refusal): boolean {
 }
 
 /**
- * Asks this node's guardians what is true, once for each doubt of a donor. True once they have said it. Others may have
- * finished a write of this node while it was cut off: the donor heard of that, and this node did not.
+ * Rereads this node's register, once for each claim of a donor, and returns true when the read has finished. Other
+ * members may have completed one of this node's writes while it was cut off, so the donor may know more than it does.
  */
 function readAgain(turn: Turn, from: MemberId, isNoMore: boolean): boolean {
   const { proposing, isRead } = turn.state.register;

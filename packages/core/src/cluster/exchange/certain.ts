@@ -1,4 +1,7 @@
-/** A certain block, for a container that wants an address of it: asked for beside the rounds, and given if nobody uses it. */
+/**
+ * Requests for one specific block, for a container that needs an address in it. They bypass the request rounds, and the
+ * owner grants the block if it is unused.
+ */
 import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
@@ -57,7 +60,10 @@ export function askForThis(
   });
 }
 
-/** Why this very block is not given, if anything speaks against it. An open one that nobody uses is closed, and given when it is asked for again. */
+/**
+ * Why this node cannot grant this block now, or undefined if it can. Starts closing an unused open block, so that a
+ * repeated request succeeds.
+ */
 export function whyNotThis(
   turn: Turn,
   pool: Pool,
@@ -83,7 +89,7 @@ export function whyNotThis(
   return whyNoFragment(turn, pool);
 }
 
-/** True for a kept address that a container on another node than the requester's is about to get. */
+/** True for a sticky address that is about to go to a container on a node other than the requester. */
 export function isContended({ state }: Turn, from: MemberId, pool: string, block: Cidr): boolean {
   if (isAwaitedHere(state, pool, block)) return true;
   const { to = from } = state.promised.get(blockKey(pool, block)) ?? {};
@@ -141,12 +147,16 @@ function judgeOpen(turn: Turn, { name }: Pool, prefix: Cidr, seen?: BlockStock):
   const isClosing = block?.phase === 'withdrawing';
   const closes = isClosing || isClosable(turn, name, prefix);
   if (cooldownMs === 0) return closes ? { closes } : { why: moving };
-  // The owner can use the block again during its cooldown, unless automatic allocations would then keep it in use without end.
+  // A block in cooldown stays open for its owner, unless it has several addresses: automatic allocations could then
+  // keep it in use forever.
   const why = grantRefusal('no-reserve', 'cooldown', { seconds: Math.ceil(cooldownMs / 1000) });
   return { why, closes: isClosing || (closes && (block?.usable ?? 0) > 1) };
 }
 
-/** What is left around a block are pieces, and each of these is counted in a census. */
+/**
+ * Refuses if the estate is too fragmented. Granting one block splits the prefix around it, and a census reply must list
+ * every fragment.
+ */
 function whyNoFragment({ state }: Turn, pool: Pool): Diagnostic<'no-reserve'> | undefined {
   const estate = estateOf(state);
   const depth = pool.blockLength - prefixOf(pool.prefix).length;

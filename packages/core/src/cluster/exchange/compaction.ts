@@ -21,7 +21,7 @@ const mostCoalesced = 16;
 /** Holdings with nothing to coalesce. They are immutable, and seldom change between heartbeats. */
 const compact = new WeakSet<Estate['holdings']>();
 
-/** Queues the records that are due. */
+/** Queues `coalesce` records for adjacent holdings. */
 export function coalesceDue(turn: Turn): void {
   const { state, env } = turn;
   const estate = estateOf(state);
@@ -39,7 +39,10 @@ export function coalesceDue(turn: Turn): void {
   }
 }
 
-/** Checked again when the write is proposed, because the register may have moved in between. */
+/**
+ * True if this node may write a `coalesce` now. Checked again when the write is proposed, because the guardians may
+ * have changed in between.
+ */
 export function mayCoalesce({ state, env }: Turn): boolean {
   if (!state.booted || state.quarantined || state.isLeaving) return false;
   // A restored disk would forget the record, and the node's next grant would contradict it.
@@ -48,7 +51,10 @@ export function mayCoalesce({ state, env }: Turn): boolean {
   return guardians.every(({ member }) => (env.replica.levels?.of(member) ?? 0) >= coalesceLevel);
 }
 
-/** True if the view has this very record there, undisputed. Otherwise its defect would spread to the neighboring holdings. */
+/**
+ * True if the view shows the holding's own record, undisputed. Coalescing any other holding would spread its defect to
+ * its neighbors.
+ */
 function isShown({ env }: Turn, { pool, prefix, record }: Holding): boolean {
   const shown = env.replica.view.lookup(pool, prefix);
   return shown?.record === record && !shown.disputed;
@@ -58,7 +64,7 @@ function isShown({ env }: Turn, { pool, prefix, record }: Holding): boolean {
 // when that member is gone. One of grants from it stays until a checkpoint has retired the member, because until then a grant may
 // still be in flight.
 
-/** So many are forgotten together: each time costs a write of the register. */
+/** Counters are dropped in batches of this size, because each batch costs a register write. */
 const mostPruned = 64;
 
 /**
@@ -83,7 +89,8 @@ function pruneDonors(turn: Turn): void {
     .filter((member) => isRetired(env.replica, member))
     .map((member) => ({ member, last: lastGeneration(estate, member) }))
     .sort((one, other) => one.last - other.last);
-  // A donor that lies may have claimed any generation, and a floor in the future would shut out all new donors.
+  // Cap the floor at the current generation: a Byzantine donor may have claimed any, and a floor in the future would
+  // lock out all new donors.
   const floor = Math.min(retired.at(-retiredKept)?.last ?? 0, checkpoint.generation);
   for (const { member } of retired.filter(({ last }) => last < floor).slice(0, mostPruned)) {
     intend(turn, { kind: 'change', change: { kind: 'dropCounter', member } });
@@ -101,7 +108,7 @@ function pruneRecipients(turn: Turn): void {
   }
 }
 
-/** True for a member that will never ask again, and has had or given back all that it was given. */
+/** True for a member that has departed for certain, and to which no grant is outstanding. */
 function isSettled({ state, env }: Turn, member: MemberId): boolean {
   const { registers } = env.replica;
   if (!registers.isGone(member) || registers.isOverridden(member)) return false;

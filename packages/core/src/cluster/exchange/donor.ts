@@ -1,20 +1,22 @@
 /**
- * The giving side: a member asks for space. Numbered cases, in the order in which they are tried:
+ * The donor's side of a request for space. The cases, in the order in which they are tried:
  *
- *  1. The pool is not known, this node cannot write now or is behind the asker's floor, or the asker is gone or has not confirmed a
- *     migration fence: refused.
- *  2. The asker says that it took more than this node knows of giving. It may be the heir of reserve that was taken
- *     over while this node was silent: the register is read again, and the asker asks again.
- *  3. The asker has forgotten grants, or claims too many: refused, since one of the two disks went back in time.
- *  4. A grant to it is on its way: that is sent again. There is one at a time for each asker and pool.
- *  5. The asker has its quota, this node has dealt with too many members or signed too much, or too many requests came:
- *     refused.
- *  6. It asks for a certain block: that is given if it is in reserve here. For a waiting container an idle open block is closed first.
- *  7. A grant is queued. It is sent once it is stored. Where nothing is left for somebody whose container waits, an empty block is
- *     closed for it: see `scarce.ts`.
+ * 1. The pool is unknown, this node cannot write now or is behind the requester's floor, or the requester has departed
+ *   or has not confirmed a migration fence: refused.
+ * 2. The requester has accepted more grants than this node knows of. It may have reclaimed this node's reserve while
+ *   this node was silent: this node rereads its register, and the requester retries.
+ * 3. The requester has forgotten grants, or claims too many: refused, since one of the two disks was rolled back.
+ * 4. A grant to the requester is outstanding: it is sent again. There is one at a time per requester and pool.
+ * 5. The requester has reached its quota or rate limit, or this node has traded with too many members or published too
+ *   much: refused.
+ * 6. It requests a specific block: granted if it is in reserve here. For a waiting container, an idle open block is
+ *   closed first.
+ * 7. A grant is queued, and sent once it is stored. If no reserve is left for a waiting container, an empty block is
+ *   closed for it: see `scarce.ts`.
  *
- * Every answer says what is left here and who may have more. A member that only fills up its reserve gets what this node
- * has beyond its own. Otherwise the last free blocks of a pool would go round among members for ever, a record each time.
+ * Every refusal says how much is left here and who may have more. A member that only refills its reserve gets what
+ * exceeds this node's own reserve. Otherwise a pool's last free blocks would circulate forever, at one record per
+ * transfer.
  */
 
 import { bitsOf, prefixOf } from '../../address/index.ts';
@@ -51,7 +53,7 @@ import { isHungry, isScarce, makeRoom, noteScarce } from './scarce.ts';
 type Request = Extract<Message, { type: 'request' }>;
 type Why = Diagnostic<RefusalReason>;
 
-/** Answers a request with nothing. */
+/** Sends a refusal, with a hint about where free space is. */
 export function refuseRequest(
   turn: Turn,
   to: MemberId,
@@ -65,7 +67,7 @@ export function refuseRequest(
   send(turn, to, acknowledged === undefined ? refusal : { ...refusal, acknowledged });
 }
 
-/** A grant was queued, and nothing was left to give when its turn came. */
+/** Refuses a queued grant for which no space was left by the time of the write. */
 export function refuseGrant(
   turn: Turn,
   { to, pool, prefix: block }: Extract<Intent, { kind: 'grant' }>,
@@ -97,14 +99,15 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, seen?: B
   }
   const problem = checkCounters(turn, from, message);
   if (problem !== undefined) return refuse(problem.why, problem.acknowledged);
-  // What is on its way to it may be of no use to a container that wants a certain address.
+  // A request for a specific block skips case 4, because the outstanding grant may not contain the address.
   if (message.block === undefined && isOutstanding(state, from, pool.name)) {
     return resendTo(turn, from, message.inCounter);
   }
   if (!mayTrade(estateOf(state), from)) {
     return refuse(grantRefusal('quota', 'partners', { limit: mostTraded }));
   }
-  // What others have it sign counts as its own, and whoever has signed too much is not heard any more.
+  // Grants count against the donor's publishing limit, beyond which members reject its entries. Requesters must not be
+  // able to use it up.
   if (isHalfFull(turn.env.replica.published(state.member))) {
     return refuse(grantRefusal('quota', 'published', {}));
   }
@@ -115,7 +118,10 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, seen?: B
   if (why !== undefined) refuse(why);
 }
 
-/** Case 6 for a requested address. The requester repeats its request while the container waits. */
+/**
+ * Grants the block of a requested address (case 6), or returns why not. The requester repeats its request while the
+ * container waits.
+ */
 function grantRequested(
   turn: Turn,
   to: MemberId,
@@ -142,7 +148,7 @@ function grantRequested(
   return why;
 }
 
-/** The limits of a grant also apply to a block that this node reclaims for `to`, which may be itself. */
+/** Why this node, as a guardian, may not reclaim a block for `to`, which may be itself. The limits of a grant apply. */
 export function whyNoHandOut(turn: Turn, to: MemberId, pool: Pool, block: Cidr): Why | undefined {
   const { state, env } = turn;
   const unready = whyNotReady(turn, to, pool.name);
@@ -154,7 +160,7 @@ export function whyNoHandOut(turn: Turn, to: MemberId, pool: Pool, block: Cidr):
   return isPaced ? undefined : grantRefusal('too-fast', 'rate-limit', {});
 }
 
-/** Cases 6 and 7 for space that any container may use. */
+/** Grants space that any container may use, subject to the quota and the rate limit (cases 5 to 7). */
 function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): void {
   const refuse = (why: Why): void => refuseRequest(turn, from, message, why);
   const { block } = message;
@@ -214,7 +220,10 @@ export function keepPromise(turn: Turn, { pool, prefix }: Piece, isReleased: boo
   intend(turn, { kind: 'grant', to, pool, length: prefixOf(prefix).length, minLeft: 0, prefix });
 }
 
-/** Blocks of reserve that stay here: all of them while others wait for a single address, and this one does not. */
+/**
+ * How many reserve blocks the donor keeps. A starved requester may take them all; while the pool is scarce, no other
+ * requester gets any.
+ */
 function keptBack({ state, env }: Turn, pool: Pool, { length, needed }: Request): number {
   if (isHungry(pool, length)) return 0;
   if (isScarce(state, pool.name, env.nowMs)) return Number.MAX_SAFE_INTEGER;
@@ -222,13 +231,13 @@ function keptBack({ state, env }: Turn, pool: Pool, { length, needed }: Request)
 }
 
 /**
- * Case 3: what is wrong with the asker's counter of grants from here, if anything. Example: this node gave 7 grants,
- * and 5 are acknowledged.
+ * Case 3: checks the requester's count of grants accepted from this node. Example: this node made 7 grants, and 5 are
+ * acknowledged.
  *
- *  - It says 9: one of the two disks went back in time, and nobody can tell which.
- *  - It says 3: an old request, or its disk went back. It is told that it acknowledged 5; only when it denies that is
- *    it proven.
- *  - It says 6: the acknowledgement of the sixth was lost, and this request is as good as that.
+ * - It says 9: one of the two disks was rolled back, and neither node can tell which.
+ * - It says 3: the request is old, or its disk was rolled back. It is told that it acknowledged 5, and only its denial
+ *   proves the rollback.
+ * - It says 6: the acknowledgement of the sixth was lost, and this request replaces it.
  */
 function checkCounters(
   turn: Turn,
@@ -255,15 +264,24 @@ function checkCounters(
   return undefined;
 }
 
-/** After so many grants to one member the next ones take longer: four times as long at twice the number. */
+/** After this many grants to one member, its rate limit falls quadratically: to a quarter at twice the number. */
 const mostAtFullPace = 1_000;
 
-/** What a block for a waiting container costs in tokens. With single-address blocks, each container may need a grant. */
+/**
+ * The rate-limit cost of a block for a waiting container, in tokens. It is low because with single-address blocks each
+ * container may need a grant.
+ */
 const waitingCost = 1 / 4;
-/** The same for an address that follows its name. The default burst then covers a drained node of 120 dual-stack pods. */
+/**
+ * The rate-limit cost of a sticky address that moves with its name. The default burst then covers a drained node of 120
+ * dual-stack pods.
+ */
 const keptCost = 1 / 12;
 
-/** At least the number of grants to a member that count against the publishing limit. A checkpoint takes the earlier ones out. */
+/**
+ * An upper bound on the grants to a member that count against the publishing limit. Those before the last checkpoint do
+ * not count.
+ */
 function grantsInLog({ state, env }: Turn, to: MemberId): number {
   const given = estateOf(state).out[to] ?? 0;
   if (env.replica.checkpoint === undefined) return given;
@@ -271,8 +289,10 @@ function grantsInLog({ state, env }: Turn, to: MemberId): number {
 }
 
 /**
- * Each grant is an entry that this node signs, and 262,144 are all that it may publish between checkpoints: at 120 a minute one member
- * would use them up in a day and a half. This way it gets some 8,000 in a day, and 57,000 in a year, or 2.3 times as many at `keptCost`.
+ * Takes `cost` from the requester's token bucket; false if it has too little. The refill slows as its grants add up.
+ * Each grant is one of the 262,144 entries that this node may publish between checkpoints, and at a constant 120 a
+ * minute one member would use them up in a day and a half. This way it gets about 8,000 in a day and 57,000 in a year,
+ * or 2.3 times as many at `keptCost`.
  */
 function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
   const { env } = turn;
@@ -288,9 +308,9 @@ function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
   return true;
 }
 
-// What every answer of a donor says beside the answer: what is left here, and who may have more.
+// The hint in every refusal: how much reserve is left here, and which members may have more.
 
-/** Members that an answer names. */
+/** How many members a hint names at most. */
 const maxHinted = 3;
 
 /** What is left here, and up to three members that own more, as the view has it. */
@@ -309,7 +329,10 @@ function hintFor(turn: Turn, pool: string, asker: MemberId): FreeHint {
   return { left, better };
 }
 
-/** Members by share, the largest first. The view makes new shares when something changes. */
+/**
+ * Caches the members sorted by share, the largest first. The view creates a new map of shares whenever ownership
+ * changes.
+ */
 const orders = new WeakMap<
   ReadonlyMap<MemberId, bigint>,
   readonly (readonly [MemberId, bigint])[]
@@ -328,7 +351,7 @@ function isLarger(one: readonly [MemberId, bigint], other: readonly [MemberId, b
   return one[1] > other[1] || (one[1] === other[1] && one[0] < other[0]);
 }
 
-// How much of a pool one member may own: a stolen one that asks for ever leaves something for the others.
+// The quota limits how much of a pool one member may own, so that a compromised member cannot request all of it.
 
 /** One node can run containers on all addresses of a pool up to this size. */
 const oneNodePool = 1024;
@@ -350,9 +373,9 @@ function mayHaveRequested(turn: Turn, member: MemberId, pool: Pool, block: Cidr)
 }
 
 /**
- * The prefix length of the largest piece, at most as large as was asked for, with which `member` stays within its share;
- * undefined where it has that share. Who lacks less than a block of it gets a block. As this node's view has it, and
- * counting usable blocks only. `isWaiting`: a container waits, which the default quota does not prevent in a pool that one node could fill.
+ * The prefix length of the largest grant, up to the requested size, that keeps `member` within its quota. Undefined if
+ * it has reached the quota; less than a block is rounded up to one. Goes by this node's view, and counts only usable
+ * blocks. `isWaiting`: a container waits, so the default quota is waived in a pool that one node could fill.
  */
 export function withinQuota(
   { state, env }: Turn,

@@ -21,7 +21,10 @@ export function ownStamp({ state, env }: Turn): Stamped {
   return stamp(Math.max(env.replica.checkpoint?.generation ?? 0, estateOf(state).floor ?? 0));
 }
 
-/** The field of a request that keeps a donor which is behind from writing a grant that this node could never accept. */
+/**
+ * The `floor` field of a request. It keeps a donor with an old checkpoint from writing a grant that this node could
+ * never accept.
+ */
 export function floorField(state: NodeState, donor: MemberId): { readonly floor?: number } {
   const floor = floorFor(estateOf(state), donor);
   return floor === 0 ? {} : { floor };
@@ -35,7 +38,7 @@ export function refuseTooOld(turn: Turn, donor: MemberId, grant: Omit<OutboxEntr
   return true;
 }
 
-/** Ends those alarms once a census has taken the donor's space. */
+/** Clears each `grant-too-old` alarm once its donor is force-forgotten or retired. */
 export function lowerTooOld(turn: Turn): void {
   const { replica } = turn.env;
   for (const { cause, args } of turn.state.alarms.values()) {

@@ -1,5 +1,5 @@
 /**
- * Owns: space that is given, asked for and taken.
+ * Owns: requesting, granting and accepting space.
  * May call: blocks, guarding, members, register, replication, writes.
  * Tells by: nothing.
  * Never: open a block.

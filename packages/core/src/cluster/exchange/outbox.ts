@@ -1,4 +1,7 @@
-/** What this node gave and others have not acknowledged: sent once it is stored, and again until it is. */
+/**
+ * The outbox holds this node's unacknowledged grants. Each is sent once it is stored, and resent until the recipient
+ * acknowledges it.
+ */
 
 import type { MemberId } from '../../crypto/types.ts';
 import { type Change, type OutboxEntry, stamp } from '../../estate/index.ts';
@@ -19,7 +22,7 @@ import { partnerOf } from './partners.ts';
 
 type Ack = Extract<Message, { type: 'ack' }>;
 
-/** A grant is stored in this node's register: only now the asker may learn of it. */
+/** Sends a grant. The recipient must not learn of it before it is stored in this node's register. */
 export function sendGrant(turn: Turn, _: Durable, grant: Extract<Change, { kind: 'grant' }>): void {
   beginPauses(turn, grant.to);
   send(turn, grant.to, grantMessage(turn, grant));
@@ -38,8 +41,8 @@ function grantMessage({ state }: Turn, entry: OutboxEntry): Message {
 }
 
 /**
- * Sends again what a member has not acknowledged. What it took over it must fetch from the guardians: only they have
- * the votes that prove it.
+ * Resends a member's unacknowledged grants above the counter `after`. For a reclaim it sends `collect` instead: the
+ * member must fetch that from the guardians, who alone have the votes that prove it.
  */
 export function resendTo(turn: Turn, to: MemberId, after: number): void {
   let isSent = false;
@@ -75,7 +78,8 @@ export function onAck(turn: Turn, from: MemberId, message: Ack): void {
     .filter((record) => !isPublished(turn, record));
   const whole = unknown.filter((record) => isWhole(record) && isSigned(turn, record));
   if (whole.length > 0) intend(turn, { kind: 'publish', entries: whole });
-  // Of what it took over only the taker has the votes: it publishes that itself, and strikes the entry at the guardians.
+  // Only the recipient of a reclaim has the votes that prove it. It publishes the record itself, and has the guardians
+  // remove the outbox entry.
   if (!unknown.every(isWhole)) send(turn, from, { type: 'collect', owner: state.member });
   const { counter } = message;
   if (isAcknowledging(state, from, counter)) return;
@@ -83,20 +87,20 @@ export function onAck(turn: Turn, from: MemberId, message: Ack): void {
   intend(turn, { kind: 'change', change });
 }
 
-/** A member is connected again: what it has not acknowledged is sent at once, and the pauses begin anew. */
+/** A member has reconnected: resends its unacknowledged grants at once, and resets the backoff. */
 export function resendNow(turn: Turn, to: MemberId): void {
   resendTo(turn, to, 0);
   beginPauses(turn, to);
 }
 
-/** A member takes what it is sent, as far as one knows: what it does not acknowledge is sent again soon. */
+/** Resets the resend backoff for a member that appears responsive. */
 function beginPauses(turn: Turn, to: MemberId): void {
   const partner = partnerOf(turn, to);
   partner.resendPauseMs = turn.state.tuning.resendMs;
   partner.resendAtMs = turn.env.nowMs + partner.resendPauseMs;
 }
 
-/** True for a member that is connected, or that a message connects. */
+/** True if a message can reach the member: it is connected or, in a large cluster, is dialled on demand. */
 export function mayResend(state: NodeState, to: MemberId): boolean {
   return isLargeCluster(state) || state.peers.get(to)?.connected === true;
 }

@@ -1,11 +1,11 @@
-/** What this node remembers of members that it gives space to, or gets some from. */
+/** Per-member state for the members that this node grants space to or accepts space from. */
 
 import type { MemberId } from '../../crypto/types.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { meet } from '../members/index.ts';
 import { estateOf, type Partner, sliceOf, type Turn } from '../state/index.ts';
 
-/** The partner of this name; a new one has all its tokens. */
+/** The state for a member, created on first use with a full token bucket. */
 export function partnerOf(turn: Turn, member: MemberId): Partner {
   const { state, env } = turn;
   const { partners } = sliceOf(state, 'exchange');

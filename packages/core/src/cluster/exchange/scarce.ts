@@ -1,12 +1,13 @@
 /**
- * Space is scarce in a pool while a container waits somewhere, or a node has no block at all, and a whole round of requests found no reserve. What is free then lies
- * in open blocks of nodes that do not need it. Until it is over
+ * A pool is scarce while a node is starved: a container waits there, or the node has no block at all, and a whole round
+ * of requests found no reserve. The free addresses are then in open blocks of nodes that do not need them. While this
+ * lasts:
  *
- * - who is asked closes an open block that is empty, before its time, and gives it once its addresses have rested;
- * - nobody opens, takes or gives blocks to have some at hand: each goes to a container that waits.
+ * - a donor closes an empty open block early, and grants it after its addresses' cooldown;
+ * - no node opens, requests or grants spare blocks: each goes to a waiting container.
  *
- * Example: three nodes, 128 addresses, 120 containers. Each node would keep 16 addresses free, so the 8 that are left belong to whom
- * they were given last, and a container on another node waits for ever.
+ * Example: three nodes, 128 addresses, 120 containers. Without this, each node tries to keep 16 addresses free, so the
+ * last 8 stay with the node that has them, and a container on another node waits forever.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
@@ -14,38 +15,42 @@ import { hasOpen, shutEmptiest } from '../blocks/index.ts';
 import { type Demand, type NodeState, type ReadOnly, sliceOf, type Turn } from '../state/index.ts';
 
 /**
- * Asked for in place of a block's length: a container waits for one address, and the round before found none. A member that knows
- * nothing of this meaning gives what it gives to everybody. In a pool whose blocks are single IPv6 addresses it means nothing more.
+ * The prefix length that a starved node requests, to signal that a container waits and the previous round found
+ * nothing. A donor that does not know this signal makes an ordinary grant. In a pool of single-address IPv6 blocks it
+ * has no special meaning.
  */
 export const oneAddress = 128;
 
-/** A block was opened for a container whose runtime may try again only after so long. */
+/**
+ * How long an empty block is protected from being closed early: the runtime of the container that it was opened for may
+ * take this long to retry.
+ */
 export const graceMs = 30_000;
 
-/** True for a request of somebody whose container waits while nobody has any reserve. */
+/** True if the requested length signals a starved node; see `oneAddress`. */
 export function isHungry(pool: Pool, length: number): boolean {
   return length > pool.blockLength;
 }
 
-/** The last round was for a block that was needed, and somebody in it had nothing to give. */
+/** True if the last round urgently needed a block, and at least one donor answered that it has no reserve. */
 export function foundNothing({ pausesAll, answers }: ReadOnly<Demand>): boolean {
   return pausesAll && [...answers.values()].some(({ isDry }) => isDry);
 }
 
 /**
- * True for a node that has got no block for some rounds. Example: the first node of a cluster opened all of a small pool. The others could
- * start no container while their agents are down.
+ * True if this node still has no open block after several rounds. Example: the first node of a cluster opened all of a
+ * small pool. The others need a block too, or they could start no container while their agents are down.
  */
 export function isLeftOut({ state }: Turn, pool: Pool, pauseMs: number): boolean {
   return pauseMs >= state.tuning.roundPauseMaxMs / 8 && !hasOpen(state, pool);
 }
 
-/** True until nobody has asked so for twice the longest pause between two rounds. */
+/** True if a starved node has requested space in the pool within twice the longest pause between rounds. */
 export function isScarce(state: NodeState, pool: string, nowMs: number): boolean {
   return nowMs < (state.scarceUntilMs.get(pool) ?? Number.NEGATIVE_INFINITY);
 }
 
-/** Somebody is hungry: here, or at whoever asks. */
+/** Marks the pool as scarce, because this node or a requester is starved. */
 export function noteScarce({ state, env }: Turn, pool: string): void {
   const untilMs = env.nowMs + 2 * state.tuning.roundPauseMaxMs;
   sliceOf(state, 'exchange').scarceUntilMs.set(pool, untilMs);

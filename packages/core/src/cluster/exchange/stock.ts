@@ -86,7 +86,7 @@ export function stockOf(
   };
 }
 
-/** A count as messages carry it. */
+/** Converts a count to a number for messages, capped at 2^53 - 1. */
 export function bounded(count: bigint): number {
   return Math.min(Number(count), Number.MAX_SAFE_INTEGER);
 }
@@ -145,7 +145,7 @@ function stockInBlocks(
   return { ...counts, cooldownMs, idle: idle.map(({ prefix }) => prefix) };
 }
 
-/** Under which heading the free addresses of a block count. */
+/** The category of `Stock` under which a block's free addresses count. */
 function placeOf(turn: Turn, block: Block, { used, cooldownMs }: BlockStock): Place {
   const { pool, prefix, phase } = block;
   if (phase === 'closed' || phase === 'lent' || isMarkedOffline(turn.state, pool, prefix))

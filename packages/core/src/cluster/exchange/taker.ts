@@ -1,15 +1,16 @@
 /**
- * Taking a grant. Numbered cases, in the order in which they are tried:
+ * The recipient's side of a grant. The cases, in the order in which they are tried:
  *
- *  1. It is not for this node, not by its sender, not of whole blocks of a known pool, or not well signed: ignored.
- *  2. Its counter is at or below the last accepted one: acknowledged again, if it is the grant that was accepted.
- *  3. Its counter is beyond the next one: the missing grants are asked for. A gap is never accepted.
- *  4. It is the next one, and the set shows that the sender owned the space: accepted by one write to the register.
- *     The next one after it need not wait for that: who leaves gives dozens at once, and they go into one write.
- *  5. It is the next one, but what it follows from has not arrived, this node has no guardians yet, or holds too many pieces:
- *     it waits here.
- *  6. It is the next one, but the sender did not own the space, or this record was accepted before: refused for good,
- *     with an alarm. So is one below the floor, which may have been accepted before.
+ * 1. It is not for this node, not by its sender, not of whole blocks of a known pool, or not validly signed: ignored.
+ * 2. Its counter is at or below the last accepted one: acknowledged again, if it is the grant that was accepted.
+ * 3. Its counter is beyond the next one: the missing grants are requested. A gap is never accepted.
+ * 4. It is the next one, and the replicated set shows that the sender owned the space: accepted by one write to the
+ *   register. The following grant need not wait for that write, so the dozens that a leaving member sends can share
+ *   one.
+ * 5. It is the next one, but its predecessor records have not arrived, or this node has no guardians yet or too many
+ *   holdings: it waits here.
+ * 6. It is the next one, but the sender did not own the space, or this record was accepted before: refused permanently,
+ *   with an alarm. So is one below the floor, which may have been accepted before.
  */
 
 import { covers, overlaps, prefixOf } from '../../address/index.ts';
@@ -31,7 +32,7 @@ import { partnerOf } from './partners.ts';
 
 type Grant = Extract<Message, { type: 'grant' }>;
 
-/** Grants of one sender that wait here: more are asked for again later. */
+/** How many grants of one sender may wait here. Further ones are requested again later. */
 const maxWaiting = 16;
 
 /** A grant arrived. */
@@ -44,12 +45,12 @@ export function onGrant(turn: Turn, from: MemberId, message: Grant): void {
   if (message.counter <= stored) acknowledgeAgain(turn, from, message, stored);
   else if (message.counter > last + 1) askForMissing(turn, from, last);
   else if (message.counter === last + 1) judge(turn, from, message);
-  // Else it is being written.
+  // Otherwise its acceptance is already being written.
 }
 
 /**
- * Case 3, at most once in a while. The answer brings the early grant again: while the missing one cannot be accepted,
- * the two nodes would send each other messages without end.
+ * Requests the missing grants (case 3), at most once per `resendMs`. The answer repeats the early grant too, so without
+ * the limit the two nodes would exchange messages endlessly while the missing one cannot be accepted.
  */
 function askForMissing(turn: Turn, from: MemberId, after: number): void {
   const { state, env } = turn;
@@ -65,8 +66,8 @@ function isForUs(turn: Turn, from: MemberId, { record }: Grant): boolean {
 }
 
 /**
- * True for a well signed record of whole blocks for this node. Nothing else may become a holding, wherever it was read: this
- * node could not publish it, or its estate would be wrong, and it would have to stop.
+ * True for a validly signed record that assigns whole blocks to this node. Nothing else may become a holding, whatever
+ * its source: this node could not publish it, or would violate its estate's invariants and have to stop.
  */
 export function isTakeable({ state, env }: Turn, record: SignedRecord): boolean {
   const { body } = record;
@@ -77,7 +78,10 @@ export function isTakeable({ state, env }: Turn, record: SignedRecord): boolean 
   return isSigned({ state, env }, record);
 }
 
-/** Case 2. Another grant under an old counter means that the sender's disk went back in time, and it counts anew. */
+/**
+ * Acknowledges a repeated grant (case 2). A different grant under an old counter means that the sender's disk was
+ * rolled back.
+ */
 function acknowledgeAgain(turn: Turn, from: MemberId, { record }: Grant, accepted: number): void {
   const { view } = turn.env.replica;
   const known = isPublished(turn, record);
@@ -94,8 +98,8 @@ function acknowledgeAgain(turn: Turn, from: MemberId, { record }: Grant, accepte
 }
 
 /**
- * Else somebody who gives what it has in single blocks could fill this node's register, until its guardians take no more and no answer to a
- * census holds it.
+ * True if the estate is too fragmented to accept another grant. Without this cap, a peer that grants single blocks
+ * could grow the register beyond what guardians accept or one census reply can list.
  */
 function isFull(estate: Estate): boolean {
   const { length } = estate.holdings;
@@ -105,12 +109,12 @@ function isFull(estate: Estate): boolean {
   );
 }
 
-/** Cases 4 to 6. */
+/** Accepts, defers or refuses the grant with the next counter (cases 4 to 6). */
 function judge(turn: Turn, from: MemberId, message: Grant): void {
   const { state, env } = turn;
   const { record, counter } = message;
   if (!state.booted || state.quarantined) return;
-  // A node that leaves accepts grants until its register is sealed, and hands them on. Later ones their givers take back.
+  // A leaving node accepts grants until its register is sealed, and passes them on. Donors take back any later ones.
   if (estateOf(state).sealed) return;
   if (isFull(estateOf(state)) || !mayAccept(turn)) return letWait(turn, from, message);
   if (isPremature(turn, message)) return letWait(turn, from, message);
@@ -119,8 +123,8 @@ function judge(turn: Turn, from: MemberId, message: Grant): void {
     partner.waitingGrants.delete(counter);
     return;
   }
-  // A record that is in the set already was accepted here before, as nobody publishes a grant earlier. This is asked first, because
-  // the register knows before the view does whether the space has gone on since.
+  // A grant is published only after its acceptance, so a record that is already in the replicated set was accepted here
+  // before. Check that first: the view may not show yet that this node has since passed the space on.
   switch (isPublished(turn, record) ? 'void' : env.replica.view.assess(record)) {
     case 'active':
       partner.waitingGrants.delete(counter);
@@ -142,7 +146,8 @@ function judge(turn: Turn, from: MemberId, message: Grant): void {
       return letWait(turn, from, message);
     default:
       partner.waitingGrants.delete(counter);
-      // An operator gave the sender up while its grant waited here: others have all that it owned, and nobody lied.
+      // No alarm if the sender was force-forgotten while its grant waited here: its space went to others, and it broke
+      // no rule.
       if (env.replica.registers.isGone(from)) return;
       raise(
         turn,
@@ -157,10 +162,10 @@ function judge(turn: Turn, from: MemberId, message: Grant): void {
 }
 
 /**
- * Space comes back that this node once gave away. The member that had it from here accepted it, though it never said so:
- * nobody gives on what it does not own. Example: this node gave X to B, and B gave it to C and died before its
- * acknowledgement got here. Now C gives X to this node: the grant to B is over, and would wait in the outbox for a
- * dead member.
+ * Treats this node's earlier grants as acknowledged when their space comes back. Their recipient must have accepted
+ * them, because no member can pass on what it does not own. Example: this node granted X to B, which granted it to C
+ * and died before its acknowledgement arrived. Now C grants X to this node. The grant to B would otherwise stay in the
+ * outbox for a dead member.
  */
 export function dropPassedOn(turn: Turn, { body }: SignedRecord): void {
   const { state } = turn;
@@ -174,8 +179,9 @@ export function dropPassedOn(turn: Turn, { body }: SignedRecord): void {
 }
 
 /**
- * A grant is stored in this node's register: its sender may strike it from the outbox. It gets this node's entry of it
- * too, to publish it should this node die before it can. Of several the last is acknowledged, which covers the others.
+ * Acknowledges a grant that is stored in this node's register, so that the donor can remove it from its outbox. The
+ * message includes this node's entry for the record, which the donor spreads if this node dies first. Of several grants
+ * only the last is acknowledged, which covers the others.
  */
 export function acknowledge(
   turn: Turn,
@@ -189,14 +195,14 @@ export function acknowledge(
   send(turn, from, { ...ack, ...published, ...(turn.state.isLeaving && { isLeaving: true }) });
 }
 
-/** Case 5: keeps a grant until what it waits for is there. */
+/** Keeps a grant that cannot be accepted yet (case 5), for `retryWaiting`. */
 function letWait(turn: Turn, from: MemberId, message: Grant): void {
   const { waitingGrants } = partnerOf(turn, from);
   if (waitingGrants.size < maxWaiting) waitingGrants.set(message.counter, message);
   sliceOf(turn.state, 'exchange').waitingFrom.add(from);
 }
 
-/** Looks again at the grants that wait: records, members or guardians are new. */
+/** Retries the deferred grants, after new records, members or guardians. */
 export function retryWaiting(turn: Turn): void {
   const { state } = turn;
   for (const from of [...state.waitingFrom]) {

@@ -14,7 +14,10 @@ import type { Env, Input } from '../contract/index.ts';
 import { estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isEntryOnItsWay, isOnItsWay } from '../writes/index.ts';
 
-/** Takes the fences as the set has them, and confirms those that this node has not confirmed yet. Called in every step. */
+/**
+ * Applies the fences from the replicated set, and confirms those that this node has not confirmed yet. Called in every
+ * step.
+ */
 export function fencesDue(turn: Turn): void {
   const { state, env } = turn;
   const slice = sliceOf(state, 'fences');
@@ -38,7 +41,10 @@ export function onMigration(turn: Turn, input: Extract<Input, { type: 'migration
   if (next.ok) publish(turn, next.value);
 }
 
-/** True while a statement of this node is not stored yet. Each statement builds on the one before. */
+/**
+ * True while one of this node's migration statements is not stored yet. The next must wait, because it builds on that
+ * one.
+ */
 export function isStating(state: NodeState): boolean {
   return isEntryOnItsWay(state, isStatement);
 }
@@ -48,7 +54,10 @@ export function heldHere({ fences = noFences, member }: NodeState): number {
   return [...fences.values()].reduce((sum, { held }) => sum + (held.get(member)?.length ?? 0), 0);
 }
 
-/** Until it has booted, a node may be a clone or have an old disk. */
+/**
+ * True if this node may publish a migration statement. Until it has booted, it may be a clone or have a rolled-back
+ * disk.
+ */
 function mayState(state: NodeState): boolean {
   return state.booted && !state.isInDoubt && !isStating(state);
 }
@@ -81,7 +90,7 @@ export function positionOf(
   };
 }
 
-/** With those whose grants are still being written. */
+/** The members that this node has granted space to, including those whose grants are still being written. */
 function recipientsOf(state: NodeState): readonly string[] {
   const recipients = new Set(Object.keys(estateOf(state).out));
   isOnItsWay(state, (intent) => {

@@ -1,4 +1,4 @@
-/** What the holder and the target share. */
+/** Helpers for both sides of a handover: the holder, on which the VM runs, and the target, to which it migrates. */
 import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { handoverLevel } from '../../membership/levels.ts';

@@ -36,10 +36,10 @@ import {
 /** A target that has restarted or rebooted learns of a promise within this time. Milliseconds. */
 const remindMs = 5_000;
 
-/** Holdings are immutable, and every step asks. */
+/** Caches `promisedIn`, which every step calls. Holdings are immutable. */
 const known = new WeakMap<Estate['holdings'], readonly Holding[]>();
 
-/** The holdings with a promise. */
+/** The holdings that are promised to the target of a handover. */
 export function promisedIn({ holdings }: Estate): readonly Holding[] {
   const promised = known.get(holdings) ?? holdings.filter(({ promisedTo }) => promisedTo);
   known.set(holdings, promised);
@@ -55,7 +55,7 @@ function isGone({ state, env }: Turn, member: MemberId): boolean {
   return replica.registers.isGone(member) || isRetired(replica, member) || isGivenUp(state, member);
 }
 
-/** True while a promise of this block is being made, cancelled or kept. */
+/** True while a write that makes, cancels or fulfils the promise of this block is pending. */
 function isWriting(state: NodeState, at: Piece): boolean {
   const isGrant = (intent: Intent): boolean =>
     intent.kind === 'grant' && intent.prefix === at.prefix && intent.promisedTo !== undefined;
@@ -117,7 +117,10 @@ export function onRequest(turn: Turn, from: MemberId, message: HandoverMessage, 
   write(turn, message, { kind: 'promise', promisedTo });
 }
 
-/** The run directory has looked at a block. If the VM has it, the next request leads to the promise. */
+/**
+ * The run directory has checked whether the VM's pod has the address. If so, the target's next request leads to the
+ * promise.
+ */
 export function onLent(turn: Turn, input: Extract<Input, { type: 'lent' }>): void {
   const lending = handoversOf(turn.state).lendings.get(keyOf(input));
   if (lending === undefined) return;
@@ -130,7 +133,7 @@ export function onLent(turn: Turn, input: Extract<Input, { type: 'lent' }>): voi
   settle(turn, input);
 }
 
-/** The target has no pod with the address. */
+/** Cancels a promise, because the target reports that none of its pods has the address. */
 export function onReleased(turn: Turn, from: MemberId, message: HandoverMessage): void {
   const promisedTo = { member: from, id: message.id };
   const standing = holdingAt(estateOf(turn.state), message)?.promisedTo;
@@ -171,7 +174,7 @@ export function holderDue(turn: Turn): void {
     if (!promised.has(key)) settle(turn, standing);
   }
   for (const [key, { pool, prefix, use, promisedTo }] of promised) {
-    // An heir that is the target itself waits for the hold-down alone.
+    // If this node inherited a block that was promised to itself, it only waits for the hold-down to end.
     if (promisedTo === undefined || promisedTo.member === state.member) continue;
     const standing = promises.get(key) ?? { pool, prefix, promisedTo, remindAtMs: env.nowMs };
     promises.set(key, standing);
@@ -204,7 +207,10 @@ function advance(turn: Turn, standing: Standing): void {
   });
 }
 
-/** A promise to a forgotten node lasts as long as the hold-down of that node's own blocks would. */
+/**
+ * Reminds the target of a promise. If the target was forgotten, cancels the promise after the same hold-down as for
+ * that node's own blocks.
+ */
 function remind(turn: Turn, standing: Standing): void {
   const { state, env } = turn;
   const { promisedTo, goneSinceMs } = standing;

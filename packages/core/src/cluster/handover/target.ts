@@ -36,7 +36,7 @@ function newId({ env }: Turn): string {
   return half() + half();
 }
 
-/** The ADD of a launcher pod waits for this address. */
+/** The ADD of a migrating VM's new pod waits for this address: requests a handover from its owner. */
 export function onVmWaiting(turn: Turn, at: Piece, vm: string): void {
   const { state, env } = turn;
   const { requests, loans } = handoversOf(state);
@@ -56,7 +56,7 @@ export function onVmWaiting(turn: Turn, at: Piece, vm: string): void {
   else onRefused(turn, { ...at, id: request.id }, reason);
 }
 
-/** Plugins are told why. */
+/** Records why a handover was refused, and emits the event that passes the reason to plugins. */
 export function onRefused(
   turn: Turn,
   at: Piece & { readonly id: string },
@@ -68,7 +68,10 @@ export function onRefused(
   turn.effects.push({ type: 'event', event: { type: 'names' } });
 }
 
-/** The holder has a promise to this node. It answers a request, or is one that no pod here may need. */
+/**
+ * Handles the holder's promise or reminder. If it answers a pending request, borrows the block. Otherwise starts
+ * releasing the promise, unless the block is in the run directory.
+ */
 export function onPromise(turn: Turn, holder: MemberId, message: HandoverMessage): void {
   const { state, env } = turn;
   const { pool, prefix, id, step } = message;
@@ -88,7 +91,7 @@ export function onPromise(turn: Turn, holder: MemberId, message: HandoverMessage
   borrow(turn, message, request.vm);
 }
 
-/** A block has left the run directory. */
+/** A borrowed block has left the run directory: tells the holder that its promise is released. */
 export function onReturned(turn: Turn, at: Piece): void {
   const { loans } = handoversOf(turn.state);
   const { promise } = loans.get(keyOf(at)) ?? {};

@@ -1,6 +1,6 @@
 /**
- * Leaving for good, in order: blocks are withdrawn as they fall empty; the reserve goes to other members; the register
- * is sealed; and the node stays until it keeps nobody else's register.
+ * Leaving the cluster, in order: blocks are withdrawn as they become empty; the reserve is granted to other members;
+ * the register is sealed; and the node stays until it no longer guards any register.
  */
 import { bitsOf, formatPrefix, prefixOf, sizeOf, supernet } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
@@ -20,8 +20,9 @@ import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/ind
 import { intend, isOnItsWay } from '../writes/index.ts';
 
 /**
- * How long the reserve waits for blocks that were open. Example: of 10.0.0.0/16 a node had opened the first /26, and its containers have
- * just ended. A moment later it gives the whole, by one record; before, it would give ten pieces around that block. Milliseconds.
+ * How long a leaving node waits for its open blocks to return to the reserve before it grants that. Example: it owns
+ * 10.0.0.0/16, and the containers in its one open /26 have just ended. After a short wait it grants the whole /16 in
+ * one record, instead of ten fragments around that block. Milliseconds.
  */
 const gatherMs = 60_000;
 
@@ -41,7 +42,7 @@ export function leaveDue(turn: Turn): void {
   // The set may prove a seal that this node never stored, and whose guardians have left since.
   const isSealed = turn.env.replica.registers.isGone(state.member);
   if (isSealed && !state.booted && !hasBlocks(state)) return farewell(turn);
-  // A start that finds its register sealed by an earlier one never boots: the farewell is all that is left to do.
+  // A start never boots if an earlier one sealed the register. It must still get to `farewell`.
   if (!state.booted && !(state.register.isRead && estateOf(state).sealed)) return;
   shutAll(turn, 'leaving');
   if (isOnItsWay(state, ({ kind }) => kind === 'change' || kind === 'grant')) return;
@@ -50,13 +51,14 @@ export function leaveDue(turn: Turn): void {
   if (estateOf(state).outbox.length > 0 || state.inFlight !== undefined) return;
   // Members do not answer the census of a sealed node.
   if (state.censuses.taken !== undefined) return;
-  // Sealed last: a node that finds its register sealed, and blocks in its run directory, takes it for a forget by others.
+  // Seal only after the last block is gone: a node that finds its register sealed while it has blocks concludes that it
+  // was forgotten.
   if (!hasBlocks(state) && !isAboutToBeGuarded(turn) && heldHere(state) === 0) seal(turn);
 }
 
 /**
- * True for a member that has just joined and is about to get guardians. It waits for them: they can still say how far
- * it had accepted what others were giving it, when its own store is gone.
+ * True if this node has just joined and is about to get guardians. It waits for them before sealing, because they can
+ * still report which grants it accepted after its own disk is gone.
  */
 function isAboutToBeGuarded(turn: Turn): boolean {
   const { state } = turn;
@@ -68,9 +70,9 @@ function isAboutToBeGuarded(turn: Turn): boolean {
 }
 
 /**
- * Gives the reserve away in as few pieces as it can, but for what containers of an earlier life use there: each to the heir that
- * has what lies beside it, so that they become one, and what has no such neighbour to somebody who has little of the pool. Were each for just
- * anybody, some would have much after some have left and others crumbs, and each of these takes a record.
+ * Grants the reserve in as few prefixes as possible, except space that containers of an earlier member on this machine
+ * use. Each prefix goes to the owner of the adjacent space, so that the two can coalesce, or else to a member with a
+ * small share. Arbitrary recipients would unbalance and fragment the pool, and each fragment costs a record.
  */
 function handOver(turn: Turn): boolean {
   const { state, env } = turn;
@@ -110,8 +112,8 @@ function preferZone(
 }
 
 /**
- * True for an heir that is not connected yet: a message connects the two, or shows that it does not come. In a large cluster most are
- * not, and what they have would never grow together again with what lies beside it.
+ * True for a preferred recipient in a large cluster that is not connected but may be alive; a message dials it. Most
+ * members are not connected there, so without waiting for them adjacent prefixes would never coalesce.
  */
 function isComing(turn: Turn, member: MemberId): boolean {
   const { state, env } = turn;
@@ -124,8 +126,9 @@ function isComing(turn: Turn, member: MemberId): boolean {
 }
 
 /**
- * Of two heirs by chance the one that has less of a pool, as the view has it; `heirs` has one at least. By chance, because whoever has least
- * of all may be leaving as well, and not have told this node: three of them would give each other the same pieces for ever.
+ * Draws two of `heirs`, which must not be empty, and returns the one with the smaller share of the pool. Always
+ * choosing the smallest owner would fail if it is leaving too and has not said so: three such members would pass the
+ * same prefixes around forever.
  */
 function poorer({ env }: Turn, pool: string, heirs: readonly MemberId[]): MemberId {
   const shares = env.replica.view.shares(pool);
@@ -134,7 +137,10 @@ function poorer({ env }: Turn, pool: string, heirs: readonly MemberId[]): Member
   return (shares.get(one) ?? 0n) < (shares.get(other) ?? 0n) ? one : other;
 }
 
-/** The address next to a prefix, in the other half of what the two are halves of: 10.0.2.255 for 10.0.3.0/24, and not 10.0.4.0. */
+/**
+ * The adjacent address in a prefix's sibling, the other half of its supernet: 10.0.2.255 for 10.0.3.0/24, and not
+ * 10.0.4.0.
+ */
 function besideOf(prefix: Prefix): Cidr {
   const whole = supernet(prefix) ?? prefix;
   const isFirst = whole.value === prefix.value;
@@ -143,8 +149,8 @@ function besideOf(prefix: Prefix): Cidr {
 }
 
 /**
- * Connected members that stay. Where everybody leaves, say n1 and n2 at once, space goes to lower member ids only:
- * else the two would give each other the same pieces for ever. The last one keeps everything until its agent stops.
+ * The possible recipients: connected members that are not leaving. If all are leaving, space goes only to lower member
+ * ids, or two of them would pass the same prefixes back and forth. The last one keeps everything until its agent stops.
  */
 function heirsOf(turn: Turn): readonly MemberId[] {
   const { state, env } = turn;
@@ -157,7 +163,7 @@ function heirsOf(turn: Turn): readonly MemberId[] {
   return heirs.map(([member]) => member);
 }
 
-/** Nothing is left here: ends the register, with votes that anybody can check. */
+/** Seals the empty register, with votes that any member can verify. */
 function seal(turn: Turn): void {
   const { state } = turn;
   const { register } = state;
@@ -196,15 +202,15 @@ function farewell(turn: Turn): void {
   if (guardedHere(turn).length === 0) endLeaving(turn);
 }
 
-/** Nobody needs this node any more: its agent may stop. */
+/** Completes the leave: no member needs this node any more, so its agent may stop. */
 function endLeaving({ state, effects }: Turn): void {
   sliceOf(state, 'leaving').hasLeft = true;
   effects.push({ type: 'event', event: { type: 'left' } });
 }
 
 /**
- * Members whose register is kept here in its latest epoch: those that live, and those that are gone while something is
- * still on its way from them, which takes the votes of their guardians.
+ * The members whose registers this node guards in their latest epoch. A departed member counts while its outbox is not
+ * empty, because settling those grants needs its guardians' votes.
  */
 function guardedHere(turn: Turn): readonly MemberId[] {
   const { state } = turn;

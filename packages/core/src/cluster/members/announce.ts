@@ -8,7 +8,7 @@ import { sliceOf, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 import { durableNews } from './durable.ts';
 
-/** What this node wants the others to know of it. */
+/** Sets this node's announcement and feature level, and publishes them if they changed. */
 export function onAnnounce(turn: Turn, input: Extract<Input, { type: 'announce' }>): void {
   sliceOf(turn.state, 'members').announcement = input.body;
   if (input.level !== undefined) sliceOf(turn.state, 'members').level = input.level;
@@ -16,14 +16,15 @@ export function onAnnounce(turn: Turn, input: Extract<Input, { type: 'announce' 
 }
 
 /**
- * A start may not have read its register after this time because its guardians are somewhere else by now, and so is this node. Example: all hosts but
- * one get new addresses. That one hears of all of them, and the others of nobody, unless each says where it is. Milliseconds.
+ * A start that has not reached its guardians after this time announces itself anyway, because both they and this node
+ * may have new addresses. Example: all hosts but one are renumbered. They can all dial that one, but find each other
+ * only through new announcements. Milliseconds.
  */
 const patienceMs = 10_000;
 
 /**
- * True for such a start, ever more seldom. A copy of a node that runs elsewhere would be told so by guardians that it reaches; one that reaches none
- * would else go on contradicting the node itself.
+ * True if a start that is cut off from its guardians may announce itself before it has booted. The intervals grow,
+ * because it may be a clone: with no guardian to tell it so, it would keep contradicting the real node's announcement.
  */
 function mayTellEarly({ state, env }: Turn, isCutOff: boolean): boolean {
   if (!isCutOff || state.isInDoubt || state.quarantined) return false;
@@ -34,8 +35,8 @@ function mayTellEarly({ state, env }: Turn, isCutOff: boolean): boolean {
 }
 
 /**
- * Publishes the announcement when the set has a different one. Only a member's counts. `isCutOff`: this is a start, and a quorum of the node's
- * guardians is out of reach.
+ * Publishes this node's announcement if the replicated set has a different one, and the node is admitted. `isCutOff`:
+ * the node is starting, and cannot reach a quorum of its guardians.
  */
 export function announce(turn: Turn, isCutOff: boolean = false): void {
   const { state, env } = turn;

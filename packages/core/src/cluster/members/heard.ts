@@ -1,4 +1,7 @@
-/** Who has not been heard of for how long. Pacing and courtesy: safety never depends on it. */
+/**
+ * Which members are reachable, and for how long the others have been silent. This affects only timing; safety never
+ * depends on it.
+ */
 import type { MemberId } from '../../crypto/types.ts';
 import { silentHeartbeats } from '../../register/index.ts';
 import type { Env } from '../contract/index.ts';
@@ -18,19 +21,19 @@ export interface Knowledge {
   readonly env: Pick<Env, 'replica'>;
 }
 
-/** What is read of a step, or between two. */
+/** A node's state and the current time, which are available both during a step and between steps. */
 export type Moment = { readonly state: NodeState; readonly env: Pick<Env, 'nowMs'> };
 
-/** Milliseconds since a member was heard; at most since this node started, as it could not hear anybody before. */
+/** Milliseconds since the last contact with a member, or since this node started if there was none. */
 export function silentMs({ state, env }: Moment, member: MemberId): number {
   const heardMs = state.peers.get(member)?.lastHeardMs;
   return env.nowMs - Math.max(state.startedAtMs, heardMs ?? Number.NEGATIVE_INFINITY);
 }
 
 /**
- * For how long this node has tried in vain to reach a member, in milliseconds. In a small cluster: since it was last heard. In a
- * large one: since this node stays connected to it, or calls it; 0 while it does neither. Who was connected until a moment ago is missed since
- * then: it may have had nothing to say for hours.
+ * For how long this node has failed to reach a member, in milliseconds. In a small cluster it counts from the last
+ * contact. In a large one it counts from when this node began to dial the member, and is 0 if it does not dial it. The
+ * end of a connection counts as contact, because a connected member may send nothing for hours.
  */
 export function missedMs(turn: Moment, member: MemberId): number {
   const { stayConnectedTo, called, peers } = turn.state;
@@ -54,33 +57,33 @@ export function isMissedFor(turn: Moment, member: MemberId, heartbeats: number):
   return missedMs(turn, member) >= heartbeats * state.tuning.heartbeatMs;
 }
 
-/** Whoever lives is connected by then, if it can be at all. Milliseconds. */
+/** A running, reachable member connects within this time of being dialled. Milliseconds. */
 const dialMs = 15_000;
 
-/** True for a member that seems to live: it is connected or, in a large cluster, was not called in vain. */
+/** True if a member is connected or, in a large cluster, has not been dialled without success for `dialMs`. */
 export function seemsAlive(turn: Moment, member: MemberId): boolean {
   if (isReachable(turn.state, member)) return true;
   return isLargeCluster(turn.state) && missedMs(turn, member) < dialMs;
 }
 
-/** Who lives mostly comes this soon when it is called. Milliseconds. */
+/** A running member usually connects within this time of being dialled. Milliseconds. */
 const comingMs = 3_000;
 
-/** True for a member that this node called a moment ago, so that it may be connected soon. */
+/** True for a member that this node began to dial a moment ago, so it may connect soon. */
 export function mayCome({ state, env }: Moment, member: MemberId): boolean {
   const sinceMs = state.called.get(member)?.sinceMs ?? Number.NEGATIVE_INFINITY;
   return env.nowMs - sinceMs < comingMs;
 }
 
 /**
- * True for a member that messages are sent to: who seems to live, and in a large cluster, as a message connects the two, now and
- * then also somebody who did not come. Example: a member restarts just when this node asks it for space. Nobody else has reason
- * to connect the two: without another try this node would never ask it again.
+ * True if it is worth sending to a member: it seems alive or, in a large cluster, is due for another on-demand dial.
+ * Example: a member restarts just as this node asks it for space. Nothing else connects the two, so without a retry
+ * this node would never ask it again.
  */
 export function isInReach(turn: Turn, member: MemberId): boolean {
   if (seemsAlive(turn, member)) return true;
   const { stayConnectedTo, called } = turn.state;
-  // Whom this node stays connected to is dialled all the time.
+  // Permanent peers are redialled anyway, so they need no message to trigger a dial.
   if (stayConnectedTo === undefined || stayConnectedTo.has(member)) return false;
   const triedMs = called.get(member)?.triedMs ?? Number.NEGATIVE_INFINITY;
   return isCallDue(turn, member) || turn.env.nowMs - triedMs < dialMs;
@@ -94,8 +97,8 @@ export function isTalking(turn: Turn, member: MemberId): boolean {
 }
 
 /**
- * True when nothing has come from a member for less than three heartbeats, though it did not hang up: its agent may hang for a moment, or
- * a cable be pulled, while its containers live.
+ * True if a member's connection timed out instead of closing, and the last contact was within three heartbeats. Its
+ * agent may be stalled or its cable pulled, while its containers still run.
  */
 export function mayLive(turn: Turn, member: MemberId): boolean {
   const { peers, tuning } = turn.state;
@@ -108,9 +111,9 @@ export function mayLive(turn: Turn, member: MemberId): boolean {
 export const redialMs = 30_000;
 
 /**
- * True for a node that has only just met most of those it is connected to, and so cannot say yet whom it does not hear. Example: a switch
- * restarts. This node has member B back at once, and member C, which lives, some seconds later. In a large cluster only those count that
- * it stays connected to: whoever has something to say connects at any time.
+ * True if most of this node's connections are very recent, so it cannot tell yet which members are unreachable.
+ * Example: after a switch restarts, B reconnects at once and C some seconds later. In a large cluster only permanent
+ * peers count, because on-demand connections are always recent.
  */
 export function wasCutOff({ state, env }: Moment): boolean {
   const { stayConnectedTo, peers, tuning } = state;
@@ -127,8 +130,8 @@ export function wasCutOff({ state, env }: Moment): boolean {
 }
 
 /**
- * True when a member was silent for the reclaim delay, while this node hears most of the others that it means to hear. A node
- * that hears few of them is more likely to be cut off itself.
+ * True if a member has been silent for the reclaim delay, while at least half of this node's other expected peers are
+ * connected. A node with fewer is more likely to be cut off itself.
  */
 export function isSilent(turn: Turn, member: MemberId): boolean {
   return silentMs(turn, member) >= turn.state.tuning.reclaimMs && hearsMost(turn, member);
@@ -145,19 +148,19 @@ function hearsMost({ state, env }: Turn, but: MemberId): boolean {
   return heard * 2 >= others;
 }
 
-/** True when this node's own register is sealed: it takes nothing any more, and only keeps registers of others. */
+/** True if this node's register is sealed: it accepts no more space, and only acts as a guardian. */
 export function isOwnSealed({ state }: Pick<Knowledge, 'state'>): boolean {
   return estateOf(state).sealed === true;
 }
 
-/** Members that count: admitted, announced, and neither left nor forgotten. This one included. */
+/** The current members: admitted, announced, and neither left nor forgotten. Always includes this node. */
 export function livingMembers({ state, env }: Knowledge): readonly MemberId[] {
   const { present, admissions } = env.replica;
   const known = [...present.keys()].filter((member) => admissions.isAdmitted(member));
   return known.includes(state.member) ? known : [...known, state.member];
 }
 
-/** All that live or own something in the view: of some members the announcement may not have come yet. */
+/** The current members, plus owners in the view whose announcement may not have arrived yet. */
 export function knownMembers(turn: Knowledge): readonly MemberId[] {
   const { view, registers } = turn.env.replica;
   const owners = view.pools.flatMap((pool) => ownersOf(turn, pool));
@@ -165,7 +168,10 @@ export function knownMembers(turn: Knowledge): readonly MemberId[] {
   return [...all].filter((member) => !registers.isGone(member)).sort();
 }
 
-/** Members, or former ones, that own something of a pool. A member may give of its own to names that it made up. */
+/**
+ * The current or former members that own space in a pool. Leaves out ids that were never admitted, to which a Byzantine
+ * member may grant its space.
+ */
 export function ownersOf({ env }: Knowledge, pool: string): readonly MemberId[] {
   const { view, admissions } = env.replica;
   return [...view.shares(pool).keys()].filter((member) => admissions.wasAdmitted(member));
@@ -184,12 +190,15 @@ export function isReachable(state: NodeState, member: MemberId): boolean {
 
 // Whether a member answers right now. A machine that lost power stays connected for many seconds, and a quiet member says nothing for a minute.
 
-/** A member that has sent something this recently is not probed. Milliseconds, as is the next. */
+/** A member that has sent a message this recently is not probed. Milliseconds. */
 const recentMs = 1_000;
-/** A member that has not answered a probe by then is absent. */
+/** A member that does not answer a probe within this time is absent. Milliseconds. */
 const probeMs = 2_000;
 
-/** Sends a probe if that is needed to tell. The caller asks again while the result is `probing`. */
+/**
+ * Tells whether a member responds right now, and probes it if necessary. The caller asks again while the result is
+ * `probing`.
+ */
 export function contactWith(turn: Turn, member: MemberId): 'present' | 'probing' | 'absent' {
   const { nowMs } = turn.env;
   const peer = sliceOf(turn.state, 'members').peers.get(member);

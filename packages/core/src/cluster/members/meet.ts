@@ -1,21 +1,21 @@
-/** Members that this node meets: who is connected, and who was heard when. */
+/** The table of peers: which are connected, and the last contact with each. */
 
 import type { MemberId } from '../../crypto/types.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { endCall, longestPause, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { type Moment, redialMs } from './heard.ts';
 
-/** Notes a member when this node first has to do with it. */
+/** Adds a member to the table of peers, if it is not there yet. */
 export function meet(turn: Turn, member: MemberId): void {
   peerOf(turn, member);
 }
 
-/** A member said something. */
+/** Records that a message from this member has just arrived. */
 export function heard(turn: Turn, member: MemberId): void {
   peerOf(turn, member).lastHeardMs = turn.env.nowMs;
 }
 
-/** Somebody is connected who is no member, as far as this node knows. */
+/** Records a connected peer that this node does not know as a member. */
 export function estranged({ state, env }: Turn, member: MemberId): void {
   const { strangers, knocks } = sliceOf(state, 'members');
   strangers.add(member);
@@ -29,7 +29,7 @@ export function connectedPeers({ state }: Pick<Turn, 'state'>): readonly MemberI
   return [...state.peers].flatMap(([member, peer]) => (peer.connected ? [member] : []));
 }
 
-/** Since when somebody has been connected; undefined: this node is alone. */
+/** When the oldest current connection to a member opened. Undefined if none is connected. */
 export function inCompanySinceMs({ peers }: Pick<NodeState, 'peers'>): number | undefined {
   let sinceMs: number | undefined;
   for (const { connected, connectedAtMs } of peers.values())
@@ -37,7 +37,7 @@ export function inCompanySinceMs({ peers }: Pick<NodeState, 'peers'>): number | 
   return sinceMs;
 }
 
-/** Members that were taken out and came to the door a moment ago: they run. */
+/** Revoked or retired members that are connected or recently tried to connect, which shows that they are running. */
 export function turnedAway({ state, env }: Moment): readonly MemberId[] {
   const runs = ([member, atMs]: readonly [MemberId, number]): boolean =>
     state.strangers.has(member) || env.nowMs - atMs <= 4 * redialMs;
@@ -60,7 +60,7 @@ export function connected(turn: Turn, member: MemberId, roundTripMs?: number): v
 export function disconnected(turn: Turn, member: MemberId, isSilent = false): void {
   const { strangers, peers } = sliceOf(turn.state, 'members');
   strangers.delete(member);
-  // Of a stranger nothing is kept.
+  // A non-member has no entry in the table of peers.
   const peer = peers.get(member);
   if (peer === undefined) return;
   if (peer.connected) peer.lostAtMs = turn.env.nowMs;
@@ -68,12 +68,15 @@ export function disconnected(turn: Turn, member: MemberId, isSilent = false): vo
   peer.isSilent = isSilent;
 }
 
-/** A member gives its space away because it leaves. That is for good. */
+/** Records that a member is leaving, which is irreversible. */
 export function leaves(turn: Turn, member: MemberId): void {
   peerOf(turn, member).isLeaving = true;
 }
 
-/** New ones come last, and the order stays: rounds of questions begin with whom this node met first. */
+/**
+ * A member's entry in the table of peers, created on first use. The table keeps the order of first contact, in which
+ * polls go through it.
+ */
 function peerOf({ state }: Turn, member: MemberId) {
   const { peers } = sliceOf(state, 'members');
   let peer = peers.get(member);
@@ -90,8 +93,9 @@ function peerOf({ state }: Turn, member: MemberId) {
 }
 
 /**
- * Drops those that this node has had nothing to do with for the reclaim delay: of a longer silence nobody asks how long it is. Example: a node
- * of a large cluster meets a dozen new neighbours an hour. After some weeks it would go through all members with each entry that comes.
+ * Drops peers with which there was no contact for the reclaim delay; no decision needs the length of a longer silence.
+ * A node of a large cluster meets a dozen new neighbours an hour. Without this, after some weeks it would iterate over
+ * all members for each incoming entry.
  */
 export function dropPastPeers(turn: Turn): void {
   const { state, env } = turn;

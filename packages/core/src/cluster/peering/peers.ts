@@ -1,16 +1,17 @@
 /**
- * Whom this node stays connected to. In a small cluster that is everybody. In a larger one:
+ * Chooses the members that this node stays connected to. In a small cluster that is all of them. In a large one:
  *
- *  1. the guardians of its register, and those whose registers it keeps: they must hear each other;
- *  2. while blocks of forgotten members rest here, the guardians of those: one of them may still hear its owner;
- *  3. a few others, drawn at random. Over all these connections together gossip reaches everybody.
+ * 1. its guardians and the members that it guards, which exchange heartbeats;
+ * 2. while it has blocks of forgotten members in hold-down, their guardians, one of which may still be in contact with
+ *   the owner;
+ * 3. a few random neighbours, so that gossip reaches every member.
  *
- * With six guardians and three others each, a node has some eighteen connections, whatever the size of the cluster. A
- * random graph of that degree stays whole when a third of its nodes die at once. Everybody else is connected to when
- * there is something to say (see `send`).
+ * With six guardians and three neighbours each, a node has about eighteen connections, whatever the size of the
+ * cluster. A random graph of that degree stays connected when a third of its nodes die at once. Other members are
+ * dialled on demand (see `send`).
  *
- * Guarantee: a cluster that was in two parts for long grows together again. Every few minutes another neighbour is drawn, from all
- * members, those that were out of reach too.
+ * Guarantee: a cluster reconnects after a long partition. Every few minutes a new neighbour is drawn from all members,
+ * including unreachable ones.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import { isGuardian } from '../../register/index.ts';
@@ -20,19 +21,22 @@ import { estateOf, isLargeCluster, sliceOf, type Turn } from '../state/index.ts'
 
 /** A neighbour that was not reached within this time makes way for another one. Milliseconds. */
 const patienceMs = 30_000;
-/** So many heartbeats after the last one the next neighbour is drawn, in place of the oldest. */
+/** The oldest neighbour is replaced by a new random one after about this many heartbeats. */
 const renewal = 10;
 /** A cluster that shrinks below this share of `meshUpTo` is small again. */
 const shrunk = 0.75;
-/** Forgotten members whose guardians are heard while blocks rest here: those from whom this node took something last. */
+/**
+ * During hold-downs, this node stays connected to the guardians of at most this many forgotten members: the latest that
+ * it received space from.
+ */
 const mostRested = 8;
 
-/** Members, guardians or connections changed: this node looks again whom it needs. */
+/** Marks the choice of peers as stale, after members, guardians or connections changed. */
 export function peersChanged({ state }: Turn): void {
   if (!state.arePeersStale) sliceOf(state, 'peering').arePeersStale = true;
 }
 
-/** Works out whom to stay connected to, and tells it where that changed. */
+/** Recomputes the members to stay connected to, and emits the effect `peers` if they changed. */
 export function peersDue(turn: Turn): void {
   const { state, env } = turn;
   const own = sliceOf(state, 'peering');
@@ -42,7 +46,7 @@ export function peersDue(turn: Turn): void {
   if (!wasLarge && env.replica.members.size <= meshUpTo) return;
   const needed = neededPeers(turn);
   const staying = state.neighbours.filter((member) => mayStay(turn, member, needed));
-  // While a thousand join this node hears of members a thousand times: it goes through all of them only where it has to draw.
+  // Iterate over all members only if a neighbour must be drawn: in a mass join, this function runs once per new member.
   const isComplete = wasLarge && staying.length >= state.tuning.neighbours;
   if (!isComplete || env.nowMs >= state.renewAtMs) {
     const living = livingMembers(turn);
@@ -65,7 +69,10 @@ function stayConnectedToAll({ state, effects }: Turn): void {
   effects.push({ type: 'peers', stayConnectedTo: undefined });
 }
 
-/** Those whom this node must hear, or who must hear it. */
+/**
+ * The required peers: this node's guardians, the members that it guards, and the guardians of members whose blocks it
+ * has in hold-down.
+ */
 function neededPeers(turn: Turn): ReadonlySet<MemberId> {
   const { state, env } = turn;
   const { registers } = env.replica;
@@ -92,7 +99,10 @@ function mayStay(turn: Turn, member: MemberId, needed: ReadonlySet<MemberId>): b
   return lives && !needed.has(member) && missedMs(turn, member) < patienceMs;
 }
 
-/** Free places beside those who are `staying` go to others at random. Now and then one more is drawn. */
+/**
+ * Adds random members to the `staying` neighbours until there are enough. When a renewal is due, also replaces the
+ * oldest.
+ */
 function drawNeighbours(
   turn: Turn,
   living: readonly MemberId[],

@@ -1,7 +1,7 @@
 /**
- * Owns: what pools are like for this node.
+ * Owns: the pool properties that this node applies.
  * May call: nobody.
  * Tells by: the event and the happening `pools`.
- * Never: add a pool: that is for who owns the keystone, in exchange.
+ * Never: add a pool: the keystone's owner does that, in exchange.
  */
 export { poolsDue } from './poolsDue.ts';

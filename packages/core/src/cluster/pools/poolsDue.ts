@@ -1,9 +1,9 @@
-/** Pools change by the word of an authority, which comes with the set: here a node begins to act on it. */
+/** Applies the pool changes that authorities publish in the replicated set. */
 import { sliceOf, type Turn } from '../state/index.ts';
 
 /**
- * Takes the pools as the set has them. Called in every step: the word comes from others, from this very node, or lay on the
- * disk, and it ends with the authority that gave it.
+ * Adopts the pools from the replicated set. Called in every step, because a change may come from a peer, from this node
+ * or from the disk, and lapses when its authority is removed.
  */
 export function poolsDue(turn: Turn): void {
   const { state, env } = turn;

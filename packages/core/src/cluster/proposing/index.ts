@@ -1,7 +1,7 @@
 /**
- * Owns: a proposer at work on any register, and its pace.
+ * Owns: running a proposer for any register, with its timeouts and retries.
  * May call: guarding.
- * Tells by: the outcome, returned to the room that owns the work.
+ * Tells by: the outcome, returned to the calling module.
  * Never: know what the change is for.
  */
 export {

@@ -1,10 +1,10 @@
 /**
- * A proposer among the guardians of one register: sends what it asks, gives it their answers, and asks again when they
- * are slow. What a change is for is the business of the room that opened the proposer.
+ * Runs a proposer for one register: sends its requests to the guardians, feeds it their answers, and retries when they
+ * are slow. Only the calling module knows what a change is for.
  *
- * A change of guardians may be interrupted: the old ones have stopped, and too few of the next ones were seeded with
- * the value to go on. Then the old ones, who keep the Stop for ever, are asked for it once more. Where the Stop is
- * proven in the set, one of them is enough: too many may be gone by then to decide anything.
+ * A reconfiguration may be interrupted after the old guardians have decided the Stop (their final value), but before
+ * enough of the new ones were seeded with it. The proposer then fetches the Stop again from the old guardians, who keep
+ * it permanently. If the replicated set proves the Stop, one of them suffices, since they may no longer have a quorum.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -31,7 +31,7 @@ import {
 import { keptKey, rulesOf } from '../guarding/index.ts';
 import { deliver, estateOf, type Proposing, type Turn } from '../state/index.ts';
 
-/** How a goal ended; undefined while it has not. */
+/** The outcome of a proposer's goal (a read, write or reconfiguration); undefined while it is in progress. */
 export type Ended = ProposerOutcome<Estate> | undefined;
 
 /** A proposer for the register of `owner`, with nothing to do yet. `nonce` must be new. */
@@ -53,7 +53,7 @@ export function isBusy({ proposer }: Pick<Proposing, 'proposer'>): boolean {
   return proposer.goal !== undefined;
 }
 
-/** Starts on a goal. */
+/** Starts a read, write or reconfiguration. */
 export function begin(turn: Turn, proposing: Proposing, goal: Goal<Change>): Ended {
   proposing.pauseMs = turn.state.tuning.registerMs;
   return take(turn, proposing, propose(rulesOf(turn), proposing.proposer, goal), true);
@@ -73,7 +73,7 @@ export function answered(
   return take(turn, proposing, step, step.state.phase.kind !== before.phase.kind);
 }
 
-/** Turns to other guardians; the goal that is in work goes on there at the next timeout. */
+/** Switches the proposer to another set of guardians. A goal in progress continues there at the next timeout. */
 export function goTo({ env }: Turn, proposing: Proposing, set: GuardianSet): void {
   const {
     current: _,
@@ -94,7 +94,8 @@ export function goTo({ env }: Turn, proposing: Proposing, set: GuardianSet): voi
 }
 
 /**
- * Notes a guardian that was never seeded. When the others are too few to decide, the old guardians are asked at once.
+ * Records a guardian that never received its epoch's initial value. If the others are fewer than a quorum, fetches that
+ * value from the previous guardians at once.
  */
 function onUnseeded(
   turn: Turn,
@@ -114,7 +115,10 @@ function onUnseeded(
   if (set.members.length - guardians.size < quorumOf(set)) goBack(turn, proposing);
 }
 
-/** Asks the old guardians for the Stop, when some of the present ones were never seeded. */
+/**
+ * Fetches the Stop (the previous epoch's final value) from the previous guardians, if some current ones were never
+ * seeded with it.
+ */
 export function goBack(turn: Turn, proposing: Proposing): void {
   const { owner, set } = proposing.proposer;
   const { epoch, guardians } = proposing.unseeded;
@@ -126,7 +130,7 @@ export function goBack(turn: Turn, proposing: Proposing): void {
   const stops = turn.env.replica.registers.stopsOf(owner, previous.epoch);
   const seed = ownStop(turn, previous, owner, stops);
   if (seed !== undefined) {
-    // Guardians that were never seeded get it as soon as they say so.
+    // The proposer sends the seed to each guardian that answers `unseeded`.
     proposing.proposer = { ...proposing.proposer, seed };
     return;
   }
@@ -135,8 +139,8 @@ export function goBack(turn: Turn, proposing: Proposing): void {
 }
 
 /**
- * The Stop of epoch 1, worked out anew where this node's own disk went back to before it. That store alone had kept
- * the register, so nobody else can tell; the proven votes say whether it is the same Stop.
+ * Reconstructs the Stop that ended epoch 1, if this node's disk was rolled back to before it. This node alone stored
+ * the register then, so no other can supply it. The votes in `stops` show whether the result is the same Stop.
  */
 function ownStop(
   turn: Turn,
@@ -150,14 +154,14 @@ function ownStop(
   return provenStop(rulesOf(turn), owner, from, bornCell(register.value), stops);
 }
 
-/** What an acceptor of the own store begins with: the value that the store kept by itself until then. */
+/** The initial cell of this node's own acceptor: the value that the node stored alone until then. */
 export function bornCell({ ballot, estate }: Versioned): Cell<Estate> {
   return { version: ballot.counter, mark: '', value: estate };
 }
 
 /**
- * True when this node knows for certain that others have replaced these guardians. They answered as if they were in
- * office, so too many of them went back in time, and what they say of the register is out of date.
+ * True if this node knows of a later epoch than the proposer's. If the old guardians still answered as current ones,
+ * too many of them were rolled back, and their value is stale.
  */
 export function wereReplaced(turn: Turn, { proposer: { owner, set } }: Proposing): boolean {
   return (latestOf(turn, owner)?.epoch ?? 0) > set.epoch;
@@ -177,7 +181,10 @@ function latestOf({ state, env }: Turn, owner: MemberId): GuardianSet | undefine
   return isOwn ? guardians : proven;
 }
 
-/** The old guardians do not answer, and may be gone: goes on with the latest ones as well as it can. */
+/**
+ * Returns to the latest guardians if the previous ones, which may be gone, do not answer the request for their final
+ * value.
+ */
 function goOn(turn: Turn, proposing: Proposing): void {
   const { owner, set, tries } = proposing.proposer;
   const latest = turn.env.replica.registers.latest(owner);

@@ -1,15 +1,18 @@
 /**
- * Guardians that live and answer, and do not keep this node's register any more, because their disk went back in time:
- * they abstain, or do not know that they were ever asked to keep it. For this epoch such a guardian is as good as dead. In
- * the next one it starts from what the others have decided. One that found out while it was asked to keep that next one keeps out
- * of it for good: another guardian takes its place there.
+ * Tracks guardians that answer but no longer vote on this node's register, because their disk was rolled back: they
+ * abstain, or have no record of it. Such a guardian counts as dead for this epoch. In the next one it starts from the
+ * value that the others decided. One that detects its rollback while being added to the next epoch never votes in it,
+ * so another member takes its place.
  */
 import type { Estate, Guardian, GuardianSet } from '../../estate/index.ts';
 import { type Answer, guardianKey, isGuardian, silentHeartbeats } from '../../register/index.ts';
 import type { Ended } from '../proposing/index.ts';
 import { type NodeState, type Proposing, sliceOf, type Turn } from '../state/index.ts';
 
-/** Notes whether the guardian that answers still keeps the register. It speaks for itself alone: the caller has seen to that. */
+/**
+ * Records whether the answering guardian still votes. The caller has checked that the answer came from the guardian
+ * that it names.
+ */
 export function noteAbstaining(
   { state, env }: Turn,
   set: GuardianSet,
@@ -30,8 +33,8 @@ export function noteAbstaining(
 }
 
 /**
- * A change of guardians came to nothing because some of the next ones did not say that they are ready. For the reclaim delay others are
- * drawn: one that lies, or hangs, would else keep a newcomer from having guardians at all.
+ * If a reconfiguration failed because some new guardians did not confirm that they are ready, excludes those for the
+ * reclaim delay. Otherwise one Byzantine or hung member could keep a joining node from ever getting guardians.
  */
 export function noteUnready(
   { state, env }: Turn,
@@ -50,8 +53,8 @@ export function noteUnready(
 }
 
 /**
- * Those of these candidates that may keep the next epoch. Where fewer than `least` would be left, those that only did not answer are
- * asked again.
+ * The candidates that have not declined the next epoch. If fewer than `least` remain, includes those that merely did
+ * not answer.
  */
 export function willing<G extends Guardian>(
   { state, env }: Turn,
@@ -66,7 +69,8 @@ export function willing<G extends Guardian>(
 }
 
 /**
- * Those of these guardians that have abstained for three heartbeats. One that was only asked a moment too early has not.
+ * The guardians that have refused to vote for three heartbeats. The delay excuses one that was merely asked before it
+ * was seeded.
  */
 export function abstainingOf(
   { register, tuning }: Pick<NodeState, 'register' | 'tuning'>,
@@ -80,7 +84,7 @@ export function abstainingOf(
   });
 }
 
-/** True when there is one. */
+/** True if a guardian in `set` has refused to vote for three heartbeats. */
 export function hasAbstaining({ state, env }: Turn, set: GuardianSet): boolean {
   return abstainingOf(state, set, env.nowMs).length > 0;
 }

@@ -1,6 +1,6 @@
 /**
- * What guardians have decided becomes what this node owns: its own write, or what an heir, a guardian or another start
- * of this node put there.
+ * Adopts the value that the guardians decided as this node's estate, whether this node wrote it, or an heir, a guardian
+ * or another start of this node.
  */
 
 import { alarm } from '../../diagnostics/index.ts';
@@ -11,7 +11,7 @@ import { feedAll } from '../guarding/index.ts';
 import { raise, sliceOf, type Turn } from '../state/index.ts';
 import { isKeptAlone } from './inReach.ts';
 
-/** Takes the decided value as what this node owns: blocks that it does not have close at once. */
+/** Makes the decided value this node's estate, and at once closes the blocks that it lacks. */
 function adopt(turn: Turn, decided: DecidedCell<Estate>): void {
   const { ballot, cell } = decided;
   const { state } = turn;
@@ -32,8 +32,8 @@ function adopt(turn: Turn, decided: DecidedCell<Estate>): void {
 }
 
 /**
- * True when this node's own store took its register to an acceptor and nothing was written since. An acceptor begins
- * under a ballot that nobody used, below the one under which the same value is stored here: the higher one stays.
+ * True if the decided value is just the one that this node moved into its own acceptor. An acceptor starts at
+ * `seedBallot`, below the ballot under which that value is already stored here, so the caller keeps the higher one.
  */
 function isBornFrom(
   { state }: Turn,
@@ -45,7 +45,7 @@ function isBornFrom(
   return isOwn && sameBallot(ballot, seedBallot) && cell.version === known.ballot.counter;
 }
 
-/** Another process wrote to this node's register while this one runs: this one stops. */
+/** Quarantines this node if another agent with its key has written to the register since it booted. */
 function watchForClone(turn: Turn, { bootNonce }: Estate): void {
   const { state } = turn;
   if (bootNonce === state.bootNonce) return;
@@ -54,20 +54,21 @@ function watchForClone(turn: Turn, { bootNonce }: Estate): void {
 }
 
 /**
- * The register was last written by a start that this store has never heard of. So the disk went back in time, or a
- * copy of it ran elsewhere, and this store cannot be trusted to keep registers of others.
+ * Stops voting as a guardian if the register was last written by a start that this state directory has no record of.
+ * The disk was then rolled back or a clone ran, so its copies of other members' registers cannot be trusted.
  */
 function checkNonce(turn: Turn, { bootNonce }: Estate): void {
   const { nonces } = turn.state;
   if (bootNonce === '' || nonces.length === 0 || nonces.includes(bootNonce)) return;
-  // A register that a census gave back is read anew. To abstain again there would make it stuck again, without end.
+  // A register that a census returned is read afresh, with the nonce that is already stored. Abstaining again would
+  // leave it stuck each time.
   if (bootNonce === turn.state.register.value.estate.bootNonce) return;
   const reason = `the register was written by an agent start (${bootNonce}) that this state directory has no record of`;
   feedAll(turn, { type: 'suspect', reason });
   raise(turn, '', alarm('abstains', 'unknown-start', { start: bootNonce }));
 }
 
-/** What this node proposed is decided. It is stored next, and what follows from it comes after that. */
+/** Adopts this node's decided proposal and queues it for storage. Its consequences wait until it is stored. */
 export function adoptDecided(turn: Turn, decided: DecidedCell<Estate>): void {
   const { register } = sliceOf(turn.state, 'register');
   const applied = register.writing;
@@ -80,12 +81,12 @@ export function adoptDecided(turn: Turn, decided: DecidedCell<Estate>): void {
   register.decided.push({ applied, entries });
 }
 
-/** This was read as decided: this node wrote it, or an heir, a guardian, another start of this node. */
+/** Adopts a decided value from a read. Its writer may be this node, an heir, a guardian or another start of this node. */
 export function adoptRead(turn: Turn, decided: DecidedCell<Estate>): void {
   const { register } = sliceOf(turn.state, 'register');
   const isFirst = !register.isRead;
   register.isRead = true;
-  // What the own store says is what is in doubt.
+  // Only other guardians can end the doubt after a suspension; reading this node's own disk proves nothing.
   if (register.doubt === 'read' && !isKeptAlone(turn.state)) register.doubt = undefined;
   if (isFirst) checkNonce(turn, decided.cell.value);
   const isKnown = !isFirst && isSame(register.value, decided);

@@ -1,10 +1,10 @@
 /**
- * Each member counts the grants between itself and this node, and says so when it greets. Where it knows of more than this
- * node's register does, this node's disk may have gone back in time, or the other may lie.
+ * Detects rollbacks of this node. Each member's `hello` has its counts of the grants between the two. If they exceed
+ * those in this node's register, either this node's disk was rolled back or the member is Byzantine.
  *
- * Guarantee: a word stops nobody. Guardians tell what is true where they keep the register. Where the own store alone
- * does, a start waits for what proves the word: grants that this node signed, or anything else that it published, and that its store has
- * forgotten. They come as soon as the two sets are compared.
+ * Guarantee: an unproven claim quarantines no node. If the register has guardians, they settle it. If this node stores
+ * it alone, a start waits for proof: grants or other entries that this node signed and its disk has forgotten. They
+ * arrive as soon as the two nodes sync their replicated sets.
  */
 import { prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
@@ -15,7 +15,10 @@ import { quarantine } from '../blocks/index.ts';
 import type { Alarm } from '../contract/index.ts';
 import { estateOf, type PeerCounters, type Turn } from '../state/index.ts';
 
-/** True when a member took, or gave and had acknowledged, more than the register knows of. */
+/**
+ * True if a member reports more grants in either direction, or a later serial of durable allocations, than this node's
+ * register has.
+ */
 export function contradicts(
   { state, env }: Turn,
   from: MemberId,
@@ -23,12 +26,15 @@ export function contradicts(
 ): boolean {
   const estate = estateOf(state);
   if (durableSerial > (estate.durableSerial ?? 0)) return true;
-  // What somebody was given who is gone for good is forgotten after a while.
+  // The counter of grants to a departed member is eventually pruned, so its absence proves nothing.
   const forgotten = env.replica.registers.isGone(from) ? Number.POSITIVE_INFINITY : 0;
   return taken > (estate.out[from] ?? forgotten) || given > (estate.in[from] ?? 0);
 }
 
-/** The same for all that the set had when this node started: it may have been stopped before it could stop itself. */
+/**
+ * Runs `learnGiven` on the records that were already stored at startup: the last start may have ended before it could
+ * quarantine itself.
+ */
 export function learnGivenBefore(turn: Turn): void {
   if (!isKeptHere(turn)) return;
   const { replica } = turn.env;
@@ -41,14 +47,14 @@ export function learnGivenBefore(turn: Turn): void {
   );
 }
 
-/** True while this node's own store is all that keeps its register, and may be from the past. */
+/** True while this node stores its register alone, so that no guardian could correct a rollback. */
 function isKeptHere({ state: { register } }: Turn): boolean {
   return register.proposing === undefined && !register.isGivenUp;
 }
 
 /**
- * Records came into the set. One that this node signed gives away what its own store, which alone keeps its register, still
- * has: then that store went back in time, and this node stops for good.
+ * Checks new records for proof of a rollback, while this node stores its register alone. If it signed a record that
+ * supersedes a holding which its estate still has, it quarantines itself permanently.
  */
 export function learnGiven(turn: Turn, records: readonly SignedRecord[]): void {
   const { state } = turn;
@@ -72,8 +78,9 @@ export function learnGiven(turn: Turn, records: readonly SignedRecord[]): void {
 }
 
 /**
- * Another member counts more grants than this node's own store does, and has what this node published and its store forgot. Example: of two
- * nodes one gets an older copy of its disk. It was given blocks since then, and gave none.
+ * Quarantines this node if a member counts more grants than it does, and the replicated set has entries of its own that
+ * its disk had forgotten. Example: one of two nodes is rolled back, and had only accepted grants since the snapshot, so
+ * `learnGiven` finds no proof.
  */
 export function learnPublished(turn: Turn): void {
   const { state, env } = turn;

@@ -1,10 +1,10 @@
 /**
- * The way out for a living member that cannot write any more, because too many of its guardians were given up. A census
- * gives its register back to its own store, in the next epoch. From there it goes on to other guardians.
+ * Recovery for a running member that cannot write, because too many of its guardians were force-forgotten. A census
+ * returns the register to the member itself in the next epoch, from where it moves to new guardians.
  *
- * Guarantees: nothing can be decided in the old epoch any more, since all living guardians abstain in it. The register
- * goes on from what this node knew to be decided; a write that it did not know to be decided had no consequences.
- * Space that the view gives to others by now is let go: they took it over while this node was silent.
+ * Guarantees: the old epoch can decide nothing more, since all its surviving guardians have stopped voting. The
+ * register continues from the last value that this node knew to be decided; any later write had no consequences. Space
+ * that the view now assigns to others is dropped: they reclaimed it while this node was silent.
  */
 
 import { covers, prefixOf } from '../../address/index.ts';
@@ -25,14 +25,15 @@ import { putBack } from '../writes/index.ts';
 import { readOwn } from './own.ts';
 
 /**
- * A register that is given back goes on with a version above all that can have been decided before: how far the lost
- * guardians had come, nobody knows.
+ * A returned register restarts at its epoch times this. That exceeds every version that the lost guardians can have
+ * decided, which no member knows.
  */
 const versionsOfEpoch = 2 ** 32;
 
 /**
- * True when too few guardians of this node are left to decide anything: the others are given up, gone, or abstain. Guardians may have
- * replaced themselves while this node was suspended; then their successors count, unless those were never seeded.
+ * True if this node's guardians lack a quorum without those that have departed, have stopped voting, or are among the
+ * `owners` being force-forgotten. Guardians may have replaced themselves while this node was suspended; then their
+ * successors count, unless those were never seeded.
  */
 export function isStuck({ state, env }: Turn, owners: readonly MemberId[]): boolean {
   const { proposing } = state.register;
@@ -48,7 +49,10 @@ export function isStuck({ state, env }: Turn, owners: readonly MemberId[]): bool
   return set.members.filter((each) => !isLost(each)).length < quorumOf(set);
 }
 
-/** What this node says of itself when it is stuck: the last epoch of its register that its store or the set has any trace of. */
+/**
+ * Signs this node's statement that its register has lost its quorum. It names the latest epoch known from the disk or
+ * the replicated set.
+ */
 export function ownStuck({ state, env }: Turn): Stuck {
   const { network, member, register, keptEpochs, store } = state;
   const known = register.proposing?.proposer.set.epoch ?? 1;
@@ -58,8 +62,8 @@ export function ownStuck({ state, env }: Turn): Stuck {
 }
 
 /**
- * Takes the register back when a census has given it back. Called in every step, so a crash in the middle does no
- * harm.
+ * Resumes storing this node's register here once a census has returned it. Called in every step, so a crash in the
+ * middle does no harm.
  */
 export function takeBackGiven(turn: Turn): void {
   const { state, env } = turn;
@@ -99,7 +103,8 @@ function takeBack(turn: Turn, set: GuardianSet): void {
 }
 
 /**
- * The estate without what others took over. A record of this node that is not in the set yet is no reason to let go.
+ * The estate without the space that the view assigns to other members. A holding stays if its record is not in the
+ * replicated set yet.
  */
 function ours(view: OwnershipView, estate: Estate): Estate {
   const parts = estate.holdings.flatMap((each) => remainderOf(view, estate.member, each));
@@ -112,7 +117,7 @@ function ours(view: OwnershipView, estate: Estate): Estate {
   return { ...estate, holdings: normalise(current) };
 }
 
-/** A write that this node never stored may have granted only a part of a holding. */
+/** The parts of a holding that the member still owns: a write that this node never stored may have granted some of it. */
 function remainderOf(view: OwnershipView, member: MemberId, holding: Holding): readonly Holding[] {
   const { pool, prefix, record } = holding;
   if (view.status(record) !== 'active' || view.lookup(pool, prefix) !== undefined) return [holding];
@@ -121,7 +126,10 @@ function remainderOf(view: OwnershipView, member: MemberId, holding: Holding): r
     .map((each) => ({ ...holding, prefix: each.prefix }));
 }
 
-/** A guardian may have published a `coalesce` that this node did not know to be decided. A grant from the earlier record would contradict it. */
+/**
+ * Updates a holding to a later `coalesce` record in the view, which a guardian may have published without this node
+ * knowing that it was decided. A grant from the earlier record would contradict it.
+ */
 function asCoalesced(view: OwnershipView, member: MemberId, holding: Holding): Holding {
   const shown = view.lookup(holding.pool, holding.prefix);
   if (shown?.owner !== member || shown.version <= holding.version) return holding;

@@ -17,19 +17,19 @@ import { isLongLost, noteReplaced, unreachableGuardians } from './lost.ts';
 import { moveOwn } from './own.ts';
 import { areConnected, comeMs, guardedFrom, isUnguarded, wantedGuardians } from './wanted.ts';
 
-/** Members came, went or moved: who should keep this node's register is worked out anew. */
+/** Marks the choice of guardians as stale, after members joined, departed or changed. */
 export function membersChanged({ state }: Turn): void {
   sliceOf(state, 'register').register.isSetStale = true;
 }
 
-/** A member is connected again. It may be a guardian that did not answer: it is asked soon. */
+/** A member has reconnected. It may be a guardian that did not answer, so pending requests are retried soon. */
 export function memberBack(turn: Turn): void {
   membersChanged(turn);
   const { proposing } = sliceOf(turn.state, 'register').register;
   if (proposing !== undefined) hurry(turn, proposing);
 }
 
-/** Hands this node's register on when others should keep it. Called when no write is under way. */
+/** Starts a reconfiguration if this node's register should have other guardians and no write is under way. */
 export function ensureGuardians(turn: Turn): void {
   const { state, env } = turn;
   const { register } = sliceOf(state, 'register');
@@ -37,7 +37,7 @@ export function ensureGuardians(turn: Turn): void {
   if (!state.booted || state.quarantined || state.hasLeft || !isQuiet) return;
   if (register.proposing !== undefined && (isBusy(register.proposing) || !register.isRead)) return;
   if (!isLookDue(turn) || env.nowMs < register.moveAtMs) return;
-  // The next guardians ask for the proof of who keeps it now: it is on its way to the disk.
+  // Wait until the proof of the current guardians is stored, because the next guardians require it.
   if (isPublishing(state, state.member)) return;
   register.isSetStale = false;
   const awaited = stillAwaited(turn);
@@ -99,7 +99,7 @@ function nextGuardians(
   return isEnough ? connected : draw(false);
 }
 
-/** True for enough guardians that live and keep this register: in a large cluster nothing more is looked for then. */
+/** True if the set is large enough and all its guardians are alive and voting. A large cluster then needs no new draw. */
 function areInOffice(turn: Turn, set: GuardianSet): boolean {
   const { members } = turn.env.replica;
   const { relieved } = turn.state.register;
@@ -114,7 +114,7 @@ function mayImprove({ state, env }: Turn, { members }: GuardianSet): boolean {
   const isSmall = members.length < largeSet;
   if (isSmall && replica.present.size >= largeSetFrom) return true;
   const own = replica.members.get(state.member)?.zone;
-  // Who names no zone is among others that name none: they need not be counted.
+  // Assume that if this node has no zone, the other members have none either, and skip counting them.
   if (!own) return false;
   const zones = members.map(({ member }) => replica.members.get(member)?.zone);
   const isCrowded = zones.some((zone) => zone && zones.filter((each) => each === zone).length > 2);
@@ -127,7 +127,7 @@ function mayImprove({ state, env }: Turn, { members }: GuardianSet): boolean {
   return false;
 }
 
-/** Guardians that were drawn from all members are waited for. One that does not come makes way for another. */
+/** Gives the drawn guardians `comeMs` to connect, and schedules a new draw to replace those that do not. */
 function lookSoon({ state, env }: Turn, members: readonly Guardian[], isUrgent: boolean): void {
   const { register } = sliceOf(state, 'register');
   const isLarge = isLargeCluster(state);
@@ -136,8 +136,8 @@ function lookSoon({ state, env }: Turn, members: readonly Guardian[], isUrgent: 
 }
 
 /**
- * Guardians that were drawn and called a moment ago, in a large cluster. Example: a thousand nodes join at once. Each hears of
- * hundreds of members before its guardians are connected; if it drew anew each time, it would call one after the other in vain.
+ * The recently drawn guardians that are still being dialled, in a large cluster. In a mass join, a node learns of
+ * hundreds of members before its guardians connect. If it drew again each time, no draw would ever complete.
  */
 function stillAwaited({ state, env }: Turn): readonly Guardian[] | undefined {
   const { drawn, lookAtMs } = state.register;
@@ -146,7 +146,7 @@ function stillAwaited({ state, env }: Turn): readonly Guardian[] | undefined {
   return isOver || drawn.some(({ member }) => registers.isGone(member)) ? undefined : drawn;
 }
 
-/** True when somebody came, went or moved, or when guardians that were drawn have not come in time. */
+/** True if the guardians should be reconsidered: the membership changed, or drawn guardians did not connect in time. */
 export function isLookDue({ state, env }: Turn): boolean {
   return state.register.isSetStale || env.nowMs >= state.register.lookAtMs;
 }
@@ -168,7 +168,7 @@ export function mayAccept(turn: Knowledge): boolean {
 export function missingGuardians(known: Knowledge): readonly MemberId[] {
   const { state } = known;
   if (!state.booted || state.quarantined || state.isLeaving || mayAccept(known)) return [];
-  // In a large cluster only who was called and did not come is missing.
+  // In a large cluster, a member is missing only if it was dialled without success.
   return livingMembers(known).filter(
     (member) => !isReachable(state, member) && (!isLargeCluster(state) || state.called.has(member)),
   );

@@ -1,6 +1,6 @@
 /**
- * Signs of life, from this node to its guardians: once an interval, and a last one at a clean stop. They tell a
- * guardian whether a second process of this node may start, and whose reserve may be taken over.
+ * Heartbeats from this node to its guardians: one per interval, and a last one at a clean stop. From them a guardian
+ * decides whether another start of this node may write, and whether its reserve may be reclaimed.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
@@ -8,22 +8,19 @@ import { isServing } from '../blocks/index.ts';
 import { feedAll, ownHoldDown } from '../guarding/index.ts';
 import { raise, send, sliceOf, type Turn } from '../state/index.ts';
 
-/**
- * Sends the sign of life when it is due, and counts an interval of silence for every owner whose register is kept
- * here.
- */
+/** Sends the heartbeat when it is due, and counts one interval of silence for every member that this node guards. */
 export function beatWhenDue(turn: Turn): boolean {
   const { state, env } = turn;
   if (env.nowMs < state.heartbeatAtMs) return false;
   sliceOf(state, 'register').heartbeatAtMs =
     env.nowMs + state.tuning.heartbeatMs * (0.9 + env.random() / 5);
   feedAll(turn, { type: 'heartbeat' });
-  // Where only the run directory was wiped it serves on: then nobody may take it for dead.
+  // A node in doubt keeps serving if only its run directory was wiped, and must not then appear dead.
   if (state.booted && (!state.isInDoubt || isServing(state))) beat(turn, false);
   return true;
 }
 
-/** This node stops cleanly: its guardians need not wait three heartbeats before they believe its next start. */
+/** Tells the guardians of a clean stop, so that they accept the next start without waiting three heartbeats. */
 export function lastHeartbeat(turn: Turn): void {
   if (turn.state.booted) beat(turn, true);
 }

@@ -1,12 +1,12 @@
-/** Who keeps this node's register at the moment, and whether a quorum of them can be asked. */
+/** This node's current guardians, and whether a quorum of them is reachable. */
 import type { MemberId } from '../../crypto/types.ts';
 import { quorumOf } from '../../register/index.ts';
 import { isReachable } from '../members/index.ts';
 import { estateOf, type NodeState } from '../state/index.ts';
 
 /**
- * True while this node's own store is all that keeps its register, as far as this store knows: from birth, or since it is one of two members
- * again.
+ * True while this node stores its register alone, as far as it knows: initially, or after the cluster has shrunk to two
+ * members.
  */
 export function isKeptAlone({ register, member, store }: NodeState): boolean {
   const set = register.proposing?.proposer.set;
@@ -14,7 +14,7 @@ export function isKeptAlone({ register, member, store }: NodeState): boolean {
   return set.members.every((each) => each.member === member && each.store === store);
 }
 
-/** Who keeps this node's register, and how many of them are in reach. */
+/** This node's guardians, and how many of them are reachable. */
 export interface Guardians {
   readonly epoch: number;
   readonly members: readonly MemberId[];
@@ -23,8 +23,8 @@ export interface Guardians {
 }
 
 /**
- * For `status`. No members: this node itself. The next guardians count once a quorum of them has what they are to keep: who is killed a moment
- * earlier is kept by those before.
+ * The current guardians; no members means that this node stores its register alone. New guardians count only once a
+ * quorum of them is seeded: if the node dies before that, the previous ones still hold the register.
  */
 export function guardiansOf(state: NodeState): Guardians {
   const { set: latest, phase } = state.register.proposing?.proposer ?? {};
@@ -37,8 +37,8 @@ export function guardiansOf(state: NodeState): Guardians {
 }
 
 /**
- * True while a quorum of this node's guardians is in reach: nothing is taken over for a node that could not write it
- * down. A node that is leaving takes it too, and hands it on: it may be the last guardian in reach.
+ * True while a quorum of this node's guardians is reachable, so that it can record space that it receives. That
+ * includes a leaving node, which passes the space on: it may be a dead member's last reachable guardian.
  */
 export function canTake(state: NodeState): boolean {
   const { quorum, reachable } = guardiansOf(state);

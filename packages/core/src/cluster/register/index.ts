@@ -1,8 +1,8 @@
 /**
- * Owns: this node's own register: its start, its guardians, what others put there.
+ * Owns: this node's own register: reading it at startup, choosing its guardians, and adopting other members' writes.
  * May call: blocks, guarding, members, proposing, replication, writes.
  * Tells by: the happening `guardians`.
- * Never: write over what it has not read.
+ * Never: overwrite a value that it has not read.
  */
 
 export { abstainingOf } from './abstaining.ts';

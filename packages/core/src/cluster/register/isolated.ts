@@ -9,7 +9,7 @@ import { lower, type NodeState, raise, sliceOf, type Turn } from '../state/index
 import { canTake, isKeptAlone } from './inReach.ts';
 import { readOwn } from './own.ts';
 
-/** True while the alarm is raised. */
+/** True while the alarm `isolated` is raised. */
 export function isIsolated({ alarms }: NodeState): boolean {
   return alarms.size > 0 && [...alarms.values()].some(({ code }) => code === 'isolated');
 }
@@ -23,7 +23,7 @@ function isConfirmed({ booted, register }: NodeState): boolean {
   return booted && register.doubt === undefined;
 }
 
-/** The time is over. A node in doubt has closed its blocks already. */
+/** Raises the alarm after `afterMs` without a quorum. Skips a node in doubt, which has closed its blocks already. */
 export function onIsolated(turn: Turn, afterMs: number): void {
   if (turn.state.isInDoubt || turn.state.hasLeft) return;
   // A start reads its register in any case.
@@ -52,7 +52,7 @@ export function stoodStill(turn: Turn): void {
   if (register.doubt !== undefined && register.proposing !== undefined) readOwn(turn);
 }
 
-/** Who is alone, or is the last one by now, has nobody who could have forgotten it. */
+/** Ends the doubt after a suspension if this node is the only member, since no other could have forgotten it. */
 export function doubtDue(turn: Turn): void {
   const { register } = sliceOf(turn.state, 'register');
   if (register.doubt === undefined) return;

@@ -1,8 +1,8 @@
 /**
- * This node's own register: kept by its own store at first, by guardians once there are three members.
+ * This node's own register. The node stores it alone at first, and guardians do once there are three members.
  *
- * Guarantees: nothing is proposed before this start has read what is decided; a value that others put there is
- * adopted, never overwritten; another start of this member in the register stops this one.
+ * Guarantees: nothing is proposed before this start has read the decided value; a value that others wrote is adopted,
+ * never overwritten; a write by another start of this member quarantines this one.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -50,12 +50,12 @@ import { putBack } from '../writes/index.ts';
 import { noteAbstaining, noteUnready } from './abstaining.ts';
 import { adoptDecided, adoptRead } from './adopt.ts';
 
-/** A change of guardians that did not come about is tried again after this long. Milliseconds. */
+/** A failed reconfiguration is retried after this long. Milliseconds. */
 const movePauseMs = 5_000;
 
 /**
- * Opens the register as the disk and the proofs in the set have it. Where guardians keep it, begins to read it from
- * them.
+ * Opens the register with the latest guardians known from the disk or the replicated set. If there are any, starts
+ * reading it from them.
  */
 export function openOwn(turn: Turn): void {
   const { state, env } = turn;
@@ -91,8 +91,8 @@ export function readOwn(turn: Turn): void {
 }
 
 /**
- * True when a member took reserve over from this one while it was cut off, and was gone before it accepted that. Only the
- * votes of this node's guardians prove what it took: they are needed to take it back.
+ * True if a member reclaimed reserve from this node while it was cut off, and departed before accepting it. Taking that
+ * space back needs the votes of this node's guardians, which alone prove the reclaim.
  */
 function hasUntaken(turn: Turn): boolean {
   const { registers } = turn.env.replica;
@@ -109,7 +109,10 @@ export function mayWriteOwn({ register }: NodeState): boolean {
   return !isBusy(proposing) && writing === undefined;
 }
 
-/** Proposes changes in place of the value that is known. `applied`: what follows once they are decided and stored. */
+/**
+ * Proposes changes on top of the known value. `applied` are the intents to carry out once the changes are decided and
+ * stored.
+ */
 export function proposeOwn(
   turn: Turn,
   applied: readonly Applied[],
@@ -126,8 +129,8 @@ export function proposeOwn(
 }
 
 /**
- * Hands the register to other guardians. A register that this node's own store keeps goes to an acceptor of that store
- * first, which can accept the Stop and vote for it: so epoch 1 ends like every other.
+ * Moves the register to other guardians. If this node stores it alone, it first moves into a local acceptor, which can
+ * vote for the reconfiguration. Epoch 1 then ends like every other.
  */
 export function moveOwn(turn: Turn, members: GuardianSet['members']): void {
   const proposing = sliceOf(turn.state, 'register').register.proposing ?? openBorn(turn);
@@ -135,10 +138,7 @@ export function moveOwn(turn: Turn, members: GuardianSet['members']): void {
   onOutcome(turn, proposing, begin(turn, proposing, { kind: 'move', next }));
 }
 
-/**
- * Takes the register to an acceptor of this node's own store: others can check its votes, and would have to believe
- * the store.
- */
+/** Moves the register from plain local storage into a local acceptor, whose signed votes other members can verify. */
 export function openBorn(turn: Turn): Proposing {
   const { state } = turn;
   const { member, store } = state;
@@ -175,7 +175,10 @@ export function ownDue(turn: Turn): void {
   if (register.wantsRead && register.isRead) readOwn(turn);
 }
 
-/** For so many timeouts the guardians before are asked for the Stop that seeds the next ones; then these again. */
+/**
+ * For how many timeouts the proposer asks the previous guardians for their final value, before it returns to the latest
+ * ones.
+ */
 const backTries = 6;
 
 /**
@@ -191,10 +194,7 @@ function catchUp(turn: Turn, proposing: Proposing): void {
   sliceOf(state, 'register').register.wantsRead = true;
 }
 
-/**
- * Sees to it that all guardians have the value that they begin with: one that was never seeded answers, and can vote
- * for nothing.
- */
+/** Sends the epoch's initial value to guardians that never received it. Until then they answer, but cannot vote. */
 export function seedAll(turn: Turn): void {
   const { register } = sliceOf(turn.state, 'register');
   const { proposing } = register;
@@ -237,8 +237,8 @@ function onOutcome(turn: Turn, proposing: Proposing, outcome: Ended): void {
 }
 
 /**
- * These guardians were replaced and have forgotten it, so what they say is not believed: their successors are asked.
- * Example: a quorum of the old guardians was restored from snapshots of the day before.
+ * Ignores an answer from guardians that were replaced and have forgotten it, and reads from their successors. Example:
+ * a quorum of the old guardians was restored from day-old snapshots.
  */
 function askSuccessors(turn: Turn, proposing: Proposing): void {
   goToLatest(turn, proposing);
@@ -246,14 +246,14 @@ function askSuccessors(turn: Turn, proposing: Proposing): void {
 }
 
 /**
- * Others prove that they keep this register, while this store was about to hand it on for the first time: nothing comes of
- * that, and the store is alone again with what it has.
+ * Abandons this node's first reconfiguration if it is still enlisting guardians, because a proof shows that the
+ * register already has some.
  */
 export function endHandOver({ state }: Turn): void {
   if (state.register.proposing?.proposer.phase.kind === 'enlisting') keepAlone(state);
 }
 
-/** The own store goes on as the register, where it was about to hand that on and nothing came of it yet. */
+/** Returns to storing the register alone, if the first reconfiguration has not written anything yet. */
 function keepAlone(state: NodeState): void {
   const { register } = sliceOf(state, 'register');
   if (register.proposing?.proposer.set.epoch !== 1 || !dropUntouched(state)) return;
@@ -269,10 +269,10 @@ function stayWithGuardians({ state, env }: Turn): void {
   keepAlone(state);
 }
 
-// What this node's own register has to do with its disk. While the own store is the register, a write is decided by
-// being stored. Kept by guardians, it is decided by them first and stored here after.
+// Storage of this node's register. While the node stores it alone, storing a write decides it. With guardians, they
+// decide first and the node stores afterwards.
 
-/** Takes what guardians decided and this node has not stored yet: it goes into a write now. */
+/** Removes and returns the writes that guardians decided and this node has not stored yet, for the next persist. */
 export function takeDecided({ state }: Turn): readonly Decided[] {
   const { register } = sliceOf(state, 'register');
   const { decided } = register;
@@ -280,14 +280,14 @@ export function takeDecided({ state }: Turn): readonly Decided[] {
   return decided;
 }
 
-/** Proposes an estate to the own store. What is returned is to be stored. */
+/** Proposes an estate while this node stores its register alone. Returns the value to persist. */
 export function proposeToSelf({ state }: Turn, self: SelfState, estate: Estate): Versioned {
   const next = proposeSelf(self, estate);
   sliceOf(state, 'register').register.self = next;
   return next.proposed;
 }
 
-/** A write is durable: where the own store is the register, that decides it. */
+/** A write is durable. If this node stores its register alone, that decides it. */
 export function stored(turn: Turn, { isSelf }: InFlight): void {
   if (!isSelf) return;
   const { register } = sliceOf(turn.state, 'register');
@@ -304,8 +304,8 @@ export function notStored({ state }: Turn, { isSelf, decided }: InFlight): void 
 }
 
 /**
- * Opens committed blocks that this start did not commit as far as it knows: a value that was read from guardians may
- * hold a write that was taken for lost. Only once that value is stored here.
+ * Opens committed blocks that this start does not remember committing: a value read from the guardians may include a
+ * write that seemed lost. Waits until that value is stored here.
  */
 export function openUnknown(turn: Turn, durable: Durable): void {
   const { register } = sliceOf(turn.state, 'register');
@@ -314,7 +314,7 @@ export function openUnknown(turn: Turn, durable: Durable): void {
   openMissing(turn, durable);
 }
 
-/** This member was given up: its register is proposed to nobody any more. False when that was known before. */
+/** Stops all use of the register, because this member was force-forgotten. False if that was already known. */
 export function endOwn({ state }: Turn): boolean {
   const { register } = sliceOf(state, 'register');
   if (register.isGivenUp) return false;

@@ -1,10 +1,10 @@
 /**
  * The start of a node, in order:
  *
- *  1. It keeps the registers of others from the first moment.
- *  2. It reads its own register from the guardians. One that its own store keeps, while other members are known, must
- *     be confirmed by one of them: the disk may be from the past.
- *  3. It writes the boot nonce of this start. Once that is stored the node has booted, and opens its blocks.
+ * 1. It acts as a guardian for other members from the first moment.
+ * 2. It reads its own register from the guardians. If it stores the register alone and knows other members, one of them
+ *   must confirm it, because the disk may have been rolled back.
+ * 3. It writes the boot nonce of this start. Once that is stored the node has booted, and opens its blocks.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
@@ -31,7 +31,7 @@ import { endHandOver, openOwn, readOwn } from './own.ts';
 type Start = Extract<Input, { type: 'start' }>;
 type Hello = Extract<Message, { type: 'hello' }>;
 
-/** Takes over what the disk has, and begins to find out whether it is still true. */
+/** Loads the state from the disk, and begins to verify that it is current. */
 export function start(turn: Turn, input: Start): void {
   const { state, env } = turn;
   const { nowMs } = env;
@@ -50,18 +50,20 @@ export function start(turn: Turn, input: Start): void {
   letGoAtStart(turn);
   const isOwn = isKeptAlone(state) && input.isAlone !== true;
   own.needsConfirmation = isOwn && othersOf(turn).length > 0;
-  // The disk may be from just before guardians took the register. One that has heard nothing since publishes that sooner than this.
+  // Listen before booting: the disk may predate the register's move to guardians. A guardian that has had no contact
+  // since then publishes the proof of that move within this time.
   const isFirst = estateOf(state).bootNonce === '';
   if (isOwn && !isFirst) own.listensUntilMs = nowMs + state.tuning.listenMs;
 }
 
-/** Other members, as far as the own set knows. */
+/** The other members, according to this node's replicated set. */
 function othersOf(turn: Turn): readonly MemberId[] {
   return livingMembers(turn).filter((member) => member !== turn.state.member);
 }
 
 /**
- * The agent has reason to think that this disk is a copy, or from the past: this node stops, and keeps no registers.
+ * The agent suspects that this disk is a clone or was rolled back: the node quarantines itself and stops voting as a
+ * guardian.
  */
 function suspect(turn: Turn, reason: string): void {
   feedAll(turn, { type: 'suspect', reason });
@@ -69,8 +71,8 @@ function suspect(turn: Turn, reason: string): void {
 }
 
 /**
- * True once this start may trust what it has as its register: the guardians told it, another member confirmed it, or
- * no other member is known after a moment of listening.
+ * True once this start may trust its register: it was read from the guardians, another member confirmed it, or no other
+ * member is known after a short time of listening.
  */
 export function isConfirmed(state: NodeState, nowMs: number): boolean {
   if (!state.register.isRead || nowMs < state.listensUntilMs) return false;
@@ -78,18 +80,19 @@ export function isConfirmed(state: NodeState, nowMs: number): boolean {
 }
 
 /**
- * True while what the disk says of this node's own register may be long past: nothing is written to it before another
- * member has confirmed it. Example: the disk went back to when this node kept its register itself. An acknowledgement
- * that comes before any greeting would be decided in an epoch that has ended.
+ * True while the locally stored register may be stale, and must not be written until another member confirms it.
+ * Example: the disk was rolled back to when this node stored its register alone. An acknowledgement that arrives before
+ * any `hello` would be decided in an epoch that has ended.
  */
 export function awaitsConfirmation(state: NodeState): boolean {
   return !state.booted && state.needsConfirmation && isKeptAlone(state);
 }
 
-/** Writes the boot nonce once nothing stands against it. */
+/** Queues the write of the boot nonce once the register is confirmed. */
 export function bootWhenReady(turn: Turn): void {
   const { state } = turn;
-  // The proof may have come while the boot nonce was on its way to the own disk: that write counts for nothing.
+  // A proof that the register has guardians may have arrived while the boot nonce was being stored locally. That write
+  // is then void.
   if (isKeptByOthers(turn)) learnProof(turn, state.member);
   if (state.booted || state.isInDoubt || !isConfirmed(state, turn.env.nowMs)) return;
   if (estateOf(state).sealed || state.bootNonce === '') return;
@@ -104,7 +107,7 @@ export function boot(turn: Turn, durable: Durable): void {
   openAll(turn, durable);
 }
 
-/** True when this store takes itself for the only one that keeps its register, and others prove that they do. */
+/** True if this node believes that it stores its register alone, but the replicated set proves that it has guardians. */
 function isKeptByOthers({ state, env }: Turn): boolean {
   return (
     state.register.self !== undefined && env.replica.registers.latest(state.member) !== undefined
@@ -112,8 +115,8 @@ function isKeptByOthers({ state, env }: Turn): boolean {
 }
 
 /**
- * A peer greets with what it knows of this node: the latest epoch of its register, and the grants between the two.
- * Where that is more than this node's register says, the disk may have gone back in time (see doubts.ts).
+ * Checks what a peer's `hello` says about this node: the latest epoch of its register, and the grants between the two.
+ * If the peer knows more than the register does, the disk may have been rolled back (see doubts.ts).
  */
 export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, hash }: Hello): void {
   const { state, env } = turn;
@@ -121,7 +124,7 @@ export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, ha
   const own = sliceOf(state, 'register');
   const { register } = own;
   if (!register.isRead) return;
-  // With two members there are no guardians that this peer may not have heard of yet.
+  // With only two members, stop listening early: there can be no guardians that this peer does not know of.
   const isListening = env.nowMs < state.listensUntilMs;
   if (isListening && hash === env.replica.mark() && othersOf(turn).length < 2)
     own.listensUntilMs = 0;
@@ -133,7 +136,7 @@ export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, ha
   }
   if (contradicts(turn, from, about)) {
     register.doubtedBy.add(from);
-    // An heir may have taken reserve over since this register was last read: then its guardians say so.
+    // A member may have reclaimed reserve since the register was last read. The guardians would know.
     if (register.proposing !== undefined) return readOwn(turn);
     own.needsConfirmation = true;
     return learnPublished(turn);
@@ -141,7 +144,7 @@ export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, ha
   register.doubtedBy.delete(from);
   if (register.doubtedBy.size > 0) return;
   own.needsConfirmation = false;
-  // Who has given this node up greets it like anybody else: that shows once the two have the same set.
+  // A peer sends `hello` even if it has force-forgotten this node. Only equal replicated sets rule that out.
   if (isKeptAlone(state) && hash === env.replica.mark()) register.doubt = undefined;
 }
 
@@ -150,14 +153,12 @@ export function requireConfirmation({ state }: Turn): void {
   if (!state.booted && isKeptAlone(state)) sliceOf(state, 'register').needsConfirmation = true;
 }
 
-/** This node gives all other members up: nobody is left who could confirm its register. */
+/** Waives the confirmation of the register, because this node is force-forgetting all members that could give it. */
 export function trustAlone({ state }: Turn): void {
   sliceOf(state, 'register').needsConfirmation = false;
 }
 
-/**
- * A proof about this node's register came: others keep it now, or it was ended, while this node knew nothing of that.
- */
+/** Handles a proof that this node's register moved to other guardians or was sealed without its knowledge. */
 export function learnProof(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
   const own = sliceOf(state, 'register');
@@ -171,8 +172,8 @@ export function learnProof(turn: Turn, owner: MemberId): void {
     return;
   }
   if (env.replica.registers.latest(owner) === undefined || state.inFlight?.isSelf) return;
-  // Example: a new, empty disk under an old key. The node has booted on an empty register of its own: that counts for nothing.
-  // Or the first member's disk went back to when it was alone: blocks that it opened since may be others'.
+  // Undo the boot, which used a stale local register. Examples: an empty disk under an old key, or the founder's disk
+  // rolled back to when it was alone. Blocks opened since then may belong to other members.
   own.booted = false;
   shutAll(turn, 'doubt');
   register.isRead = false;
@@ -180,7 +181,7 @@ export function learnProof(turn: Turn, owner: MemberId): void {
   openOwn(turn);
 }
 
-/** Records came that take reserve of this node over: it was taken for dead. Its register says what is left. */
+/** Rereads the register if new records show that this node's reserve was reclaimed while it seemed dead. */
 export function learnReclaims(turn: Turn, records: readonly SignedRecord[]): void {
   const { state } = turn;
   if (state.register.proposing === undefined) return;

@@ -100,7 +100,7 @@ export function isUnguarded(owner: MemberId, inOffice: readonly Guardian[]): boo
   return inOffice.some(({ member }) => member === owner);
 }
 
-/** A node draws at every heartbeat, and a signature is expensive. */
+/** Caches the seeds of `seatsOf`: a node draws guardians at every heartbeat, and a signature is expensive. */
 const seeds = new WeakMap<Signer, (text: string) => string>();
 
 /** The seed for drawing an owner's guardians. It is this node's secret, so an attacker cannot craft a member id that will be drawn. */
@@ -121,10 +121,16 @@ export function areConnected(turn: Turn, members: readonly Guardian[], areCalled
   return absent.length === 0;
 }
 
-/** So many draws among the members of a large cluster are plenty: to weigh all of them each time would cost the more the more they are. */
+/**
+ * The size of the random sample from which a large cluster's guardians are chosen. It keeps the cost of ranking
+ * independent of the cluster's size.
+ */
 const draws = 64;
 
-/** Who may keep this node's register: all that live, or those that are preferred and some by chance where there are very many. */
+/**
+ * The members to consider as guardians: all current ones or, if there are very many, the `preferred` ones and a random
+ * sample.
+ */
 function lookedAt(turn: Turn, preferred: readonly MemberId[]): Iterable<MemberId> {
   const living = livingMembers(turn);
   if (living.length <= draws) return living;
@@ -136,16 +142,17 @@ function lookedAt(turn: Turn, preferred: readonly MemberId[]): Iterable<MemberId
   return looked;
 }
 
-// Guardians that keep the registers of very many. Example: a thousand nodes join at once. Each needs guardians before it can take any space, and
-// knows a few dozen members by then: so these keep the registers of all, and must stay connected to all.
+// Relief for overloaded guardians. Example: a thousand nodes join at once. Each needs guardians before it can accept
+// space, and knows only a few dozen members by then. Those end up guarding all the others, and must stay connected to
+// them.
 //
-// Later each owner looks at its guardians once a heartbeat, and now and then one of those that keep too many is replaced by another. By
-// chance, and as seldom as there are too many: if all owners left at once nobody would be there for the next ones to go to.
+// So once per heartbeat, each owner may replace one overloaded guardian, with a probability equal to that guardian's
+// excess share. If all owners moved at once, they would overload the next guardians.
 
-/** Four times the average of six registers per member. */
+/** A guardian of more registers than this is overloaded. It is four times the average of six. */
 const mostKept = 24;
 
-/** Picks a guardian of this node that is to make way for another, if there is one. */
+/** Randomly picks at most one overloaded guardian of this node to be replaced. */
 export function relieve(turn: Turn): void {
   const { state, env } = turn;
   const set = state.register.proposing?.proposer.set.members ?? [];
@@ -159,12 +166,12 @@ export function relieve(turn: Turn): void {
     : undefined;
 }
 
-/** True for somebody who keeps as many registers as one should. In a small cluster there may be nobody else. */
+/** True if a guardian should get no more registers. Never in a small cluster, which may have no alternative. */
 function hasEnough({ state, env }: Turn, guardian: Guardian): boolean {
   return isLargeCluster(state) && env.replica.registers.keptBy(guardian) >= mostKept;
 }
 
-/** Without the one that is to make way, where at least so many others are there. */
+/** The candidates without the overloaded guardian that `relieve` picked, if at least `least` remain. */
 function notRelieved(
   { state }: Turn,
   candidates: readonly Candidate[],

@@ -1,25 +1,36 @@
 /**
- * Peers whose sets differ from this node's are asked one after the other. Example: a newcomer meets twenty members at once. Each of
- * them would send it the whole set; once the first one has, there is little left to ask the others for.
+ * Syncs with one differing peer at a time. Example: a joining node connects to twenty members at once. Each would send
+ * it the whole replicated set, but after the first there is little left to request.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
 import { inCompanySinceMs, isReachable, meet } from '../members/index.ts';
 import { isLargeCluster, type NodeState, send, sliceOf, type Turn } from '../state/index.ts';
 
-/** Who does not go on answering within this time is not waited for. In a large cluster the next one is asked no sooner. Milliseconds. */
+/**
+ * A peer loses its turn if it sends no further part within this time. A large cluster also pauses this long between
+ * peers. Milliseconds.
+ */
 const answerMs = 1_000;
-/** For so long at most others wait for one that does go on: it may lie, and tell a little for ever. Milliseconds. */
+/**
+ * The longest turn of one peer while others wait. A Byzantine peer could otherwise trickle parts forever. Milliseconds.
+ */
 const turnMs = 10_000;
 
-/** A peer told the mark of its set: where that is another one it is asked for the difference, now or when its turn comes. */
+/**
+ * A peer sent the hash of its replicated set. If it differs from this node's, requests the difference, now or in the
+ * peer's turn.
+ */
 export function compareWith(turn: Turn, peer: MemberId, hash: string): void {
   if (hash === turn.env.replica.mark()) return;
   if (isFree(turn, peer)) ask(turn, peer);
   else sliceOf(turn.state, 'replication').differing.set(peer, hash);
 }
 
-/** A peer lacks something, and has something that this node lacks. It is asked, unless it is answering already. */
+/**
+ * A peer's sync request shows that it has entries that this node lacks. Requests them in turn, unless the peer is
+ * already sending them.
+ */
 export function compareBack(turn: Turn, peer: MemberId, hash: string): void {
   const { diffFrom } = turn.state;
   if (!isFree(turn, peer)) return void sliceOf(turn.state, 'replication').differing.set(peer, hash);
@@ -30,8 +41,8 @@ export function compareBack(turn: Turn, peer: MemberId, hash: string): void {
 }
 
 /**
- * A peer has answered; `isWhole` says whether that was all. In a large cluster the next one waits for a moment: gossip brings what it
- * would send, and while many join no two sets are ever equal.
+ * A peer answered a sync request; `isWhole` if this was the last part. In a large cluster the next peer waits a moment,
+ * because gossip brings what it would send, and during a mass join no two sets are ever equal.
  */
 export function answeredDiff(turn: Turn, peer: MemberId, isWhole: boolean): void {
   if (isWhole) endNew(turn);
@@ -41,19 +52,20 @@ export function answeredDiff(turn: Turn, peer: MemberId, isWhole: boolean): void
   compareDue(turn);
 }
 
-/** This node goes by its set from now on. */
+/** Ends a joining node's wait for its first sync: it acts on its replicated set from now on. */
 export function endNew(turn: Turn): void {
   if (!turn.state.isNew) return;
   sliceOf(turn.state, 'replication').isNew = false;
   turn.happens(turn, { type: 'joined' });
 }
 
-/** A newcomer waits so long for the set of somebody that it has met. Milliseconds. */
+/** How long a joining node waits for its first sync after it connects to a member. Milliseconds. */
 const firstLookMs = 1_000;
 
 /**
- * Until when a newcomer waits before it goes by its set; undefined when it has one, or is alone. Example: it has just met the member that let it
- * in, and knows of no other. If it asked for space now that one would give half of what it has, and so to the next newcomer.
+ * Until when a joining node waits for its first sync. Undefined once it has synced, or while no member is connected.
+ * Before that it knows only its sponsor, so it would request half of the sponsor's space, as would every other joining
+ * node.
  */
 export function firstLookEndsMs(state: NodeState): number | undefined {
   const metMs = state.isNew ? inCompanySinceMs(state) : undefined;
@@ -65,7 +77,7 @@ export function firstLookEndsMs(state: NodeState): number | undefined {
   return metMs === undefined ? undefined : Math.max(metMs + firstLookMs, partEndsMs);
 }
 
-/** Asks the next one, where its set still differs. */
+/** Syncs with the next queued peer whose set still differs. */
 export function compareDue(turn: Turn): void {
   const { state, env } = turn;
   for (const [peer, hash] of state.differing) {
@@ -77,7 +89,10 @@ export function compareDue(turn: Turn): void {
   }
 }
 
-/** What a peer told a moment ago may be no more: it is told this node's hash, and asks where that is still another one. */
+/**
+ * Sends this node's hash instead of a request, because the peer's queued hash may be stale. The peer starts a sync if
+ * the sets still differ.
+ */
 function compareAgain(turn: Turn, peer: MemberId): void {
   if (!isReachable(turn.state, peer)) return;
   send(turn, peer, { type: 'syncHash', hash: turn.env.replica.mark() });
@@ -117,19 +132,22 @@ export function askForDiff(turn: Turn, to: MemberId, isUrgent = false): boolean 
   return true;
 }
 
-/** Tells what this node has, and asks for what the other one has more. */
+/** Sends this node's state vector, which requests the entries that the peer has beyond it. */
 export function sendVector(turn: Turn, to: MemberId, reply: boolean): void {
   const { replica } = turn.env;
   noteShared(turn, to);
   send(turn, to, { type: 'syncVector', hash: replica.mark(), vector: replica.vector(), reply });
 }
 
-/** If a peer says now that it lacks nothing by its vector, it has all places that this node's own log has at this moment. */
+/**
+ * Records the current length of this node's own log. If the peer's vector then turns out to lack nothing, the peer has
+ * all those positions.
+ */
 export function noteShared({ state, env }: Turn, peer: MemberId): void {
   sliceOf(state, 'replication').shared.set(peer, env.replica.ownPlaces);
 }
 
-/** Drops what was noted of those that are no peers any more. */
+/** Drops the sync state of members that are no longer peers. */
 export function dropPastDiffs({ state }: Turn): void {
   const { diffsAskedAtMs, shared } = sliceOf(state, 'replication');
   for (const notes of [diffsAskedAtMs, shared]) {

@@ -1,8 +1,8 @@
 /**
- * Owns: how entries come into the set, and how two sets become equal.
+ * Owns: receiving entries into the replicated set, gossip and anti-entropy.
  * May call: members, writes.
  * Tells by: the happenings `proof`, `members`, `records`, `joined`.
- * Never: judge an entry by what this node happens to know.
+ * Never: let an entry's validity depend on what this node happens to know.
  */
 
 export { GossipBatches } from './batches.ts';

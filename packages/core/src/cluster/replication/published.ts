@@ -4,8 +4,8 @@ import type { SignedRecord } from '../../entries/types.ts';
 import type { Turn } from '../state/index.ts';
 
 /**
- * True when the set has this record in force, or a checkpoint has passed it. That the set knows the same body under another signature is not enough:
- * the record would wait for its votes for ever.
+ * True if the record has taken effect in the replicated set, or a checkpoint covers it. It is not enough that the set
+ * has the same body under another signature: that copy could wait for its votes forever.
  */
 export function isPublished(turn: Turn, record: SignedRecord): boolean {
   const { view } = turn.env.replica;
@@ -13,12 +13,15 @@ export function isPublished(turn: Turn, record: SignedRecord): boolean {
   return status === 'active' || status === 'dominated' || view.isOld?.(record.body) === true;
 }
 
-/** True for a record that can be in force as it is. One that was taken over needs the votes of guardians beside it. */
+/** True if a record is complete. A reclaim also needs its certificate, which has the guardians' votes. */
 export function isWhole({ body, certificate }: SignedRecord): boolean {
   return body.kind !== 'reclaim' || certificate !== undefined;
 }
 
-/** True for a record of this network that its writer signed. An owner can put anything else into its own register. */
+/**
+ * True for a record of this cluster with a valid signature. A Byzantine owner can put invalid ones into its own
+ * register.
+ */
 export function isSigned(
   { state, env }: Pick<Turn, 'state' | 'env'>,
   record: SignedRecord,
@@ -27,9 +30,9 @@ export function isSigned(
 }
 
 /**
- * True when this record is in the set, with whatever votes, or its body is in force, or was before a ruling: then it cannot be lost with
- * this node's disk. Each look into a register finds other votes for the same record, and one set of them is enough. True also for
- * what nobody signed: it says nothing, and no set takes it.
+ * True if the record cannot be lost with this node's disk: it is in the replicated set, or its body is in effect there,
+ * or was until a dispute resolution. Any certificate will do, since each read of a register yields different votes for
+ * the same record. Also true for a record without a valid signature, which has no effect and can never be published.
  */
 export function isInSet(turn: Turn, record: SignedRecord): boolean {
   const { replica } = turn.env;

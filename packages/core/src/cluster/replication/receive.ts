@@ -1,4 +1,4 @@
-/** How entries of the set come in, and what their arrival sets off. */
+/** Adds incoming entries to the replicated set, and emits the events that they cause. */
 
 import type { MemberId } from '../../crypto/types.ts';
 import type {
@@ -15,27 +15,28 @@ import type { Received, Sender, Update } from '../../replica/types.ts';
 import type { Turn } from '../state/index.ts';
 import { askForDiff } from './compare.ts';
 
-/** Whom a proof or a word about membership is about; for a vote, who gave it. */
+/** The member that a register proof or membership entry concerns. For a vote on authorities, the voter. */
 function subjectOf(entry: SignedRegister | MembershipEntry): MemberId {
   if (entry.type === 'register') return entry.body.owner;
   return entry.type === 'authorities' ? entry.writer : entry.body.member;
 }
 
-/** True for what an authority says of addresses, and not of members. */
+/** True for an authority's entry about addresses: a pool change, a pool addition or a dispute resolution. */
 function isWordOnSpace(
   entry: SignedEntry,
 ): entry is SignedProperties | SignedAddition | SignedRuling {
   return entry.type === 'properties' || entry.type === 'addition' || entry.type === 'ruling';
 }
 
-/** Puts an update into the set and tells what was new: the world, and the rooms that wait for it. */
+/** Applies an update to the replicated set, and reports the new entries to the shell and to other modules. */
 export function absorb(turn: Turn, update: Update, sender?: Sender): Received {
   const { replica } = turn.env;
   const received = replica.receive(update, sender);
   if (received.added.length === 0) return received;
   const records: SignedRecord[] = [];
   const members: MemberBody[] = [];
-  // What pools are like is looked up in each step. A ruling changes who owns what, and so do those who may rule.
+  // Pool changes need no event, because every step checks for them. Dispute resolutions change ownership, and so do
+  // changes of the authorities that sign them.
   const isRuled = received.added.some(({ type }) => type === 'ruling' || type === 'authorities');
   const added = received.added.filter((entry) => !isWordOnSpace(entry));
   for (const entry of added) {
@@ -62,8 +63,8 @@ export function absorb(turn: Turn, update: Update, sender?: Sender): Received {
 }
 
 /**
- * Entries from another member: gossip or anti-entropy. What was new is stored when convenient; what was
- * left out, and why, is returned. `about`: see `Sender`.
+ * Applies an update from another member, by gossip or anti-entropy. New entries are stored lazily. The result says what
+ * was refused, and why. `about`: see `Sender`.
  */
 export function receiveUpdate(
   turn: Turn,

@@ -1,12 +1,11 @@
 /**
- * Anti-entropy: hashes first, vectors only where hashes differ, ids only where vectors are equal.
+ * Anti-entropy: hashes first, vectors only if the hashes differ, ids only if the vectors are equal.
  *
- *  1. Equal hashes: nothing more is said.
- *  2. Hashes differ: the two exchange vectors, and each sends what the other's vector lacks.
- *  3. Hashes differ and neither vector lacks anything: some place of a writer holds two different
- *     entries (a restored snapshot). The hashes of 16 slices of ids are compared, then those of a slice
- *     that differs, until it is small enough to list: what the other lacks is published again under
- *     this node's own client.
+ * 1. Equal hashes: nothing more is sent.
+ * 2. Hashes differ: the two exchange vectors, and each sends what the other's vector lacks.
+ * 3. Hashes differ and neither vector lacks anything: after a rollback, one position of a writer's log holds two
+ *   different entries. The peers compare the hashes of 16 slices of ids, and subdivide a slice that differs until it is
+ *   small enough to list. Each publishes what the other lacks again, in its own log.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Message } from '../contract/index.ts';
@@ -26,11 +25,11 @@ const updateBytes = 256 * 1024;
 
 type Sync<T extends Message['type']> = Extract<Message, { type: T }>;
 
-/** A peer told its vector: it wants what it lacks, and may have what this node lacks. */
+/** Handles a peer's state vector: sends the entries that it lacks, and requests those that this node lacks. */
 export function onSyncVector(turn: Turn, from: MemberId, message: Sync<'syncVector'>): void {
   const { replica } = turn.env;
   const lacking = replica.lacks(message.vector);
-  // Where it has more, that comes: its vector may come after the first part of a large set.
+  // If the peer has more entries, the sync is not over: its vector may arrive between the parts of a large set.
   if (!lacking && message.reply) endNew(turn);
   else if (!lacking) answeredDiff(turn, from, true);
   if (message.hash === replica.mark()) return;
@@ -88,7 +87,10 @@ export function onSyncIds(turn: Turn, from: MemberId, message: Sync<'syncIds'>):
   if (message.reply) sendIds(turn, from, message.slice, false);
 }
 
-/** At a start: nodes that start together do not compare at the same moment. */
+/**
+ * Initializes replication at startup. The first sync is at a random time, so that nodes that start together do not sync
+ * at once.
+ */
 export function planSync({ state, env }: Turn, isAlone: boolean): void {
   const slice = sliceOf(state, 'replication');
   slice.syncAtMs = env.nowMs + state.tuning.syncMs * env.random();

@@ -6,22 +6,25 @@ import { isLargeCluster, type NodeState, send, sliceOf, type Turn } from '../sta
 // A node gossips each entry together with those that it published while it had no peers, such as a new member's announcement.
 // Otherwise no peer could accept the later entry without first requesting the start of the log.
 
-/** Who has just met somebody mostly publishes something soon. What it published before waits so long for that. Milliseconds. */
+/**
+ * How long unsent entries wait after the first connection. A node usually publishes again soon, and can then gossip
+ * them together. Milliseconds.
+ */
 const greetingMs = 1_000;
 
-/** Gossips an update that was stored and is in the set, once somebody is there to hear it. */
+/** Gossips a stored update, or keeps it until a member is connected. */
 export function tellAll(turn: Turn, update: Update): void {
   sliceOf(turn.state, 'replication').untold = update;
   if (inCompanySinceMs(turn.state) !== undefined) tell(turn, update);
 }
 
-/** Gossips what was published while nobody was there, where nothing else took it along. */
+/** Gossips entries that were published while no member was connected, unless a later update has included them. */
 export function tellAllDue(turn: Turn): void {
   const { untold } = turn.state;
   if (untold !== undefined && turn.env.nowMs >= tellAllMs(turn.state)) tell(turn, untold);
 }
 
-/** When that is. */
+/** When `tellAllDue` must gossip the unsent entries; infinite if there are none or no member is connected. */
 export function tellAllMs(state: NodeState): number {
   const sinceMs = state.untold === undefined ? undefined : inCompanySinceMs(state);
   return sinceMs === undefined ? Number.POSITIVE_INFINITY : sinceMs + greetingMs;
@@ -34,20 +37,22 @@ function tell({ state, env, effects }: Turn, update: Update): void {
   slice.untold = undefined;
 }
 
-// What came by comparing sets goes on to this node's other peers. Example: two halves of a large cluster were apart, and have just a few
-// connections to each other again. Gossip carries only what is said from now on, and what was said before would go on from node to node
-// whenever two of them happen to compare.
+// Passes entries that arrived by sync on to this node's other peers. Example: after a partition, the halves of a large
+// cluster have only a few connections. Gossip carries only new entries, so older ones would spread only by the periodic
+// random syncs.
 //
-// Once nothing new has come for a moment the peers are told the mark of this set, and those whose set is another one ask for the difference.
-// While many join, sets always differ by what is on its way, so that moment is waited for; but not for ever, and after that there is a pause:
-// a member that lies can tell one node at a time what others lack.
+// After a quiet moment, this node sends its hash to all peers, and those that differ request the difference. It waits
+// because during a mass join sets always differ by the updates in flight. The wait is bounded, and a pause follows,
+// because a Byzantine member could feed single nodes entries that others lack.
 
-/** Gossip has reached everybody within this time. Milliseconds. */
+/** The time without new entries that counts as quiet. Gossip reaches every member within it. Milliseconds. */
 const quietMs = 1_000;
-/** So long at most is waited for a quiet moment, and so long at least until peers are told again. Milliseconds. */
+/**
+ * Both the longest wait for a quiet moment and the shortest pause between two notifications of the peers. Milliseconds.
+ */
 const patienceMs = 10_000;
 
-/** Something new came, by gossip or by comparing sets. */
+/** New entries arrived. Those from a sync schedule a notification of the peers; gossip only postpones a scheduled one. */
 export function noteNews({ state, env }: Turn, by: 'gossip' | 'comparing'): void {
   if (!isLargeCluster(state) || state.isNew) return;
   const { tellOn } = state;
@@ -59,7 +64,7 @@ export function noteNews({ state, env }: Turn, by: 'gossip' | 'comparing'): void
   sliceOf(state, 'replication').tellOn = { ...tellOn, atMs, lastMs };
 }
 
-/** Tells all peers what this node has, where some may lack it. */
+/** Sends this node's hash to all connected peers, when the time that `noteNews` set has come. */
 export function tellOnDue(turn: Turn): void {
   const { state, env } = turn;
   const { atMs = Number.POSITIVE_INFINITY, lastMs } = state.tellOn;

@@ -30,13 +30,16 @@ import {
 } from '../state/index.ts';
 import { isCrumbled, seek } from '../supply/index.ts';
 
-/** A plugin repeats its request at least once a second. Milliseconds, as are the next two. */
+/**
+ * A request expires if it is not repeated within this time. A waiting plugin repeats it at least once a second.
+ * Milliseconds.
+ */
 const liveMs = 2_000;
 /** The least time between two messages about one block. */
 const askAgainMs = 190;
 /** The guardians are asked once a connected owner has left a request unanswered for this long. */
 const unansweredMs = 350;
-/** The same for a kept address, whose request is repeated less often. */
+/** Replaces `unansweredMs` for a sticky address, whose request is repeated less often. */
 const keptUnansweredMs = 2_000;
 
 /** A plugin or program waits for this address. */
@@ -80,7 +83,10 @@ function askGuardians(turn: Turn, pool: Pool, request: AddressRequest): void {
   }
 }
 
-/** A guardian whose own proposal found no quorum takes the block for moving. Another guardian's answer says why it found none. */
+/**
+ * Records a guardian's refusal. `moving` does not replace a recent, more specific cause: a guardian says that when its
+ * proposal found no quorum, and another guardian's answer explains why.
+ */
 function noteGuardian(
   request: AddressRequest,
   answer: NonNullable<AddressRequest['ofGuardian']>,
@@ -126,7 +132,10 @@ export function requestsWakeMs({ requests }: State): number {
 
 // Why the block of a requested address is not open here yet. The plugin puts it into its message.
 
-/** A guardian's answer counts for this long: it repeats a refusal, but says nothing once it is at work. Milliseconds. */
+/**
+ * How long a guardian's refusal stays valid. It repeats a refusal, but sends nothing once it starts to reclaim the
+ * block. Milliseconds.
+ */
 const answerMs = 1_200;
 
 const disputed = 'its ownership is disputed: see `hedgerow dispute ls`';

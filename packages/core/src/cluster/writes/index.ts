@@ -1,8 +1,8 @@
 /**
- * Owns: the queue of what wants to be written, and the look at what is under way.
+ * Owns: the queue of pending writes, and queries about the writes in progress.
  * May call: nobody.
  * Tells by: nothing.
- * Never: write: that is for commit.
+ * Never: perform a write: only commit does.
  */
 export {
   acceptedFrom,

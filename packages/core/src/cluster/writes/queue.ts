@@ -37,12 +37,12 @@ export function putBack({ state }: Turn, intents: readonly Intent[]): void {
   sliceOf(state, 'writes').queue = [...intents, ...state.queue];
 }
 
-/** Nothing that waits is written any more. */
+/** Discards all queued intents. */
 export function dropQueue({ state }: Turn): void {
   sliceOf(state, 'writes').queue = [];
 }
 
-/** True when such an intent is queued, proposed, or on its way to the disk. */
+/** True if a matching intent is queued, proposed, or being stored. */
 export function isOnItsWay(state: NodeState, matches: (intent: Intent) => boolean): boolean {
   const { decided, writing } = state.register;
   const isIdle = state.queue.length === 0 && decided.length === 0 && writing === undefined;
@@ -54,7 +54,7 @@ export function isOnItsWay(state: NodeState, matches: (intent: Intent) => boolea
   return state.inFlight !== undefined && among(state.inFlight.applied);
 }
 
-/** True while such a change is on its way to the register. */
+/** True if a matching change of the estate is queued, proposed, or being stored. */
 export function isChangeOnItsWay<Kind extends Change['kind']>(
   state: NodeState,
   kind: Kind,
@@ -67,7 +67,7 @@ export function isChangeOnItsWay<Kind extends Change['kind']>(
   );
 }
 
-/** True while such an entry is on its way into the set. */
+/** True if a matching entry is queued for publishing or being stored. */
 export function isEntryOnItsWay(
   state: NodeState,
   matches: (entry: SignedEntry) => boolean,
@@ -95,7 +95,7 @@ export function isAcknowledging(state: NodeState, to: MemberId, counter: number)
   );
 }
 
-/** True while the register is about to let go of some of these addresses, because an authority ruled so. */
+/** True while a pending write yields some of these addresses because of a dispute resolution. */
 export function isYielding(state: NodeState, pool: string, prefix: Cidr): boolean {
   return isChangeOnItsWay(
     state,
@@ -122,9 +122,10 @@ export function lastAccepting(state: NodeState, from: MemberId): number {
 }
 
 /**
- * How many grants of a member this node says that it accepted: what its guardians have decided and its own disk does not have yet is not
- * among them. Example: the disk is full. The guardians have the new estate, the giver is told, and strikes the grant from its outbox. Then this node
- * is killed, and its guardians are lost and given up: nobody knows any more whose these addresses are.
+ * The counter of grants from a member that this node may report as accepted. It excludes those that the guardians have
+ * decided but this node has not stored. Example: the disk is full. If the donor were told, it would drop the grant from
+ * its outbox. If this node then died and its guardians were force-forgotten, no member would know who owns the
+ * addresses.
  */
 export function acceptedFrom(state: NodeState, from: MemberId): number {
   let accepted = estateOf(state).in[from] ?? 0;
