@@ -1,6 +1,6 @@
 /**
- * What a dispute stops: new commits and grants in the disputed addresses, and new addresses in
- * committed blocks there. Addresses that are live stay; nothing is decided by a tie-break.
+ * In disputed space, a node opens no block, makes no grant, and allocates nothing from blocks that were open. Live
+ * addresses stay in use, and no tie-break picks a winner.
  */
 
 import { overlaps, prefixOf } from '../../address/index.ts';
@@ -11,7 +11,7 @@ import type { Dispute } from '../../ownership/types.ts';
 import { blockKey, estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
 import { shut } from './shut.ts';
 
-/** Closes this node's disputed blocks and raises the alarms. Called when records are new in the set, or ruled about. */
+/** Closes this node's disputed blocks and raises the alarms. Called after new records or dispute resolutions. */
 export function watchDisputes(turn: Turn): void {
   const disputes = turn.env.replica.view.disputes();
   lowerEnded(turn, disputes);
@@ -28,7 +28,7 @@ export function watchDisputes(turn: Turn): void {
   }
 }
 
-/** Takes back alarms about disputes that a ruling ended, and about grants of members that were taken out since. */
+/** Clears the alarms about resolved disputes, and about invalid grants from members that have since been revoked. */
 function lowerEnded(turn: Turn, disputes: readonly Dispute[]): void {
   const { rulings, admissions, view } = turn.env.replica;
   if (rulings.standing.length === 0) return;
@@ -44,7 +44,7 @@ function lowerEnded(turn: Turn, disputes: readonly Dispute[]): void {
 // Holdings that the last checkpoint gives to another member. That happens if a faulty member granted them twice and the voters knew only of
 // the other grant, or if the checkpoint is false. No dispute can show it, because the records' history is gone.
 
-/** True if the checkpoint has passed this holding's record, and the view names another owner. */
+/** True if the holding's record predates the checkpoint, and the view names another owner. */
 export function isContradicted(state: NodeState, view: OwnershipView, holding: Holding): boolean {
   if (view.hasBase !== true) return false;
   if (view.ownerOf?.(holding) === state.member) return false;
@@ -54,7 +54,7 @@ export function isContradicted(state: NodeState, view: OwnershipView, holding: H
   return owner === undefined ? status !== 'active' : owner !== state.member;
 }
 
-/** Closes such blocks. Their containers keep their addresses. */
+/** Closes the open blocks that the checkpoint assigns to another member. Their containers keep their addresses. */
 export function closeContradicted(turn: Turn): void {
   const { state, env } = turn;
   if (env.replica.checkpoint === undefined || !state.booted) return;

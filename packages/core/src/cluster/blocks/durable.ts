@@ -11,13 +11,16 @@ export function knowsDurable(state: NodeState): boolean {
   return mayOpen(state) && state.register.doubt === undefined;
 }
 
-/** The shell repeats a change until the stored register shows it. */
+/**
+ * Queues changes of durable addresses. They may be dropped, since the shell repeats each until the stored register
+ * shows it.
+ */
 export function onDurable(turn: Turn, changes: readonly DurableChange[]): void {
   if (!knowsDurable(turn.state)) return;
   for (const change of changes) intend(turn, { kind: 'change', change });
 }
 
-/** True while such a change is queued, proposed or being stored. */
+/** True while a change of durable addresses is queued, proposed or being stored. */
 export function isWritingDurable(state: NodeState): boolean {
   return isChangeOnItsWay(state, 'bindDurable') || isChangeOnItsWay(state, 'unbindDurable');
 }

@@ -84,7 +84,10 @@ export function estateFor(
   return holdings === estate.holdings ? estate : { ...estate, holdings };
 }
 
-/** For the simulator's checkers: the part of an estate that the pools allow for such addresses, even if its ownership is in doubt. */
+/**
+ * For the simulator's checkers: the part of an estate that the pools allow for requested or automatic allocation, even
+ * if its ownership is in doubt.
+ */
 export function allowedFor(
   addresses: 'requested' | 'automatic',
   state: NodeState,

@@ -1,4 +1,7 @@
-/** What it means for blocks that a pool excludes some of its addresses. Who has one of them keeps it. */
+/**
+ * Keeps each block's count of usable addresses in step with exclusions. A container keeps an address that becomes
+ * excluded.
+ */
 import { prefixOf } from '../../address/index.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import type { Input } from '../contract/index.ts';
@@ -20,14 +23,14 @@ export function onWithheld(
 }
 
 /**
- * Counts anew what containers may have in each block: pools exclude other addresses now, or have another gateway. A pool that lost
- * its addresses to another one, because whoever added the two lied, gives out nothing more.
+ * Recounts each block's usable addresses, after exclusions or gateways changed. Closes the blocks of a pool that no
+ * longer exists, which happens if a Byzantine member added two overlapping pools.
  */
 export function recount(turn: Turn): void {
   const { state } = turn;
   for (const block of sliceOf(state, 'blocks').blocks.values()) {
     const pool = state.pools.get(block.pool);
-    // One that was found is not judged yet, and offers nothing.
+    // A block found at startup counts as having no addresses until it is checked against the register.
     if (block.phase === 'found') continue;
     if (pool === undefined) {
       shut(turn, 'doubt', block.pool, block.prefix);

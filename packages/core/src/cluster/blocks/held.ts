@@ -13,7 +13,7 @@ import { blockKey, estateOf, mayOpen, sliceOf, type Turn } from '../state/index.
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { estateFor } from './estateFor.ts';
 
-/** Replaces the held addresses of one pool. */
+/** Replaces the list of a pool's addresses that are live on this host without a claim. */
 export function noteHeld({ state }: Turn, name: string, addresses: readonly Cidr[]): void {
   const held = new Map([...state.held].filter(([, { pool }]) => pool !== name));
   const pool = state.pools.get(name);

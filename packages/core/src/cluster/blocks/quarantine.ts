@@ -1,8 +1,8 @@
 /**
- * The one road into quarantine: how a node stops when what it owns is not certain any more, or belongs to others.
+ * The only way into quarantine, in which a node stops because its space is in doubt or belongs to others.
  *
- * Guarantee: blocks close before the alarm is raised. So once the agent says why it stops, no plugin gets an address
- * there. Containers that live keep their addresses, and the alarm counts them.
+ * Guarantee: blocks close before the alarm is raised, so once the agent reports it, no plugin allocates from them.
+ * Running containers keep their addresses, and the alarm counts them.
  */
 
 import type { Alarm } from '../contract/index.ts';
@@ -11,10 +11,12 @@ import { closeBorrowed } from './shared.ts';
 import { shutAll } from './shut.ts';
 
 /**
- * Closes blocks, stops everything that needs the estate, and says why. All blocks close, as each may be somebody
- * else's, or another process may give its addresses out too. The exception is a run directory that was wiped: that says nothing
- * against what this node owns. A start finds that out as ever, blocks that are still there know their containers and stay
- * open, and others of the reserve open when they are needed (see `mayOpen`).
+ * Closes blocks, stops everything that needs the estate, and raises the alarm. All blocks close, since each may belong
+ * to another member or be used by a clone.
+ *
+ * The alarm `wiped` is the exception, because a wiped run directory casts no doubt on ownership. A start confirms its
+ * register as usual, surviving blocks still have their claims and stay open, and reserve blocks open as needed (see
+ * `mayOpen`).
  */
 export function quarantine(turn: Turn, subject: string, alarm: Alarm): void {
   const closes = alarm.code !== 'wiped';
@@ -23,15 +25,15 @@ export function quarantine(turn: Turn, subject: string, alarm: Alarm): void {
   slice.quarantined = true;
   slice.isInDoubt ||= closes;
   closeBorrowed(turn);
-  // A warning of the same kind may stand already: that another process is heard, say.
+  // Replace an earlier warning with the same code, such as a guardian's report of a clone.
   const isWarning = alarmOf(turn, alarm.code, subject)?.countsLive !== true;
   if (closes && isWarning) lower(turn, alarm.code, subject);
   raise(turn, subject, closes ? { ...alarm, countsLive: true } : alarm);
 }
 
 /**
- * The operator's word, durable by now, that no container lives which had an address of what was wiped. The run directory
- * tells next that those blocks are withdrawn. A quarantine that has another reason too stays.
+ * Clears the alarm `wiped`, once the operator's confirmation is stored that no container uses the wiped blocks. The run
+ * directory then reports them as withdrawn. A quarantine that also has another cause continues.
  */
 export function endWiped(turn: Turn): void {
   lowerAll(turn, 'wiped');

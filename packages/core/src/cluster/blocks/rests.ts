@@ -1,6 +1,6 @@
 /**
- * Blocks of forgotten members rest here before they are used: their containers may live still. Where a guardian hears
- * the forgotten member, the rest goes on (see guarding/stillHeard.ts).
+ * Hold-downs ("rests" in the code). A forgotten member's blocks wait before they are reused, because its containers may
+ * still run. The wait is extended while a guardian is in contact with that member (see guarding/stillHeard.ts).
  */
 import {
   covers,
@@ -25,15 +25,18 @@ import {
 } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 
-/** A rest lasts at least so many heartbeats, from its beginning and from each time that the former owner is heard. */
+/** A hold-down lasts at least this many heartbeats from its start, and from each contact with the former owner. */
 const leastRest = 2;
 
-/** Takes from the start whether the shell probes. */
+/** Records at startup whether the shell probes addresses before a hold-down ends. */
 export function startHoldDowns({ state }: Turn, probes: boolean | undefined): void {
   if (probes === true) sliceOf(state, 'blocks').probesHoldDowns = true;
 }
 
-/** False for an address that is promised to a living member: the VM there would answer, and no other workload can get the address. */
+/**
+ * True if the hold-down ends only after a probe. An address promised to a current member needs none: the VM there would
+ * answer, and no other workload can get the address.
+ */
 function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): boolean {
   const { probesHoldDowns, handovers } = stateOf(state);
   if (!probesHoldDowns) return false;
@@ -41,7 +44,7 @@ function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): bo
   return handovers?.promises.get(blockKey(pool, prefix))?.goneSinceMs !== undefined;
 }
 
-/** Blocks of forgotten members whose rest is over may be used, unless they wait for a probe (see `onProbed`). */
+/** Ends the hold-downs that have expired, unless they wait for a probe (see `onProbed`). */
 export function restsDue(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
@@ -57,8 +60,8 @@ export function restsDue(turn: Turn): void {
 }
 
 /**
- * No rest ends for a while. Of which member each block came is not known any more, so this holds for all of them, unless it is about the
- * blocks of this piece alone.
+ * Extends hold-downs to at least `leastRestMs` from now. The estate does not record each block's former owner, so this
+ * applies to all of them, or to those that overlap `only`.
  */
 export function postpone({ state, env }: Turn, only?: Piece): void {
   const atMs = env.nowMs + leastRestMs(state);
@@ -88,7 +91,10 @@ function holdDownsIn(state: NodeState, name: string, area?: readonly Prefix[]): 
     .map(({ prefix }) => blockKey(name, prefix));
 }
 
-/** True if there are such hold-downs and all are extended, so that `holdDownLeftMs` is only the time until the next check. */
+/**
+ * True if the pool has hold-downs in `area` and all are extended, so that `holdDownLeftMs` is only the time until the
+ * next check.
+ */
 export function isHoldDownExtended(
   state: NodeState,
   name: string,
@@ -98,7 +104,10 @@ export function isHoldDownExtended(
   return keys.length > 0 && keys.every((key) => stateOf(state).extended.has(key));
 }
 
-/** Milliseconds until the first of them can end. Extended ones count only if there is no other. Undefined if there is none. */
+/**
+ * Milliseconds until the pool's first hold-down in `area` can end. Extended ones count only if there is no other.
+ * Undefined if there is none.
+ */
 export function holdDownLeftMs(
   state: NodeState,
   name: string,
@@ -124,14 +133,14 @@ function inheritedEndMs({ holdDowns }: State, record: string): number {
   return Number.POSITIVE_INFINITY;
 }
 
-/** Long enough that a guardian that hears the former owner can say so in time. */
+/** The shortest hold-down: long enough for a guardian to report that it is in contact with the former owner. */
 export function leastRestMs({ tuning }: NodeState): number {
   return leastRest * tuning.heartbeatMs;
 }
 
 /**
- * The decided estate changed: rests begin for blocks that are new in it. They begin anew at each start of the agent. A block that was
- * already in hold-down at a forgotten heir waits only for the remainder (see guarding/holdDowns.ts).
+ * Starts hold-down timers for holdings that are new in the decided estate. The timers restart with the agent. A block
+ * that was already in hold-down at a forgotten heir waits only for the remainder (see guarding/holdDowns.ts).
  */
 export function valueChanged({ state, env }: Turn): void {
   const { rests, extended } = sliceOf(state, 'blocks');
@@ -167,10 +176,13 @@ function continuesExtended(state: NodeState, pool: string, prefix: Cidr): boolea
 //
 // Guarantee: a block with an address that answered stays in hold-down in the register, so no node opens it, also after a restart.
 
-/** A prefix whose silent parts are more than this stays in hold-down as a whole, so that the register stays small. */
+/**
+ * If a probe would release a prefix in more parts than this, all of it stays in hold-down, so that the register stays
+ * small.
+ */
 const mostParts = 64;
 
-/** The holdings whose time is over and that wait for a probe, longest first. */
+/** The holdings whose hold-down has expired and that wait for a probe, the most overdue first. */
 export function overdueHoldDowns(state: NodeState, nowMs: number): readonly Holding[] {
   if (!state.booted || state.quarantined) return [];
   const endMs = ({ pool, prefix }: Holding): number =>
@@ -181,7 +193,7 @@ export function overdueHoldDowns(state: NodeState, nowMs: number): readonly Hold
     .sort((one, other) => endMs(one) - endMs(other));
 }
 
-/** Releases the blocks that were silent. The others are probed again after a heartbeat. */
+/** Ends the hold-down of the blocks in which no address answered. The others are probed again after a heartbeat. */
 export function onProbed(turn: Turn, result: Extract<Input, { type: 'probed' }>): void {
   const { state, env } = turn;
   const { pool, prefix, answered, failure } = result;

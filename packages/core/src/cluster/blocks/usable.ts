@@ -15,14 +15,14 @@ type Shares = ReadonlyMap<MemberId, bigint>;
 
 /** How much of a pool is allocated automatically. */
 export interface Capacity {
-  /** The blocks that have such an address, and the others, as merged prefixes. */
+  /** The blocks with and without an automatically allocated address, as merged prefixes. */
   readonly usable: readonly Prefix[];
   readonly unusable: readonly Prefix[];
   readonly blocks: number;
   readonly addresses: number;
 }
 
-/** Pools and shares are immutable, and most steps ask about them. */
+/** Caches for results that most steps need. Pools and shares are immutable. */
 const capacities = new WeakMap<Pool, Capacity>();
 const counted = new WeakMap<Shares, { readonly pool: Pool; readonly shares: Shares }>();
 

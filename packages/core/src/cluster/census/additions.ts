@@ -1,6 +1,6 @@
 /**
- * Pools that a member had added and told nobody of before it was lost, beyond the guardians of its register. The heir publishes what
- * they have: the same addresses would be added again otherwise, as another pool.
+ * Pool additions that a lost member wrote to its register but never published, so only its guardians know of them. The
+ * heir publishes them; otherwise the same addresses could be added again as another pool.
  */
 import { entryId } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
@@ -11,7 +11,7 @@ import { isSigned } from '../replication/index.ts';
 import type { Census, NodeState, Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 
-/** What this node has of them, in the registers that it keeps for the owners. */
+/** The unpublished pool additions in this node's copies of the registers of the members being force-forgotten. */
 export function keptAdditions(state: NodeState, { owners }: CensusOf): readonly KeptAddition[] {
   return owners.flatMap((owner) => {
     const { accepted, set } = latestKept(state, owner)?.record ?? {};
@@ -22,15 +22,17 @@ export function keptAdditions(state: NodeState, { owners }: CensusOf): readonly 
 }
 
 /**
- * Publishes what the answers have and the set does not. Returns true if there was anything: then the owners have more than the
- * answers knew, and everybody must be asked again.
+ * Publishes the pool additions from the answers that the replicated set lacks. Returns true if there were any: the lost
+ * members then own more than the answers assumed, and the poll must be repeated.
  *
- * Whether a quorum had decided it nobody may be able to tell. It does no harm where none had: the owner can decide nothing else any
- * more, and what it gave to anybody who lives is in the set, so that the record no longer fits.
+ * It may be unknowable whether a quorum decided an addition, but publishing an undecided one is harmless. Its owner can
+ * decide nothing else any more. If it granted the keystone to a surviving member instead, that grant is in the set, and
+ * `fits` rejects the addition.
  */
 export function publishAdditions(turn: Turn, { answers, owners, added }: Census): boolean {
   const kept = [...answers.values()].flatMap(({ additions }) => additions);
-  // A register has one at a time. Whoever stole the key of a lost member could go on for ever.
+  // Take one per owner, which is all that a register holds at a time. An attacker with a lost member's key could
+  // otherwise prolong the census forever.
   const records = owners
     .filter((owner) => !added.has(owner))
     .flatMap((owner) => {
@@ -44,7 +46,7 @@ export function publishAdditions(turn: Turn, { answers, owners, added }: Census)
   return records.length > 0;
 }
 
-/** True while the owner has the keystone as it had it when it signed the record, as far as anybody knows. */
+/** True for a valid, unpublished addition that directly follows its owner's current keystone record in the view. */
 function fits(turn: Turn, record: SignedRecord): boolean {
   const { pool, prefix, owner, predecessors, kind } = record.body;
   const { replica } = turn.env;

@@ -7,8 +7,8 @@ import type { Stuck } from '../../register/index.ts';
 import type { CensusAnswer, Piece } from '../contract/index.ts';
 
 /**
- * The first thing that two answers do not agree on, in words. An owner knows what its register decided but for its
- * last write; others may have read that and acted on it before the guardians were lost.
+ * Describes the first conflict between a stuck member's answer and the others. That member may not know of its
+ * register's last write, which others may have read and acted on before its guardians were lost.
  */
 export function contradiction(
   view: OwnershipView,

@@ -1,11 +1,12 @@
 /**
- * `forget --unsafe`: members whose registers have no quorum left are given up on the order of an authority, after a census of all
- * living members. This node, the heir, asks them, and takes what the view says the owners had and nobody answers to have.
+ * The heir's side of a force-forget. On an authority's order, this node polls all remaining members about the "owners",
+ * whose registers have lost their quorum. It then takes the space that the view assigns to the owners and that no
+ * answer lists.
  *
- * Guarantees: nothing is taken before every living member has answered, refuses the owners for ever, and sees the
- * owners' space in its own view as this node does. So whatever came to a living member from an owner, directly or
- * through others, is in an answer or is not the owners' in any view. Living members that lost their own guardians get
- * their registers back first. A census that ended early is simply done again.
+ * Guarantees: nothing is taken until every remaining member has answered, rejects the owners permanently, and has the
+ * same view of their space as this node. So any space that reached a remaining member from an owner, directly or not,
+ * is in an answer or is not the owners' in any view. Remaining members that lost their own guardians ("stuck" members)
+ * get their registers back first. An interrupted census can simply be repeated.
  */
 
 import { sha256Hex, utf8 } from '../../crypto/bytes.ts';
@@ -56,10 +57,10 @@ type GiveUp = Extract<Input, { type: 'giveUp' }>;
 /** Members that are asked at a time in a large cluster: each must be connected to first. */
 const mostAsked = 64;
 
-/** An operator gives members up whose registers have no quorum left. */
+/** An operator force-forgets members: checks the conditions, and starts the census. */
 export function onGiveUp(turn: Turn, { orders, now, releaseDurable }: GiveUp): void {
   const named = [...new Set(orders.map(({ member }) => member))].sort();
-  // An operator whose command did not wait long enough types it again.
+  // An operator may repeat the command after it timed out. The running census then continues.
   const { taken } = turn.state.censuses;
   if (taken?.named.join() === named.join() && taken.now === now) return;
   const problem = unsafeProblem(turn, named, orders) ?? durableProblem(turn, named, releaseDurable);
@@ -68,8 +69,8 @@ export function onGiveUp(turn: Turn, { orders, now, releaseDurable }: GiveUp): v
     return;
   }
   if (isLast(turn, named)) trustAlone(turn);
-  // A member that is gone already has its heir. Naming it helps living members whose guardian it was: they get their
-  // registers back. The census takes only what has not reached that heir.
+  // A member that has departed already has an heir, and the census takes only what has not reached that heir. Naming it
+  // still helps the members that it guarded, which get their registers back.
   const { registers } = turn.env.replica;
   const owners = named.filter(
     (each) => !registers.isGone(each) || registers.isOverridden(each) || hasLeftovers(turn, each),
@@ -88,7 +89,7 @@ function durableProblem(
     : notForgotten('durable', { members, count });
 }
 
-/** Begins to ask. `named`: whose end is told. */
+/** Starts a census. `named` are the members for which the outcome is reported. */
 export function startCensus(
   turn: Turn,
   begun: Pick<Census, 'named' | 'owners' | 'orders' | 'now'>,
@@ -105,7 +106,7 @@ export function startCensus(
   };
 }
 
-/** A living member answers. */
+/** Records a member's answer to this node's census. */
 export function onCensusAnswer(turn: Turn, from: MemberId, answer: CensusAnswer): void {
   const census = sliceOf(turn.state, 'census').censuses.taken;
   if (census === undefined || census.inherits !== undefined) return;
@@ -114,7 +115,7 @@ export function onCensusAnswer(turn: Turn, from: MemberId, answer: CensusAnswer)
   census.answers.set(from, answer);
 }
 
-/** What this node answers to its own census. Where it is the last one to answer the census goes on at once. */
+/** Records this node's answer to its own census. If it is the last one missing, the census continues at once. */
 export function answerOwn(turn: Turn, answer: CensusAnswer | undefined): void {
   if (answer === undefined) return;
   onCensusAnswer(turn, turn.state.member, answer);
@@ -130,15 +131,15 @@ function isAbout(answer: CensusOf, { owners, stuck }: Census): boolean {
   return keys(answer) === keys({ owners, stuck });
 }
 
-/** Asks again, goes on when all have answered, gives up when it takes too long. Called in every step. */
+/** Repeats the poll, continues once all members have answered, and fails at the deadline. Called in every step. */
 export function censusDue(turn: Turn): void {
   const { state, env } = turn;
   const census = sliceOf(state, 'census').censuses.taken;
   if (census === undefined) return;
   if (census.inherits !== undefined) return finish(turn, census, census.inherits);
-  // Each round ends in a write, and the disk refuses these until then.
+  // Wait while disk writes are failing, because each round ends in a write.
   if (state.retryAtMs !== undefined && env.nowMs < census.deadlineMs) return;
-  // A thousand answers are counted together, and not anew with each of them.
+  // In a large cluster, evaluate the answers on a timer instead of after each one.
   if (isLargeCluster(state) && env.nowMs < censusWakeMs(state)) return;
   const counted = countedMembers(turn, census.owners);
   if (env.nowMs >= census.deadlineMs) {
@@ -159,7 +160,7 @@ export function censusDue(turn: Turn): void {
   if (counted.every((member) => census.answers.has(member))) goOn(turn, census, counted);
 }
 
-/** Everybody has answered this round. */
+/** Evaluates a round that all members have answered: polls again, returns stuck members' registers, or inherits. */
 function goOn(turn: Turn, census: Census, counted: readonly MemberId[]): void {
   const { state } = turn;
   const mine = ownedHash(turn, census);
@@ -182,7 +183,10 @@ function goOn(turn: Turn, census: Census, counted: readonly MemberId[]): void {
   );
 }
 
-/** Some cannot write: they get their registers back, in a round of its own, or are about to take them. */
+/**
+ * Handles members that cannot write their registers. Starts a round that returns the registers to them or, if that was
+ * done, polls them again.
+ */
 function wait(
   { state, env }: Turn,
   census: Census,
@@ -203,14 +207,15 @@ function startRound(census: Census, stuck: readonly Stuck[]): void {
   census.nextAtMs = 0;
 }
 
-/** Nothing can be decided any more in the epochs of the stuck: their own stores go on alone. */
+/** Returns each stuck member's register to it, now that its old epoch can decide nothing more. */
 function giveBack(turn: Turn, census: Census): void {
   const { state, env } = turn;
   const isGiven = ({ member, epoch }: Stuck): boolean =>
     (env.replica.registers.givenBack(member)?.epoch ?? 0) > epoch;
   const missing = census.stuck.filter((each) => !isGiven(each));
   const overrides = missing.flatMap((each) => consentOf(turn, census, each) ?? []);
-  // One that has moved to other guardians meanwhile is stuck no more, and consents to nothing: what it decides there would be lost.
+  // A member that has moved to other guardians meanwhile is no longer stuck and does not consent, because it would lose
+  // its writes there.
   if (overrides.length < missing.length) return startRound(census, []);
   const found = contradiction(env.replica.view, census.stuck, census.answers);
   sliceOf(state, 'census').censuses.contradicted = found?.member;
@@ -222,7 +227,10 @@ function giveBack(turn: Turn, census: Census): void {
   if (missing.length === 0) startRound(census, []);
 }
 
-/** The override that gives a register back, once its owner has said in this round that it is still stuck there. */
+/**
+ * The override (a proof that replaces a quorum's votes) that returns a register, if its owner confirmed in this round
+ * that it is still stuck in that epoch.
+ */
 function consentOf({ state, env }: Turn, census: Census, stuck: Stuck): Override | undefined {
   const { own, consent } = census.answers.get(stuck.member) ?? {};
   const [order] = census.orders;
@@ -232,7 +240,7 @@ function consentOf({ state, env }: Turn, census: Census, stuck: Stuck): Override
   return isOverrideValid(state.network, trust, override) ? override : undefined;
 }
 
-/** Everything is signed. The census ends when this node has stored what it takes, and all of it is in the set. */
+/** Ends a census whose records are all signed, once this node has stored and published them. */
 function finish(turn: Turn, census: Census, inherits: ReadonlyMap<MemberId, number>): void {
   const { state, env } = turn;
   const isComing =
@@ -274,11 +282,14 @@ export function censusWakeMs({ censuses }: NodeState): number {
   return Math.min(census.nextAtMs, census.deadlineMs);
 }
 
-// What turns up later of a member that was given up. Example: a grant to it was still in the register of another
-// member that is gone, and is published only now. The heir takes a census again, by itself, with the same rules and
-// the same order.
+// Space of a force-forgotten member that appears only later. Example: a grant to it was still in another departed
+// member's register, and is published only now. The heir then repeats the census automatically, under the same rules
+// and signed order.
 
-/** Looks for what is left of members that this node is the heir of. Tried once for each state of the view. */
+/**
+ * Starts a census if force-forgotten members whose heir is this node still own space. Tries once for each such set of
+ * pieces.
+ */
 export function takeLeftovers(turn: Turn): void {
   const { state, env } = turn;
   const { registers, view } = env.replica;

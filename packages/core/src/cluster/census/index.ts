@@ -1,8 +1,8 @@
 /**
- * Owns: members whose registers have no quorum left: who counts, who answers, who inherits.
+ * Owns: force-forgets: who must answer a census, this node's answer, and what the heir takes.
  * May call: blocks, guarding, members, recovery, register, replication, writes.
  * Tells by: the event `forgotten`.
- * Never: take anything before every living member has answered.
+ * Never: take anything before every remaining member has answered.
  */
 export {
   answerOwn,

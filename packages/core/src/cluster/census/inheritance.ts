@@ -1,4 +1,7 @@
-/** What nobody holds of what the owners had, handed to this node by one override for each owner. */
+/**
+ * Transfers the force-forgotten members' unclaimed space to this node. One signed override per member replaces its
+ * guardians' votes.
+ */
 import { formatPrefix, prefixOf, subtract } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
@@ -15,8 +18,9 @@ import { intend } from '../writes/index.ts';
 const recordsPerWrite = 64;
 
 /**
- * Signs to this node what the member had that was given up, and that none of the answers has, and takes it. Returns the count of what was taken
- * from the owner by then. An owner that was given up before and has nothing left is left alone.
+ * Signs and queues the records that give this node the member's space that no answer lists. Returns the counter of
+ * grants from that member once they are written. Does nothing for a member that was force-forgotten before and has no
+ * space left.
  */
 export function inheritFrom(
   turn: Turn,
@@ -44,8 +48,9 @@ interface Part {
 }
 
 /**
- * Several records a write; those that rest apart from those that do not. `now` waives the rest of what the owner itself
- * had in use. What was reclaimed for it from another member may have been resting there: nobody can tell any more.
+ * Splits the records into writes, separating those with a hold-down from those without. `now` waives the hold-down,
+ * except for space that the member had itself reclaimed: that may still have been in hold-down, which no member can
+ * tell any more.
  */
 function inWrites({ env }: Turn, records: readonly SignedRecord[], now: boolean): readonly Part[] {
   const rests = ({ body }: SignedRecord): boolean =>
@@ -64,7 +69,7 @@ function inWrites({ env }: Turn, records: readonly SignedRecord[], now: boolean)
   return parts;
 }
 
-/** Records that give this node each piece of the owner that nobody has. What is disputed stays as it is. */
+/** Records that give this node each of the owner's pieces that no answer lists. Disputed pieces are skipped. */
 function leftOf(
   { state, env }: Turn,
   owner: MemberId,
@@ -96,7 +101,10 @@ function leftOf(
   return bodies;
 }
 
-/** Signs the override, publishes it, and puts it beside each record with the path to that. */
+/**
+ * Signs and publishes the override, and returns the signed records, each with the override and its Merkle path as the
+ * certificate.
+ */
 function certified(
   turn: Turn,
   order: GiveUpOrder,

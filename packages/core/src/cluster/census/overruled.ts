@@ -1,4 +1,4 @@
-/** This member was given up or is retired, and it comes back: all that it had belongs to others, so it stops. */
+/** Stops a node that returns after it was force-forgotten or retired, since all its space belongs to others. */
 
 import { alarm } from '../../diagnostics/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
@@ -8,7 +8,7 @@ import { endOwn } from '../register/index.ts';
 import type { Turn } from '../state/index.ts';
 import { dropQueue } from '../writes/index.ts';
 
-/** Lets go of everything. Called in every step. */
+/** If this node was force-forgotten or retired, drops its pending work and quarantines it. Called in every step. */
 export function overruledDue(turn: Turn): void {
   const { state, env } = turn;
   const isOverridden = env.replica.registers.isOverridden(state.member);

@@ -1,5 +1,5 @@
 /**
- * Owns: the shapes of what goes in and comes out, what members say to each other, and what can be tuned.
+ * Owns: the types of the reducer's inputs, effects, messages and tuning.
  * May call: nobody.
  * Tells by: nothing.
  * Never: decide anything.

@@ -1,4 +1,4 @@
-/** Everything that can be tuned, with its defaults. Pacing only: no value here can make an address unsafe. */
+/** The reducer's tunables, with their defaults. No value here can give an address two owners. */
 
 import { defaultWatermarks } from '../../pool/watermarks.ts';
 
@@ -10,7 +10,7 @@ export interface Tuning {
   readonly highFree: number;
   /** A block must have been empty for this long before it is withdrawn. */
   readonly withdrawAfterMs: number;
-  /** Keep at least this many blocks in reserve, so that a commit needs nobody. */
+  /** Keep at least this many blocks in reserve, so that opening a block needs no donor. */
   readonly reserveBlocks: number;
   /** Wait this long for a donor's answer before trying the next. */
   readonly requestTimeoutMs: number;
@@ -27,13 +27,13 @@ export interface Tuning {
   /** Token bucket a donor keeps per peer. */
   readonly grantsPerMinute: number;
   readonly grantBurst: number;
-  /** A start that knows of no other member, and is not the first, listens this long for one that knows it. */
+  /** A restarted node that knows no other member waits this long for one to connect, in case its disk was rolled back. */
   readonly listenMs: number;
-  /** A sign of life goes to this node's guardians this often. */
+  /** The interval between heartbeats to this node's guardians. */
   readonly heartbeatMs: number;
-  /** The reserve of a member that was silent for this long is taken over. */
+  /** The reclaim delay: the silence after which a member loses its reserve. */
   readonly reclaimMs: number;
-  /** Committed blocks of a forgotten member rest for this long. */
+  /** The hold-down: the time before a forgotten member's open blocks are used again. */
   readonly forgetRestMs: number;
   /** @deprecated Use `forgetRestMs`. If both differ from the default, the longer applies. */
   readonly restMs?: number;
@@ -41,13 +41,16 @@ export interface Tuning {
   readonly registerMs: number;
   readonly registerMaxMs: number;
   /**
-   * Nobody gives more to a member that owns this share of a pool, as its view has it (0 to 1), where the pool says none. One that
-   * was stolen cannot take everything.
+   * The default quota, from 0 to 1: donors grant nothing to a member that owns this share of a pool in their view. It
+   * keeps a compromised member from taking everything.
    */
   readonly quota: number;
-  /** Up to so many members each is connected to all others; in a larger cluster to a few. */
+  /** Up to this many members, each connects to all others. In a larger cluster, each connects to a few. */
   readonly meshUpTo: number;
-  /** Members drawn at random that a node of a larger cluster stays connected to, beside those that it must hear. */
+  /**
+   * How many random members a node of a large cluster stays connected to, besides its guardians and the members that it
+   * guards.
+   */
   readonly neighbours: number;
   /** A checkpoint is due after this many entries, and one more for each member. Default: 1,024. */
   readonly checkpointEntries?: number;
@@ -63,7 +66,7 @@ export function checkpointTuning({
   return { checkpointEntries, checkpointMs };
 }
 
-/** Of each pool. Every open block is one holding of the register. */
+/** The limit on offline blocks per pool. Each takes one holding of the register. */
 export const maxOfflineBlocks = 256;
 
 /** What a node uses unless it is told otherwise. */

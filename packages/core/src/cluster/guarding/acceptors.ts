@@ -1,9 +1,9 @@
 /**
- * The registers of others that this store keeps, and its own first epoch once guardians keep that register: one
- * acceptor for each owner and epoch, until that is over (`over.ts`).
+ * This node's acceptors: one per owner and epoch for each register that it guards, and one for the first epoch of its
+ * own once that has moved to guardians. Each stays until its epoch is over (`over.ts`).
  *
- * Guarantees: an answer leaves only once what it says is stored. This store begins to keep a register only when the
- * guardians before it ask for that, and these must be known from a proof, or because this store was one of them.
+ * Guarantees: an answer is sent only once the state that it reports is stored. This node joins an epoch only at the
+ * request of the owner or a previous guardian, and must know the previous guardians from a proof or by having been one.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -51,8 +51,8 @@ export function takeUp(state: NodeState, record: AcceptorRecord<Estate>): Kept {
 }
 
 /**
- * Drops the acceptor that this node's own store opened to hand its register on, where nobody has proposed anything to
- * it yet. True when it was dropped: the store goes on alone.
+ * Drops the acceptor that this node opened for its first reconfiguration, if it has seen no proposal yet. True if it
+ * did; the node then stores its register alone again.
  */
 export function dropUntouched(state: NodeState): boolean {
   const { acceptors, keptEpochs } = sliceOf(state, 'guarding');
@@ -76,7 +76,7 @@ export function latestKept(state: NodeState, owner: MemberId): Kept | undefined 
   return undefined;
 }
 
-/** The same, unless a later epoch is proven: then others keep that register now. */
+/** Like `latestKept`, but undefined if a later epoch is proven, which has other guardians. */
 export function keptNow({ state, env }: Turn, owner: MemberId): Kept | undefined {
   const kept = latestKept(state, owner);
   const proven = env.replica.registers.latest(owner)?.epoch ?? 0;
@@ -87,7 +87,7 @@ export function keptNow({ state, env }: Turn, owner: MemberId): Kept | undefined
 export function onAsk(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): void {
   const key = keptKey(ask.owner, ask.epoch);
   const kept = turn.state.acceptors.get(key);
-  // Every guardian enlists before a seed exists, so this store has lost or dropped the epoch, and may have voted in it.
+  // Every guardian enlists before it is seeded. So this node has lost or dropped the epoch, and may have voted in it.
   if (kept === undefined && ask.type === 'seed') return refuse(turn, from, ask, 'abstains');
   if (kept === undefined && !enlist(turn, from, ask)) return refuse(turn, from, ask, 'unseeded');
   if (kept && !isProposer(turn, from, ask, kept)) return refuse(turn, from, ask, 'invalid');
@@ -101,8 +101,8 @@ export function onAsk(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): voi
 }
 
 /**
- * True for the owner and its guardians, and for those that a proven Stop, or one accepted here, names as the next ones:
- * they may have to fetch it. Nobody else proposes anything, or is promised anything.
+ * True if the sender may propose: the owner, a guardian, or a next guardian according to a proven or locally accepted
+ * reconfiguration, which may need to fetch the final value. No other member gets a promise or a vote.
  */
 function isProposer(turn: Turn, from: MemberId, ask: Ask<Estate, Change>, kept: Kept): boolean {
   if (!('ballot' in ask)) return true;
@@ -136,8 +136,9 @@ export function feedAll(turn: Turn, input: AcceptorInput<Estate, Change>, owner?
 }
 
 /**
- * Begins to keep a register for the next epoch, when the guardians of the present one are known. Its owner must be a
- * member, and be the one who asks, or one of these guardians: nobody fills this disk with registers that do not exist.
+ * Becomes a guardian of a register's next epoch, if the current guardians are known. The owner must be a member, and
+ * the request must come from it or one of those guardians, so that no peer can fill this disk with fictitious
+ * registers.
  */
 function enlist(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): boolean {
   if (ask.type !== 'enlist') return false;
@@ -161,7 +162,7 @@ function enlist(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): boolean {
   return true;
 }
 
-/** True for an epoch that this store may have kept and dropped, with all its votes there. */
+/** True if this node may have guarded the epoch and deleted it, with its votes. It must not join such an epoch again. */
 function mayBeDropped({ env }: Turn, owner: MemberId, epoch: number): boolean {
   const { registers } = env.replica;
   if (isRetired(env.replica, owner)) return true;
@@ -169,27 +170,28 @@ function mayBeDropped({ env }: Turn, owner: MemberId, epoch: number): boolean {
   return registers.isGone(owner) ? proven >= epoch : proven > epoch;
 }
 
-/** A proof about a register came: its owner may have asked too early. */
+/** Retries an owner's `enlist` request that was waiting for the proof that has just arrived. */
 export function answerEarly(turn: Turn, owner: MemberId): void {
   const ask = takeEarly(turn, owner);
   if (ask !== undefined) onAsk(turn, owner, ask);
 }
 
-/** True for members that a census gave up, or is about to give up: nobody works on their registers any more. */
+/** True for a member that is force-forgotten, or is about to be. No member works on its register any more. */
 export function isGivenUp(state: NodeState, member: MemberId): boolean {
   return (
     isShut(estateOf(state), member) || state.censuses.answered?.of.owners.includes(member) === true
   );
 }
 
-/** True for epoch 1, in which the owner's own store keeps its register. */
+/** True for epoch 1, in which the owner stores its register alone. */
 function isBirth(owner: MemberId, { epoch, members }: GuardianSet): boolean {
   return epoch === 1 && members.length === 1 && members[0]?.member === owner;
 }
 
 /**
- * Refuses a proposal. `unseeded`: this store has no value for that epoch, which is never told as "empty". `heard`: the
- * owner lives, and its end is not voted for. `invalid`: who asks has no say in this register.
+ * Refuses a proposal. `unseeded`: this node has no value for that epoch, which must never be reported as an empty
+ * register. `heard`: it is in contact with the owner, and does not vote for a seal. `invalid`: the sender may not
+ * propose in this register.
  */
 function refuse(
   turn: Turn,
@@ -216,25 +218,25 @@ function refuse(
   });
 }
 
-// An owner asks this store to keep its register, and the proof of who kept it before is still on its way here. Example: many join
-// at once. A newcomer's register goes to the first members that it knows, and a moment later from those to four that it drew. These
-// hear of the first change by gossip, which may be slower than the owner's question. That waits for a moment, and is answered when the
-// proof comes; else the owner would ask again after a pause, and then after one twice as long. What was published before the two
-// were connected, the owner is asked for.
+// Early `enlist` requests: an owner asks this node to become its guardian before the proof of its current guardians has
+// arrived. Example: in a mass join, a register moves to the first members that its owner knows, and soon after to four
+// drawn ones. Gossip about the first move may reach those later than the request. The request waits briefly for the
+// proof, which spares the owner its backoff. This node also syncs with the owner, in case the proof was published
+// before the two connected.
 
-/** Owners whose questions wait, and for how long. Milliseconds. */
+/** How many owners may have a waiting request, and how many milliseconds each waits. */
 const mostEarly = 64;
 const patienceMs = 5_000;
 
 type EarlyAsk = Extract<Ask<Estate, Change>, { type: 'enlist' }>;
 
-/** Keeps the last question of an owner. */
+/** Keeps an owner's latest `enlist` request until the proof of its current guardians arrives. */
 function letWait(turn: Turn, ask: EarlyAsk): void {
   const { state, env } = turn;
   const { early } = sliceOf(state, 'guarding');
   const before = early.get(ask.owner);
   const isWaiting = before !== undefined && env.nowMs < before.untilMs;
-  // Once: an owner that asks again and again would have this node ask as often.
+  // Sync only once, or an owner could trigger a sync with every repeated request.
   if (!isWaiting) askForDiff(turn, ask.owner, true);
   early.delete(ask.owner);
   early.set(ask.owner, { ask, untilMs: isWaiting ? before.untilMs : env.nowMs + patienceMs });
@@ -243,7 +245,7 @@ function letWait(turn: Turn, ask: EarlyAsk): void {
   if (oldest !== undefined) early.delete(oldest);
 }
 
-/** A proof about this owner's register came: what it asked before, where that waits. */
+/** Removes and returns the owner's waiting `enlist` request, unless it has expired. */
 function takeEarly({ state, env }: Turn, owner: MemberId): EarlyAsk | undefined {
   const waiting = state.early.get(owner);
   if (waiting === undefined) return undefined;
@@ -251,13 +253,13 @@ function takeEarly({ state, env }: Turn, owner: MemberId): EarlyAsk | undefined 
   return env.nowMs < waiting.untilMs ? waiting.ask : undefined;
 }
 
-// How often the register of one owner may come to this store anew. Each time may leave a row here for ever, of up to a megabyte, and
-// an owner that lies changes its guardians as often as it likes.
+// Limits how often one owner may enlist this node for a new epoch. Each may leave a permanent database row of up to a
+// megabyte, and a Byzantine owner can change its guardians as often as it likes.
 
-/** Changes of guardians that may come at once; after that one in each reclaim delay. */
+/** The burst of new epochs allowed per owner. The allowance refills by one per reclaim delay. */
 export const mostBegun = 32;
 
-/** Counts one more that begins. False when there were too many: then the owner asks again later. */
+/** Charges one new epoch to the owner's allowance. False if that is used up; the owner then retries later. */
 function takeAllowance({ state, env }: Pick<Turn, 'state' | 'env'>, owner: MemberId): boolean {
   const { begun } = sliceOf(state, 'guarding');
   const { left = mostBegun, atMs = env.nowMs } = begun.get(owner) ?? {};

@@ -1,10 +1,10 @@
 /**
- * A guardian hears an owner, and others propose the owner's end. What does it say and do?
+ * How a guardian that is in contact with an owner treats another member's proposal to seal its register.
  *
- * Guarantees: it votes for no end of an owner that it hears, unless that end has come already. A proposer learns
- * that the owner is heard before it proposes the end. Example: an operator's node is cut off from X, and is a guardian
- * of X itself. If it proposed the end at once, it would accept it, and all others would refuse. X would find the end
- * at its next write, and would have to finish it.
+ * Guarantees: it does not vote for the seal, unless it accepted that before or the seal is proven. A proposer learns of
+ * the contact before it proposes the seal. Example: an operator's node is a guardian of X, and is cut off from it. If
+ * it proposed at once, it alone would accept the seal. X would find that at its next write, and would have to complete
+ * it.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -23,10 +23,9 @@ import type { Turn } from '../state/index.ts';
 type Kept = AcceptorState<Estate, Change>;
 
 /**
- * True for a proposal of somebody else that ends the register of an owner that is heard here. An end that this
- * guardian accepted before, or that is proven, has come already: it votes for that again, or nobody could finish what
- * is left. An end that only other guardians accepted waits until the owner finishes it, or until nobody hears the
- * owner any more.
+ * True if another member proposes to seal the register of an owner that this guardian is in contact with. A seal that
+ * this guardian accepted before, or that is proven, is exempt, or no member could finish the remaining transfers. One
+ * that only other guardians accepted waits until the owner completes it, or until contact with the owner is lost.
  */
 export function endsHeard(
   turn: Turn,
@@ -44,19 +43,24 @@ function isEnd(body: Body<Estate, Change>): boolean {
   return isSealed || changesOf(body).some(({ kind }) => kind === 'seal');
 }
 
-/** What a proposal changes, as far as it ships that. */
+/** The changes that a proposal lists; empty if it lists none. */
 export function changesOf(body: Body<Estate, Change>): readonly Change[] {
   return body.kind === 'keep' ? [] : (body.step?.changes ?? []);
 }
 
-/** True when this node hears the owner, or it fell silent a moment ago, or its acceptor counts fewer than three missing heartbeats. */
+/**
+ * True if this node is in contact with the owner, lost it only a moment ago, or has missed fewer than three of its
+ * heartbeats.
+ */
 function isHeard(turn: Turn, owner: MemberId, kept: Kept | undefined): boolean {
   const heard = kept?.heard;
   if (isTalking(turn, owner) || mayLive(turn, owner)) return true;
   return heard !== undefined && heard.silent < silentHeartbeats;
 }
 
-/** Adds to a promise or a refusal whether the owner is heard here, unless the owner itself asks. */
+/**
+ * Adds to a promise or a refusal whether this guardian is in contact with the owner, unless the owner is the proposer.
+ */
 export function withHeard(
   turn: Turn,
   to: MemberId,
@@ -69,7 +73,7 @@ export function withHeard(
   return wasCutOff(turn) ? { ...answer, heard: 'unsure' } : answer;
 }
 
-/** What a guardian says with this answer of whether it hears the owner; undefined when the answer tells nothing of that. */
+/** Whether the guardian that sent this answer is in contact with the owner; undefined if the answer does not say. */
 export function saysHeard(from: MemberId, answer: Answer<Estate>): Heard | 'no' | undefined {
   if (answer.guardian.member !== from) return undefined;
   if (answer.type !== 'promise' && answer.type !== 'refused') return undefined;

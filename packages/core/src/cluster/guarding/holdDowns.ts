@@ -29,7 +29,8 @@ export function ownHoldDown({ state, env }: Turn): Report | undefined {
     if (use !== 'resting') continue;
     const key = keyOf(record);
     const leftMs = Math.ceil((state.rests.get(blockKey(pool, prefix)) ?? 0) - env.nowMs);
-    // It may have been extended because its former owner still runs. The next heir must then wait in full.
+    // Leave out a hold-down that is about to end: it may have been extended because its former owner still runs, so the
+    // next heir must wait in full.
     if (leftMs <= leastRestMs(state) + 1) ending.add(key);
     else left.set(key, Math.max(leftMs, left.get(key) ?? 0));
   }

@@ -1,8 +1,8 @@
 /**
- * Owns: the registers of others that this store keeps, and the proofs about registers.
+ * Owns: the registers that this node guards, and the proofs about registers.
  * May call: blocks, members, replication, writes.
  * Tells by: nothing.
- * Never: answer before what it says is stored.
+ * Never: answer before the state that it reports is stored.
  */
 export {
   answerEarly,

@@ -1,9 +1,9 @@
 /**
- * A guardian proposes a change of somebody else's register. What must be so, as far as this node can tell, before it
- * votes for that? One guardian that lies can then do nothing that an honest one might not do as well.
+ * The conditions under which this node votes for a change that a guardian proposes to another member's register. They
+ * keep one Byzantine guardian from doing anything that an honest one could not.
  *
- * Guarantee: a vote is only put off. A guardian that is right proposes the same again, and by then this node knows what
- * it knew.
+ * Guarantee: a justified proposal is only delayed. Its proposer repeats it, and by then this node has learned the same
+ * facts.
  */
 
 import { prefixOf } from '../../address/index.ts';
@@ -28,7 +28,7 @@ import { changesOf } from './endsHeard.ts';
 /** The most blocks that one partial reclaim takes. */
 export const maxPartialReclaim = 32;
 
-/** True for what nobody but the owner may propose now. */
+/** True if a member other than the owner proposes a change that this node sees no justification for. */
 export function isOutOfPlace(
   turn: Turn,
   from: MemberId,
@@ -38,14 +38,14 @@ export function isOutOfPlace(
   if (ask.type !== 'accept' || from === ask.owner) return false;
   const next = ask.body.kind === 'keep' ? undefined : ask.body.step?.next;
   if (next && !isAnyLost(turn, kept) && !isSubstitution(turn, kept.record.set, next)) return true;
-  // A record that no set takes would be lost, and with it what it hands on.
+  // A record with an invalid signature can never be published, so the space that it transfers would be lost.
   const isLost = (record: SignedRecord): boolean => !isSigned(turn, record);
   return changesOf(ask.body).some(
     (change) => !isInPlace(turn, kept.record, change) || recordsOf(change).some(isLost),
   );
 }
 
-/** What a change puts into the register, for somebody to publish. */
+/** The records that a change puts into the register, to be published later. */
 function recordsOf(change: Change): readonly SignedRecord[] {
   if (change.kind === 'reclaim' || change.kind === 'seal') return change.records;
   if (change.kind !== 'takeBack') return [];
@@ -79,8 +79,8 @@ function isInPlace(turn: Turn, guarded: Guarded, change: Change): boolean {
   switch (change.kind) {
     case 'reclaim':
       if (change.isPartial) return mayTakeBlocks(turn, guarded, change.records);
-      // This bounds haste: the owner was not heard here either within the reclaim delay.
-      // Only the proposer must reach most of its peers. Voters have other peers, and could outvote it indefinitely.
+      // The owner must have been silent here too for the reclaim delay. Only the proposer must also reach most of its
+      // peers: voters have other peers, and with that condition could block it indefinitely.
       return silentMs(turn, owner) >= state.tuning.reclaimMs;
     case 'seal':
       return isOrdered(
@@ -90,7 +90,7 @@ function isInPlace(turn: Turn, guarded: Guarded, change: Change): boolean {
         change.order,
       );
     case 'takeBack':
-      // Who lives may have accepted it, and would own it too.
+      // A recipient that is still a member may have accepted the grant, and both would own the space.
       return env.replica.registers.isGone(change.to);
     default:
       return true;

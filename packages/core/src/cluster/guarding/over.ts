@@ -1,9 +1,10 @@
 /**
- * Registers of epochs that are over for good, and of members long gone: this store keeps them no more, so that what it has follows from who lives, and not
- * from who ever did.
+ * Deletes the acceptors of finished epochs and of long-departed members, so that storage grows with the current
+ * membership and not with its history.
  *
- * Guarantee: it never begins one again. What a guardian voted for it must not forget, unless it votes there for nothing any more; so the
- * proof that an epoch is over, or its owner gone, is on disk before its register goes from there, and `enlist` refuses what is over.
+ * Guarantee: this node never rejoins a deleted epoch. A guardian may forget its votes only if it never votes there
+ * again. So the proof that the epoch is over, or that its owner departed, is on disk before the deletion, and `enlist`
+ * refuses such epochs.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -12,14 +13,14 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
 import { dropRefilled, keptNow, refundAllowance } from './acceptors.ts';
 
-/** So many go at a time, as each is a write of its own. */
+/** The limit on deletions per pass, because each is a separate write. */
 const atOnce = 16;
-/** Registers of so many members that are gone stay however long ago that was. */
+/** The registers of this many most recently departed members are kept regardless of age, until they are retired. */
 export const mostEnded = 16;
-/** The others stay for so many reclaim delays: a day by default. */
+/** Other departed members' registers are kept for this many reclaim delays: a day by default. */
 export const endedDelays = 24;
 
-/** Looks through all registers that are kept here. */
+/** Deletes up to `atOnce` acceptors that are no longer needed. */
 export function dropOver(turn: Turn): void {
   const { state, env, effects } = turn;
   const past = pastOwners(turn);
@@ -28,8 +29,8 @@ export function dropOver(turn: Turn): void {
   let left = atOnce;
   for (const [key, { record, flight }] of acceptors) {
     const { owner, set } = record;
-    // An own epoch without other guardians stays. The first tells who the guardians are if they forgot; a later one, that a census's
-    // return of the register was taken.
+    // Keep the epochs in which this node stored its own register alone. The first names its guardians in case they
+    // forget; a later one records that it took the register back after a census.
     const isOwn = owner === state.member;
     if ((isOwn && set.members.length === 1) || flight !== undefined) continue;
     const isPast = !isOwn && past.has(owner);
@@ -46,16 +47,17 @@ export function dropOver(turn: Turn): void {
 }
 
 /**
- * True for an epoch of which nobody needs the value any more: the one after it has ended too. Until then a guardian of the next epoch that was
- * missed may still have to be seeded from here, also where the owner was sealed in that (nightly seed 1050000178).
+ * True once the following epoch has ended too. Until then, a guardian of that epoch may still need its initial value
+ * from here, even if the register was sealed there.
  */
 function isOver(registers: RegisterBook, owner: MemberId, epoch: number): boolean {
   return (registers.latest(owner)?.epoch ?? 0) > epoch + 1;
 }
 
 /**
- * Members that are retired, or have been gone for long with others after them: a cluster may make no checkpoints. Such a register tells only how far its owner had accepted grants. A giver
- * asks that within a heartbeat, and the guardians of one that is silent within a reclaim delay.
+ * The owners whose registers may be deleted: retired members and, since a cluster may make no checkpoints, those that
+ * departed long ago and are not among the latest. Such a register only shows which grants its owner accepted. A donor
+ * looks that up within a heartbeat, and a silent donor's guardians within a reclaim delay.
  */
 function pastOwners(turn: Turn): ReadonlySet<MemberId> {
   const { state, env } = turn;
@@ -71,14 +73,15 @@ function pastOwners(turn: Turn): ReadonlySet<MemberId> {
   return new Set([...old.map(([owner]) => owner), ...retired]);
 }
 
-/** True for a member that is gone, and for whose register this store has nothing left to do. */
+/** True for a departed member whose register needs no more work from this node. */
 function hasEnded(turn: Turn, owner: MemberId): boolean {
   const { registers, view } = turn.env.replica;
   if (!registers.isGone(owner) || turn.state.recoveries.has(owner)) return false;
   const { accepted, set } = keptNow(turn, owner)?.record ?? {};
-  // Who has no copy of the last epoch goes by the view: until all is handed on, somebody may have to be seeded from here.
+  // Without a copy of the last epoch, go by the view: until all its space has moved, a guardian may need to be seeded
+  // from here.
   if (accepted === undefined) return [...view.ownedBy(owner)].length === 0;
-  // An epoch that no proof tells of could be begun here again.
+  // Keep an epoch that has no proof, because nothing would stop this node from rejoining it.
   if (set?.epoch !== registers.latest(owner)?.epoch) return false;
   const { sealed, outbox, unpublished } = accepted.cell.value;
   const isSettled = sealed === true && outbox.length === 0 && unpublished === undefined;

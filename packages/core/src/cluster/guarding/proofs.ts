@@ -15,12 +15,15 @@ import {
 import { type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isEntryOnItsWay } from '../writes/index.ts';
 
-/** The first of the next guardians waits so long for the proof from whoever moved the register. No start is as quick as that. */
+/**
+ * How long the first new guardian waits for the proposer to publish the proof of a reconfiguration. It is shorter than
+ * any restart.
+ */
 const firstMs = 100;
-/** For so long each of the others waits for the proof from the one before it. */
+/** How much longer each further guardian waits than the one before it. */
 const patienceMs = 500;
 
-/** Whoever moved a register to other guardians publishes the proof. */
+/** Publishes the proof of a reconfiguration, unless it is already published or queued. */
 export function publishSeed(turn: Turn, owner: MemberId, seed: Seed<Estate>): void {
   const { state, env } = turn;
   const { next } = seed.stop;
@@ -33,8 +36,9 @@ export function publishSeed(turn: Turn, owner: MemberId, seed: Seed<Estate>): vo
 }
 
 /**
- * Guardians that were seeded publish the proof where nobody else does: who moved the register may die before it can. An owner whose
- * disk goes back in that moment must hear of it from anybody when it starts, so the first does not wait for long.
+ * Schedules a newly seeded guardian to publish the proof of the reconfiguration, in case the proposer dies first. The
+ * first guardian waits only briefly: an owner that is rolled back just then must be able to learn of the move from any
+ * member when it restarts.
  */
 export function watchSeed(
   turn: Turn,
@@ -47,7 +51,7 @@ export function watchSeed(
   if (next?.epoch !== set.epoch || place < 0) return;
   if (env.replica.registers.setOf(owner, next.epoch) !== undefined) return;
   const key = `${owner} ${next.epoch}`;
-  // Whoever sends it may have made it up, and this node would sign that.
+  // Verify the seed: its sender may have forged it, and this node would sign the proof.
   if (state.seeds.has(key) || !isSeedValid(rulesOf(turn), owner, seed, previous)) return;
   sliceOf(state, 'guarding').seeds.set(key, {
     owner,
@@ -78,7 +82,7 @@ export function isPublishing(state: NodeState, owner: MemberId): boolean {
   return isEntryOnItsWay(state, (entry) => entry.type === 'register' && entry.body.owner === owner);
 }
 
-/** What registers of this network hold, signed as this node. */
+/** The rules for applying, signing and verifying register values in this cluster, with this node as the signer. */
 export function rulesOf({ state, env }: Turn): Rules<Estate, Change> {
   const own = sliceOf(state, 'guarding');
   own.rules ??= estateRules(state.network, env.signer, env.verify);

@@ -1,6 +1,6 @@
 /**
- * Signs of life of owners whose registers are kept here. They tell a guardian whether a second process of an owner may
- * start, and whose reserve may be taken over.
+ * Heartbeats from the members that this node guards. They determine whether another start of an owner may write, and
+ * whether its reserve may be reclaimed.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import { seedBallot } from '../../register/index.ts';
@@ -10,15 +10,15 @@ import { feed, keptKey, latestKept } from './acceptors.ts';
 
 type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 
-/** An owner says that it lives, or that it stops now. */
+/** Handles an owner's heartbeat, or its last one before a clean stop. */
 export function onHeartbeat(turn: Turn, from: MemberId, { bootNonce, isLast }: Heartbeat): void {
   onSign(turn, from, { type: isLast ? 'left' : 'heard', bootNonce });
   if (!isLast) tellAbstaining(turn, from);
 }
 
 /**
- * An owner that writes nothing asks nothing, and would not learn that this store keeps its register no more. Example: one
- * node after the other is restored, months apart: each is one guardian less, until an owner cannot start.
+ * Tells an owner if this guardian has stopped voting. An owner that never writes would not find out otherwise: if its
+ * guardians were restored one by one, months apart, it would lose its quorum unnoticed and fail at its next start.
  */
 function tellAbstaining(turn: Turn, owner: MemberId): void {
   const record = latestKept(turn.state, owner)?.record;
@@ -30,8 +30,8 @@ function tellAbstaining(turn: Turn, owner: MemberId): void {
 }
 
 /**
- * One process of an owner is heard. Was another process of the same owner heard a moment ago, then each of the two is
- * told of the other. Both messages go out on the connection that there is: nobody knows to which of the two it leads.
+ * Records contact with one start of an owner. If another start was in contact a moment ago, warns each about the other.
+ * Both warnings use the same connection, since this node cannot tell which start it leads to.
  */
 export function onSign(
   turn: Turn,
@@ -50,8 +50,8 @@ export function onSign(
 }
 
 /**
- * The last connection to an owner is gone. Its process has ended, or cannot be heard from here: the next start is
- * believed at once. A copy of a process that is still connected is not.
+ * The last connection to an owner has ended, so its process has stopped or is unreachable. This guardian now accepts a
+ * new start at once, which it does not while the old one is connected.
  */
 export function onOwnerLost(turn: Turn, owner: MemberId): void {
   const kept = latestKept(turn.state, owner);

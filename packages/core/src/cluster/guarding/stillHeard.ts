@@ -1,11 +1,10 @@
 /**
- * A member was forgotten, and some still hear it: its containers may live. As long as that is so, no block that was
- * its may be used.
+ * Extends hold-downs while a forgotten member is still in contact, because its containers may be running.
  *
- * Guarantees: while this node is connected to a member that is gone, or turns it away as it was revoked, or a guardian of it says so, no rest
- * ends. Example: only the cable between the operator's node and X is cut, and X is forgotten. The heir hears nothing
- * of X. The guardians of X do, and say so once an interval. What they say postpones the end of a rest, and changes
- * nothing that is stored.
+ * Guarantees: no hold-down ends while this node is connected to a departed member, or rejects its connections because
+ * it was revoked, or while one of its guardians reports contact. Example: only the link between the operator's node and
+ * X is cut, and X is forgotten. The heir has no contact with X, but X's guardians do, and report it once per heartbeat.
+ * Their reports extend the hold-down in memory only.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import { postpone } from '../blocks/index.ts';
@@ -14,8 +13,8 @@ import { connectedPeers, isInReach, turnedAway } from '../members/index.ts';
 import { send, type Turn } from '../state/index.ts';
 
 /**
- * Once an interval: whom does this node hear that is gone? Then its own blocks go on resting, and, where it was a
- * guardian of that member, those of all others.
+ * Once per heartbeat: if this node is in contact with a departed member, extends its own hold-downs. If it was that
+ * member's guardian, tells its peers to extend theirs.
  */
 export function tellStillHeard(turn: Turn): void {
   const { state, env } = turn;
@@ -24,7 +23,7 @@ export function tellStillHeard(turn: Turn): void {
   const gone = [...connected, ...turnedAway(turn)].filter((member) => registers.isGone(member));
   if (gone.length > 0) postpone(turn);
   for (const owner of gone) {
-    // What it kept of that register it may have dropped long ago.
+    // Go by the proofs, because this node may have deleted its copy of that register long ago.
     if (!registers.hasKept(state.member, owner)) continue;
     for (const to of connected) {
       if (!registers.isGone(to)) send(turn, to, { type: 'stillHeard', owner });
@@ -33,8 +32,9 @@ export function tellStillHeard(turn: Turn): void {
 }
 
 /**
- * Once an interval: are there containers here that live in blocks of others? The state directory was lost, say, and the machine came back as a new
- * member. When the old one is forgotten its heir hears this, and nobody hears the old one.
+ * Once per heartbeat: tells the owners of blocks that containers here still use. Example: the state directory was lost,
+ * and the machine rejoined as a new member. When the old member is forgotten, this is its heir's only sign of those
+ * containers.
  */
 export function tellStillUsed(turn: Turn): void {
   const { state, env } = turn;
@@ -47,15 +47,21 @@ export function tellStillUsed(turn: Turn): void {
   }
 }
 
-/** A member has containers in this block. Whoever lies about that keeps blocks of forgotten members from use, and nothing else. */
+/**
+ * Extends the hold-down of a block in which another member has containers. A false report can only delay the block's
+ * reuse.
+ */
 export function onStillUsed(turn: Turn, { pool, prefix }: Piece): void {
   postpone(turn, { pool, prefix });
 }
 
-/** A member says that it hears one that is gone. Only a guardian of that one is believed. */
+/**
+ * Extends hold-downs if the sender, which must have been a guardian of the departed `owner`, is still in contact with
+ * it.
+ */
 export function onStillHeard(turn: Turn, from: MemberId, owner: MemberId): void {
   const { registers, admissions } = turn.env.replica;
-  // Anybody can prove the end of a name that it made up, and that it kept its register.
+  // For a made-up id, any member could prove a seal and that it was the guardian.
   if (!admissions.wasAdmitted(owner)) return;
   if (registers.isGone(owner) && registers.hasKept(from, owner)) postpone(turn);
 }

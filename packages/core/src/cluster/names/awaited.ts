@@ -16,7 +16,10 @@ import { backlogOf, type Names, sliceOf, type Turn, unusableIn } from '../state/
 import { hasOnlyKept, isOfferPending, seek } from '../supply/index.ts';
 import { isFollowing, keyOf, refresh } from './table.ts';
 
-/** A waiting ADD repeats its request at least once a second. Milliseconds, as are the next two. */
+/**
+ * An address stops being awaited this long after the last request. A waiting ADD repeats that at least once a second.
+ * Milliseconds, as are the next two.
+ */
 const awaitedMs = 1_500;
 const askAgainMs = 200;
 const lastResortMs = 2_000;
@@ -72,7 +75,10 @@ function fetchLastResort(turn: Turn, names: Names, pool: Pool, excluded: readonl
   refresh(turn, names, false);
 }
 
-/** A member has refused a block. A last resort that its owner will not grant is replaced at once. */
+/**
+ * A member has refused a block. If it is a sticky address requested as a last resort and the cause is lasting, tries
+ * another at once.
+ */
 export function onKeptRefused(
   turn: Turn,
   from: MemberId,
@@ -112,7 +118,10 @@ function isCoolingDown({ state }: Turn, { name }: Pool): boolean {
   return searches.some(({ pool, shortage }) => pool === name && shortage?.kind === 'cooldown');
 }
 
-/** `excluded` is given only for a last resort. */
+/**
+ * Records that a container waits for this sticky address. `excluded` is given only if the address is another name's,
+ * taken as a last resort.
+ */
 function waitFor(
   { env }: Turn,
   names: Names,

@@ -1,6 +1,6 @@
 /**
- * What the register of a member that is silent or gone says about this node: how far that member had accepted, and what
- * waits there for this node. It was read here, or by a guardian that was asked to.
+ * Processes what a silent or departed member's register says about this node: which of this node's grants it accepted,
+ * and which transfers to this node are in its outbox. This node read the register itself, or through a guardian.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -29,8 +29,8 @@ export interface Read {
 }
 
 /**
- * True for an owner that is heard again: it ends its own grants, and replaces its own guardians. An owner in
- * quarantine is connected too, but says nothing and does neither.
+ * True for an owner that is in contact again, and so settles its own grants and replaces its own guardians. A
+ * connection is not enough: an owner in quarantine is connected, but sends nothing and does neither.
  */
 export function isBack(turn: Turn, owner: MemberId): boolean {
   const { heartbeatMs } = turn.state.tuning;
@@ -38,14 +38,11 @@ export function isBack(turn: Turn, owner: MemberId): boolean {
   return isHeard && !turn.env.replica.registers.isGone(owner);
 }
 
-/**
- * The register says how far its owner had accepted what this node gave it: such grants are over, and their records are
- * published.
- */
+/** Records which grants the owner has accepted. Those from this node are published, and dropped from its outbox. */
 export function noteAccepted(turn: Turn, { owner, decided }: Read): void {
   const { member } = turn.state;
   const { value } = decided.cell;
-  // Of a sealed register this is known for good: it is kept with the proof, in `endedRegisters`.
+  // A sealed register's counters are final, and are kept with the proof in `endedRegisters` instead.
   if (!value.sealed) sliceOf(turn.state, 'recovery').accepted.set(owner, value.in);
   const accepted = value.in[member] ?? 0;
   const entries = estateOf(turn.state).outbox.filter(
@@ -58,8 +55,8 @@ export function noteAccepted(turn: Turn, { owner, decided }: Read): void {
 }
 
 /**
- * Takes what waits here for this node. An owner that is heard again delivers its own grants; only what was taken over
- * from it has to be fetched. A node that has left accepts nothing any more: others end that grant against its register.
+ * Accepts the transfers to this node in the register's outbox. An owner that is back delivers its own grants, so only
+ * reclaims need fetching. A sealed node accepts nothing: other guardians settle those grants by reading its register.
  */
 export function fetchOurs(turn: Turn, read: Read): NextStep | undefined {
   const { owner, decided } = read;
@@ -78,10 +75,7 @@ export function fetchOurs(turn: Turn, read: Read): NextStep | undefined {
   return { kind: 'write', changes: [{ kind: 'acknowledged', to: member, counter }] };
 }
 
-/**
- * Puts the votes of the guardians beside a record that was taken over: they prove it. A grant needs no proof but its
- * signature.
- */
+/** Attaches the guardians' votes to a reclaim record, as its proof. A grant needs only its signature. */
 export function certified({ owner, epoch, decided }: Read, record: SignedRecord): SignedRecord {
   if (record.body.kind !== 'reclaim' || decided.votes === undefined) return record;
   const { ballot, cell, votes } = decided;

@@ -1,6 +1,6 @@
 /**
- * Takes what waits for this node in the register of a member that is silent or gone. A quorum of guardians told what
- * is in it, so its counters are as good as those that the owner itself would send.
+ * Accepts the transfers to this node from the outbox of a silent or departed member. A quorum of guardians confirmed
+ * that value, so its counters are as reliable as those that the owner would send.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -23,8 +23,8 @@ export function ensureInSet(turn: Turn, record: SignedRecord): boolean {
 }
 
 /**
- * True for what the guardians of a member that was taken out gave to this node. That one may have signed the same away to others:
- * nobody would ever have it. Taken, it is not used while it is disputed, and an authority can rule that it is this node's.
+ * True for space reclaimed from a revoked member, which is accepted even if disputed. That member may have granted it
+ * to others too, and refusing would leave it without an owner. It stays unused until an authority resolves the dispute.
  */
 function isRuledLater({ env }: Turn, owner: MemberId, { body }: SignedRecord): boolean {
   return body.kind === 'reclaim' && env.replica.admissions.isRevoked(owner);
@@ -38,11 +38,15 @@ function whyNotYet(turn: Turn, owner: MemberId, entry: OutboxEntry): string | un
   return `grant ${entry.counter} of ${owner} is older than the counters that this node keeps`;
 }
 
-/** Records with their votes that a register keeps until they are in the set, at most: it travels whole when guardians change. */
+/**
+ * The limit on certified records that a register holds until they are published. The whole value is sent when its
+ * guardians change.
+ */
 const mostUnpublished = 64;
 
 /**
- * Accepts the grants that wait here, in order. Returns what is waited for, in words; undefined when all are accepted.
+ * Accepts these outbox entries in order. Returns a description of what it still waits for, or undefined when all are
+ * accepted.
  */
 export function collect(
   turn: Turn,
@@ -59,7 +63,8 @@ export function collect(
     const { counter, record: bare, rest, generation } = entry;
     const record = withVotes(bare);
     if (counter <= accepted) {
-      // It may be dropped there only once it is in the set: until then it would be lost with this node's disk.
+      // The entry may leave the owner's outbox only once it is in the replicated set: until then it would be lost with
+      // this node's disk.
       if (!ensureInSet(turn, record)) waiting = 'accepted grants must be published first';
       continue;
     }

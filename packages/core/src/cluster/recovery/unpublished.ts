@@ -10,7 +10,7 @@ import { isInSet } from '../replication/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay, isEntryOnItsWay } from '../writes/index.ts';
 
-/** Sees to the records in this node's own register. Called in every step. */
+/** Publishes the unpublished records of this node's own register. Called in every step. */
 export function unpublishedDue(turn: Turn): void {
   const estate = estateOf(turn.state);
   if (estate.unpublished === undefined || turn.state.quarantined) return;

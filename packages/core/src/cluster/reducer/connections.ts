@@ -1,4 +1,4 @@
-/** Connections come and go, and members greet each other. A stranger gets a greeting too, and nothing else. */
+/** Handles connections and the exchange of `hello`. A non-member is sent `hello` too, but is not treated as a peer. */
 
 import type { MemberId } from '../../crypto/types.ts';
 import { acknowledgedCounter } from '../../estate/index.ts';
@@ -15,7 +15,7 @@ import { estateOf, isLargeCluster, send, type Turn } from '../state/index.ts';
 
 type Hello = Extract<Message, { type: 'hello' }>;
 
-/** A connection is up: greet the other side, and send a member what it has not acknowledged. */
+/** A connection is up: sends `hello` and, to a member, its unacknowledged grants. */
 export function onConnected(turn: Turn, member: MemberId, roundTripMs?: number): void {
   const { admissions } = turn.env.replica;
   const isCalled = turn.state.called.has(member);
@@ -27,8 +27,8 @@ export function onConnected(turn: Turn, member: MemberId, roundTripMs?: number):
 }
 
 /**
- * A start that waits for the word of another member asks for it again: a greeting may be lost while its connection
- * lasts, and nobody greets twice without being asked.
+ * Requests `hello` again while this node needs a member to confirm its register. One can be lost on a live connection,
+ * and peers repeat it only on request.
  */
 export function askForGreetings(turn: Turn): void {
   const { booted, isInDoubt, needsConfirmation, register } = turn.state;
@@ -69,12 +69,12 @@ function greet(turn: Turn, member: MemberId, more: Pick<Hello, 'asks'> = {}): vo
     bootNonce: state.bootNonce,
     hash: env.replica.mark(),
     about: {
-      // A guardian that was seeded a moment ago knows it before the set does.
+      // A newly seeded guardian knows the epoch before its proof is in the replicated set.
       epoch: Math.max(
         registers.latest(member)?.epoch ?? 0,
         latestKept(state, member)?.record.set.epoch ?? 0,
       ),
-      // A census took space from it without asking: its own counters know nothing of such grants.
+      // A census took its space without writing its register, so its own counters do not include those transfers.
       taken: registers.isOverridden(member) ? 0 : (estateOf(state).in[member] ?? 0),
       // Grants that were taken back count as acknowledged here, and a member that is gone never had them.
       given: registers.isGone(member) ? 0 : acknowledgedCounter(estateOf(state), member),
@@ -86,7 +86,7 @@ function greet(turn: Turn, member: MemberId, more: Pick<Hello, 'asks'> = {}): vo
   });
 }
 
-/** `isCalled`: this node had something to say to it, and so the two are connected. */
+/** Resumes work with a member that has connected. `isCalled`: this node dialled it on demand. */
 function welcome(turn: Turn, member: MemberId, isCalled: boolean): void {
   memberBack(turn);
   resendNow(turn, member);
@@ -95,8 +95,8 @@ function welcome(turn: Turn, member: MemberId, isCalled: boolean): void {
 }
 
 /**
- * True for somebody who may have space, so that this node need not wait before it asks again. In a large cluster donors are connected
- * to be asked: the pause after they gave nothing goes on. A newcomer asks whoever it meets.
+ * True if a new connection should end the backoff of space requests. On-demand connections do not, because the requests
+ * themselves cause them. A node without any space also tries members that dial it.
  */
 function mayHelp({ state }: Turn, member: MemberId, isCalled: boolean): boolean {
   const { stayConnectedTo } = state;
@@ -104,7 +104,7 @@ function mayHelp({ state }: Turn, member: MemberId, isCalled: boolean): boolean 
   return !isCalled && estateOf(state).holdings.length === 0;
 }
 
-/** Who is a member may have changed: those who are connected count from now on, or do not any more. */
+/** Reclassifies connected peers as members or non-members, after the membership may have changed. */
 export function judgeConnections(turn: Turn): void {
   const { peers, strangers } = turn.state;
   const { admissions } = turn.env.replica;
@@ -126,7 +126,10 @@ export function onDisconnected(turn: Turn, member: MemberId, isSilent = false): 
   donorGone(turn, member);
 }
 
-/** Somebody shows that it is a member: two newcomers may meet before either has heard of the other's admission. */
+/**
+ * Applies the proof of membership in a `hello`: two new members may connect before either knows of the other's
+ * admission.
+ */
 export function introduce(turn: Turn, from: MemberId, { network, proof }: Hello): void {
   if (proof === undefined || network !== turn.state.network) return;
   if (!turn.env.replica.admissions.isAdmitted(from)) {
@@ -134,12 +137,12 @@ export function introduce(turn: Turn, from: MemberId, { network, proof }: Hello)
   }
 }
 
-/** A member greets. */
+/** Handles a member's `hello`: checks for a rollback of this node, and compares the replicated sets. */
 export function onHello(turn: Turn, from: MemberId, message: Hello): void {
   if (message.network !== turn.state.network) return;
   if (message.asks) greet(turn, from);
   learnCounters(turn, from, message);
-  // Another one may be sending a large set already.
+  // Keep waiting if another peer is already sending its set, which may be large.
   if (message.isSmall && turn.state.diffFrom === undefined) endNew(turn);
   compareWith(turn, from, message.hash);
 }

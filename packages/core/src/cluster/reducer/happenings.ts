@@ -1,4 +1,4 @@
-/** Who hears of what happened in other rooms, and in which order. */
+/** The handlers of internal events ("happenings"), in the order in which they run. */
 
 import { closeContradicted, recount, watchDisputes } from '../blocks/index.ts';
 import { retryWaiting } from '../exchange/index.ts';
@@ -16,8 +16,8 @@ import { ensureAll, zonesDue } from '../supply/index.ts';
 import { greetAll, judgeConnections } from './connections.ts';
 
 /**
- * True where this node may have to stay connected to others than before. In a large cluster that does not follow from every member
- * that comes; and once a heartbeat it is looked at in any case.
+ * True if the event may change which members this node stays connected to. In a large cluster a new member alone does
+ * not; the choice is reviewed at every heartbeat anyway.
  */
 function mayChangePeers({ state }: Turn, happening: Happening): boolean {
   const { stayConnectedTo, keptEpochs, member } = state;
@@ -29,7 +29,7 @@ function mayChangePeers({ state }: Turn, happening: Happening): boolean {
   return owner === member || keptEpochs.has(owner) || stayConnectedTo.has(owner);
 }
 
-/** The set was replaced: everything that follows from new entries is looked at again. */
+/** A checkpoint replaced the replicated set: reruns the handlers that react to new entries. */
 function onCheckpoint(turn: Turn, isChecked: boolean): void {
   const { state } = turn;
   peersChanged(turn);
@@ -44,7 +44,7 @@ function onCheckpoint(turn: Turn, isChecked: boolean): void {
   if (!isChecked) greetAll(turn);
 }
 
-/** Carries a happening to those who have to act on it, at once. */
+/** Runs the handlers of an internal event, synchronously. */
 export function hear(turn: Turn, happening: Happening): void {
   if (mayChangePeers(turn, happening)) peersChanged(turn);
   switch (happening.type) {
@@ -53,7 +53,7 @@ export function hear(turn: Turn, happening: Happening): void {
       return answerEarly(turn, happening.owner);
     case 'members':
       judgeConnections(turn);
-      // Who should keep the register may have changed; grants may have waited for guardians to be known.
+      // The best choice of guardians may have changed, and deferred grants may be acceptable now.
       membersChanged(turn);
       zonesDue(turn);
       return retryWaiting(turn);
@@ -63,7 +63,8 @@ export function hear(turn: Turn, happening: Happening): void {
       recount(turn);
       return ensureAll(turn);
     case 'records':
-      // Disputed blocks close first, then this node looks whether reserve of its own was taken; only then it accepts grants.
+      // Order matters: close disputed blocks, check whether this node's reserve was reclaimed, and only then accept
+      // grants.
       watchDisputes(turn);
       learnReclaims(turn, happening.records);
       learnGiven(turn, happening.records);
@@ -71,7 +72,7 @@ export function hear(turn: Turn, happening: Happening): void {
     case 'checkpoint':
       return onCheckpoint(turn, happening.isChecked);
     case 'joined':
-      // Before, it asked nobody for space.
+      // A joining node requests no space before its first sync, so it does that now.
       return turn.state.booted ? ensureAll(turn) : undefined;
     case 'guardians':
       // Grants may have waited for this: with three members known, a node accepts none before it has guardians.

@@ -1,5 +1,5 @@
 /**
- * Owns: which room an input is for, the order of a step, the timetable, and what a node reports.
+ * Owns: routing inputs to modules, the order of a step, timers, and status reports.
  * May call: all rooms.
  * Tells by: the effects of a step.
  * Never: decide anything itself.

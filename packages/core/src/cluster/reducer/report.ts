@@ -1,4 +1,4 @@
-/** What a node tells about itself: its phase, what it waits for and why. Reads the state, changes nothing. */
+/** A node's status: its phase, waiting codes and alarms. Reads the state, and changes nothing. */
 
 import { prefixOf } from '../../address/index.ts';
 import { usableBlocks } from '../../book/automatic.ts';
@@ -50,7 +50,7 @@ import {
 import { isCrumbled, isServingOffline } from '../supply/index.ts';
 import { isPassedOver, waitingForStart } from './starting.ts';
 
-/** Where the node stands. */
+/** The node's current phase, such as `joining` or `ready`. */
 export function phaseOf(state: NodeState, knownMembers: number): Phase {
   if (state.quarantined && !servesOn(state)) return 'quarantined';
   if (state.isLeaving) return 'leaving';
@@ -63,7 +63,10 @@ export function phaseOf(state: NodeState, knownMembers: number): Phase {
   return isAlone && knownMembers > 1 ? 'isolated' : 'ready';
 }
 
-/** True in a quarantine that is about the run directory alone, once a block is open that it still has, or has anew. */
+/**
+ * True if a node is quarantined only for a wiped run directory, and has a surviving or newly opened block to allocate
+ * from.
+ */
 function servesOn(state: NodeState): boolean {
   if (!mayOpen(state) || state.isLeaving) return false;
   return [...state.blocks.values()].some(({ phase }) => phase === 'open');
@@ -82,14 +85,17 @@ function isOurs({ phase }: { readonly phase: BlockPhase }): boolean {
   return !unready.has(phase);
 }
 
-/** True while every block that takes new addresses is known to be this node's: its start is confirmed, or none does. */
+/**
+ * True if every block that plugins can allocate from is known to be this node's: its register is confirmed, or there is
+ * no such block.
+ */
 export function areBlocksConfirmed(state: NodeState): boolean {
   return (state.booted && state.register.doubt === undefined) || !isServing(state);
 }
 
 /**
- * What the node may be said to own. Nothing until this start has its register confirmed: after a long stop, or on a
- * disk that was restored, what the disk says may belong to others by now. The exception is offline blocks that are in use.
+ * The holdings to report. None until this start has confirmed its register, because after a long stop or a rollback
+ * they may belong to others. Offline blocks that are in use are the exception.
  */
 export function shownHoldings(state: NodeState, nowMs: number): readonly Holding[] {
   const { holdings } = estateOf(state);
@@ -98,10 +104,7 @@ export function shownHoldings(state: NodeState, nowMs: number): readonly Holding
   return state.booted || isConfirmed(state, nowMs) ? holdings : [];
 }
 
-/**
- * Everything the node waits for, each with its reason. `env`: the set that it has. Leaving it out is deprecated: missing
- * guardians and announcements are then not reported.
- */
+/** The node's waiting codes. Omitting `env` is deprecated: missing guardians and announcements are then not reported. */
 export function waitingOf(
   state: NodeState,
   env?: Pick<Env, 'replica' | 'nowMs'>,
@@ -131,7 +134,7 @@ export function waitingOf(
   return all;
 }
 
-/** For how long containers get addresses where nobody can tell this node what it owns. */
+/** Whether and for how long this node keeps allocating without a quorum. */
 function allocationOf(state: NodeState): Allocation {
   if (state.quarantined) return 'quarantined';
   if (isIsolated(state)) return 'expired';
@@ -177,10 +180,13 @@ function waitingToLeave(state: NodeState): Waiting {
   return waiting('leaving', canGive ? 'handover' : 'no-recipient', {});
 }
 
-/** What a member says of itself comes within seconds, also by others. Milliseconds. */
+/** A connected member's announcement is overdue after this time. It normally arrives within seconds. Milliseconds. */
 const silentAfterMs = 30_000;
 
-/** Members that are connected and of which nothing but short messages arrives. Example: a tunnel that drops long packets, and says nothing. */
+/**
+ * Reports connected members whose announcement has not arrived, which suggests that only short messages do. Example: a
+ * tunnel silently drops large packets.
+ */
 function waitingForWords(
   { peers }: NodeState,
   { replica, nowMs }: Pick<Env, 'replica' | 'nowMs'>,
@@ -192,14 +198,17 @@ function waitingForWords(
   return [waiting('words', 'no-announcement', { members: mute })];
 }
 
-/** Requested addresses have blocks of their own, which break up all around them. */
+/**
+ * Reports an estate that is too fragmented. Each requested address needs its own block, which splits the prefix around
+ * it.
+ */
 function waitingForPieces(state: NodeState, pool: Pool): readonly Waiting[] {
   const estate = estateOf(state);
   if (!isCrumbled(estate, pool)) return [];
   return [waiting('pieces', 'fragmented', { pool: pool.name, fragments: estate.holdings.length })];
 }
 
-/** Whom this node must reach before it may take space. */
+/** Reports the members that this node must reach to get guardians, before it may accept space. */
 function waitingForGuardians(known: Knowledge): readonly Waiting[] {
   const missing = missingGuardians(known);
   if (missing.length === 0) return [];
@@ -236,7 +245,7 @@ function waitingForSpace(
   demand: ReadOnly<Demand>,
 ): readonly Waiting[] {
   const pool = state.pools.get(name);
-  // A start asks nobody for space, and blocks that it found serve meanwhile.
+  // A node that has not booted requests no space, and uses the blocks that it found at startup.
   if (pool === undefined || state.isLeaving || !state.booted) return [];
   if (isOutsideZone(state, name)) return [];
   const { round } = demand;
@@ -247,7 +256,7 @@ function waitingForSpace(
     state.wanted.has(name) || latest !== undefined || free < watermarksOf(state, pool).lowFree;
   const isShort =
     capacityOf(pool).blocks > 0 && (getsOnDemand(state, name) ? isHindered(state, latest) : isLow);
-  // Only a reserve is missing: that a small pool has none for everybody harms nobody.
+  // A missing reserve alone is harmless, and normal in a small pool.
   if (!isShort) return [];
   if ([...state.alarms.values()].some(({ code }) => code === 'storage'))
     return [waiting('space', 'storage', { pool: name, free })];
@@ -328,7 +337,7 @@ function waitingForHoldDown(
   });
 }
 
-/** What the last survey found. */
+/** The waiting code for the shortage that the last survey of owners found. */
 function waitingInVain(
   state: NodeState,
   pool: Pool,

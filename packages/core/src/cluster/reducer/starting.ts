@@ -1,4 +1,4 @@
-/** What a start waits for: for its guardians, or for somebody who knows its register. */
+/** The waiting codes of a start, which needs its guardians or another member to confirm its register. */
 import type { MemberId } from '../../crypto/types.ts';
 import { waiting } from '../../diagnostics/index.ts';
 import { silentHeartbeats } from '../../register/index.ts';
@@ -39,7 +39,10 @@ export function waitingForStart(state: NodeState, others: readonly MemberId[] = 
   return waiting('start', 'confirmation', { members });
 }
 
-/** Members greet at once. One that is connected and silent has greeted another process with this node's key. */
+/**
+ * True if a connected member has sent nothing for three heartbeats while this start awaits confirmation. Members send
+ * `hello` at once, so it must have gone to a clone.
+ */
 export function isPassedOver(state: NodeState): boolean {
   const { booted, isInDoubt, needsConfirmation, heartbeatAtMs, tuning } = state;
   if (booted || isInDoubt || !needsConfirmation) return false;
@@ -49,7 +52,7 @@ export function isPassedOver(state: NodeState): boolean {
   });
 }
 
-/** Guardians of this node that answer, and did not keep its register any more by the last heartbeat. */
+/** This node's guardians that answer but had stopped voting, as of the last heartbeat. */
 function lostGuardians(state: NodeState): readonly MemberId[] {
   const { register, heartbeatAtMs, tuning } = state;
   if (register.proposing === undefined) return [];
@@ -57,7 +60,10 @@ function lostGuardians(state: NodeState): readonly MemberId[] {
   return abstainingOf(state, set, heartbeatAtMs - tuning.heartbeatMs).map(({ member }) => member);
 }
 
-/** A new start is believed once the old one was silent for three heartbeats; this is twice that. */
+/**
+ * True once this start has waited twice the three heartbeats after which guardians accept it in place of a silent
+ * earlier one.
+ */
 function isRefusedLong(state: NodeState): boolean {
   const { heartbeatAtMs, startedAtMs, tuning } = state;
   const beats = (heartbeatAtMs - startedAtMs) / tuning.heartbeatMs;

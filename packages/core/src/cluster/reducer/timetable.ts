@@ -38,7 +38,7 @@ import { estateOf, type State, type Turn } from '../state/index.ts';
 import { searchesWakeMs } from '../supply/index.ts';
 import { askForGreetings } from './connections.ts';
 
-/** Everything about registers that is due. */
+/** Runs the register timers that are due, and the work of each heartbeat. */
 export function registersDue(turn: Turn): void {
   ownDue(turn);
   seedsDue(turn);
@@ -92,7 +92,7 @@ function registersWakeMs(state: State, nowMs: number): number {
   return atMs;
 }
 
-/** The earliest deadline, monotonic milliseconds; never in the past by more than the step itself. */
+/** The time of the next tick, in monotonic milliseconds: the earliest deadline or, after a failed persist, its retry. */
 export function nextWakeMs(state: State, env: Env): number {
   if (state.retryAtMs !== undefined) return state.retryAtMs;
   const least = env.nowMs + 1;
@@ -124,7 +124,10 @@ export function nextWakeMs(state: State, env: Env): number {
   return Math.max(Math.min(atMs, blocksWakeMs(state, env)), least);
 }
 
-/** When a block has been empty, or on its way to be open, for long enough. */
+/**
+ * The next time at which an empty block may be withdrawn, an opening block is late, or a write of the offline blocks is
+ * retried.
+ */
 function blocksWakeMs(state: State, env: Env): number {
   let atMs = state.offline?.retryAtMs ?? Number.POSITIVE_INFINITY;
   const { withdrawAfterMs } = state.tuning;

@@ -8,48 +8,54 @@ import type { Change, Estate } from '../../estate/index.ts';
 import type { DecidedCell, ProposerState, Stuck } from '../../register/index.ts';
 import type { CensusAnswer, CensusOf, Piece } from '../contract/index.ts';
 
-/** A proposer at work on one register, with its pace. */
+/** A proposer for one register, with its retry timer. */
 export interface Proposing {
   proposer: ProposerState<Estate, Change>;
   /** When guardians that have not answered are asked again; undefined while no goal is in work. */
   timeoutAtMs: number | undefined;
   pauseMs: number;
-  /** Guardians that never got the value of an epoch, though the Stop before it is proven. */
+  /** Guardians that never received their epoch's initial value, although the reconfiguration is proven. */
   unseeded: { readonly epoch: number; readonly guardians: Set<string> };
 }
 
 /**
- * Why somebody else's register is worked on.
- * - `collect`: something for this node waits in it.
- * - `reclaim`: its owner is silent; its reserve comes to this node.
- * - `forget`: an operator says that its owner is off for good; everything comes to this node.
- * - `settle`: what its owner was giving away is delivered or taken back; its guardians are replaced.
- * - `lookUp`: how far its owner, who is silent or gone, had accepted what others gave it.
+ * Why this node works on another member's register.
+ *
+ * - `collect`: to accept transfers to this node from its outbox.
+ * - `reclaim`: to take the reserve of a silent owner.
+ * - `forget`: to seal it and take all its space, for an operator.
+ * - `settle`: to complete or take back the owner's grants, and to replace its guardians.
+ * - `lookUp`: to learn which grants a silent or departed owner accepted.
  */
 export type RecoveryKind = 'collect' | 'reclaim' | 'forget' | 'settle' | 'lookUp';
 
-/** What is being done about the register of one member. */
+/** This node's work in progress on the register of one silent or departed member. */
 export interface RecoveryCase {
   readonly owner: MemberId;
   kind: RecoveryKind;
   proposing: Proposing;
-  /** `forget --now`: nothing rests. */
+  /** `forget --now`: skip the hold-down. */
   now: boolean;
-  /** Goes on at this time; undefined while guardians are asked. */
+  /** When the next round starts; undefined during a round. */
   nextAtMs: number | undefined;
   /** Pause before the register is read again, while something is waited for; doubles. */
   pauseMs: number;
   /** Rounds in a row that failed. */
   failures: number;
-  /** What each guardian said last: whether it hears the owner, and when this node learned that. */
+  /** Each guardian's last report of whether it is in contact with the owner, and when it arrived. */
   readonly hearing: Map<MemberId, { readonly isHeard: boolean; readonly atMs: number }>;
-  /** `forget`: since when the register can be read, and some guardian in reach has not said whether it hears the owner. */
+  /**
+   * For a forget: since when it has been waiting only for a reachable guardian to report on its contact with the owner.
+   */
   waitsSinceMs: number | undefined;
   /** The last decided cell that was read. */
   lastRead: DecidedCell<Estate> | undefined;
-  /** Members that keep no copy and want to be told what is read, and how far each has accepted what waited for it. */
+  /**
+   * The members that asked this guardian to read the register, each with the counter up to which it has accepted the
+   * owner's transfers.
+   */
   readonly askers: Map<MemberId, number>;
-  /** A forget: the operator's signed word. Without it no guardian votes for the seal. */
+  /** For a forget: the signed order, without which no guardian votes for the seal. */
   order: Order | undefined;
   /** The number of durable addresses that the operator agreed to release. */
   releaseDurable?: number | undefined;
@@ -57,7 +63,7 @@ export interface RecoveryCase {
   readonly operators: Set<MemberId>;
 }
 
-/** Something that this node wants of a register that it does not keep: a guardian is asked to do it. */
+/** A request about a register that this node has forwarded to one of its guardians. */
 export interface ErrandCase {
   readonly owner: MemberId;
   readonly kind: 'collect' | 'lookUp' | 'forget';
@@ -65,44 +71,47 @@ export interface ErrandCase {
   readonly order: Order | undefined;
   /** The number of durable addresses that the operator agreed to release. */
   releaseDurable?: number | undefined;
-  /** The guardian that was asked last, and since when it is at it. */
+  /** The guardian that is handling the request, and when it was first asked. */
   asked: MemberId | undefined;
   askedAtMs: number;
   /** Guardians that could not do it, or did not answer. */
   readonly tried: Set<MemberId>;
   nextAtMs: number;
   pauseMs: number;
-  /** Rounds of all guardians in reach that brought nothing. */
+  /** How many rounds through all reachable guardians have failed. */
   failures: number;
   /** Digest of the register as it was read last. */
   seen: string | undefined;
-  /** What the last guardian said that could not do it. */
+  /** The error message of the last guardian that failed. */
   problem: string | undefined;
 }
 
-/** The last state of a register whose owner is gone: what it had accepted, and the proof that it ended. */
+/** The final counters of accepted grants in a departed member's register, and the proof of its seal. */
 export interface EndedRegister extends Pick<Estate, 'in' | 'generations' | 'floor'> {
   readonly certificate: Uint8Array;
 }
 
-/** A census at work. */
+/** A census that this node runs as the heir. */
 export interface Census {
-  /** As the operator said it; those of them that are gone already need no heir. */
+  /** The members that the operator named. `owners` omits those that have already departed and need no heir. */
   readonly named: readonly MemberId[];
   readonly owners: readonly MemberId[];
-  /** One for each of them at least. */
+  /** At least one signed order for each of the `owners`. */
   readonly orders: readonly GiveUpOrder[];
-  /** `--now`: nothing rests. */
+  /** `--now`: skip the hold-down. */
   readonly now: boolean;
   readonly deadlineMs: number;
   /** When members that have not answered are asked again. */
   nextAtMs: number;
-  /** Living members whose registers are being given back to them. */
+  /** Running members that have lost their quorum, and whose registers this round returns to them. */
   stuck: readonly Stuck[];
   answers: Map<MemberId, CensusAnswer>;
-  /** Owners of which a pool was published that only their guardians had heard of. */
+  /** The owners for which this census has published a pool addition that only their guardians knew of. */
   readonly added: Set<MemberId>;
-  /** Set once all is signed: how many grants this node has taken from each owner when it has everything. */
+  /**
+   * Set once all records are signed: for each owner, the counter of accepted transfers at which this node has all its
+   * space.
+   */
   inherits: ReadonlyMap<MemberId, number> | undefined;
 }
 
@@ -112,23 +121,23 @@ export interface Counting {
   readonly of: CensusOf;
   readonly sinceMs: number;
   readonly isAnswered: boolean;
-  /** Not before this time acceptors are told again to abstain: a disk may have refused that. */
+  /** When to retry storing that this node has stopped voting, in case the write failed. */
   readonly fencesAtMs: number;
 }
 
-/** What a node has to do with censuses. */
+/** The censuses that a node runs or answers. */
 export interface Censuses {
-  /** The one that this node takes. */
+  /** The census that this node runs as the heir. */
   taken: Census | undefined;
-  /** The one that this node answers, or answered last. */
+  /** The census that this node is answering, or answered last. */
   answered: Counting | undefined;
-  /** Hash of what was left of members given up when this node took the last one by itself. */
+  /** A hash of the force-forgotten members' remaining space, as of this node's last automatic census. */
   leftovers: string;
   /** The member whose register the last census could not give back, because another member contradicted its state. */
   contradicted?: MemberId | undefined;
 }
 
-/** None yet. */
+/** The initial state, before any census. */
 export function noCensuses(): Censuses {
   return { taken: undefined, answered: undefined, leftovers: '' };
 }
@@ -146,7 +155,7 @@ interface Answer {
 export interface AddressRequest {
   readonly pool: string;
   readonly block: Cidr;
-  /** As the view had it at `sinceMs`. A new owner begins a new request. */
+  /** The block's owner in the view at `sinceMs`. A new owner begins a new request. */
   readonly owner: MemberId | undefined;
   readonly sinceMs: number;
   /** When this node last asked. */

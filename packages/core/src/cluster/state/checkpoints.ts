@@ -30,7 +30,7 @@ export interface Offered {
   readonly independent: number;
   /** Since when no quorum of this node's guardians has reported another checkpoint. */
   unopposedSinceMs?: number | undefined;
-  /** Since when this node has had such a checkpoint: this one, or earlier ones. */
+  /** Since when this node has continuously had an offer that it could not compute, counting earlier ones. */
   readonly sinceMs: number;
 }
 
@@ -40,9 +40,9 @@ export interface Computed {
   isHarmless?: boolean;
 }
 
-/** See the top of this file. */
+/** A node's in-memory state for proposing, downloading and taking checkpoints. */
 export interface Checkpoints {
-  /** By connected peer. */
+  /** The checkpoint that each connected peer reports. */
   readonly reports: Map<MemberId, Report>;
   download?: Download | undefined;
   offered?: Offered | undefined;
@@ -52,17 +52,20 @@ export interface Checkpoints {
         readonly checkpoint: Checkpoint;
         readonly isChecked: boolean;
         isStored: boolean;
-        /** It is not stored until stranded entries are in this node's own log. */
+        /**
+         * Storing waits until this node has copied into its own log the entries that retiring members published after
+         * the cut.
+         */
         isDeferred?: boolean;
-        /** How often such entries were published again. */
+        /** How many writes have copied such entries of retiring members. */
         rescues?: number;
       }
     | undefined;
-  /** By the id of the base. */
+  /** The proposed bases that this node has computed, by id. */
   readonly computed: Map<string, Computed>;
   /** The voters of every base that was computed in this generation, by its id. */
   readonly voters: Map<string, readonly MemberId[]>;
-  /** Proposed cuts that did not give their id here. */
+  /** Proposed cuts for which this node computed a different id than their proposal has. */
   readonly wrongCuts: Set<Uint8Array>;
   /** After a proposer has wasted a computation, none of its cuts is computed before this time. */
   readonly computeAtMs: Map<MemberId, number>;

@@ -39,7 +39,7 @@ interface Loan extends Piece {
   isReturning?: boolean;
 }
 
-/** Both sides. */
+/** This node's handovers, both as the holder and as the target. */
 export interface Handovers {
   readonly lendings: Map<string, Lending>;
   readonly promises: Map<string, Standing>;

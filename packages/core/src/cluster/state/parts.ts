@@ -9,7 +9,7 @@ import type { Update } from '../../replica/types.ts';
 import type { Message, OfflineMarks, Piece, Stock } from '../contract/index.ts';
 import type { Proposing } from './cases.ts';
 
-/** Something that wants to be written. Grants are worked out against the estate of that moment. */
+/** A pending write. A grant's prefix and record are computed from the estate at the time of the write. */
 export type Intent =
   | { readonly kind: 'change'; readonly change: Change }
   | {
@@ -17,9 +17,9 @@ export type Intent =
       readonly to: MemberId;
       readonly pool: string;
       readonly length: number;
-      /** Blocks of reserve that stay here. */
+      /** How many reserve blocks the donor keeps. */
       readonly minLeft: number;
-      /** This very prefix, instead of a picked one. */
+      /** Grant exactly this prefix, instead of choosing one. */
       readonly prefix?: Cidr;
       /** `prefix` is a withdrawn block with this promise. */
       readonly promisedTo?: HandoverTarget;
@@ -38,34 +38,34 @@ export interface Applied {
 export interface InFlight {
   readonly write: number;
   readonly applied: readonly Applied[];
-  /** What goes into the set. */
+  /** The entries that it adds to the replicated set. */
   readonly entries: readonly SignedEntry[];
-  /** What guardians had decided before. */
+  /** The register writes that it stores, which the guardians have already decided. */
   readonly decided: readonly Decided[];
-  /** True when this very persist is the register write. */
+  /** True if this persist itself decides a register write, because the node stores its register alone. */
   readonly isSelf: boolean;
   readonly update: Update | undefined;
 }
 
-/** A value that is decided, and what follows once this node has stored it. */
+/** A decided write: the intents to carry out and the entries to publish once this node has stored it. */
 export interface Decided {
   readonly applied: readonly Applied[];
   readonly entries: readonly SignedEntry[];
 }
 
-/** Where this node's own register stands. */
+/** The state of this node's own register. */
 export interface OwnRegister {
   /** The last decided value that is known. */
   value: Versioned;
-  /** Kept by this store alone, as from birth: a write is one persist. */
+  /** Present while this node stores its register alone, as it does initially. A write is then one persist. */
   self: SelfState | undefined;
-  /** Kept by guardians. */
+  /** The proposer, present while guardians store the register. */
   proposing: Proposing | undefined;
-  /** Set once the guardians told what is decided now. */
+  /** True once this start has read the decided value. */
   isRead: boolean;
   /** Set while this node cannot know whether it was forgotten: see `register/isolated.ts`. `read`: its register is being read because of that. */
   doubt: 'new' | 'read' | undefined;
-  /** What the proposal at the guardians is for. */
+  /** The intents in the proposal that the guardians are voting on. */
   writing: readonly Applied[] | undefined;
   /** Decided, and not stored here yet. */
   decided: Decided[];
@@ -75,29 +75,32 @@ export interface OwnRegister {
   moveAtMs: number;
   /** Until when guardians that were drawn, and are not connected yet, are waited for. */
   lookAtMs: number;
-  /** Those guardians, in a large cluster: nobody else is drawn meanwhile. */
+  /** In a large cluster, the drawn guardians that are awaited until `lookAtMs`. There is no new draw meanwhile. */
   drawn: readonly Guardian[];
-  /** Members came, went or moved: who should keep the register is worked out anew. */
+  /** The membership changed, so the choice of guardians must be reviewed. */
   isSetStale: boolean;
-  /** A value was read that may hold what this node committed without knowing that it did. */
+  /** A value was read that may include commits which this node did not know to be decided. */
   mayHoldUnknownCommits: boolean;
   /** Members that say that they know of more grants than this register does. */
   readonly doubtedBy: Set<MemberId>;
-  /** Guardians that answer and do not keep this register any more, and since when. */
+  /** Guardians that answer but have stopped voting on this register, and since when. */
   readonly abstaining: Map<string, number>;
-  /** A guardian that keeps very many registers, and is to keep this one no longer. */
+  /** An overloaded guardian that is to be replaced. */
   relieved: MemberId | undefined;
-  /** Guardians that will not keep this register in the next epoch, or did not answer when they were asked: until when others are drawn. */
+  /** Members that declined to guard the next epoch or did not answer, and until when draws skip them. */
   readonly declined: Map<string, number>;
   /** Members that were replaced recently as unreachable guardians: when last, and whether that was not the first time. */
   replaced?: Map<MemberId, { readonly atMs: number; readonly isRepeated: boolean }>;
   /** The last value that was read with its votes, and the epoch of those who voted: what this member can prove to others. */
   proven: { readonly epoch: number; readonly decided: DecidedCell<Estate> } | undefined;
-  /** This member was given up: nothing is written any more. */
+  /** This member was force-forgotten or retired, and writes nothing any more. */
   isGivenUp: boolean;
 }
 
-/** How many grants of this node a member accepted, and how many of its own it knows to be accepted here. */
+/**
+ * A peer's counts of the grants that it accepted from this node (`taken`), and of its own that this node acknowledged
+ * (`given`).
+ */
 export interface PeerCounters {
   readonly taken: number;
   readonly given: number;
@@ -105,10 +108,14 @@ export interface PeerCounters {
 }
 
 /**
- * `found`: lay there when the agent started, and serves until the register says whose it is. `late`: should be open by
- * now and is not; an earlier life may have been draining it. `closed`: in doubt, or somebody else's. `lost`: not
- * this node's, and on its way out. `lent`: closed while its VM migrates away. `borrowed`: another node's, closed to all but the
- * pod of a VM that migrates here.
+ * The phase of a block in the run directory. The less obvious ones:
+ *
+ * - `found`: it was there when the agent started, and is used until the register has been read.
+ * - `late`: it should be open by now; an earlier start may have been draining it.
+ * - `closed`: its ownership is in doubt, or it is another member's.
+ * - `lost`: it is not this node's, and is being withdrawn.
+ * - `lent`: closed while its VM migrates away.
+ * - `borrowed`: another node's, closed to all but the pod of a VM that migrates here.
  */
 export type BlockPhase =
   | 'found'
@@ -133,7 +140,7 @@ export interface BlockState {
   /** Addresses that containers may have: all but the reserved ones. */
   usable: number;
   used: number;
-  /** False while `used` may be about containers of before this start of the agent. */
+  /** False until its usage has been counted once, since it may have containers from before this start. */
   isCounted: boolean;
   /** Since when it is empty; undefined while it is not. */
   emptySinceMs: number | undefined;
@@ -146,7 +153,7 @@ export interface Offline {
   /** How many of each pool are wanted. */
   readonly count: number;
   stored: OfflineMarks | undefined;
-  /** On its way to the disk. */
+  /** The record of offline blocks that is being stored. */
   writing?: OfflineMarks | undefined;
   /** After a failed write: when to try again. */
   retryAtMs?: number | undefined;
@@ -165,7 +172,7 @@ export interface Round {
   readonly length: number;
   /** False: only to fill up the reserve. */
   readonly needed: boolean;
-  /** Somebody waits for addresses that only some blocks have: what comes may not help. */
+  /** The waiting ADD excludes addresses, so a grant may not help it. */
   readonly isChoosy: boolean;
   readonly tried: Set<MemberId>;
   /** Donors that others named as having more. */
@@ -174,57 +181,57 @@ export interface Round {
   deadlineMs: number;
 }
 
-/** What a donor said: blocks it has left, unless it gave no answer, and why it gave none of them. */
+/** A donor's refusal: how many reserve blocks it has left (undefined if it did not answer), and its reason. */
 interface DonorAnswer {
   readonly left: number | undefined;
   readonly message: string;
-  /** It has nothing that it may give. */
+  /** The donor has no reserve that it may grant. */
   readonly isDry: boolean;
 }
 
-/** What is being done about what a pool lacks here. */
+/** The state of this node's requests for space in one pool. */
 export interface Demand {
   round: Round | undefined;
   pausedUntilMs: number;
   pauseMs: number;
-  /** The pause follows a round for a block that was needed: it holds up every kind of round. */
+  /** The pause follows an urgent round, so it delays urgent rounds as well as refills. */
   pausesAll: boolean;
-  /** Grants in a row that came for somebody who cannot use every block. */
+  /** The number of consecutive grants that arrived for an ADD that excludes addresses. */
   inVain: number;
   /** What each donor of the last round answered: what it has left, and why it refused. */
   answers: Map<MemberId, DonorAnswer>;
 }
 
-/** A member that this node has met, as far as connections go. */
+/** The connection state of a member that this node has had contact with. */
 export interface Peer {
   connected: boolean;
   /** When it was connected last; undefined when it never was. */
   connectedAtMs: number | undefined;
-  /** The same of its first connection in this process. */
+  /** When it first connected during this start. */
   metAtMs?: number;
-  /** An estimate for its last connection. */
+  /** The estimated round-trip time of its last connection. */
   roundTripMs?: number;
   lastHeardMs: number | undefined;
-  /** When its last connection ended: it may have lived until then. Nobody is declared dead by this, but called in vain only since then. */
+  /** When its last connection ended. It may have been running until then, so `missedMs` counts only from this time. */
   lostAtMs?: number;
-  /** When this node last asked it for a sign that it runs. */
+  /** When this node last probed whether it responds. */
   probedAtMs?: number;
-  /** Its last connection did not end: nothing came over it any more. */
+  /** Its last connection timed out instead of closing. */
   isSilent?: boolean;
   /** It said that it leaves. */
   isLeaving: boolean;
 }
 
-/** Somebody was sent something and is not connected. */
+/** An on-demand dial: this node has sent messages to a member that has not connected yet. */
 export interface Call {
-  /** Since when, without a longer pause. */
+  /** The time of the first message. It resets after a pause of `longestPause` heartbeats. */
   readonly sinceMs: number;
-  /** When the present try began: the first call, or one after some quiet. */
+  /** When the current attempt began: at the first message, or the first after a pause of `callAgainMs`. */
   readonly triedMs: number;
   readonly lastMs: number;
 }
 
-/** A member that asks this node for space, or that one of the two gives space to. */
+/** The state for a member that requests space from this node, or exchanges grants with it. */
 export interface Partner {
   /** Token bucket for its requests. */
   tokens: number;
@@ -236,7 +243,7 @@ export interface Partner {
   readonly waitingGrants: Map<number, Extract<Message, { type: 'grant' }>>;
   /** When this node last asked it to send missing grants again. */
   askedAgainAtMs: number;
-  /** It counts more grants than this node's register: the guardians were asked again since it said so. */
+  /** This node has reread its register since the member claimed more grants than that has. */
   isDoubtRead: boolean;
   /** When it last sent a survey. */
   surveyedAtMs?: number;
@@ -247,7 +254,7 @@ export interface Search {
   readonly pool: string;
   readonly excluded: readonly Cidr[];
   wishedAtMs: number;
-  /** Another survey is needed: a wish came after the last one began, or that one had no conclusion. */
+  /** Another survey is needed: an ADD asked again after the last one began, or that one had no conclusion. */
   isRepeated: boolean;
   /** No survey begins before this time. */
   nextAtMs: number;
@@ -262,7 +269,7 @@ export interface Search {
   readonly slow: Map<MemberId, string>;
 }
 
-/** One question to the owners of a pool. */
+/** One poll of a pool's owners for blocks that they can spare. */
 export interface Survey {
   readonly id: number;
   readonly startedMs: number;
@@ -288,14 +295,14 @@ export interface Shortage extends Pick<Stock, 'cooling' | 'stranded' | 'held'> {
   readonly cooldownMs?: number;
 }
 
-/** What somebody who waits cannot use. */
+/** A waiting ADD's request for a block, with the prefixes that it cannot use. */
 export interface Wish {
   readonly excluded: readonly Prefix[];
   /** Monotonic milliseconds. */
   readonly atMs: number;
 }
 
-/** The pace of one pool at a time. */
+/** The recent allocation rate in one pool; see `supply/pace.ts`. */
 export interface Pace {
   readonly level: number;
   readonly headroom: number;
@@ -303,5 +310,5 @@ export interface Pace {
   readonly atMs: number;
 }
 
-/** Nothing was taken yet. */
+/** The pace before any allocation. */
 export const idlePace: Pace = { level: 0, headroom: 0, atMs: 0 };

@@ -1,59 +1,62 @@
-/** One step in the making: the state, the world, and the effects so far. */
+/** The context of a running step, and helpers that send messages and raise alarms in it. */
 import type { MemberId } from '../../crypto/types.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Refusal } from '../../result.ts';
 import type { Alarm, BlockUsage, Effect, Env, Message } from '../contract/index.ts';
 import { isLargeCluster, type NodeState, type State, sliceOf } from './state.ts';
 
-/** What this node's proposers and acceptors say to each other: worked off before the step ends. */
+/** A message between this node's own proposers and acceptors, which is delivered before the step ends. */
 export type Local = Extract<Message, { type: 'register' | 'registerAnswer' }>;
 
 /**
- * What happened in a room that others, further on in the house, may have to act on. A room tells it and knows nobody
- * who listens; who does, and in which order, stands in one place: `reducer/happenings.ts`.
+ * An internal event, by which a module notifies higher layers without knowing them. `reducer/happenings.ts` lists the
+ * handlers in order.
  */
 export type Happening =
   /** A proof about a member's register came into the set. */
   | { readonly type: 'proof'; readonly owner: MemberId }
-  /** Members announced something, were admitted or taken out, or proofs came. */
+  /** Announcements, admissions, revocations or register proofs arrived. */
   | { readonly type: 'members' }
-  /** Pools are not as they were: containers may have other addresses. */
+  /** Pool properties changed, and with them perhaps the usable addresses. */
   | { readonly type: 'pools' }
   /** Migration fences may have changed. */
   | { readonly type: 'fences' }
   /** Records that are new in the set. */
   | { readonly type: 'records'; readonly records: readonly SignedRecord[] }
-  /** Other guardians keep this node's register now. */
+  /** This node's register has moved to other guardians. */
   | { readonly type: 'guardians' }
   /** The set continues from a new checkpoint. Unless this node computed it, anything in the set may have changed. */
   | { readonly type: 'checkpoint'; readonly isChecked: boolean }
-  /** This node is new no more: it goes by its set. */
+  /** A joining node has finished its first sync, and now acts on its replicated set. */
   | { readonly type: 'joined' };
 
-/** One step in the making. */
+/** The context of one running step: the state, the environment, and the effects so far. */
 export interface Turn {
   readonly state: State;
   readonly env: Env;
   readonly effects: Effect[];
   readonly local: Local[];
-  /** Tells what happened; all rooms that have to act on it have done so when this returns. */
+  /** Emits an internal event. All its handlers have run when this returns. */
   readonly happens: (turn: Turn, happening: Happening) => void;
 }
 
-/** Brings what proposers and acceptors say to each other to a member, this node itself included. */
+/** Sends a register message to a member, which may be this node itself. */
 export function deliver(turn: Turn, to: string, message: Local): void {
   if (to === turn.state.member) turn.local.push(message);
   else send(turn, to, message);
 }
 
-/** A call that was not repeated for so many heartbeats is over: the next one begins anew. */
+/** An unanswered on-demand dial is forgotten after this many heartbeats without another message. */
 export const longestPause = 10;
-/** After such a pause a member that did not come is called once more: it may be back. Milliseconds. */
+/**
+ * After this long without a message, a member that did not connect gets another attempt, since it may be back.
+ * Milliseconds.
+ */
 const callAgainMs = 30_000;
 
 /**
- * Sends a message once this step's effects are carried out. In a large cluster that connects the two, where they are not;
- * `called` knows since when that fails.
+ * Emits the effect that sends a message. In a large cluster that dials an unconnected member, and `called` records
+ * since when it has not connected.
  */
 export function send(turn: Turn, to: string, message: Message): void {
   const { state, env } = turn;
@@ -83,13 +86,13 @@ export function carriesCheckpointId(
   return (stamped as readonly string[]).includes(message.type);
 }
 
-/** True for a member that nobody called for a while: whether it comes shows with the next message. */
+/** True if this node has not dialled the member for `callAgainMs`, so the next message starts a new attempt. */
 export function isCallDue({ state, env }: Turn, member: MemberId): boolean {
   const lastMs = state.called.get(member)?.lastMs ?? Number.NEGATIVE_INFINITY;
   return env.nowMs - lastMs >= callAgainMs;
 }
 
-/** A member is connected, or was called long ago: nobody waits for it any more. */
+/** Drops the record of an on-demand dial, because the member has connected or the dial is old. */
 export function endCall({ state }: Turn, member: MemberId): void {
   sliceOf(state, 'state').called.delete(member);
 }
@@ -122,16 +125,16 @@ function alarmKey(code: Alarm['code'], subject: string): string {
   return `${code} ${subject}`;
 }
 
-/** A broken promise of our own code: stop before it does harm. */
+/** Throws for a violated invariant, so that the node stops before it does harm. */
 export function broken(what: Refusal): never {
   throw new Error(`invariant broken: ${what.code}: ${what.message}`);
 }
 
-// What an alarm says when it is told: some go on with what lives here at that moment.
+// Some alarms end with the current number of addresses in use on this node.
 
 /**
- * The alarm in words for now. One that counts what is in use here changes as containers end:
- * "... 3 addresses are still in use here: stop those containers at once (in 2 blocks)".
+ * The alarm as it is reported now. With `countsLive`, its message ends with the number of addresses still in use, which
+ * falls as containers end.
  */
 export function withLiveCount(state: NodeState, alarm: Alarm): Alarm {
   if (alarm.countsLive !== true) return alarm;
@@ -158,13 +161,13 @@ export function stillUsed(blocks: Iterable<Pick<BlockUsage, 'used'>>, areLost: b
   return `${what}${areLost ? stop : ''} ${where}`;
 }
 
-/** "Stored, then sent", checked by the compiler. */
+/** The brand of `Durable`, by which the compiler checks that a write is stored before its consequences. */
 
 declare const isOnDisk: unique symbol;
 
 /**
- * Proof that a write is on the disk. Only the commit room makes one, for each `persisted`; what may only follow from a
- * durable write asks for it. So nobody can send a grant, acknowledge one, boot, or open a block too early.
+ * Proof that a write is on disk. Only the commit module creates one, for each `persisted`. Functions that need a
+ * durable write take it as an argument, so no code can send or acknowledge a grant, boot, or open a block too early.
  */
 export interface Durable {
   readonly [isOnDisk]: true;

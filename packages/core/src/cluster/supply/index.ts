@@ -2,7 +2,7 @@
  * Owns: how much spare space this node keeps, the search for a waiting container's address, and its offline blocks.
  * May call: blocks, exchange, members, register, writes.
  * Tells by: the effect `persistOffline`.
- * Never: ask for what is at hand.
+ * Never: request space that its reserve can supply.
  */
 export {
   offlineMarksDue,

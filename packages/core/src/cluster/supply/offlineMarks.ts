@@ -69,7 +69,7 @@ export function onOfflineStored(turn: Turn, failure: string | undefined): void {
   offline.writing = undefined;
 }
 
-/** Returns a withdrawn block to the reserve, once it has no mark. */
+/** Returns a withdrawn block to the reserve, once it is no longer recorded as an offline block. */
 export function release(turn: Turn, block: Piece): void {
   // The run directory lost the claims of its durable addresses. Opening the block restores them.
   if (hasDurable(turn.state, block)) return openAgain(turn, block);
@@ -92,7 +92,7 @@ function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piec
   }
 }
 
-/** What the disk should have now. */
+/** The record of offline blocks that the disk should have now. */
 function nextMarks(turn: Turn, { count, stored }: Offline): OfflineMarks | undefined {
   const { state, env } = turn;
   const { wallMs = 0 } = env;
@@ -114,7 +114,7 @@ function isNews(state: NodeState, stored: OfflineMarks | undefined, next: Offlin
   return next.seenAtMs < stored.seenAtMs || next.seenAtMs - stored.seenAtMs >= renewMs(state);
 }
 
-/** Of each pool, the marked blocks that may stay marked, then other open ones. */
+/** Chooses `count` offline blocks per pool: the current ones that still qualify, then other open blocks. */
 function choose(turn: Turn, count: number, marked: readonly Piece[]): readonly Piece[] {
   const { state } = turn;
   const estate = estateOf(state);

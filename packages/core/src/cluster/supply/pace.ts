@@ -1,30 +1,30 @@
 /**
- * How fast addresses of a pool are being taken here, and how many free ones that asks for.
+ * Estimates a pool's allocation rate on this node, and how many free addresses it calls for.
  *
- * Invariant: `level` is about the number of addresses that were taken within the last `leadMs`; `headroom` is
- * the highest level there was, halved every `halfLifeMs`. So a steady pace of r addresses a second asks for
- * r times the lead, and a burst of n for another n, for some minutes.
+ * Invariant: `level` is about the number of allocations within the last `leadMs`; `headroom` is the highest level so
+ * far, halved every `halfLifeMs`. So a steady r allocations a second call for r times the lead time, and a burst of n
+ * calls for another n, for some minutes.
  */
 import type { Tuning } from '../contract/index.ts';
 import type { Pace } from '../state/index.ts';
 
 /** A burst asks for half as much headroom after this time. */
 export const halfLifeMs = 300_000;
-/** The agent looks this often how many addresses are taken. */
+/** The interval at which the agent counts allocated addresses. */
 export const usageEveryMs = 1_000;
 
-/** An agent that was killed or upgraded is back after this time, mostly: until then containers live off open blocks. */
+/** How long a killed or upgraded agent is usually down. Plugins must allocate from open blocks meanwhile. */
 const backAfterMs = 30_000;
 
 /**
- * How long open blocks must last at the present pace: until the agent is back, and at least from the moment when
- * addresses run low to an open block, when the count is old and two donors are asked.
+ * How long the open blocks must last at the current rate: through an agent restart, and at least for the time to get a
+ * new block, allowing for a stale count and two donor timeouts.
  */
 export function leadMs({ requestTimeoutMs }: Pick<Tuning, 'requestTimeoutMs'>): number {
   return Math.max(backAfterMs, usageEveryMs + 2 * requestTimeoutMs);
 }
 
-/** The pace after `taken` more addresses were taken. A clock that stands or goes back changes nothing else. */
+/** Updates the pace with `taken` new allocations. If the clock has not advanced, nothing decays. */
 export function quicken(pace: Pace, taken: number, nowMs: number, lead: number): Pace {
   const passedMs = Math.max(0, nowMs - pace.atMs);
   const level = pace.level * Math.exp(-passedMs / lead) + taken;
@@ -37,8 +37,8 @@ function headroomAt({ headroom, atMs }: Pace, nowMs: number): number {
 }
 
 /**
- * The low mark: `lowFree`, more when the pace asks for it, but never more than `highFree`. Empty blocks are
- * withdrawn only while `highFree` remain: so no block leaves that this mark would bring back.
+ * The number of free addresses below which a block opens: `lowFree`, raised by the allocation rate up to `highFree`.
+ * Blocks are withdrawn only while `highFree` remain, so a withdrawal never triggers another opening.
  */
 export function lowMark(
   pace: Pace,

@@ -144,7 +144,10 @@ function needsRefill(supply: Supply, need: Need, reserve: number, opened: number
   return need.needsOffline && fencedIn(state, pool.name).length === 0;
 }
 
-/** Case 4. `hasReserve`: the node has spare blocks, and none of them helps. */
+/**
+ * True if the node relies on the survey of owners instead of an urgent request (case 4). `hasReserve`: it has spare
+ * blocks, and none of them helps.
+ */
 function isLeftToSurvey({ state, pool, excluded }: Supply, hasReserve: boolean): boolean {
   if (state.small.has(pool.name))
     return !state.wanted.has(pool.name) || isSearching(state, pool.name);

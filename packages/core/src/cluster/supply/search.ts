@@ -33,9 +33,9 @@ import {
 } from '../state/index.ts';
 import { batchOf, freeFor, helps, isCommitting, isConfined, pickFor } from './wishes.ts';
 
-/** A plugin that waits repeats its wish within this time. Milliseconds. */
+/** A waiting plugin repeats its request within this time. Milliseconds. */
 const liveMs = 1_000;
-/** `status` shows the result of a search for this long after the last wish. */
+/** `status` shows the result of a search for this long after the plugin's last request. */
 const keepMs = 30_000;
 /** Offers are collected for at most this long before one is chosen. An ordinary request gets the same head start. */
 const gatherMs = 100;

@@ -1,6 +1,6 @@
 /**
- * Blocks that are needed by name: this node opens one that it has in reserve, and asks for one that another node has. Example: a
- * container with an address of its own moves to this machine.
+ * Gets specific blocks: this node opens one from its reserve, or requests it from its owner. Example: a container with
+ * a fixed address moves to this machine.
  */
 import { bitsOf, formatPrefix, type Prefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
@@ -23,16 +23,17 @@ import {
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { helps, isConfined } from './wishes.ts';
 
-/** Whoever waits says so once a second: what comes later than this comes for nobody. Milliseconds. */
+/** A request for a specific block expires after this time, since a waiting ADD repeats it once a second. Milliseconds. */
 const soughtMs = 2_000;
 
 /**
- * An estate of more pieces than this opens no more blocks for requested addresses: each leaves a piece on every level between itself and the
- * pool, some fifty of a /64. With a third more it would take no grants, and with some ten thousand its guardians refuse all.
+ * An estate with more holdings than this opens no more blocks for requested addresses. Each such block leaves one
+ * fragment per prefix length between itself and the pool, about fifty in a /64. With a third more the node would accept
+ * no grants, and at about ten thousand its guardians would refuse every write.
  */
 const mostPieces = (mostHoldings * 3) / 4;
 
-/** True where another block for a requested address might leave too many pieces. */
+/** True if opening another block for a requested address might leave the estate too fragmented. */
 export function isCrumbled(estate: Estate, { prefix, blockLength }: Pool): boolean {
   return estate.holdings.length + blockLength - prefixOf(prefix).length > mostPieces;
 }
@@ -54,7 +55,7 @@ export function seek(
   askForThis(turn, pool, block, isWaiting, isRequested);
 }
 
-/** Opens those that have come. Called in every step. */
+/** Opens the requested blocks that have arrived, and drops expired requests. */
 export function soughtDue(turn: Turn): void {
   const { sought } = sliceOf(turn.state, 'supply');
   if (!mayOpen(turn.state) || turn.state.isLeaving) return sought.clear();
@@ -63,7 +64,7 @@ export function soughtDue(turn: Turn): void {
   }
 }
 
-/** True where the block is opened now. */
+/** Queues the opening of a block from this node's reserve. False if it is not available there. */
 function openThis(turn: Turn, pool: Pool, block: Cidr): boolean {
   const { state } = turn;
   if (isOutsideZone(state, pool.name)) return false;
@@ -78,7 +79,7 @@ function openThis(turn: Turn, pool: Pool, block: Cidr): boolean {
 // Space for a node whose reserve is all fenced. A donor does not know what is fenced for the requester, so the requester names a
 // block, as it does for a requested address.
 
-/** Between two requests. Milliseconds. */
+/** The least time between two requests for a drawn block. Milliseconds. */
 const pauseMs = 200;
 const maxDraws = 32;
 /** Blocks are drawn from the start of a prefix: blocks far apart would fragment a large one. */
@@ -114,9 +115,9 @@ export function seekUnfenced(
 }
 
 /**
- * The same for a waiting ADD whose network uses less than half of the pool, if owners do not answer surveys. An ordinary
- * request brings a block of that part only by chance. `hasReserve`: the node has spare blocks and the network excludes them all, so
- * it asks in this way however much of the pool the network uses.
+ * Requests a specific block for a waiting ADD whose network uses less than half of the pool, if owners do not answer
+ * surveys. An ordinary request brings a block of that part only by chance. `hasReserve`: the node has spare blocks and
+ * the network excludes them all, so it asks in this way however much of the pool the network uses.
  */
 export function seekConfined(
   turn: Turn,

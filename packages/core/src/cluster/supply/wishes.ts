@@ -1,8 +1,8 @@
 /**
- * Wishes for more than any address: for one outside what a network excludes, or for a certain one.
+ * Plugins' requests for a block ("wishes") that not every block can serve, because their network excludes addresses.
  *
- * Guarantee: no block is opened for a wish that has no address for it. Example: a network excludes half of a pool.
- * Opening the next block, and the next, would never help it, and leave nothing to others.
+ * Guarantee: no block is opened for a request that cannot use it. Example: a network excludes half of a pool. Opening
+ * one block after another there would never help it, and would leave nothing for other nodes.
  */
 import { prefixOf, sizeNumber } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
@@ -22,10 +22,10 @@ import {
 } from '../state/index.ts';
 import { isChangeOnItsWay } from '../writes/index.ts';
 
-/** A plugin that waits says so once a second: a wish that was not repeated for this long is over. */
+/** A plugin's request expires if it is not repeated for this long. A waiting plugin repeats it once a second. */
 const wishMs = 10_000;
 
-/** Keeps in mind what the last wish cannot use. */
+/** Records the exclusions of the latest waiting ADD in a pool. */
 export function noteWish(
   state: State,
   pool: string,
@@ -35,7 +35,7 @@ export function noteWish(
   sliceOf(state, 'supply').wishes.set(pool, { excluded: excluded.map(prefixOf), atMs });
 }
 
-/** What the wish of a pool cannot use. A wish that was given up is forgotten. */
+/** The exclusions of the pool's waiting ADD. Drops its request if that has expired. */
 export function excludedOf(state: State, pool: string, nowMs: number): readonly Prefix[] {
   const wish: Wish | undefined = state.wishes.get(pool);
   if (wish === undefined) return [];
@@ -52,7 +52,7 @@ export function helps(pool: Pool, block: Cidr, excluded: readonly Prefix[]): boo
   return usableCount(bookPool(pool), prefixOf(block), excluded) > 0;
 }
 
-/** The next block to open for a wish. */
+/** The next reserve block to open that has an address outside `excluded`. */
 export function pickFor(estate: Estate, pool: Pool, excluded: readonly Prefix[]): Cidr | undefined {
   if (excluded.length === 0) return pickCommit(estate, pool);
   const book = bookPool(pool);
@@ -60,8 +60,8 @@ export function pickFor(estate: Estate, pool: Pool, excluded: readonly Prefix[])
 }
 
 /**
- * A node that has half of a pool in reserve, and nothing in it for a wish, does not ask for the rest: others need it, and
- * have more use for it.
+ * True if the node has half of the pool in reserve. It then makes no urgent request even if none of that suits a
+ * waiting ADD, because other nodes need the rest.
  */
 export function hasPlenty(estate: Estate, pool: Pool): boolean {
   const { blocks } = capacityOf(pool);
@@ -134,8 +134,9 @@ const maxBatch = 16;
 const burstMs = 1_000;
 
 /**
- * How many blocks to get for a wish: enough for all ADDs that wait. Older plugins are not counted, and a burst may go on, so the node
- * gets at least as many small blocks as were just taken. With single-address blocks that number doubles while a burst lasts.
+ * How many blocks to get at once: enough for all waiting ADDs. Older plugins are not counted, and a burst may continue,
+ * so the node gets at least as many small blocks as were just used. With single-address blocks that number doubles
+ * while a burst lasts.
  */
 export function batchOf(state: State, pool: Pool, nowMs: number): number {
   const most = maxBatch / sizeNumber({ ...prefixOf(pool.prefix), length: pool.blockLength });
