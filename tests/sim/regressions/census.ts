@@ -180,4 +180,40 @@ export const census: readonly Regression[] = [
     ],
     test: ['cluster/census/witness.test.ts', 'publishes a grant that it holds'],
   },
+  {
+    name: 'censusBeforeSync',
+    says: 'a node that has never synchronized takes the space of members that it does not know',
+    patches: [
+      {
+        file: 'cluster/census/mayTake.ts',
+        search: '!hasSynchronized(turn)',
+        replace: 'false',
+      },
+    ],
+    test: ['cluster/census/joining.test.ts', 'refuses a census'],
+  },
+  {
+    name: 'censusStrandsTakeBack',
+    says: 'a census drops a grant whose take-back is published, so no register has the block',
+    patches: [
+      {
+        file: 'cluster/census/witness.ts',
+        search: 'publishedTakeBacks(turn, estate, member)',
+        replace: '[]',
+      },
+    ],
+    test: ['cluster/census/takeBack.test.ts', 'completes a published take-back'],
+  },
+  {
+    name: 'takeBackWhileFencing',
+    says: 'a donor publishes a take-back during the write that drops the grant',
+    patches: [
+      {
+        file: 'cluster/recovery/watchKept.ts',
+        search: "isChangeOnItsWay(state, 'shut', ({ member }) => member === to)",
+        replace: 'false',
+      },
+    ],
+    test: ['cluster/census/takeBack.test.ts', 'publishes no take-back'],
+  },
 ];

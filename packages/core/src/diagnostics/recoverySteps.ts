@@ -14,6 +14,7 @@ export type RecoveryAction =
   | 'repair-connection'
   | 'check-others'
   | 'reconnect'
+  | 'synchronize'
   | 'power-off'
   | 'forget'
   | 'force-forget'
@@ -74,6 +75,11 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
   reconnect: (members) => ({
     summary: `Start ${names(members)} or repair the network, if you can. Then check \`hedgerow status\` again before you take any other step.`,
     commands: [],
+  }),
+  synchronize: (members) => ({
+    summary: `This node has never synchronized with the cluster, so it does not know the other members and cannot forget any. Start ${names(members)} or repair the network. Otherwise restart this agent with \`--peer\` and the address of any running member, or move its state directory away and join with a token of such a member. Only if all other members are permanently off, found a new cluster: move the state directory away and run \`hedgerow init\`.`,
+    commands: [],
+    risk: 'If a member still runs, a new cluster with the same pools allocates its addresses again.',
   }),
   'power-off': (members) => ({
     summary: `Power off ${names(members)}: they still run, and the force-forget must name them. They are no longer members, or an unfinished force-forget has fenced them.`,

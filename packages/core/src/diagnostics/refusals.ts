@@ -33,6 +33,7 @@ export interface RefusalArguments {
     'no-guardians': Peer;
     'not-signed': None;
     behind: None;
+    'never-synchronized': None;
     'census-running': None;
     'census-begun': Peer;
     'quorum-reachable': Peer;
@@ -91,6 +92,8 @@ export const refusals: Catalogue<RefusalArguments> = {
         "no authority of this cluster signed the order for this node as the heir: pass an authority's key with `authorityKey`",
       behind: () =>
         'this node is behind the checkpoints of the cluster, so it does not know the current members: follow the alarm `checkpoint` in `hedgerow status` first',
+      'never-synchronized': () =>
+        'this node has never synchronized with the cluster, so it does not know the other members or their space: run the command on another member, or restart this agent with `--peer` and the address of one. If no other member is left, move the state directory away and run `hedgerow init`',
       durable: ({ members, count }) =>
         `durable addresses would be released: ${count} on ${names(members)}. Once their holders no longer use them, repeat the command with \`releaseDurable\` ${count}`,
       'census-running': () => 'another census is running on this node: wait until it ends',

@@ -7,6 +7,7 @@ import { quorumOf } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { isGivenUp, latestKept } from '../guarding/index.ts';
 import {
+  hasSynchronized,
   isInReach,
   isOwnSealed,
   isReachable,
@@ -35,6 +36,7 @@ export function unsafeProblem(
   if (isOwnSealed(turn)) return notForgotten('ended', {});
   // It would poll only the members that it knows, and inherit space that others own by now.
   if (mayBeOutdated(state)) return notForgotten('behind', {});
+  if (!hasSynchronized(turn)) return notForgotten('never-synchronized', {});
   if (state.censuses.taken !== undefined) return notForgotten('census-running', {});
   if (!state.booted && !isStuck(turn, owners) && !isLast(turn, owners)) {
     return notForgotten('starting', {});

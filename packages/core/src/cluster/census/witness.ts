@@ -20,7 +20,7 @@ import {
 } from '../contract/index.ts';
 import { feed, latestKept } from '../guarding/index.ts';
 import { isReachable, knownMembers } from '../members/index.ts';
-import { dropRecovery, ensureInSet } from '../recovery/index.ts';
+import { dropRecovery, ensureInSet, publishedTakeBacks } from '../recovery/index.ts';
 import { isStuck, ownStuck } from '../register/index.ts';
 import {
   type Counting,
@@ -154,7 +154,10 @@ function shutOut(turn: Turn, owners: readonly MemberId[]): boolean {
   const missing = owners.filter((owner) => !isShut(estate, owner));
   for (const member of missing) {
     const isComing = isChangeOnItsWay(state, 'shut', (change) => change.member === member);
-    if (!isComing) intend(turn, { kind: 'change', change: { kind: 'shut', member } });
+    if (isComing) continue;
+    for (const change of publishedTakeBacks(turn, estate, member))
+      intend(turn, { kind: 'change', change });
+    intend(turn, { kind: 'change', change: { kind: 'shut', member } });
   }
   if (missing.length > 0 || estate.unpublished !== undefined) return false;
   return state.register.decided.length === 0 && state.register.writing === undefined;

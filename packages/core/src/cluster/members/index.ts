@@ -40,3 +40,4 @@ export {
   meet,
   turnedAway,
 } from './meet.ts';
+export { hasSynchronized } from './synchronized.ts';

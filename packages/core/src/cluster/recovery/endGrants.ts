@@ -75,11 +75,32 @@ function isShownAccepted(turn: Turn, estate: Estate, { to, counter }: OutboxEntr
  * True if the take-back record of this grant is in force: its writer stopped between publishing it and writing the register.
  * Any member can publish one, so it counts only after a checkpoint, which a contradicting record prevents, has retired the recipient.
  */
-function isShownTakenBack(turn: Turn, { member }: Estate, entry: OutboxEntry): boolean {
+function isShownTakenBack(turn: Turn, estate: Estate, entry: OutboxEntry): boolean {
   if (!isRetired(turn.env.replica, entry.to)) return false;
+  return isTakeBackInForce(turn, estate, entry);
+}
+
+function isTakeBackInForce(turn: Turn, { member }: Estate, entry: OutboxEntry): boolean {
   const { body } = entry.record;
   const shown = turn.env.replica.view.lookup(body.pool, body.prefix);
   return shown?.record === recordId(successorOf(body, member, 'take-back')) && !shown.disputed;
+}
+
+/**
+ * The changes that complete the published take-backs of grants to a member that a census names. The view assigns that space to the
+ * donor, so the heir does not take it. A take-back of a grant that the member is known to have accepted is forged, and is left out.
+ */
+export function publishedTakeBacks(turn: Turn, estate: Estate, to: MemberId): readonly Change[] {
+  const accepted = acceptedBy(turn, to, estate.member);
+  return estate.outbox
+    .filter((entry) => entry.to === to && entry.counter > accepted)
+    .filter((entry) => isTakeBackInForce(turn, estate, entry))
+    .flatMap((entry) => takeBack(turn, estate, entry, (record) => record) ?? []);
+}
+
+/** How many of the donor's grants the recipient has accepted, as far as this node has read its register. */
+function acceptedBy({ state }: Turn, recipient: MemberId, donor: MemberId): number {
+  return (state.endedRegisters.get(recipient)?.in ?? state.accepted.get(recipient))?.[donor] ?? 0;
 }
 
 /**
@@ -103,7 +124,7 @@ export function endGrantToGone(
     return isInSet ? { kind: 'acknowledged', to, counter } : undefined;
   }
   const ended = state.endedRegisters.get(to);
-  const accepted = (ended?.in ?? state.accepted.get(to))?.[estate.member] ?? 0;
+  const accepted = acceptedBy(turn, to, estate.member);
   if (counter <= accepted) return acknowledged(turn, estate, { to, accepted }, withVotes);
   if (ended === undefined) {
     startRecovery(turn, to, 'lookUp');

@@ -5,6 +5,7 @@
  * Never: take what its guardians have not decided.
  */
 export { dropRecovery, dropRetired, guardiansKnown, longestPauseMs } from './cases.ts';
+export { publishedTakeBacks } from './endGrants.ts';
 export { errandsDue, onErrandDone } from './errands.ts';
 export { hearers } from './forgetProblems.ts';
 export { handOut, onHandOut } from './handOut.ts';

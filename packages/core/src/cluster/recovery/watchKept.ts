@@ -15,6 +15,7 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import type { Input } from '../contract/index.ts';
 import { isGivenUp, keptNow, passOnHoldDown } from '../guarding/index.ts';
 import {
+  hasSynchronized,
   isInReach,
   isOwnSealed,
   isReachable,
@@ -25,7 +26,7 @@ import {
 import { readOwn, replacement, substitution } from '../register/index.ts';
 import { isWhole } from '../replication/index.ts';
 import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
+import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { startRecovery } from './cases.ts';
 import { canEndGrant, endGrantToGone } from './endGrants.ts';
 import { forgetProblem } from './forgetProblems.ts';
@@ -133,6 +134,8 @@ function endOwnGrants(turn: Turn): void {
   const estate = estateOf(state);
   for (const entry of estate.outbox) {
     const { to } = entry;
+    // That write drops the grant, so a take-back that is published now could never be completed.
+    if (isChangeOnItsWay(state, 'shut', ({ member }) => member === to)) continue;
     if (env.replica.registers.isGone(to)) {
       const change = endGrantToGone(turn, estate, entry, (record) => withOwnVotes(turn, record));
       if (change !== undefined) intend(turn, { kind: 'change', change });
@@ -217,7 +220,9 @@ export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>):
   tellForgotten(turn, member, problem ?? unguardedReason(turn, member));
 }
 
-function unguardedReason({ state, env }: Turn, member: MemberId): string {
+function unguardedReason(turn: Turn, member: MemberId): string {
+  const { state, env } = turn;
+  if (!hasSynchronized(turn)) return notForgotten('never-synchronized', {});
   if (isGivenUp(state, member)) return notForgotten('census-begun', { member });
   const cause = env.replica.members.has(member) ? 'no-guardians' : 'never-started';
   return notForgotten(cause, { member });

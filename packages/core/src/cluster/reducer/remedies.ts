@@ -12,7 +12,14 @@ import type { RecoveryAction, Remedy } from '../../diagnostics/index.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
 import { canBeForgotten, isCensusRunning, isStranded } from '../census/index.ts';
 import type { Env } from '../contract/index.ts';
-import { isOwnSealed, isReachable, knownMembers, missedMs, seemsAlive } from '../members/index.ts';
+import {
+  hasSynchronized,
+  isOwnSealed,
+  isReachable,
+  knownMembers,
+  missedMs,
+  seemsAlive,
+} from '../members/index.ts';
 import { abstainingOf, awaitsConfirmation, missingGuardians } from '../register/index.ts';
 import { estateOf, isSetOutdated, mayBeOutdated, type NodeState } from '../state/index.ts';
 
@@ -59,6 +66,7 @@ function clusterRemedies(node: Node): readonly Remedy[] {
   const absent = unreachableMembers(node);
   const missedFor = (ms: number) => absent.filter((member) => missedMs(node, member) >= ms);
   const silent = missedFor(silentHeartbeats * heartbeatMs);
+  if (!hasSynchronized(node)) return step('synchronize', silent);
   const lost = lostGuardians(node);
   const isBlocked = lost.length > 0 || needsAnyMember(node, absent);
   const isWaiting = isBlocked || state.isLeaving || missingGuardians(node).length > 0;

@@ -2,6 +2,7 @@
  * An operator who knows only the recovery steps that nodes report, and which machines are really off. The operator never confirms
  * that a running machine is off, so the safety invariants must hold throughout.
  */
+import { hasSynchronized } from '../../cluster/members/index.ts';
 import { remediesOf } from '../../cluster/reducer/index.ts';
 import type { RecoveryAction, Remedy } from '../../diagnostics/index.ts';
 import { Random } from '../chance/index.ts';
@@ -102,6 +103,7 @@ const actions: Readonly<Record<RecoveryAction, Action>> = {
   'repair-connection': () => undefined,
   'check-others': () => undefined,
   reconnect: () => undefined,
+  synchronize: joinThroughOther,
   'power-off': ({ cluster }, members, wait) => {
     for (const node of members.flatMap((member) => cluster.nodesOf(member))) bury(node, 'advice');
     wait(lookMs);
@@ -143,6 +145,15 @@ function restartOriginal({ cluster, member }: SimNode, _members: unknown, wait: 
   original?.crash('advice', false);
   wait(lookMs);
   original?.start();
+}
+
+/** Without a member that knows the cluster, the operator founds a new one, which is no part of this run. */
+function joinThroughOther(node: SimNode): void {
+  const { cluster } = node;
+  bury(node, 'advice');
+  const knowsCluster = ({ state, replica }: SimNode): boolean =>
+    state !== undefined && replica !== undefined && hasSynchronized({ state, env: { replica } });
+  if (cluster.nodes.some(knowsCluster)) cluster.addNode().start();
 }
 
 function replaceMember(node: SimNode): void {

@@ -1,0 +1,83 @@
+// A node that knows only the genesis sees the founder as the owner of everything, and no other member.
+import { expect, it } from 'vitest';
+import { fakeSigner } from '../../crypto/index.ts';
+import { signGiveUp } from '../../entries/index.ts';
+import { remediesOf } from '../reducer/index.ts';
+import { TestCluster } from '../reducer/testCluster.ts';
+import { founder, network } from '../reducer/testEntries.ts';
+import type { Turn } from '../state/index.ts';
+import { unsafeProblem } from './mayTake.ts';
+
+const minute = 60_000;
+const tuning = { heartbeatMs: 5_000 };
+
+/** The founder is dead, and `c` has joined without reaching `b`. */
+function joinedTooLate(): TestCluster {
+  const cluster = new TestCluster([founder, 'b'], tuning);
+  cluster.down(founder, 'b');
+  cluster.join('c');
+  cluster.pass(minute);
+  return cluster;
+}
+
+function orderOf(heir: string, member: string) {
+  return signGiveUp(network, fakeSigner(founder), { member, heir });
+}
+
+/** The test genesis lists all members as founders. Here only the first is one. */
+function turnOf(cluster: TestCluster, member: string): Turn {
+  const turn = cluster.of(member).turn();
+  const { admissions } = turn.env.replica;
+  Object.assign(admissions, { roots: { ...admissions.roots, founders: [{ member: founder }] } });
+  return turn;
+}
+
+function problemOn(cluster: TestCluster, heir: string, member = founder): string | undefined {
+  return unsafeProblem(turnOf(cluster, heir), [member], [orderOf(heir, member)]);
+}
+
+function restart(cluster: TestCluster, member: string): void {
+  cluster.down(member);
+  cluster.restart(member);
+  cluster.pass(minute);
+}
+
+it('a node that has never synchronized refuses a census, also after a restart', () => {
+  const cluster = joinedTooLate();
+  expect(problemOn(cluster, 'c')).toMatch(/never synchronized/);
+  restart(cluster, 'c');
+  expect(problemOn(cluster, 'c')).toMatch(/never synchronized/);
+});
+
+it('it still refuses after it has met another such node', () => {
+  const cluster = joinedTooLate();
+  cluster.join('d');
+  cluster.pass(minute);
+  expect(cluster.of('c').replica.members.has('d')).toBe(true);
+  expect(problemOn(cluster, 'c')).toMatch(/never synchronized/);
+});
+
+it('it advises to synchronize, and its census then leaves the space of the running member alone', () => {
+  const cluster = joinedTooLate();
+  const { state, env } = turnOf(cluster, 'c');
+  expect(remediesOf(state, env)).toEqual([{ action: 'synchronize', members: [founder] }]);
+  cluster.up('b');
+  cluster.pass(minute);
+  const { view, registers } = cluster.of('c').replica;
+  const owned = [...view.ownedBy('b')];
+  expect(owned).not.toEqual([]);
+  cluster.does('c', { type: 'giveUp', orders: [orderOf('c', founder)], now: false });
+  cluster.pass(minute);
+  expect(registers.isOverridden(founder)).toBe(true);
+  expect([...view.ownedBy('b')]).toEqual(owned);
+});
+
+it.each([
+  [founder, 'b'],
+  ['b', founder],
+])('%s, which restarts alone, may force-forget %s', (heir, dead) => {
+  const cluster = new TestCluster([founder, 'b'], tuning);
+  cluster.down(dead);
+  restart(cluster, heir);
+  expect(problemOn(cluster, heir, dead)).toBeUndefined();
+});

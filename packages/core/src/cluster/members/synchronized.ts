@@ -1,0 +1,15 @@
+/** Tells a joining node that knows only the genesis from a node that has received the cluster's replicated set. */
+import type { Knowledge } from './heard.ts';
+
+/**
+ * True on a founder, and on a node whose set has a checkpoint, or the announcement or the end of a founder. A join delivers none of
+ * these, and two joining nodes cannot get them from each other. The answer follows from the stored set alone, so it also holds after a
+ * restart, an upgrade or a rollback.
+ */
+export function hasSynchronized({ state, env }: Knowledge): boolean {
+  const { admissions, checkpoint, members, registers } = env.replica;
+  if (checkpoint !== undefined) return true;
+  return admissions.roots.founders.some(
+    ({ member }) => member === state.member || members.has(member) || registers.isGone(member),
+  );
+}
