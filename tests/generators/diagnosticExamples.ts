@@ -195,6 +195,7 @@ export const refusalExamples: Examples<RefusalArguments> = {
     'no-guardians': [{ member }],
     'not-signed': [{}],
     behind: [{}],
+    'never-synchronized': [{}],
     'census-running': [{}],
     'census-begun': [{ member }],
     'quorum-reachable': [{ member }],

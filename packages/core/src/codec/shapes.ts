@@ -102,7 +102,11 @@ const words = z.string().max(maxTextLength);
 const result: z.ZodType<ErrandResult> = z.union([
   decided,
   z.strictObject({ outcome: z.literal('forgotten'), heir: z.exactOptional(member) }),
-  z.strictObject({ outcome: z.literal('refused'), message: words }),
+  z.strictObject({
+    outcome: z.literal('refused'),
+    message: words,
+    cause: z.exactOptional(z.string().max(64)),
+  }),
   z.strictObject({ outcome: z.literal('failed'), message: words }),
 ]);
 

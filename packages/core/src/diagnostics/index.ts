@@ -20,7 +20,6 @@ export {
   alarm,
   grantRefusal,
   identityOf,
-  isObjection,
   notForgotten,
   refusal,
   waiting,

@@ -64,21 +64,6 @@ export function notForgotten<Cause extends keyof RefusalArguments['refused']>(
   return refusal('refused', cause, args).error.message;
 }
 
-/**
- * True if a `forget` was refused because the member runs, or because of who asked or was asked. A force-forget is no remedy for
- * that. Guardians forward a refusal as text, so this compares the words before its first colon or comma.
- */
-export function isObjection(message: string, member: string): boolean {
-  return [
-    notForgotten('still-running', { member, seenBy: [] }),
-    notForgotten('connected', { member }),
-    notForgotten('not-operator', { operators: [] }),
-    notForgotten('starting', {}),
-    notForgotten('durable', { members: [member], count: 0 }),
-    notForgotten('quarantined', {}),
-  ].some((text) => message.startsWith(text.slice(0, text.search(/[:,]/))));
-}
-
 /** The advice for an alarm or a waiting code; undefined for a code that this version does not know. */
 export function adviceFor(
   kind: 'alarm' | 'waiting',

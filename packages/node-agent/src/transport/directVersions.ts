@@ -1,8 +1,10 @@
 // The versions of the direct protocol. Each stream has one, the newest that both agents speak, and every message on it is
 // written and read by that version. A cluster upgrades node by node, so the last released version stays beside a new one.
+import { ok } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
 import { decodeMessage, encodeMessage } from '@hedgerow/core/codec';
 import type { Change } from '@hedgerow/core/estate';
+import { withCause, withoutCause } from './releasedObjections.ts';
 
 /** How one version puts the reducer's messages on the wire. */
 export interface DirectVersion {
@@ -93,6 +95,11 @@ function unlessPromised(bytes: Uint8Array): Uint8Array | undefined {
   return newStrings.some((text) => buffer.includes(text)) ? undefined : bytes;
 }
 
+function decodeReleased(bytes: Uint8Array): ReturnType<typeof decodeMessage> {
+  const decoded = decodeMessage(bytes);
+  return decoded.ok ? ok(withCause(decoded.value)) : decoded;
+}
+
 /** Released with 45f18412. */
 export const version9: DirectVersion = {
   version: 9,
@@ -100,9 +107,9 @@ export const version9: DirectVersion = {
     typesOfVersion9.has(message.type) &&
     !writes(message, isAfterVersion9) &&
     !namesCheckpoint(message)
-      ? unlessPromised(encodeMessage(inVersion9(inVersion10(message))))
+      ? unlessPromised(encodeMessage(inVersion9(inVersion10(withoutCause(message)))))
       : undefined,
-  decode: decodeMessage,
+  decode: decodeReleased,
 };
 
 /** Fixed by the release 43d9bbca. */
@@ -122,16 +129,23 @@ export const version10: DirectVersion = {
   version: 10,
   encode: (message) =>
     typesOfVersion10.has(message.type) && !writes(message, isPartial)
-      ? unlessPromised(encodeMessage(inVersion10(message)))
+      ? unlessPromised(encodeMessage(inVersion10(withoutCause(message))))
       : undefined,
-  decode: decodeMessage,
+  decode: decodeReleased,
+};
+
+/** Released with 0.2.0. It lacks only the cause of a refused `forget`. */
+export const version11: DirectVersion = {
+  version: 11,
+  encode: (message) => encodeMessage(withoutCause(message)),
+  decode: decodeReleased,
 };
 
 /** Has every message. The encoders above must remove a field that this version adds to an older message. */
-const version11: DirectVersion = { version: 11, encode: encodeMessage, decode: decodeMessage };
+const version12: DirectVersion = { version: 12, encode: encodeMessage, decode: decodeMessage };
 
 /** At least one version, the newest first. */
 export type DirectVersions = readonly [DirectVersion, ...DirectVersion[]];
 
 /** The versions that this program speaks. */
-export const directVersions: DirectVersions = [version11, version10, version9];
+export const directVersions: DirectVersions = [version12, version11, version10, version9];

@@ -1,5 +1,5 @@
 // A node that knows only the genesis sees the founder as the owner of everything, and no other member.
-import { expect, it } from 'vitest';
+import { assert, expect, it } from 'vitest';
 import { fakeSigner } from '../../crypto/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
 import { remediesOf } from '../reducer/index.ts';
@@ -24,16 +24,19 @@ function orderOf(heir: string, member: string) {
   return signGiveUp(network, fakeSigner(founder), { member, heir });
 }
 
-/** The test genesis lists all members as founders. Here only the first is one. */
-function turnOf(cluster: TestCluster, member: string): Turn {
+/** The test genesis lists all members as founders. While `read` runs, only the first is one. */
+function readOn<T>(cluster: TestCluster, member: string, read: (turn: Turn) => T): T {
   const turn = cluster.of(member).turn();
   const { admissions } = turn.env.replica;
-  Object.assign(admissions, { roots: { ...admissions.roots, founders: [{ member: founder }] } });
-  return turn;
+  const { roots } = admissions;
+  Object.assign(admissions, { roots: { ...roots, founders: [{ member: founder }] } });
+  const result = read(turn);
+  Object.assign(admissions, { roots });
+  return result;
 }
 
 function problemOn(cluster: TestCluster, heir: string, member = founder): string | undefined {
-  return unsafeProblem(turnOf(cluster, heir), [member], [orderOf(heir, member)]);
+  return readOn(cluster, heir, (turn) => unsafeProblem(turn, [member], [orderOf(heir, member)]));
 }
 
 function restart(cluster: TestCluster, member: string): void {
@@ -59,17 +62,18 @@ it('it still refuses after it has met another such node', () => {
 
 it('it advises to synchronize, and its census then leaves the space of the running member alone', () => {
   const cluster = joinedTooLate();
-  const { state, env } = turnOf(cluster, 'c');
-  expect(remediesOf(state, env)).toEqual([{ action: 'synchronize', members: [founder] }]);
+  const plan = readOn(cluster, 'c', ({ state, env }) => remediesOf(state, env));
+  expect(plan).toEqual([{ action: 'synchronize', members: [founder] }]);
   cluster.up('b');
   cluster.pass(minute);
   const { view, registers } = cluster.of('c').replica;
-  const owned = [...view.ownedBy('b')];
-  expect(owned).not.toEqual([]);
+  const open = cluster.of('b').estate.holdings.find(({ use }) => use === 'committed');
+  assert(open);
+  expect(problemOn(cluster, 'c')).toBeUndefined();
   cluster.does('c', { type: 'giveUp', orders: [orderOf('c', founder)], now: false });
   cluster.pass(minute);
   expect(registers.isOverridden(founder)).toBe(true);
-  expect([...view.ownedBy('b')]).toEqual(owned);
+  expect(view.lookup(open.pool, open.prefix)).toMatchObject({ owner: 'b', disputed: false });
 });
 
 it.each([

@@ -280,8 +280,8 @@ export type ErrandResult =
     }
   /** `heir`: who has everything now. */
   | { readonly outcome: 'forgotten'; readonly heir?: MemberId }
-  /** The owner is not forgotten, and no other guardian would do it. */
-  | { readonly outcome: 'refused'; readonly message: string }
+  /** The owner is not forgotten, and no other guardian would do it. `cause`: one of the refusal `refused`, if any applies. */
+  | { readonly outcome: 'refused'; readonly message: string; readonly cause?: string }
   /** This guardian cannot do it: ask another one. */
   | { readonly outcome: 'failed'; readonly message: string };
 

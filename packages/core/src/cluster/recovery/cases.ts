@@ -16,7 +16,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { whyNoHeir } from './forgetProblems.ts';
+import { type ForgetRefusal, whyNoHeir } from './forgetProblems.ts';
 
 /** Opens a case for a register, to be worked on after `delayMs`. False when nobody but its owner ever kept it. */
 export function startRecovery(
@@ -168,7 +168,7 @@ export type NextStep =
   | { readonly kind: 'move'; readonly members: readonly Guardian[] }
   | { readonly kind: 'wait'; readonly reason: string }
   /** What an operator wants is not done. */
-  | { readonly kind: 'refused'; readonly reason: string }
+  | { readonly kind: 'refused'; readonly reason: ForgetRefusal }
   | { readonly kind: 'done'; readonly heir?: MemberId };
 
 /** The longest pause before a register is read again, in heartbeats. */

@@ -106,6 +106,23 @@ describe('a node that does not keep a register', () => {
     expect(cluster.of('b').replica.registers.isGone('e')).toBe(true);
   });
 
+  it.each([
+    [{ cause: 'still-running', message: 'any words' }, false],
+    [{ cause: 'frozen', message: 'e is still running' }, true],
+  ])('decides by the cause of %j whether a force-forget may follow', (refusal, mayFollow) => {
+    const cluster = new TestCluster(eight, tuning);
+    const [, [outsider = ''] = []] = around(cluster, 'e');
+    cluster.down('e');
+    const node = cluster.of(outsider);
+    node.take({ type: 'forget', member: 'e', now: false });
+    node.take({ type: 'tick' });
+    const { errands, failedForgets } = node.turn().state;
+    expect(errands.has('e')).toBe(true);
+    const result = { outcome: 'refused', ...refusal } as const;
+    node.hears(errands.get('e')?.asked ?? '', { type: 'errandDone', owner: 'e', result });
+    expect([errands.has('e'), failedForgets.has('e')]).toEqual([false, mayFollow]);
+  });
+
   it('gets what was on its way to it from a dead member, which is struck there', () => {
     const cluster = new TestCluster(eight, tuning);
     const [[guardian = ''] = [], [taker = ''] = []] = around(cluster, 'a');

@@ -14,6 +14,7 @@ import { rulesOf } from '../guarding/index.ts';
 import { isInReach } from '../members/index.ts';
 import { type ErrandCase, estateOf, send, sliceOf, type Turn } from '../state/index.ts';
 import { guardiansKnown, isKeptHere, longestPauseMs, startRecovery } from './cases.ts';
+import type { ForgetRefusal } from './forgetProblems.ts';
 import { fetchOurs, noteAccepted, noteEnd, type Read } from './ours.ts';
 import { tellForgotten } from './serving.ts';
 
@@ -38,7 +39,8 @@ function ask(turn: Turn, errand: ErrandCase): void {
     tried.clear();
     errand.failures += 1;
     if (kind === 'forget' && doesItself(turn, errand)) return;
-    if (errand.failures > maxFailures) close(turn, errand, errand.problem ?? nobody(turn, owner));
+    if (errand.failures > maxFailures)
+      close(turn, errand, { message: errand.problem ?? nobody(turn, owner) });
     return;
   }
   if (errand.asked !== to) errand.askedAtMs = env.nowMs;
@@ -111,7 +113,7 @@ export function onErrandDone(
       errand.nextAtMs = turn.env.nowMs + turn.state.tuning.registerMs;
       return;
     case 'refused':
-      return errand.kind === 'forget' ? close(turn, errand, result.message) : undefined;
+      return errand.kind === 'forget' ? close(turn, errand, result) : undefined;
     case 'forgotten':
       if (errand.kind === 'forget') close(turn, errand, undefined, result.heir);
       return;
@@ -157,7 +159,7 @@ function goOn(turn: Turn, errand: ErrandCase, read: Read): void {
 function close(
   turn: Turn,
   { owner, kind }: ErrandCase,
-  problem: string | undefined,
+  problem: ForgetRefusal | undefined,
   heir?: MemberId,
 ): void {
   const { errands, failedForgets } = sliceOf(turn.state, 'recovery');

@@ -1,23 +1,53 @@
 /** Why a member is not forgotten though an operator wants it: in words, with what it means and what to do. */
 
 import type { MemberId } from '../../crypto/types.ts';
-import { notForgotten } from '../../diagnostics/index.ts';
+import { notForgotten, type RefusalArguments } from '../../diagnostics/index.ts';
 import { isOrdered, type Order } from '../../entries/order.ts';
 import { isOwnSealed, isReachable, mayCome } from '../members/index.ts';
 import { canTake, guardiansOf } from '../register/index.ts';
 import type { ReadOnly, RecoveryCase, Turn } from '../state/index.ts';
 
+type Causes = RefusalArguments['refused'];
+
+/** Why a `forget` failed. Decisions read only `cause`, which is absent if the guardians merely did not answer or agree. */
+export interface ForgetRefusal {
+  readonly cause?: string;
+  readonly message: string;
+}
+
+/** A cause with its message from the catalogue. */
+export function forgetRefusal<Cause extends keyof Causes>(
+  cause: Cause,
+  args: Causes[Cause],
+): ForgetRefusal {
+  return { cause, message: notForgotten(cause, args) };
+}
+
+const objections: ReadonlySet<string> = new Set<keyof Causes>([
+  'still-running',
+  'connected',
+  'not-operator',
+  'starting',
+  'durable',
+  'quarantined',
+]);
+
+/** True if a `forget` was refused because the member runs, or because of who asked or was asked. A force-forget is no remedy for that. */
+export function isObjection({ cause }: ForgetRefusal): boolean {
+  return cause !== undefined && objections.has(cause);
+}
+
 /** What speaks against a forget before anybody is asked. */
-export function forgetProblem(turn: Turn, member: MemberId): string | undefined {
+export function forgetProblem(turn: Turn, member: MemberId): ForgetRefusal | undefined {
   const { state, env } = turn;
-  if (member === state.member) return notForgotten('self', {});
+  if (member === state.member) return forgetRefusal('self', {});
   // One that never said a word of itself may have been given space all the same.
-  if (!env.replica.admissions.wasAdmitted(member)) return notForgotten('unknown', { member });
-  if (isOwnSealed(turn)) return notForgotten('ended', {});
-  if (!state.booted) return notForgotten('starting', {});
-  if (state.quarantined) return notForgotten('quarantined', {});
+  if (!env.replica.admissions.wasAdmitted(member)) return forgetRefusal('unknown', { member });
+  if (isOwnSealed(turn)) return forgetRefusal('ended', {});
+  if (!state.booted) return forgetRefusal('starting', {});
+  if (state.quarantined) return forgetRefusal('quarantined', {});
   if (isReachable(state, member)) {
-    return notForgotten('connected', { member });
+    return forgetRefusal('connected', { member });
   }
   return undefined;
 }
@@ -34,10 +64,10 @@ export function whyNoHeir({ state, env }: Turn, owner: MemberId): string | undef
  * What speaks against it at the last moment, when the guardians have answered. One guardian that hears the owner is
  * enough: the owner lives.
  */
-export function sealProblem(turn: Turn, recovery: RecoveryCase): string | undefined {
-  if (isOwnSealed(turn)) return notForgotten('ended', {});
+export function sealProblem(turn: Turn, recovery: RecoveryCase): ForgetRefusal | undefined {
+  if (isOwnSealed(turn)) return forgetRefusal('ended', {});
   if (isReachable(turn.state, recovery.owner)) {
-    return notForgotten('connected', { member: recovery.owner });
+    return forgetRefusal('connected', { member: recovery.owner });
   }
   return hearers(recovery).length > 0 ? heardReason(recovery) : undefined;
 }
@@ -59,14 +89,14 @@ export function unanswered(turn: Turn, recovery: RecoveryCase): readonly MemberI
 }
 
 /** Guardians vote for the end of a member only on the word of somebody who may give it. */
-export function unordered({ env }: Turn, owner: MemberId): string {
+export function unordered({ env }: Turn, owner: MemberId): ForgetRefusal {
   const { admissions, registers } = env.replica;
   const operators = admissions
     .members()
     .filter(
       (member) => member !== owner && admissions.mayOrder(member) && !registers.isGone(member),
     );
-  return notForgotten('not-operator', { operators });
+  return forgetRefusal('not-operator', { operators });
 }
 
 /** True with the word of somebody whom guardians believe. */
@@ -84,6 +114,8 @@ export function hearers({ hearing }: Pick<ReadOnly<RecoveryCase>, 'hearing'>): r
 }
 
 /** Says who hears the owner, and what the operator can do. */
-export function heardReason(recovery: Pick<ReadOnly<RecoveryCase>, 'owner' | 'hearing'>): string {
-  return notForgotten('still-running', { member: recovery.owner, seenBy: hearers(recovery) });
+export function heardReason(
+  recovery: Pick<ReadOnly<RecoveryCase>, 'owner' | 'hearing'>,
+): ForgetRefusal {
+  return forgetRefusal('still-running', { member: recovery.owner, seenBy: hearers(recovery) });
 }

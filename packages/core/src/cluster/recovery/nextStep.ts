@@ -12,7 +12,6 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
-import { notForgotten } from '../../diagnostics/index.ts';
 import { signRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { durableCount, isReleaseConfirmed } from '../../estate/durable.ts';
@@ -25,7 +24,13 @@ import { canTake, replacement, substitution } from '../register/index.ts';
 import type { RecoveryCase, Turn } from '../state/index.ts';
 import { longestPauseMs, type NextStep } from './cases.ts';
 import { endGrants } from './endGrants.ts';
-import { hasValidOrder, sealProblem, unanswered, unordered } from './forgetProblems.ts';
+import {
+  forgetRefusal,
+  hasValidOrder,
+  sealProblem,
+  unanswered,
+  unordered,
+} from './forgetProblems.ts';
 import { reclaimRequested } from './handOut.ts';
 import { certified, fetchOurs, isBack, noteAccepted } from './ours.ts';
 import { publishUnpublished } from './unpublished.ts';
@@ -91,7 +96,7 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
   if (!isReleaseConfirmed(count, recovery.releaseDurable))
     return {
       kind: 'refused',
-      reason: notForgotten('durable', { members: [recovery.owner], count }),
+      reason: forgetRefusal('durable', { members: [recovery.owner], count }),
     };
   const kind = isForget ? 'seal' : 'reclaim';
   const bodies = reclaimBodies(estate, state.network, state.member, kind);

@@ -164,7 +164,7 @@ describe('when the work has ended', () => {
 
   it.each([
     ['done', undefined, 'd: forgotten'],
-    ['refused', 'it runs', 'd: refused: it runs'],
+    ['refused', { message: 'it runs' }, 'd: refused: it runs'],
   ])('an operator elsewhere, or here, learns that it is %s', (outcome, problem, expected) => {
     const turn = running().turn();
     tellOperators(turn, caseOf('d'), problem, undefined);

@@ -5,14 +5,20 @@
  * Guarantee: it takes nobody's word about anybody but the one who speaks.
  */
 import type { MemberId } from '../../crypto/types.ts';
-import { isObjection } from '../../diagnostics/index.ts';
 import type { ErrandResult, Message } from '../contract/index.ts';
 import { isGivenUp, keptNow } from '../guarding/index.ts';
 import { isOwnSealed, isReachable, seemsAlive } from '../members/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
 import { isKeptHere, type NextStep, startRecovery } from './cases.ts';
 import { acknowledged } from './endGrants.ts';
-import { forgetProblem, hasValidOrder, heardReason, whyNoHeir } from './forgetProblems.ts';
+import {
+  type ForgetRefusal,
+  forgetProblem,
+  hasValidOrder,
+  heardReason,
+  isObjection,
+  whyNoHeir,
+} from './forgetProblems.ts';
 import { certified, type Read } from './ours.ts';
 
 /** A member wants something of a register that is kept here. */
@@ -37,11 +43,12 @@ export function onErrand(
   const isEnded = env.replica.registers.isGone(owner);
   if (!isEnded && isReachable(state, owner)) {
     const hearing = new Map([[state.member, { isHeard: true, atMs: env.nowMs }]]);
-    return answer({ outcome: 'refused', message: heardReason({ owner, hearing }) });
+    return answer({ outcome: 'refused', ...heardReason({ owner, hearing }) });
   }
-  const message = forgetProblem(turn, owner);
-  if (message !== undefined) {
-    return answer({ outcome: isOwnSealed(turn) ? 'failed' : 'refused', message });
+  const problem = forgetProblem(turn, owner);
+  if (problem !== undefined) {
+    if (isOwnSealed(turn)) return answer({ outcome: 'failed', message: problem.message });
+    return answer({ outcome: 'refused', ...problem });
   }
   const { now, releaseDurable, anyway = false } = errand;
   const noHeir = anyway ? undefined : whyNoHeir(turn, owner);
@@ -105,7 +112,7 @@ export function tellAskers(turn: Turn, { owner, askers }: RecoveryCase, message:
 export function tellOperators(
   turn: Turn,
   { owner, operators }: RecoveryCase,
-  problem: string | undefined,
+  problem: ForgetRefusal | undefined,
   heir: MemberId | undefined,
 ): void {
   for (const to of operators) {
@@ -116,7 +123,7 @@ export function tellOperators(
     const result: ErrandResult =
       problem === undefined
         ? { outcome: 'forgotten', ...(heir === undefined ? {} : { heir }) }
-        : { outcome: 'refused', message: problem };
+        : { outcome: 'refused', ...problem };
     send(turn, to, { type: 'errandDone', owner, result });
   }
 }
@@ -130,15 +137,15 @@ export function forgetsMayWork(turn: Turn, member: MemberId): void {
 export function tellForgotten(
   turn: Turn,
   member: MemberId,
-  problem: string | undefined,
+  problem: ForgetRefusal | undefined,
   heir?: MemberId,
 ): void {
-  if (problem !== undefined && isObjection(problem, member))
+  if (problem !== undefined && isObjection(problem))
     sliceOf(turn.state, 'recovery').failedForgets.delete(member);
   const outcome = problem === undefined ? 'done' : 'refused';
   const who = heir === turn.state.member ? 'this node' : heir;
   const done = who === undefined ? 'it was already forgotten' : `${who} now owns its addresses`;
-  reportEnd(turn, member, outcome, problem ?? done, heir);
+  reportEnd(turn, member, outcome, problem?.message ?? done, heir);
 }
 
 /** The event of a forget that ended. `heir`: who has the addresses now, where that is known. */

@@ -49,6 +49,8 @@ export function nextFor(
       return `move to ${next.members.map(({ member }) => member).join()}`;
     case 'done':
       return next.heir === undefined ? 'done' : `done, ${next.heir} has it`;
+    case 'refused':
+      return `refused: ${next.reason.message}`;
     default:
       return `${next.kind}: ${next.reason}`;
   }

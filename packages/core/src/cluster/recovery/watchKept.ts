@@ -5,7 +5,6 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
-import { notForgotten } from '../../diagnostics/index.ts';
 import { recordId } from '../../entries/names.ts';
 import { type Order, signOrder } from '../../entries/order.ts';
 import type { SignedRecord } from '../../entries/types.ts';
@@ -29,7 +28,7 @@ import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/ind
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { startRecovery } from './cases.ts';
 import { canEndGrant, endGrantToGone } from './endGrants.ts';
-import { forgetProblem } from './forgetProblems.ts';
+import { type ForgetRefusal, forgetProblem, forgetRefusal } from './forgetProblems.ts';
 import { tellForgotten } from './serving.ts';
 
 /** The longest time between two looks, in heartbeats. */
@@ -220,12 +219,12 @@ export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>):
   tellForgotten(turn, member, problem ?? unguardedReason(turn, member));
 }
 
-function unguardedReason(turn: Turn, member: MemberId): string {
+function unguardedReason(turn: Turn, member: MemberId): ForgetRefusal {
   const { state, env } = turn;
-  if (!hasSynchronized(turn)) return notForgotten('never-synchronized', {});
-  if (isGivenUp(state, member)) return notForgotten('census-begun', { member });
+  if (!hasSynchronized(turn)) return forgetRefusal('never-synchronized', {});
+  if (isGivenUp(state, member)) return forgetRefusal('census-begun', { member });
   const cause = env.replica.members.has(member) ? 'no-guardians' : 'never-started';
-  return notForgotten(cause, { member });
+  return forgetRefusal(cause, { member });
 }
 
 /** This node's own word, where guardians take that. */

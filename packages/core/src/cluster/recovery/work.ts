@@ -7,7 +7,6 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
-import { notForgotten } from '../../diagnostics/index.ts';
 import type { Change, Estate } from '../../estate/index.ts';
 import {
   type Answer,
@@ -27,7 +26,7 @@ import {
 } from '../proposing/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
 import { beginAnew, isKeptHere, longestPauseMs, startRecovery } from './cases.ts';
-import { heardReason, hearers } from './forgetProblems.ts';
+import { type ForgetRefusal, forgetRefusal, heardReason, hearers } from './forgetProblems.ts';
 import { heirOf, nextStep } from './nextStep.ts';
 import { noteEnd } from './ours.ts';
 import { serve, tellAskers, tellOperators } from './serving.ts';
@@ -153,7 +152,7 @@ function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: Ended): void {
     }
     case 'frozen':
       sliceOf(turn.state, 'recovery').failedForgets.add(recovery.owner);
-      return closeCase(turn, recovery, notForgotten('frozen', { member: recovery.owner }));
+      return closeCase(turn, recovery, forgetRefusal('frozen', { member: recovery.owner }));
   }
 }
 
@@ -202,7 +201,7 @@ function tryLater(turn: Turn, recovery: RecoveryCase, reason: string, pauseMs?: 
     if (recovery.kind === 'forget') sliceOf(state, 'recovery').failedForgets.add(recovery.owner);
   }
   const most = recovery.kind === 'lookUp' ? maxFailedLooks : maxFailures;
-  if (recovery.failures > most) return closeCase(turn, recovery, reason);
+  if (recovery.failures > most) return closeCase(turn, recovery, { message: reason });
   const waitMs = pauseMs ?? state.tuning.registerMs * patience;
   recovery.nextAtMs = env.nowMs + waitMs * (0.5 + env.random());
 }
@@ -211,11 +210,11 @@ function tryLater(turn: Turn, recovery: RecoveryCase, reason: string, pauseMs?: 
 function closeCase(
   turn: Turn,
   recovery: RecoveryCase,
-  problem: string | undefined,
+  problem: ForgetRefusal | undefined,
   heir?: MemberId,
 ): void {
   const { owner, kind } = recovery;
   sliceOf(turn.state, 'recovery').recoveries.delete(owner);
-  tellAskers(turn, recovery, problem ?? 'its register was not read');
+  tellAskers(turn, recovery, problem?.message ?? 'its register was not read');
   if (kind === 'forget') tellOperators(turn, recovery, problem, heir);
 }
