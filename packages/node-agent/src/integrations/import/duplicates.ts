@@ -1,7 +1,7 @@
 /** Finds addresses that two containers had before the import. Hedgerow cannot repair these, so it reports them. */
 /// <reference lib="es2024.collection" />
 
-import { prefixOf } from '@hedgerow/core/address';
+import { prefixOf, sizeNumber } from '@hedgerow/core/address';
 import { callAgent } from '../../api/index.ts';
 import type { MigratingMember } from '../../contract/migrations.ts';
 import type { NodeReport } from '../../contract/status.ts';
@@ -83,20 +83,25 @@ export async function withDuplicatesElsewhere(site: Site, plan: Plan): Promise<P
   };
 }
 
-/** Members report only how full each block is, so a duplicate is certain only in a full one. */
-function rivalry(
-  { address, pool }: Step,
+/**
+ * What one member's report says about an address that is in use here. Members report only counts, so a duplicate is certain only if
+ * every address of the block is allocated. `usable` proves nothing: it omits fenced and excluded addresses, which `used` includes.
+ */
+export function rivalry(
+  { address, pool }: Pick<Step, 'address' | 'pool'>,
   { name, told }: NodeReport,
   migrating: MigratingMember | undefined,
 ): string | undefined {
   const block = told?.pools
     .find((each) => each.pool === pool)
     ?.blocks.find(({ prefix, used }) => used > 0 && isIn([prefixOf(prefix)], address));
-  if (block !== undefined && block.used >= block.usable)
+  if (block !== undefined && block.used >= sizeNumber(prefixOf(block.prefix)))
     return `${address} is a duplicate: a container on node ${name} has it too`;
   if (migrating?.held.includes(address))
     return `${address} may be a duplicate: node ${name} also holds it for an old container`;
-  if (block !== undefined && isIn(migrating?.own.map(prefixOf) ?? [], address))
+  if (block === undefined) return undefined;
+  const seemsFull = migrating === undefined && block.usable > 0 && block.used >= block.usable;
+  if (seemsFull || isIn(migrating?.own.map(prefixOf) ?? [], address))
     return `${address} may be a duplicate: node ${name} has containers in the same range. Run "hedgerow addr show ${address}" there`;
   return undefined;
 }
