@@ -1,10 +1,11 @@
-// A vitest reporter for logs and pipes, where vitest shows no running total of its own.
+// A vitest reporter that shows where the time goes: a running total in logs and pipes, and the slowest files at the end.
 
 import { say } from '../setup/progress.mjs';
 
 const EVERY_MS = 30_000;
+const SLOWEST = 15;
 
-/** Prints how many test files have finished, every 30 seconds. */
+/** Prints how many test files have finished, every 30 seconds, and then the slowest ones. */
 export default class ProgressReporter {
   #finished = 0;
   #timer;
@@ -22,7 +23,13 @@ export default class ProgressReporter {
     this.#finished += 1;
   }
 
-  onTestRunEnd() {
+  onTestRunEnd(files) {
     clearInterval(this.#timer);
+    if (files.length < 2) return;
+    const durationOf = (file) => file.diagnostic().duration;
+    const slowest = [...files].sort((a, b) => durationOf(b) - durationOf(a)).slice(0, SLOWEST);
+    say('the slowest files, with their hooks:');
+    for (const file of slowest)
+      say(`${(durationOf(file) / 1000).toFixed(0).padStart(6)} s  ${file.relativeModuleId}`);
   }
 }

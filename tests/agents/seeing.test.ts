@@ -23,7 +23,7 @@ interface Finding {
 it('a node shows its pods by name and is well; once it has left, its agent has ended', async () => {
   const home = createHome(cleanup);
   const [a, b] = [await createNode(cleanup, home, 'a'), await createNode(cleanup, home, 'b')];
-  const token = await a.init('default=10.79.0.0/24,block=28');
+  const token = await a.init('default=10.79.0.0/24,block=28,cooldown=1s');
   const first = a.start();
   await first.untilReady();
   await b.join(token);

@@ -29,6 +29,13 @@ it.each([
   expect(tierOf(file)).toBe(tier);
 });
 
+it('a file that creates network namespaces is named *.system.test.ts or *.soak.test.ts', () => {
+  const needsNamespaces = (file: string): boolean =>
+    /skipIf\(\s*requires\(\{[^}]*netns: true/.test(readFileSync(join(root, file), 'utf8'));
+  expect(testFiles('system').some(needsNamespaces)).toBe(true);
+  expect(testFiles('quick').filter(needsNamespaces)).toEqual([]);
+});
+
 it('the soak tier runs all cases of a file that samples them', () => {
   expect(tierOf('tests/sim/mainMix.test.ts')).toBe('quick');
   expect(testFiles('soak')).toContain('tests/sim/mainMix.test.ts');
