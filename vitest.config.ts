@@ -18,8 +18,8 @@ const SHARED: TestUserConfig = {
   ],
 };
 
-/** The quick tier starts no containers. */
-const pool = process.env['TEST_TIER'] === 'quick' ? 'forks' : isolatedPool();
+/** For quick tests, which download nothing and must not depend on what else runs on the machine. */
+const pool = isolatedPool('private');
 
 interface Kind {
   readonly name: string;
@@ -36,7 +36,7 @@ const KINDS: readonly Kind[] = [
       'packages/node-agent/src/agent/tasks/probeHoldDowns.test.ts',
       'packages/node-agent/src/agent/runtime/shell.test.ts',
     ],
-    options: { maxWorkers: 2 },
+    options: { maxWorkers: 2, pool },
   },
   {
     name: 'pure',
@@ -46,9 +46,14 @@ const KINDS: readonly Kind[] = [
   {
     name: 'unit',
     patterns: ['packages/**', 'tests/{tidy,scripts,support}/**'],
-    options: { isolate: false, maxWorkers: 3 },
+    options: { isolate: false, maxWorkers: 3, pool },
   },
-  // These start agents, plugins and runtimes, and spend much of their time waiting for them.
+  // The last two start agents, plugins and runtimes, and spend much of their time waiting for them.
+  {
+    name: 'hosts',
+    patterns: ['**/*.{system,soak}.test.ts'],
+    options: { maxWorkers: 4, pool: isolatedPool('shared') },
+  },
   { name: 'processes', patterns: ['**'], options: { maxWorkers: 4, pool } },
 ];
 

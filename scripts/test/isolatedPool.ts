@@ -1,32 +1,37 @@
 /**
- * Runs each test file in PID and mount namespaces of its own. An agent holds every address of its space that is live in any network
- * namespace that it can see, so it must not see the containers of other test files. All processes of a file end with it.
+ * Runs each test worker in namespaces of its own. An agent does not allocate an address that it sees in a container or on a network of
+ * its host, so it must see neither the machine's containers nor those of other test files. All processes of a worker end with it.
  */
 import { spawnSync } from 'node:child_process';
-import { ForksPoolWorker, type PoolRunnerInitializer } from 'vitest/node';
+import { join } from 'node:path';
+import { ForksPoolWorker, type PoolOptions, type PoolRunnerInitializer } from 'vitest/node';
+import { root } from '../setup/paths.mjs';
+import { say } from '../setup/progress.mjs';
 
-/**
- * Process 1, which stays to collect orphans. The worker gets the id that this process has outside, where the kernel allows that,
- * because tests name files in shared folders after their process id.
- */
-const FIRST_PROCESS = `
-set -e
-read -r outside rest </proc/self/stat
-mount -t proc proc /proc
-mkdir -p /run/netns
-mount -t tmpfs tmpfs /run/netns
-{ echo $((outside - 1)) >/proc/sys/kernel/ns_last_pid; } 2>/dev/null || :
-"$@"
-exit
-`;
+/** `private` also hides the machine's interfaces, routes and ports. Tests that download something need `shared`. */
+type Network = 'private' | 'shared';
 
-const UNSHARE = ['--pid', '--mount', '--kill-child', 'sh', '-c', FIRST_PROCESS, 'vitest'];
+/** The arguments of `unshare` before the command. An ordinary user needs a user namespace to create the others. */
+export function unshareArguments(network: Network): string[] {
+  return [
+    ...(process.getuid?.() === 0 ? [] : ['--map-current-user', '--keep-caps']),
+    ...(network === 'private' ? ['--net'] : []),
+    ...['--pid', '--mount', '--kill-child', 'sh', join(root, 'scripts/test/isolate.sh'), network],
+  ];
+}
 
 class IsolatedWorker extends ForksPoolWorker {
+  /** Vitest reuses a worker only if it has the name of its pool. */
+  override readonly name = 'isolated';
+
+  constructor(options: PoolOptions, network: Network) {
+    super(options);
+    this.execArgv = [...unshareArguments(network), process.execPath, ...this.execArgv];
+  }
+
   /** Vitest has no option for the program that it forks. It reads `process.execPath` before `start` returns. */
   override start(): Promise<void> {
     const { execPath } = process;
-    this.execArgv = [...UNSHARE, execPath, ...this.execArgv];
     process.execPath = 'unshare';
     try {
       return super.start();
@@ -36,8 +41,17 @@ class IsolatedWorker extends ForksPoolWorker {
   }
 }
 
-/** Vitest's own pool where namespaces cannot be made. No test can start a container there either. */
-export function isolatedPool(): PoolRunnerInitializer | 'forks' {
-  if (spawnSync('unshare', [...UNSHARE, 'true']).status !== 0) return 'forks';
-  return { name: 'isolated', createPoolWorker: (options) => new IsolatedWorker(options) };
+/** Falls back to the shared network, and then to vitest's own pool, where the machine allows no more. */
+export function isolatedPool(network: Network): PoolRunnerInitializer | 'forks' {
+  const trial = spawnSync('unshare', [...unshareArguments(network), 'true'], { encoding: 'utf8' });
+  if (trial.status === 0) {
+    return {
+      name: 'isolated',
+      createPoolWorker: (options) => new IsolatedWorker(options, network),
+    };
+  }
+  if (network === 'shared') return 'forks';
+  const reason = trial.error?.message ?? trial.stderr.trim();
+  say(`cannot isolate the tests from this machine, whose addresses may disturb them: ${reason}`);
+  return isolatedPool('shared');
 }

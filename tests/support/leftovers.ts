@@ -1,10 +1,13 @@
 // A run of the tests leaves no process behind. Everything that tests start inherits a mark in its
 // environment; at the end whoever still carries it is named, ended, and fails the run.
+// This matters for workers without a PID namespace (see scripts/test/isolatedPool.ts), whose processes can outlive them.
 
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const MARK = 'TEST_RUN_OF_HEDGEROW';
+const GRACE_MS = 20_000;
 
 /** A process that carries a mark. */
 export interface Leftover {
@@ -13,10 +16,13 @@ export interface Leftover {
 }
 
 /** Called by vitest once before all tests; what it returns is called once after them. */
-export default function setup(): () => void {
+export default function setup(): () => Promise<void> {
   const mark = `${MARK}=${randomUUID()}`;
   process.env[MARK] = mark.slice(MARK.length + 1);
-  return () => {
+  return async () => {
+    // The kernel may still be ending the processes of the last worker's namespace.
+    const deadline = Date.now() + GRACE_MS;
+    while (leftovers(mark).length > 0 && Date.now() < deadline) await sleep(100);
     const left = leftovers(mark);
     for (const { pid } of left) kill(pid);
     if (left.length === 0) return;
