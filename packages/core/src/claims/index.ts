@@ -14,7 +14,7 @@ export {
   removeDrained,
   undrainBlock,
 } from './agent/publish.ts';
-export { type AttachContext, attach, heldBy } from './allocation/attach.ts';
+export { type AttachContext, heldBy } from './allocation/attach.ts';
 export { defaultWaitMs } from './allocation/claimWish.ts';
 export { type Collected, collectGarbage } from './allocation/collect.ts';
 export { checkPlain, findPlace, holdsNothing, readAgent } from './allocation/enter.ts';
@@ -25,6 +25,19 @@ export { type Swept, sweep, sweepSteps } from './allocation/sweep.ts';
 export { detach, takeBack, undoClaim } from './allocation/undo.ts';
 export { isAllExcluded, rebootAdvice, whyNoSpace } from './allocation/whyNoSpace.ts';
 export { giverOf, takenBy, whyNotGiven } from './allocation/whyNot.ts';
+export {
+  addressName,
+  attach,
+  type ClaimAttachContext,
+  collectAfterMs,
+  isFull,
+  isHeld,
+  maxOwnersBytes,
+  ownerHint,
+  parseAddressName,
+  parseAgentFile,
+  writeAgentFile,
+} from './deprecated.ts';
 export { filesOver } from './filesOver.ts';
 export { namesIn } from './layout/access.ts';
 export {
@@ -100,7 +113,7 @@ export { type ClaimRecord, type NamespaceSight, parseRecord } from './layout/rec
 export { areRecordsComplete, completeRecords, giveUpRecords } from './layout/records.ts';
 export { restLeft } from './layout/resting.ts';
 export { tryWriting, unwritableText } from './layout/trial.ts';
-export { blockUsage, isFull, type PublishedBlock } from './layout/usage.ts';
+export { blockUsage, type PublishedBlock } from './layout/usage.ts';
 export {
   createMemoryFiles,
   type FileOperation,
@@ -108,7 +121,7 @@ export {
   type MemoryFilesOptions,
 } from './memoryFiles.ts';
 export { type AddNote, addNoteText, parseAddNotes } from './messages/addNote.ts';
-export { type AgentFile, readAgentFile, writeAgentFile } from './messages/agentFile.ts';
+export { type AgentFile, readAgentFile } from './messages/agentFile.ts';
 export { checkHeard, isRunning } from './messages/heard.ts';
 export { type Host, type HostRefusal, ioProblem, refuseHost } from './messages/host.ts';
 export { type OwnerHint, writeOwners } from './messages/owners.ts';

@@ -315,6 +315,7 @@ async function whyNot(
     }
     case 'tidied':
       return refuse(code, `${message}: ${rebootAdvice}`);
+    case 'other-held':
     case 'held':
       return refuse(code, `${message}: release that first; nothing was changed`);
     default:

@@ -25,9 +25,10 @@ export interface Shortage {
  * - `taken`: the requested address is somebody's. - `held`: the attachment has its addresses already.
  * - `cancelled`: a DEL came in between. - `tidied`: links were removed from the run directory. - `io`: the files did not work.
  * After each of them nothing of this ADD is held; what a former ADD holds stays in case of `held`.
+ * Only the deprecated form of `attach` returns `other-held`, in place of `held`.
  */
 export type AttachRefusal = Refusal<
-  'no-space' | 'not-here' | 'taken' | 'held' | 'cancelled' | 'tidied' | 'io'
+  'no-space' | 'not-here' | 'taken' | 'held' | 'other-held' | 'cancelled' | 'tidied' | 'io'
 > & {
   readonly pool?: string;
   readonly shortage?: Shortage;

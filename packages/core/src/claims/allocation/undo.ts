@@ -19,7 +19,7 @@ import { type ClaimRecord, parseRecord } from '../layout/record.ts';
 import type { FileError, Files } from '../types.ts';
 
 /** Where a claim may hold an address. */
-type Places = Pick<ClaimRecord, 'pool' | 'block' | 'candidates'>;
+type Places = Pick<ClaimRecord, 'pool' | 'block' | 'candidates'> & Partial<ClaimRecord>;
 
 export interface UndoOptions {
   /** False for an address that was never answered, which need not rest. Default true. */

@@ -153,6 +153,8 @@ export interface PoolWish {
   readonly excluded: readonly Prefix[];
   /** This address or none. Whether it may be given at all was checked before. */
   readonly requested?: Address;
+  /** @deprecated Use a sticky pool and `stickyName`. This address if it is free on this node, even in its cooldown. */
+  readonly preferred?: Address;
   /** Wishes for the pools that are used, in turn, when this one has no free address. */
   readonly fallbacks?: readonly PoolWish[];
   /** Set by `attach` while it has other pools to try: an address that is kept for a name will not do. */
