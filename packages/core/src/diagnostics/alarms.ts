@@ -147,14 +147,14 @@ export const alarms: Catalogue<AlarmArguments> = {
     impact:
       'The node cannot open blocks or transfer space. It still allocates from its open blocks, and nothing that depends on the failed write was sent or used.',
     steps: [
-      'Check the file system of the state directory: `df -h /var/lib/hedgerow`.',
-      'Free space or repair the disk. Do not delete or restore files in the state directory.',
+      'Read the cause in `hedgerow status`, and check the free space: `df -h /var/lib/hedgerow`.',
+      'Fix that cause. Do not delete or restore files in the state directory.',
       'The agent retries automatically; confirm with `hedgerow status`.',
     ],
     runbook: 'docs/runbooks/storage-failure.md',
     messages: {
       'write-failed': ({ detail }) =>
-        `a write to the state database failed (${detail}). This node cannot open blocks or transfer space. Free space on the disk of the state directory, or repair it; the agent retries automatically`,
+        `a write to the state database failed (${detail}). This node cannot open blocks or transfer space. The agent retries automatically`,
     },
   },
   clone: {

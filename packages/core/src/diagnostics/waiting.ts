@@ -266,11 +266,11 @@ export const waits: Catalogue<WaitingArguments> = {
     title: 'A database write is being retried',
     severity: 'warning',
     impact: 'The node cannot open blocks or transfer space.',
-    steps: ['Free space on the disk of the state directory, or repair it.'],
+    steps: ['Fix the cause that the alarm `storage` names, such as a full disk.'],
     runbook: 'docs/runbooks/storage-failure.md',
     messages: {
       retrying: () =>
-        'the state database rejects writes, so this node cannot open blocks or transfer space. Free space on its disk, or repair it',
+        'the state database rejects writes, so this node cannot open blocks or transfer space. Run `hedgerow status` for the cause, such as a full disk',
     },
   },
   quorum: {
@@ -361,7 +361,7 @@ export const waits: Catalogue<WaitingArguments> = {
       migration: (args) =>
         `${shortage(args)}; the pool is being migrated, and addresses that the old allocator may use are fenced: run \`hedgerow migration status\``,
       storage: (args) =>
-        `${shortage(args)}, and it cannot open a block because its database rejects writes. Free space on its disk, or repair it`,
+        `${shortage(args)}, and it cannot open a block because its database rejects writes. Run \`hedgerow status\` for the cause, such as a full disk`,
     },
   },
   'hold-down': {

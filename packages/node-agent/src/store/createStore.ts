@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, linkSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { fileErrorText } from '../support/fileErrorText.ts';
 import { syncDirectory } from '../support/files.ts';
 import { connect, durably, guarded, type Stored, storageRefusal } from './database.ts';
 import { writeMeta } from './meta.ts';
@@ -24,7 +25,7 @@ export function createStore(directory: string, contents: NewStore): Result<void>
     syncDirectory(directory);
     return ok(undefined);
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
+    const { code } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST') {
       return refuse(
         'storage-exists',
@@ -33,7 +34,8 @@ export function createStore(directory: string, contents: NewStore): Result<void>
       );
     }
     if (code === undefined || code.startsWith('ERR_')) throw error;
-    return storageRefusal(code === 'ENOSPC' ? 'storage-full' : 'storage-io', path, message);
+    const isFull = code === 'ENOSPC' || code === 'EDQUOT';
+    return storageRefusal(isFull ? 'storage-full' : 'storage-io', path, fileErrorText(error));
   } finally {
     removeDraft(draft);
   }
@@ -50,7 +52,7 @@ function buildStore(draft: string, contents: NewStore): Stored<void> {
       writeMeta(database, contents.storeId, contents);
       registerRow(database, draft, contents.member).write(contents.register);
       const insert = database.prepare(insertUpdate);
-      for (const update of contents.updates) insert.run(update);
+      for (const bytes of contents.updates) insert.run({ bytes });
     });
   } finally {
     database.close();

@@ -168,7 +168,7 @@ it('schema 6 gets its checksums in one transaction, or stays as it is', () => {
   const failing = `CREATE TRIGGER failing BEFORE UPDATE ON token_uses BEGIN SELECT raise(FAIL, 'no'); END`;
   alter(`${dropped.join('')} DROP TABLE checkpoint; PRAGMA user_version = 6; ${failing}`);
   const before = readFileSync(path);
-  expect(codeOf(openStore(stores.directory))).toBe('storage-io');
+  expect(codeOf(openStore(stores.directory))).toBe('storage-internal');
   expect(readFileSync(path).equals(before)).toBe(true);
   alter('DROP TRIGGER failing');
   expectMigrated();

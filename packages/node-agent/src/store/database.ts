@@ -8,6 +8,7 @@ import { Damage, defineRowSum } from './rowSums.ts';
 export type StorageFault =
   | 'storage-full'
   | 'storage-io'
+  | 'storage-internal'
   | 'storage-busy'
   | 'storage-corrupt'
   | 'storage-readonly'
@@ -21,22 +22,36 @@ export type Stored<T> = Result<T, Refusal<StorageFault>>;
 /** How long to wait for a predecessor that is just shutting down. */
 const busyTimeoutMs = 250;
 
-/** SQLite's primary result codes (sqlite.org/rescode.html); extended ones have them in the low byte. */
+/** SQLite's primary result codes (sqlite.org/rescode.html); extended ones have them in the low byte. Any other code is our own error. */
 const faults: Readonly<Record<number, StorageFault>> = {
+  3: 'storage-io',
   5: 'storage-busy',
   6: 'storage-busy',
+  7: 'storage-io',
   8: 'storage-readonly',
+  10: 'storage-io',
   11: 'storage-corrupt',
   13: 'storage-full',
+  14: 'storage-io',
+  15: 'storage-io',
+  22: 'storage-io',
   26: 'storage-corrupt',
 };
 
 const genericError = 1;
 
+/** SQLite rejects such a statement whatever the file holds. It has no code for these, only the generic one. */
+const badStatement = /syntax error|unrecognized token|no such function|wrong number of arguments/;
+
 const explanations: Readonly<Record<StorageFault, string>> = {
   'storage-full':
     'the disk, or the quota on it, is full. Nothing was changed. Free some space; the write is retried',
-  'storage-io': 'the disk failed. Nothing was changed. Check the kernel log for this disk',
+  'storage-io':
+    'the operating system failed or refused an operation. Nothing was changed. Check the permissions of the file and ' +
+    'the resource limits of this process; after an I/O error, check the kernel log',
+  'storage-internal':
+    `Hedgerow made a request that SQLite rejects on Node ${process.versions.node}. This is a bug in Hedgerow. ` +
+    'Nothing was changed. Keep the state directory as it is, and report this message',
   'storage-busy':
     'another agent is running on this state directory, or is hung. Stop it, or give this agent its ' +
     'own directory with `stateDir`',
@@ -100,12 +115,12 @@ export function durably<T>(database: DatabaseSync, path: string, work: () => T):
 
 /**
  * Turns SQLite's exceptions and `Damage` into refusals; any other exception is our bug and goes on. `badQuery`: what it means if
- * SQLite rejects a statement.
+ * SQLite rejects a well-formed statement.
  */
 export function guarded<T>(
   path: string,
   work: () => T,
-  badQuery: StorageFault = 'storage-io',
+  badQuery: StorageFault = 'storage-internal',
 ): Stored<T> {
   try {
     return ok(work());
@@ -113,7 +128,8 @@ export function guarded<T>(
     if (error instanceof Damage) return storageRefusal('storage-corrupt', path, error.message);
     const { code, errcode, message } = error as Error & { code?: string; errcode?: number };
     if (code !== 'ERR_SQLITE_ERROR' || errcode === undefined) throw error;
-    const fault = errcode === genericError ? badQuery : (faults[errcode & 0xff] ?? 'storage-io');
+    const isMismatch = errcode === genericError && !badStatement.test(message);
+    const fault = isMismatch ? badQuery : (faults[errcode & 0xff] ?? 'storage-internal');
     return storageRefusal(fault, path, `SQLite ${errcode}: ${message}`);
   }
 }

@@ -28,14 +28,14 @@ export function newStoreId(): string {
 export function writeMeta(database: DatabaseSync, storeId: string, identity: StoreIdentity): void {
   const { member, network, genesis, psk, bootstrap } = identity;
   const insert = database.prepare(
-    'INSERT INTO meta (name, value, sum) VALUES (?1, ?2, row_sum(?1, ?2))',
+    'INSERT INTO meta (name, value, sum) VALUES (:name, :value, row_sum(:name, :value))',
   );
-  insert.run('store', storeId);
-  insert.run('member', member);
-  insert.run('network', network);
-  insert.run('genesis', genesis);
-  insert.run('psk', psk);
-  insert.run('bootstrap', JSON.stringify(bootstrap));
+  insert.run({ name: 'store', value: storeId });
+  insert.run({ name: 'member', value: member });
+  insert.run({ name: 'network', value: network });
+  insert.run({ name: 'genesis', value: genesis });
+  insert.run({ name: 'psk', value: psk });
+  insert.run({ name: 'bootstrap', value: JSON.stringify(bootstrap) });
 }
 
 /** The identity, or a refusal when a part is missing or misshapen. */

@@ -82,7 +82,7 @@ export function setAside(directory: string, { folder }: DamagedState): Result<vo
   } catch (error) {
     return refuse(
       'state-io',
-      `The damaged state could not be moved to ${folder}: ${fileErrorText(error)}. Repair the disk, then repeat this command.`,
+      `The damaged state could not be moved to ${folder}: ${fileErrorText(error)}. Fix this, then repeat this command.`,
     );
   }
 }

@@ -14,7 +14,7 @@ export function notesOf(
     `${selectChecked('name, value', 'notes')} WHERE substr(name, 1, length(?)) = ? ORDER BY name`,
   );
   const put = database.prepare(
-    'INSERT OR REPLACE INTO notes (name, value, sum) VALUES (?1, ?2, row_sum(?1, ?2))',
+    'INSERT OR REPLACE INTO notes (name, value, sum) VALUES (:name, :value, row_sum(:name, :value))',
   );
   const drop = database.prepare('DELETE FROM notes WHERE name = ?');
   return {
@@ -38,7 +38,7 @@ export function notesOf(
       durably(database, path, () => {
         for (const [name, value] of Object.entries(notes)) {
           if (value === undefined) drop.run(name);
-          else put.run(name, value);
+          else put.run({ name, value });
         }
       }),
   };

@@ -29,7 +29,7 @@ it('runs the migrations in order, once', () => {
 
 it.each([
   ['is missing', undefined, 'storage-older'],
-  ['fails', 'UPDATE absent SET x = 1', 'storage-io'],
+  ['fails', 'UPDATE absent SET x = 1', 'storage-internal'],
 ])('changes nothing when the second migration %s', (_how, second, code) => {
   const { database, version, notes } = today();
   const steps = { [version]: addColumn, ...(second && { [version + 1]: second }) };

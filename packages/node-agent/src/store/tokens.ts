@@ -15,10 +15,10 @@ export function tokensOf(
     `${selectChecked('member', 'token_uses')} WHERE token = ? ORDER BY member`,
   );
   const note = database.prepare(
-    'INSERT OR IGNORE INTO tokens (id, invitation, revoked, sum) VALUES (?1, ?2, 0, row_sum(?1, ?2, 0))',
+    'INSERT OR IGNORE INTO tokens (id, invitation, revoked, sum) VALUES (:id, :invitation, 0, row_sum(:id, :invitation, 0))',
   );
   const use = database.prepare(
-    'INSERT OR IGNORE INTO token_uses (token, member, sum) VALUES (?1, ?2, row_sum(?1, ?2))',
+    'INSERT OR IGNORE INTO token_uses (token, member, sum) VALUES (:id, :member, row_sum(:id, :member))',
   );
   const revoke = database.prepare(
     'UPDATE tokens SET revoked = 1, sum = row_sum(id, invitation, 1) WHERE id = ?',
@@ -41,8 +41,8 @@ export function tokensOf(
       ),
     noteToken: ({ id, invitation }, member) =>
       durably(database, path, () => {
-        note.run(id, invitation);
-        if (member !== undefined) use.run(id, member);
+        note.run({ id, invitation });
+        if (member !== undefined) use.run({ id, member });
       }),
     revokeToken: (id) => durably(database, path, () => revoke.run(id).changes > 0),
     dropTokens: (ids, single) =>

@@ -5,7 +5,7 @@ import { intact, selectChecked } from './rowSums.ts';
 import type { Store } from './types.ts';
 
 /** Appends one update. */
-export const insertUpdate = 'INSERT INTO updates (bytes, sum) VALUES (?1, row_sum(?1))';
+export const insertUpdate = 'INSERT INTO updates (bytes, sum) VALUES (:bytes, row_sum(:bytes))';
 
 /** The table of updates. */
 interface UpdateLog {
@@ -22,7 +22,7 @@ export function updateLog(database: DatabaseSync, path: string): UpdateLog {
   const numbers = new WeakMap<Uint8Array, number>();
   const insert = database.prepare(insertUpdate);
   const append = (update: Uint8Array): void => {
-    numbers.set(update, Number(insert.run(update).lastInsertRowid));
+    numbers.set(update, Number(insert.run({ bytes: update }).lastInsertRowid));
   };
   const select = database.prepare(`${selectChecked('bytes', 'updates')} WHERE id = ?`);
   return {
@@ -67,9 +67,9 @@ export function checkpointRow(
       durably(database, path, () => {
         database
           .prepare(
-            'INSERT OR REPLACE INTO checkpoint (id, bytes, compacted, sum) VALUES (1, ?1, 0, row_sum(?1, 0))',
+            'INSERT OR REPLACE INTO checkpoint (id, bytes, compacted, sum) VALUES (1, :bytes, 0, row_sum(:bytes, 0))',
           )
-          .run(bytes);
+          .run({ bytes });
       }),
   };
 }
