@@ -52,7 +52,7 @@ const config: KnipConfig = {
       entry: [
         ...programsIn('tests'),
         'generators/main.ts',
-        'compat/{record,surfaceRecord}.ts',
+        'compat/{record,recordUp,surfaceRecord}.ts',
         // Started by deprecated.test.ts.
         'compat/examples623671a/*.ts',
         // Started by hand: each says how in its first lines.

@@ -1,0 +1,42 @@
+// This build recognizes the files that `hedgerow up` of a release wrote as its own, and not as the user's.
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { requires } from '../support/requires.ts';
+import { createHome, thisBuild } from '../support/testNode.ts';
+import { unpackTree } from './storedTree.ts';
+import { onUpHost, upFlags, upRecordingsDir } from './upHost.ts';
+
+const cleanup = createCleanup();
+afterAll(() => cleanup.run());
+
+const needs = { root: true, netns: true, binaries: ['ip', 'nft', 'iptables', 'ptp'] };
+
+describe.skipIf(requires(needs)).each(readdirSync(upRecordingsDir))('the files in %s', (name) => {
+  /** Runs the script on a host that has the files, and the firewall rules that they set at boot. */
+  function withFiles(script: string) {
+    const copy = createHome(cleanup);
+    unpackTree(JSON.parse(readFileSync(join(upRecordingsDir, name), 'utf8')), copy);
+    const boot = "$(sed -n 's/^ExecStart=//p' /etc/systemd/system/hedgerow-forwarding.service)";
+    return onUpHost(thisBuild.hedgerow, `cp -rP ${copy}/* /; ${boot}; ${script}`);
+  }
+
+  it('are rewritten by up, which keeps their options and replaces their rules', async () => {
+    const { stdout, stderr } = await withFiles(`
+      hedgerow up ${upFlags} --pool default=10.46.0.0/16 --name birch >&2
+      hedgerow status --json; iptables-save; ip6tables-save`);
+    expect(stderr).not.toContain('you wrote or edited');
+    expect(stdout).toMatch(/"zone": ?"rack-2"/);
+    expect(stdout).toMatch(/10\.46\.0\.0.*MASQUERADE/);
+    expect(stdout).not.toMatch(/10\.45\.0\.0|fd00:45:/);
+  });
+
+  it('are removed by down, with their rules', async () => {
+    const { stdout } = await withFiles(`hedgerow down ${upFlags} >&2
+      find /etc/hedgerow /etc/cni /etc/systemd/system /opt/cni ! -type d
+      (iptables-save; ip6tables-save) | sed -n '/^-A/p'`);
+    expect(stdout).toBe('/etc/systemd/system/hedgerow.service\n/opt/cni/bin/hedgerow-ipam\n');
+  });
+});
