@@ -5,6 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { buildMetadata } from './build/buildVersion.mjs';
 import { PLUGIN_PACKAGES } from './build/bundledPackages.mjs';
 import { bundleProgram } from './plugin/bundle.mjs';
 import { compile } from './plugin/compile.mjs';
@@ -47,7 +48,7 @@ for (const directory of [work, join(dist, 'bin'), join(dist, 'lib')])
 
 const stamp = join(dist, '.stamps', 'plugin');
 let isWished = true;
-const words = [process.execPath, String(onNode), describeTools()];
+const words = [process.execPath, String(onNode), describeTools(), buildMetadata()];
 await whenChanged(
   {
     stamp,

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { filesBelow, fingerprint, whenChanged } from '../setup/fingerprint.mjs';
 import { dist, root } from '../setup/paths.mjs';
 import { Failure, loud, quiet, say, step } from '../setup/progress.mjs';
+import { buildMetadata, stampCompiledPlugin } from './buildVersion.mjs';
 import { AGENT_PACKAGES } from './bundledPackages.mjs';
 import { PROGRAM_FILES, writeLauncher } from './launcher.mjs';
 
@@ -19,6 +20,7 @@ const PACKAGES = ['packages/core', 'packages/cni', 'packages/node-agent'];
  */
 export async function build({ node, env }, args = []) {
   await checkTypes(env);
+  stampCompiledPlugin();
   await bundleLibrary(node, env);
   await buildPrograms({ node, env }, args);
 }
@@ -45,7 +47,7 @@ async function bundleLibrary(node, env) {
   const folder = join(root, 'packages/node-agent/dist/bundle/esm');
   const inputs = {
     stamp: join(dist, '.stamps', 'library'),
-    print: fingerprint(filesBelow(AGENT_SOURCES)),
+    print: fingerprint(filesBelow(AGENT_SOURCES), [buildMetadata()]),
     outputs: [folder],
   };
   const script = join(root, 'scripts', 'build', 'bundleLibrary.mjs');
@@ -59,7 +61,7 @@ async function bundleAgent(node, env) {
   const bundles = PROGRAM_FILES.map((name) => join(dist, 'lib', name));
   const inputs = {
     stamp: join(dist, '.stamps', 'agent'),
-    print: fingerprint(filesBelow(AGENT_SOURCES)),
+    print: fingerprint(filesBelow(AGENT_SOURCES), [buildMetadata()]),
     outputs: [...bundles, AGENT_PACKAGES],
   };
   const launcher = join(dist, 'bin', 'hedgerow');

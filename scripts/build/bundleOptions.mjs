@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { root } from '../setup/paths.mjs';
+import { withBuildVersion } from './buildVersion.mjs';
 
 /** Messages of zod in fifty languages are a tenth of the bundle. Ours are English, and our own. */
 const oneLanguage = {
@@ -130,5 +131,12 @@ export const common = {
   minifySyntax: true,
   lineLimit: 160,
   logLevel: 'warning',
-  plugins: [oneLanguage, withNativeCrypto, loadedAtFirstUse, withPatches, builtinsWhenUsed],
+  plugins: [
+    oneLanguage,
+    withNativeCrypto,
+    loadedAtFirstUse,
+    withPatches,
+    withBuildVersion,
+    builtinsWhenUsed,
+  ],
 };

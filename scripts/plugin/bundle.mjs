@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import { withBuildVersion } from '../build/buildVersion.mjs';
 import { PLUGIN_PACKAGES, writePackages } from '../build/bundledPackages.mjs';
 import { root } from '../setup/paths.mjs';
 import { Failure } from '../setup/progress.mjs';
@@ -30,7 +31,7 @@ export async function bundleFor(runtime, entry, outfile) {
     conditions: ['hedgerow-source'],
     metafile: true,
     logLevel: 'silent',
-    plugins: [builtInModules],
+    plugins: [builtInModules, withBuildVersion],
     outfile,
   }).catch((error) => {
     throw new Failure(`cannot bundle the plugin's sources:\n${error.message}`);

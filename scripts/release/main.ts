@@ -1,9 +1,10 @@
 // `npm run release -- [major|minor|patch|1.2.3] [options of npm run package]`: sets the version (by default the next minor one),
-// dates the changelog, records the public surface, makes the packages with their checksums, and commits and tags the result.
+// dates the changelog, records the hash of the sources and the public surface, makes the packages with their checksums, and commits and tags the result.
 // It publishes and pushes nothing. If a step fails, it restores the tracked files.
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { recordReleasedSources } from '../build/buildVersion.mjs';
 import { dist, root } from '../setup/paths.mjs';
 import { Failure, loud, quiet, say } from '../setup/progress.mjs';
 import { nextVersion, releasedFiles } from './versions.ts';
@@ -33,6 +34,7 @@ async function release(wanted: string, packageArgs: readonly string[]): Promise<
   const env = { ...process.env, SOURCE_DATE_EPOCH: `${seconds}`, GIT_COMMITTER_DATE: date };
   try {
     for (const [path, text] of files) writeFileSync(join(root, path), text);
+    recordReleasedSources();
     removeBuilds();
     await runTask(['surface'], env);
     await runTask(['package', ...packageArgs], env);

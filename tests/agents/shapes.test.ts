@@ -40,7 +40,7 @@ it('answers status and map in the shapes that programs rely on', async () => {
     cluster: 'hedgerow',
     network: expect.stringMatching(/^sha256:[0-9a-f]{64}$/),
     zone: '',
-    version: expect.stringMatching(/^\d+\.\d+\.\d+$/),
+    version: expect.stringMatching(/^\d+\.\d+\.\d+(\+dev\.\w+)?$/),
     upMs: count,
     listen: [a.address],
     routes: 'none',

@@ -66,7 +66,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
   }, async () => {
     const root = await unpackImage(image, join(home, 'image'));
     const { stdout } = await mustRun('chroot', [root, '/usr/bin/hedgerow', '--version']);
-    expect(stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
+    expect(stdout).toMatch(/^\d+\.\d+\.\d+(\+dev\.\w+)?\n$/);
     expect(existsSync(join(root, 'var/cache/hedgerow/other.v8'))).toBe(true);
     // As deploy/kubernetes has them run.
     mkdirSync(join(root, 'host'));

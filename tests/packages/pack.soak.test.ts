@@ -15,6 +15,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, test } from 'vitest';
+import { buildMetadata } from '../../scripts/build/buildVersion.mjs';
 import { packLibraries } from '../../scripts/package/formats/npmPackages.ts';
 import { expectMainJob, runAsUser, tryAsUser } from './user.ts';
 
@@ -160,7 +161,11 @@ test('`npx hedgerow` is the command line', () => {
   const run = (...words: readonly string[]) =>
     spawnSync('npx', ['--no', '--', 'hedgerow', ...words], { cwd: folder, encoding: 'utf8' });
   const { version } = manifestOf(join(tree, 'node-agent'));
-  expect(run('--version')).toMatchObject({ status: 0, stdout: `${version}\n`, stderr: '' });
+  expect(run('--version')).toMatchObject({
+    status: 0,
+    stdout: `${version}${buildMetadata()}\n`,
+    stderr: '',
+  });
   const refused = run('agent', '--state', join(folder, 'none'), '--run', join(folder, 'run'));
   expect(refused).toMatchObject({ status: 1, stdout: '' });
   expect(refused.stderr).toMatch(/^hedgerow: There is no state directory .*hedgerow init/);

@@ -54,7 +54,7 @@ describe.skipIf(requires({ binaries }))('a release', { timeout: patienceMs }, ()
     ]);
     expect(checked.match(/^hedgerow.*90\.1\.2.*: OK$/gm)).toHaveLength(7);
     const plugin = await tryAsUser(repository, ['dist/bin/hedgerow-ipam']);
-    expect(plugin.stderr).toContain('v90.1.2');
+    expect(plugin.stderr).toContain('v90.1.2\n');
 
     const other = join(home, 'another', 'directory');
     await git('clone', '--branch', 'v90.1.2', repository, other);
