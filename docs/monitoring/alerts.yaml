@@ -63,8 +63,8 @@ groups:
           summary: "{{ $labels.instance }}: The state database cannot be written."
           description: |-
             The node cannot open blocks or transfer space. It still allocates from its open blocks, and nothing that depends on the failed write was sent or used.
-            1. Check the file system of the state directory: `df -h /var/lib/hedgerow`.
-            2. Free space or repair the disk. Do not delete or restore files in the state directory.
+            1. Read the cause in `hedgerow status`, and check the free space: `df -h /var/lib/hedgerow`.
+            2. Fix that cause. Do not delete or restore files in the state directory.
             3. The agent retries automatically; confirm with `hedgerow status`.
           runbook: docs/runbooks/storage-failure.md
       - alert: HedgerowAlarm
