@@ -10,6 +10,7 @@ const options = {
   steps: { type: 'string' },
   faults: { type: 'string' },
   for: { type: 'string' },
+  shrink: { type: 'string', default: '2m' },
   checkpoints: { type: 'string' },
   replay: { type: 'string' },
   claims: { type: 'boolean', default: false },
@@ -27,6 +28,8 @@ export interface Arguments {
   readonly steps: number | undefined;
   readonly faults: Faults | undefined;
   readonly forMs: number;
+  /** The time limit for shrinking. 0: no shrinking. */
+  readonly shrinkMs: number;
   /** Entries between two checkpoints. */
   readonly checkpoints: number | undefined;
   /** What `--replay` names. */
@@ -41,7 +44,18 @@ export interface Arguments {
 export function readArguments(args: readonly string[]): Arguments {
   const { values, tokens } = parseArgs({ args: [...args], options, tokens: true });
   checkCombination(tokens.flatMap((token) => (token.kind === 'option' ? [token.name] : [])));
-  const { checkpoints, faults, for: lasts, hours, nodes, replay, seed, steps, ...flags } = values;
+  const {
+    checkpoints,
+    faults,
+    for: lasts,
+    hours,
+    nodes,
+    replay,
+    seed,
+    shrink,
+    steps,
+    ...flags
+  } = values;
   return {
     ...flags,
     main: flags.main || flags.night,
@@ -50,7 +64,8 @@ export function readArguments(args: readonly string[]): Arguments {
     hours: numberOf('hours', hours, 0),
     steps: steps === undefined ? undefined : numberOf('steps', steps, 1),
     faults: faults === undefined ? undefined : faultsOf(faults),
-    forMs: lasts === undefined ? 0 : durationOf(lasts),
+    forMs: lasts === undefined ? 0 : durationOf('for', lasts),
+    shrinkMs: shrink === '0' ? 0 : durationOf('shrink', shrink),
     checkpoints: checkpoints === undefined ? undefined : numberOf('checkpoints', checkpoints, 1),
     script: replay === undefined ? undefined : scriptIn(replay),
   };
@@ -60,7 +75,7 @@ export function readArguments(args: readonly string[]): Arguments {
 const overridden: Readonly<Record<string, readonly string[]>> = {
   main: ['nodes', 'hours', 'faults'],
   night: ['nodes', 'hours', 'faults'],
-  replay: ['seed', 'nodes', 'hours', 'steps', 'faults', 'for'],
+  replay: ['seed', 'nodes', 'hours', 'steps', 'faults', 'for', 'shrink'],
 };
 
 function checkCombination(given: readonly string[]): void {
@@ -88,10 +103,10 @@ function faultsOf(text: string): Faults {
   }
 }
 
-function durationOf(text: string): number {
+function durationOf(name: string, text: string): number {
   const [, amount, unit] = /^(\d+)(s|m|h)$/.exec(text) ?? [];
   const size = { s: 1_000, m: 60_000, h: 3_600_000 }[unit ?? ''];
-  if (size === undefined) throw new Error(`--for ${text}: write 30s, 10m or 2h`);
+  if (size === undefined) throw new Error(`--${name} ${text}: write 30s, 10m or 2h`);
   return Number(amount) * size;
 }
 

@@ -14,15 +14,16 @@ import { mainMix } from '@hedgerow/node-agent/testing';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { type Arguments, readArguments } from './arguments.ts';
 import { checkpointCounts, countsText } from './report/checkpointCounts.ts';
+import { shrinkTimer } from './shrinkTimer.ts';
 
-const usage = `npm run sim -- [--seed N] [--nodes 5] [--hours 1] [--steps N] [--faults JSON] [--for 10m] [--claims] [--main] [--checkpoints N] [--trace]
+const usage = `npm run sim -- [--seed N] [--nodes 5] [--hours 1] [--steps N] [--faults JSON] [--for 10m] [--shrink 2m] [--claims] [--main] [--checkpoints N] [--trace]
 npm run sim -- --replay FILE [--claims] [--main] [--checkpoints N] [--trace]
 
 Runs one seed, or with --for as many as fit, from --seed on. --faults takes rates by name, {"lose":0.1}; without it
 each seed draws its own mix. --claims: the real run directory over files in memory, in place of a model. --main (or --night): the cluster and
 faults that the main mix draws for the seed. --checkpoints: the cluster makes a checkpoint every N entries.
 --steps: the faults end after N steps, and the cluster then settles.
-A run that violates an invariant is shrunk and written to a file for --replay.`;
+A run that violates an invariant is shrunk and written to a file for --replay. --shrink limits the time for that; 0 skips it.`;
 
 const values = argumentsOrExit();
 
@@ -121,7 +122,9 @@ function verdict(outcome: Outcome, command: string): number {
 
 function broken(outcome: Outcome, seed: number): number {
   verdict(outcome, commandOf(seed));
-  const short = shrink(outcome.listed, optionsOf(seed));
+  if (values.shrinkMs === 0) return 1;
+  const shouldContinue = shrinkTimer(values.shrinkMs, (line) => say(line, 0));
+  const short = shrink(outcome.listed, optionsOf(seed), { shouldContinue });
   if (short === undefined)
     return say('the recorded events do not reproduce the failure: please report it', 2);
   const path = `hedgerow-sim-${seed}.json`;

@@ -4,7 +4,8 @@
  * stretches of time, then single events; then fewer nodes, no failing writes, less time once more. Again, until
  * nothing more can be left out. Then the numbers that are left become small.
  *
- * Bounded by runs and by steps, not by a clock: the same script shrinks to the same end everywhere.
+ * Bounded by runs and by steps, not by a clock: the same script shrinks to the same end everywhere. A caller that has a clock
+ * sets a time limit through `shouldContinue`.
  */
 import type { Action, ClusterOptions, NetFault, Script, Violation } from '../contract/index.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
@@ -33,6 +34,11 @@ export interface ShrinkLimits {
   readonly maxSteps?: number;
   /** If false, shrinking removes only events, nodes and time, and leaves arguments unchanged. Default: true. */
   readonly numbers?: boolean;
+  /**
+   * Called before each attempt, with the runs so far and the events of the shortest failing script. Shrinking ends once it returns
+   * false. Use it for a time limit, or to report progress.
+   */
+  readonly shouldContinue?: (runs: number, events: number) => boolean;
 }
 
 const defaultRuns = 2_000;
@@ -49,7 +55,12 @@ const sampled: ReadonlySet<string> = new Set(['S6', 'S7']);
 export function shrink(
   given: Script | DeedScript,
   options: ClusterOptions = {},
-  { maxRuns = defaultRuns, maxSteps = defaultSteps, numbers = true }: ShrinkLimits = {},
+  {
+    maxRuns = defaultRuns,
+    maxSteps = defaultSteps,
+    numbers = true,
+    shouldContinue,
+  }: ShrinkLimits = {},
 ): Shrunk | undefined {
   const listed = withActionNames(given);
   if (!isListed(listed)) return undefined;
@@ -64,14 +75,18 @@ export function shrink(
   const first = check(listed, Number.POSITIVE_INFINITY);
   if (first === undefined) return undefined;
   let violation = first;
+  let events = eventsOf(listed).length;
+  let isOver = false;
   const fails: Fails = (script) => {
-    if (runs >= maxRuns || steps >= maxSteps) return false;
+    isOver ||= runs >= maxRuns || steps >= maxSteps || shouldContinue?.(runs, events) === false;
+    if (isOver) return false;
     const isLate = violation.atMs > script.lastsMs;
     const isCut = !isLate && !sampled.has(first.invariant);
     const untilMs = isCut ? violation.atMs + graceMs : Number.POSITIVE_INFINITY;
     const found = check(script, untilMs);
     if (found?.invariant !== first.invariant) return false;
     violation = found;
+    events = eventsOf(script).length;
     return true;
   };
   const short = shortest(listed, fails);
