@@ -94,5 +94,18 @@ function heirDiesLate(all: Testing): string | undefined {
   return wrongEnd(cluster, prefix, remove(all, heirOf(cluster, prefix) as SimNode));
 }
 
+/** Leaves the verdict to S1. */
+function holdDownRunsOut(all: Testing): string | undefined {
+  const { cluster } = afterForget(all);
+  wait(cluster, forgetRestMs);
+  return cluster.violation?.message;
+}
+
 /** By name. */
-export const holdDowns = { heirDies, heirAndGuardiansDie, nextHeirRestarted, heirDiesLate };
+export const holdDowns = {
+  heirDies,
+  heirAndGuardiansDie,
+  nextHeirRestarted,
+  heirDiesLate,
+  holdDownRunsOut,
+};

@@ -5,6 +5,16 @@ const take = 'cluster/checkpoints/take.ts';
 
 export const limits: readonly Mutant[] = [
   shownIn(
+    'holdDownRunsOut',
+    mutant(
+      'holdDownShort',
+      'a hold-down ends 10% early',
+      'cluster/blocks/rests.ts',
+      'Math.min(state.tuning.forgetRestMs,',
+      'Math.min(0.9 * state.tuning.forgetRestMs,',
+    ),
+  ),
+  shownIn(
     'changedDuringVote',
     mutant(
       'storeBeforeRescue',

@@ -5,7 +5,14 @@ import { setText } from '../../register/quorum.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Replica } from '../../replica/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
-import { hasNoGuardians, hasNoQuorum, hasShutOut } from '../truth/index.ts';
+import {
+  hasNoGuardians,
+  hasNoQuorum,
+  hasShutOut,
+  isBehindDoubleGrant,
+  isLost,
+  isRetiredIn,
+} from '../truth/index.ts';
 
 /** Looks once, when the cluster had its time to settle. */
 export function convergence(): Checker {
@@ -39,11 +46,13 @@ function differentSets(cluster: World): string | undefined {
 function undelivered(cluster: World): string | undefined {
   for (const { member, outbox } of cluster.registers.all()) {
     const entry = outbox.find(
-      ({ record, to }) =>
-        !cluster.liars.has(to) &&
-        !isQuarantined(cluster, to) &&
-        !isLost(cluster, to) &&
-        !cluster.isTainted(record.body.pool, record.body.prefix),
+      (each) =>
+        !cluster.liars.has(each.to) &&
+        !isQuarantined(cluster, each.to) &&
+        !isLost(cluster, each.to) &&
+        // Only a census ends a grant to a retired member. L5 checks that the advice leads to one.
+        !isRetiredIn(cluster, each.to) &&
+        !isBehindDoubleGrant(cluster, outbox, each),
     );
     if (entry === undefined || cluster.liars.has(member) || isLost(cluster, member)) continue;
     if (isQuarantined(cluster, member)) continue;
@@ -58,11 +67,6 @@ function undelivered(cluster: World): string | undefined {
 /** A node whose run directory was wiped takes and settles nothing until it has rebooted. */
 function isQuarantined(cluster: World, member: string): boolean {
   return cluster.nodesOf(member).some(({ state }) => state?.quarantined === true);
-}
-
-/** A node with a damaged database never starts again. */
-function isLost(cluster: World, member: string): boolean {
-  return cluster.nodesOf(member).every(({ isGone }) => isGone);
 }
 
 function wrongView(cluster: World): string | undefined {

@@ -3,7 +3,13 @@ import { covers, prefixOf } from '../../address/index.ts';
 import { verifyRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { changedHoldings, isCounterDropped, newEntries } from '../truth/index.ts';
+import {
+  changedHoldings,
+  isCounterDropped,
+  isNamedInCensus,
+  isWrittenOff,
+  newEntries,
+} from '../truth/index.ts';
 import { undeliverableGrants } from './ownerCounts.ts';
 
 type Estate = Parameters<typeof changedHoldings>[1];
@@ -24,15 +30,6 @@ export function givenByOwner(): Checker {
   const owners = new Map<number, string>();
   /** By giver, receiver and counter. */
   const given = new Map<string, SignedRecord>();
-
-  /** A copy of a node, or a node that comes back, owns nothing that it did not own before. */
-  function begin({ cluster, member }: Machine, { holdings }: Estate): void {
-    for (const { pool, prefix } of holdings) {
-      for (const block of cluster.givenUp.blocksOf([{ pool, prefix }])) {
-        if (!owners.has(block)) owners.set(block, member);
-      }
-    }
-  }
 
   function take(
     { cluster, member }: Machine,
@@ -61,14 +58,16 @@ export function givenByOwner(): Checker {
     const isCensus = givenUp.isCensus(before, after);
     for (const [from, last] of Object.entries(after.in)) {
       // A census gives without a grant: the counter that rises here may belong to a grant to somebody else.
-      if (isCensus && givenUp.members.has(from)) continue;
+      if (isCensus && isNamedInCensus(node.cluster, from)) continue;
       for (let counter = (before.in[from] ?? 0) + 1; counter <= last; counter += 1) {
         const record = given.get(`${from} ${node.member} ${counter}`);
         const problem = record && take(node, from, record);
         if (problem !== undefined) return `${node.name} accepts ${problem}`;
       }
     }
-    return held(node, changedHoldings(before, after).come);
+    const { come } = changedHoldings(before, after);
+    dropWrittenOff(owners, node, come);
+    return held(node, come);
   }
 
   function held({ cluster, member, name }: Machine, come: Estate['holdings']) {
@@ -87,15 +86,41 @@ export function givenByOwner(): Checker {
     invariant: 'S8',
     says: 'nothing changes hands but by a grant that its owner signed',
     register(node, before, after) {
-      if (before === undefined) begin(node, after);
+      if (before === undefined) begin(owners, node, after);
       else inherit({ owners, given }, node, before, after);
       const problem = found(owners, node, before, after) ?? accept(node, before, after);
+      dropWrittenOff(owners, node, changedHoldings(before, after).come);
       for (const { to, counter, record } of newEntries(before, after)) {
         given.set(`${node.member} ${to} ${counter}`, record);
       }
       return problem;
     },
   };
+}
+
+/** A copy of a node, or a node that comes back, owns nothing that it did not own before. */
+function begin(
+  owners: Map<number, string>,
+  { cluster, member }: Machine,
+  { holdings }: Estate,
+): void {
+  for (const { pool, prefix } of holdings) {
+    for (const block of cluster.givenUp.blocksOf([{ pool, prefix }])) {
+      if (!owners.has(block)) owners.set(block, member);
+    }
+  }
+}
+
+/** Space of a member that is off and force-forgotten belongs to the first register that gains it. */
+function dropWrittenOff(
+  owners: Map<number, string>,
+  { cluster, member }: Machine,
+  come: Estate['holdings'],
+): void {
+  if (cluster.givenUp.members.size === 0) return;
+  for (const block of cluster.givenUp.blocksOf(come)) {
+    if (isWrittenOff(cluster, owners.get(block) ?? member)) owners.set(block, member);
+  }
 }
 
 /** The node that adds or grows a pool owns all new addresses, and none of them may have had an owner before. */
@@ -112,7 +137,7 @@ function found(
     for (const block of cluster.givenUp.blocksOf([{ pool, prefix }])) {
       const owner = owners.get(block) ?? member;
       owners.set(block, owner);
-      if (owner === member || cluster.tainted.has(block)) continue;
+      if (owner === member || cluster.tainted.has(block) || isWrittenOff(cluster, owner)) continue;
       return `${name} adds pool ${pool}, and ${owner} owns addresses of it`;
     }
   }
@@ -140,7 +165,7 @@ function inherit(known: Known, node: Machine, before: Estate, after: Estate): vo
   for (const block of givenUp.blocksOf(changedHoldings(before, after).come)) {
     // A block without an owner is of a new pool: the census completes a write that only some guardians had accepted.
     const owner = owners.get(block);
-    if (owner === undefined || givenUp.members.has(owner)) owners.set(block, member);
+    if (owner === undefined || isNamedInCensus(cluster, owner)) owners.set(block, member);
   }
 }
 

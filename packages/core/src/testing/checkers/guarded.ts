@@ -1,7 +1,6 @@
 /** L6: dead guardians are replaced within a few heartbeats while a quorum remains, whether the register's owner runs or is dead too. */
-import { isShut } from '../../estate/index.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
-import { hasNoQuorum } from '../truth/index.ts';
+import { hasNoQuorum, isFenced, isRemoved, isStopped } from '../truth/index.ts';
 
 /** The limit for a dead owner, whose guardians must first notice its silence and then dial each other. */
 const mostHeartbeats = 12;
@@ -52,12 +51,11 @@ export function guarded(): Checker {
 function replaceable(cluster: World, owner: Machine, fit: readonly Machine[]): readonly string[] {
   const { member } = owner;
   const { registers } = cluster;
-  if (!fit.includes(owner) && !isDead(cluster, member)) return [];
-  if (registers.of(member).some(({ sealed }) => sealed) || cluster.givenUp.members.has(member))
-    return [];
+  if (!fit.includes(owner) && !isStopped(cluster, member)) return [];
+  if (isRemoved(cluster, member)) return [];
   const { epoch = 0, members = [] } = registers.setsOf(member).at(-1) ?? {};
   const guardians = members.map((each) => each.member);
-  const dead = guardians.filter((each) => isDead(cluster, each));
+  const dead = guardians.filter((each) => isStopped(cluster, each));
   if (dead.length === 0) return [];
   // A store that stopped voting in the next epoch can never join it. A clone and its original are one member.
   const able = new Set(
@@ -67,14 +65,10 @@ function replaceable(cluster: World, owner: Machine, fit: readonly Machine[]): r
   );
   const staying = guardians.filter((each) => able.has(each));
   if (staying.length + dead.length < guardians.length || able.size < guardians.length) return [];
-  return registers.all().some((estate) => isShut(estate, member)) ? [] : dead;
+  return isFenced(cluster, member) ? [] : dead;
 }
 
 function isFit({ state, isGone, isLeaving, replica, member }: Machine): boolean {
   if (state === undefined || isGone || isLeaving) return false;
   return state.booted && !state.quarantined && replica?.registers.isGone(member) === false;
-}
-
-function isDead(cluster: World, member: string): boolean {
-  return cluster.nodesOf(member).every(({ isGone, isUp }) => isGone && !isUp);
 }

@@ -1,7 +1,7 @@
 /** S19: an address is live twice only in two pods of one VM, while it is promised to the second pod's node. */
 import type { Estate } from '../../estate/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
-import { wasGivenUp } from '../truth/index.ts';
+import { hasNoQuorum, wasGivenUp } from '../truth/index.ts';
 
 /** True for the sticky name of a VM's pod. S1 and S4 leave its second pod to this checker. */
 export function isVm(name: string | undefined): boolean {
@@ -39,7 +39,14 @@ export function handedOver(): Checker {
       pods = pods.filter((pod) => pod.node !== node || pod.address !== address);
     },
     stepped: (_, { type }) => (type.endsWith('ersisted') ? judge() : undefined),
-    settled: (cluster) => cluster.nodes.map((node) => leftOver(node, pods)).find(Boolean),
+    settled(cluster) {
+      for (const node of cluster.nodes) {
+        const problem = leftOver(node, pods);
+        // Ending a handover takes a write.
+        if (problem !== undefined && !hasNoQuorum(cluster, node.member)) return problem;
+      }
+      return undefined;
+    },
   };
 }
 

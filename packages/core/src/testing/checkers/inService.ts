@@ -1,7 +1,7 @@
 /** L5: an operator who follows the recovery steps of `status` restores service. This file defines service; run/operator.ts is the operator. */
 import { mayAccept } from '../../cluster/register/index.ts';
 import type { Machine, World } from '../contract/index.ts';
-import { hasNoQuorum } from '../truth/index.ts';
+import { hasNoQuorum, isLost, isRetiredIn } from '../truth/index.ts';
 
 /**
  * The first thing that keeps the cluster from full service, or undefined. In full service every running member can write its
@@ -31,14 +31,10 @@ function problemOf({ cluster, member, state, replica }: Machine): string | undef
 function strandedSpace({ cluster, member, state, replica }: Machine): string | undefined {
   if (state === undefined || replica === undefined || replica.registers.isGone(member))
     return undefined;
-  const isOff = (other: string): boolean => {
-    const machines = cluster.nodesOf(other);
-    return machines.length > 0 && machines.every(({ isGone }) => isGone);
-  };
   for (const pool of replica.view.pools) {
     for (const { owner, prefix, disputed } of replica.view.pieces(pool)) {
       if (
-        isOff(owner) &&
+        isLost(cluster, owner) &&
         !disputed &&
         !cluster.isTainted(pool, prefix) &&
         !isBehindLie(cluster, owner)
@@ -47,10 +43,13 @@ function strandedSpace({ cluster, member, state, replica }: Machine): string | u
     }
   }
   const pending = state.register.value.estate.outbox.find(
-    ({ to, record: { body } }) => isOff(to) && !cluster.isTainted(body.pool, body.prefix),
+    ({ to, record: { body } }) =>
+      (isLost(cluster, to) || isRetiredIn(cluster, to)) &&
+      !cluster.isTainted(body.pool, body.prefix),
   );
   return (
-    pending && `has a pending grant of ${pending.record.body.prefix} to ${pending.to}, which is off`
+    pending &&
+    `has a pending grant of ${pending.record.body.prefix} to ${pending.to}, which is off or retired`
   );
 }
 

@@ -1,7 +1,7 @@
 /** S1: no address is live on two nodes, except in two pods of one VM (S19). */
 import type { Estate, Holding } from '../../estate/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { wasGivenUp } from '../truth/index.ts';
+import { isNamedInCensus, wasGivenUp } from '../truth/index.ts';
 import { isVm } from './handedOver.ts';
 import { TakenBlocks } from './takenBlocks.ts';
 
@@ -96,7 +96,7 @@ function limitOfForgotten({ node, block, isLate }: Use, taken: TakenBlocks): str
   if (!isLate && !wasGivenUp(cluster, member)) return undefined;
   const own = taken.of(block).filter((each) => each.member === member);
   // Force-forgotten machines can return with a grant among themselves.
-  const among = cluster.givenUp.members.has(member) ? taken.of(block) : [];
+  const among = isNamedInCensus(cluster, member) ? taken.of(block) : [];
   const loss = own[0] ?? among.findLast(({ by }) => by === 'census');
   const end = loss && taken.endOf(cluster, loss);
   if (end === undefined) return undefined;

@@ -1,6 +1,6 @@
 /** S10: an address that the old allocator has allocated, or may still allocate, is not allocated on any node. */
 import type { Checker, World } from '../contract/index.ts';
-import { OldAllocator } from '../truth/index.ts';
+import { OldAllocator, wasGivenUp } from '../truth/index.ts';
 import { isSecondPod } from './handedOver.ts';
 
 /** Compares each allocation with the old allocator itself, not with what any node knows of it. */
@@ -15,6 +15,8 @@ export function notFenced(): Checker {
       if (old === undefined || objection === undefined) return undefined;
       if (isSecondPod(machine, address, pod))
         return void cluster.excuse('S10', "a VM's second pod");
+      if (wasGivenUp(cluster, machine.member))
+        return void cluster.excuse('S10', 'a forgotten node does not learn of the fence');
       // A stated limit: the end of a migration does not check a machine that is no member.
       const ended = cluster.nodes.filter(
         ({ state }) => state?.fences?.get(old.pool.name)?.state === 'ended',

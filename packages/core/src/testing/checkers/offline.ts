@@ -7,7 +7,7 @@ import type { NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { wallMsOf } from '../machine/index.ts';
-import { changedHoldings, hasNoQuorum } from '../truth/index.ts';
+import { changedHoldings, hasNoQuorum, isNamedInCensus } from '../truth/index.ts';
 import { isOutside } from './outsideZone.ts';
 
 /**
@@ -22,7 +22,7 @@ export function offlineKept(): Checker {
       const [node, ...copies] = cluster.nodesOf(member);
       const marked = node?.disk.offline?.blocks ?? [];
       if (marked.length === 0 || copies.length > 0 || after.sealed) return undefined;
-      if (cluster.liars.has(member) || cluster.givenUp.members.has(member)) return undefined;
+      if (cluster.liars.has(member) || isNamedInCensus(cluster, member)) return undefined;
       const { gone, come } = changedHoldings(before, after);
       const lost = marked.find(({ pool, prefix }) => {
         const isIt = (each: (typeof gone)[number]): boolean =>

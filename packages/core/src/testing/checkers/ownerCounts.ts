@@ -4,7 +4,13 @@ import { recordId } from '../../entries/names.ts';
 import type { RecordBody } from '../../entries/types.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
-import { changedHoldings, grantsToRetired, isCounterDropped, newEntries } from '../truth/index.ts';
+import {
+  changedHoldings,
+  grantsToRetired,
+  isCounterDropped,
+  isWrittenOff,
+  newEntries,
+} from '../truth/index.ts';
 
 /** Whose register says so. */
 type Owner = Pick<Machine, 'cluster' | 'member'>;
@@ -41,7 +47,7 @@ class OwnerCounts {
       if (!left.includes(entry)) this.changeGrant(node, entry, -1);
     }
     for (const entry of newEntries(before, after)) this.changeGrant(node, entry, 1);
-    if (isCensus || isRevived(before, after)) this.census(node, come);
+    this.takeOver(node, come, isCensus || isRevived(before, after));
     return this.verdict(node.cluster);
   }
 
@@ -99,13 +105,19 @@ class OwnerCounts {
     return (this.inbox.get(to)?.get(from) ?? 0) < counter;
   }
 
-  /** What a census gives to others is counted as theirs, and no more as that of the member that was given up. */
-  private census({ cluster, member: heir }: Machine, come: readonly Holding[]): void {
+  /** Drops the claims of force-forgotten members to space that another register gains: in a census, or in any write once they are off. */
+  private takeOver(
+    { cluster, member: heir }: Machine,
+    come: readonly Holding[],
+    isCensus: boolean,
+  ): void {
     const { givenUp, registers } = cluster;
+    if (givenUp.members.size === 0) return;
     const taken = new Set(givenUp.blocksOf(come).filter((block) => (this.counts[block] ?? 0) > 1));
     for (const member of taken.size > 0 ? givenUp.members : []) {
       // It was named once, and lives: that census came to nothing.
       if (member === heir) continue;
+      if (!isCensus && !isWrittenOff(cluster, member)) continue;
       for (const { holdings, outbox } of registers.of(member)) {
         const waiting = outbox.filter((entry) => this.isWaiting(member, entry));
         const theirs = this.shutOut.filter(({ to }) => to === member);

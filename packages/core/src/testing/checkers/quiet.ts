@@ -1,6 +1,6 @@
 /** L4: no storm. Traffic returns to the idle rate, and what a node stores in a minute is bounded, whatever happens to it. */
 import type { Checker, Machine, World } from '../contract/index.ts';
-import { hasNoQuorum } from '../truth/index.ts';
+import { hasNoQuorum, isSealed } from '../truth/index.ts';
 
 /** Writes of a node while nothing happens: blocks that were opened last, and are not used, may still go back to reserve. */
 const mostQuietWrites = 4;
@@ -82,7 +82,7 @@ function idleOf({ state, replica, cluster }: Machine, lastedMs: number): number 
 
 /** True for a member that runs and takes no grants: it is in quarantine, or its register is sealed. Givers keep trying. */
 function isDeaf(cluster: World, member: string): boolean {
-  const isEnded = cluster.registers.of(member).some(({ sealed }) => sealed === true);
+  const isEnded = isSealed(cluster, member);
   return cluster
     .nodesOf(member)
     .some(({ state }) => state !== undefined && (state.quarantined || isEnded));

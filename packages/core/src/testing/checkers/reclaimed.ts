@@ -1,6 +1,5 @@
 /** L3: a dead member's reserve comes back; after `forget`, all of it. */
 import type { OutboxEntry } from '../../estate/types.ts';
-import { isRetired } from '../../replica/checkpoints.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 import {
   followsUntold,
@@ -8,6 +7,8 @@ import {
   hasNoQuorum,
   hearsTooFew,
   isKeptByLeavers,
+  isLost,
+  isRetiredIn,
 } from '../truth/index.ts';
 
 /** Reclaim delays after which the reserve of the dead must be back. */
@@ -20,7 +21,7 @@ export function reclaimed(): Checker {
     says: "a dead member's reserve comes back; after forget, all of it",
     settled(cluster) {
       for (const node of cluster.nodes) {
-        if (!cluster.nodesOf(node.member).every(({ isGone }) => isGone)) continue;
+        if (!isLost(cluster, node.member)) continue;
         const problem = leftWith(cluster, node);
         if (problem === undefined || hasNoQuorum(cluster, node.member)) continue;
         if (!isKeptByLeavers(cluster, node.member)) return problem;
@@ -73,7 +74,7 @@ function leftWith(cluster: World, { member, name }: Machine): string | undefined
 /** True for an accepted grant of a retired donor. Its register is deleted, so nothing removes the entry. */
 function isLeftBehind(cluster: World, donor: string, { to, counter }: OutboxEntry): boolean {
   const isAccepted = cluster.registers.of(to).some((each) => (each.in[donor] ?? 0) >= counter);
-  return isAccepted && cluster.nodes.some(({ replica }) => replica && isRetired(replica, donor));
+  return isAccepted && isRetiredIn(cluster, donor);
 }
 
 /** True for a member that cannot take anything until an operator gives somebody up. */

@@ -1,7 +1,7 @@
 /** S2: no two accepted grants over one address at one version. */
 import type { RecordStatus } from '../../ownership/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { changedHoldings } from '../truth/index.ts';
+import { changedHoldings, isNamedInCensus } from '../truth/index.ts';
 
 interface Accepted {
   readonly version: number;
@@ -55,7 +55,7 @@ export function risingVersions(): Checker {
  * knew: it had crashed before it knew of this, and did nothing with it.
  */
 function isUnknown({ cluster, replica }: Machine, member: string, block: number): boolean {
-  if (cluster.givenUp.members.has(member)) return true;
+  if (isNamedInCensus(cluster, member)) return true;
   if (replica?.registers.givenBack(member) === undefined) return false;
   const holdings = cluster.registers.of(member).flatMap((estate) => estate.holdings);
   return !cluster.givenUp.blocksOf(holdings).includes(block);

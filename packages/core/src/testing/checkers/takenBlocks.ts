@@ -101,8 +101,17 @@ export class TakenBlocks {
     if (holding.use !== 'resting' && waived.length === 0) return;
     for (const block of cluster.givenUp.blocksOf([holding])) {
       for (const each of this.of(block)) each.isWaived ||= waived.includes(each.member);
-      for (const member of from) this.add(cluster, member, block, 'census', waived.length > 0);
+      const seal = this.sealOf(block, from);
+      for (const member of from)
+        this.add(cluster, member, block, 'census', waived.length > 0, seal);
     }
+  }
+
+  /** The `forget` whose hold-down a census of these members continues: the block has not been released since. */
+  private sealOf(block: number, from: readonly string[]): Taken | undefined {
+    return this.of(block)
+      .filter((each) => each.by === 'forget' && this.held.has(each))
+      .findLast(({ member, heirs }) => from.some((each) => each === member || heirs.has(each)));
   }
 
   private arrived({ cluster, member, name }: Machine, holding: Holding): string | undefined {
@@ -127,9 +136,11 @@ export class TakenBlocks {
     block: number,
     by: Taken['by'],
     isWaived: boolean,
+    seal?: Taken,
   ): void {
-    const gains = nodes.map(({ clockGainMs }) => clockGainMs?.() ?? 0);
-    const taken = { member, block, by, atMs: nowMs, gains, heirs: new Set<string>(), isWaived };
+    const gains = seal?.gains ?? nodes.map(({ clockGainMs }) => clockGainMs?.() ?? 0);
+    const atMs = seal?.atMs ?? nowMs;
+    const taken = { member, block, by, atMs, gains, heirs: new Set(seal?.heirs), isWaived };
     this.all.push(taken);
     this.held.add(taken);
   }

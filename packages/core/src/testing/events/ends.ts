@@ -3,7 +3,7 @@ import { knownDurable } from '../../cluster/guarding/index.ts';
 import { durableCount } from '../../estate/durable.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
-import { canLose } from '../truth/index.ts';
+import { canLose, isOff } from '../truth/index.ts';
 import { fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
@@ -79,11 +79,6 @@ export function tellGiveUp(heir: Machine, lost: readonly string[], now: boolean 
     state && replica ? lost.map((member) => knownDurable(state, { replica }, member)) : [];
   const releaseDurable = counts.reduce((sum, count) => sum + count, 0);
   heir.take({ type: 'giveUp', orders: [first, ...others], now, releaseDurable });
-}
-
-/** Every machine of it is off. A copy that ended is not the member that it was a copy of. */
-function isOff(cluster: World, member: string): boolean {
-  return cluster.nodesOf(member).every((each) => each.isDead);
 }
 
 /** An operator tells one node that a machine which is gone is gone. */

@@ -10,6 +10,7 @@ import { outOfService } from '../checkers/index.ts';
 import type { World } from '../contract/index.ts';
 import { tellForget, tellGiveUp } from '../events/index.ts';
 import { bury, type SimNode } from '../machine/index.ts';
+import { isOff } from '../truth/index.ts';
 
 /** Plans that the operator follows before giving up, beyond one for each machine. */
 const sparePlans = 8;
@@ -91,10 +92,6 @@ function canTake({ cluster }: SimNode, { action, members }: Remedy): boolean {
   if (action === 'forget') return members.some((member) => isOff(cluster, member));
   if (action === 'force-forget') return members.every((member) => isOff(cluster, member));
   return action !== 'reconnect' && action !== 'check-others';
-}
-
-function isOff(cluster: World, member: string): boolean {
-  return cluster.nodesOf(member).every(({ isDead }) => isDead);
 }
 
 type Action = (node: SimNode, members: readonly string[], wait: Wait) => void;

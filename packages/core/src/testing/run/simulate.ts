@@ -133,6 +133,11 @@ function reclaimDueMs({ nodes }: Cluster): number {
   return Math.max(0, ...nodes.map(({ state }) => state?.tuning.reclaimMs ?? 0));
 }
 
+/** How long an unused block stays open. Its withdrawal causes writes, and grants to nodes that still wait for space. */
+function withdrawalMs({ nodes }: Cluster): number {
+  return Math.max(0, ...nodes.map(({ state }) => state?.tuning.withdrawAfterMs ?? 0));
+}
+
 /** Healing, a time to settle, a wish on each node, and a time of quiet. */
 function finish(cluster: Cluster, most: number, { operator, fillsPools }: ClusterOptions): void {
   cluster.heal();
@@ -142,7 +147,7 @@ function finish(cluster: Cluster, most: number, { operator, fillsPools }: Cluste
     node.containers.lookAtAll();
     for (const pool of cluster.poolNames) node.take({ type: 'wanted', pool });
   }
-  if (!cluster.runUntil(cluster.nowMs + settleMs / 2, most)) return;
+  if (!cluster.runUntil(cluster.nowMs + withdrawalMs(cluster) + settleMs / 2, most)) return;
   cluster.quiet = { sent: cluster.links.sent, steps: cluster.steps, sinceMs: cluster.nowMs };
   if (!cluster.runUntil(cluster.nowMs + settleMs / 2, most)) return;
   cluster.settled();

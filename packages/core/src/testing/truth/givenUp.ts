@@ -7,9 +7,9 @@
 import { overlaps, prefixOf } from '../../address/index.ts';
 import { isShut } from '../../estate/index.ts';
 import type { Estate, OutboxEntry } from '../../estate/types.ts';
-import { isRetired } from '../../replica/checkpoints.ts';
 import type { GivenUp, Piece, World } from '../contract/index.ts';
 import { newEntries } from './changes.ts';
+import { isRetiredIn } from './standing.ts';
 
 /** One for each cluster. */
 export class SimGivenUp implements GivenUp {
@@ -71,10 +71,6 @@ function isBack({ holdings, outbox }: Estate, { record: { body } }: OutboxEntry)
   const given = prefixOf(body.prefix);
   const pieces = [...holdings, ...outbox.map(({ record }) => record.body)];
   return pieces.some(({ pool, prefix }) => pool === body.pool && overlaps(prefixOf(prefix), given));
-}
-
-function isRetiredIn({ nodes }: World, member: string): boolean {
-  return nodes.some(({ replica }) => replica !== undefined && isRetired(replica, member));
 }
 
 /** The outbox entries to a retired member, with their donors. They can be neither delivered nor taken back, so a census takes them as its. */

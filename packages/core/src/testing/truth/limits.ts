@@ -6,8 +6,10 @@ import { covers, prefixOf } from '../../address/index.ts';
 import { guardedFrom } from '../../cluster/register/index.ts';
 import type { RecordBody } from '../../entries/types.ts';
 import { isShut, overlapping } from '../../estate/index.ts';
+import type { OutboxEntry } from '../../estate/types.ts';
 import { guardianKey, quorumOf } from '../../register/quorum.ts';
 import type { Machine, World } from '../contract/index.ts';
+import { isFenced } from './standing.ts';
 
 /**
  * True for a member whose register has no quorum left. Too many of its guardians are gone, or abstain, or have lost it
@@ -65,8 +67,7 @@ export function hasNoGuardians(cluster: World, member: string): boolean {
   if (!isAlone || unforgotten < guardedFrom) return false;
   if (living < guardedFrom)
     return counted(cluster, 'a register with too few running members to guard it');
-  const isNamed = cluster.registers.all().some((estate) => isShut(estate, member));
-  return isNamed && counted(cluster, shutOut);
+  return isFenced(cluster, member) && counted(cluster, shutOut);
 }
 
 /** How many members nobody forgot, and how many of these are up. */
@@ -143,17 +144,16 @@ export function isKeptByLeavers(cluster: World, member: string): boolean {
   return isSo && counted(cluster, 'a register that only leaving members keep');
 }
 
-/**
- * True for a member that an operator gave up while it lived, from when its register is sealed, and for one that was given up by a
- * census and is switched on again all the same: before it meets anybody it cannot know. With offline blocks, the same holds
- * for one that was forgotten.
- */
-export function wasGivenUp(world: World, member: string): boolean {
-  const { wronglyForgotten, registers, returned, givenUp } = world;
-  if (returned.has(member) && givenUp.members.has(member)) return true;
-  const isBack = returned.has(member) && world.nodesOf(member).some(({ disk }) => disk.offline);
-  if (!isBack && !wronglyForgotten.has(member)) return false;
-  return registers.of(member).some(({ sealed }) => sealed === true);
+/** True if this grant, or an earlier one to the same recipient, has space that a Byzantine member granted twice. Grants are accepted in order. */
+export function isBehindDoubleGrant(
+  cluster: World,
+  outbox: readonly OutboxEntry[],
+  entry: OutboxEntry,
+): boolean {
+  return outbox.some(
+    ({ to, counter, record: { body } }) =>
+      to === entry.to && counter <= entry.counter && cluster.isTainted(body.pool, body.prefix),
+  );
 }
 
 const shutOut = 'a member that returned after others had fenced it for a census';

@@ -1,0 +1,128 @@
+// Each exemption of a checker, beside the nearest case that the checker must still report.
+import { describe, expect, it } from 'vitest';
+import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
+import type { Machine } from '../contract/index.ts';
+import { tellForget } from '../events/index.ts';
+import { bury, type SimNode } from '../machine/index.ts';
+import { grown } from '../run/lossFixtures.ts';
+import { OldAllocator } from '../truth/index.ts';
+import type { Cluster } from '../world/index.ts';
+import { convergence } from './convergence.ts';
+import { givenByOwner } from './givenByOwner.ts';
+import { handedOver } from './handedOver.ts';
+import { notFenced } from './notFenced.ts';
+import { ownedOnce } from './ownerCounts.ts';
+import { TakenBlocks } from './takenBlocks.ts';
+
+function stage(size: number): { cluster: Cluster; one: SimNode; other: SimNode } {
+  const cluster = grown(size);
+  const [one, other] = cluster.nodes as [SimNode, SimNode];
+  return { cluster, one, other };
+}
+
+function estateOf({ disk }: SimNode): Estate {
+  return disk.register.estate;
+}
+
+function openBlock(node: SimNode): Holding {
+  return estateOf(node).holdings.find(({ use }) => use === 'committed') as Holding;
+}
+
+/** Changes the true register of a node without guardians. */
+function store(node: SimNode, change: Partial<Estate>): void {
+  const { cluster, disk } = node;
+  cluster.registers.stored(node, { ...disk.register, estate: { ...estateOf(node), ...change } });
+}
+
+describe.each([
+  ['S3', ownedOnce],
+  ['S8', givenByOwner],
+] as const)('%s, when a write gains space of a member that a force-forget named,', (_, create) => {
+  it.each([
+    ['accepts it if the member is off and fenced', true, true],
+    ['reports it if the member runs', false, true],
+    ['reports it if the command was refused', true, false],
+  ])('%s', (_title, isOff, isFenced) => {
+    const { cluster, one, other } = stage(2);
+    const checker = create();
+    for (const node of cluster.nodes) checker.register?.(node, undefined, estateOf(node));
+    cluster.givenUp.members.add(other.member);
+    if (isOff) bury(other, 'die');
+    if (isFenced) store(one, { shut: [other.member] });
+    const before = estateOf(one);
+    const after = {
+      ...before,
+      in: { ...before.in },
+      holdings: [...before.holdings, openBlock(other)],
+    };
+    expect(checker.register?.(one, before, after) === undefined).toBe(isOff && isFenced);
+  });
+});
+
+it.each([
+  { isSealed: true, share: 1, isEarly: false },
+  { isSealed: true, share: 0.9, isEarly: true },
+  { isSealed: false, share: 1, isEarly: true },
+])(
+  'S1 counts a hold-down that a census delivers from the seal: %o',
+  ({ isSealed, share, isEarly }) => {
+    const { cluster, one, other } = stage(2);
+    const holdDownMs = one.state?.tuning.forgetRestMs ?? 0;
+    const sinceMs = cluster.nowMs;
+    const block = openBlock(other);
+    const taken = new TakenBlocks();
+    taken.stepped(one, { type: 'start' } as never);
+    if (isSealed)
+      taken.changed(other, estateOf(other), { ...estateOf(other), sealed: true, holdings: [] });
+    cluster.runUntil(sinceMs + holdDownMs / 2);
+    cluster.givenUp.members.add(other.member);
+    const fenced = { ...estateOf(one), holdings: [], shut: [other.member] };
+    const withBlock = (use: Holding['use']): Estate => ({
+      ...fenced,
+      in: { [other.member]: 99 },
+      holdings: [{ ...block, use }],
+    });
+    taken.changed(one, fenced, withBlock('resting'));
+    cluster.runUntil(sinceMs + share * holdDownMs);
+    expect(taken.changed(one, withBlock('resting'), withBlock('reserve')) !== undefined).toBe(
+      isEarly,
+    );
+  },
+);
+
+it('S19 reports a block that stays closed only while its node has a quorum', () => {
+  const { cluster, one } = stage(3);
+  for (const block of one.state?.blocks.values() ?? []) Object.assign(block, { phase: 'lent' });
+  expect(handedOver().settled?.(cluster)).toContain('still lent on n0');
+  for (const node of cluster.nodes.slice(1)) bury(node, 'die');
+  expect(handedOver().settled?.(cluster)).toBe(undefined);
+});
+
+it('S10 skips a cut-off node only once it is forgotten, and no other node', () => {
+  const { cluster, one, other } = stage(5);
+  new OldAllocator(cluster, true).isGuarded = true;
+  const judge = (node: Machine): string | undefined => notFenced().claimed?.(node, 2);
+  cluster.links.divide(new Set([other]));
+  for (const peer of cluster.links.peersOf(other)) cluster.links.disconnect(other, peer);
+  cluster.wronglyForgotten.add(other.member);
+  cluster.runUntil(cluster.nowMs + 60_000);
+  expect(judge(other)).toContain('the old allocator');
+  tellForget(one, other.member, false);
+  cluster.runUntil(cluster.nowMs + 60_000);
+  expect(judge(other)).toBe(undefined);
+  expect(judge(one)).toContain('the old allocator');
+});
+
+it.each([
+  ['skips a grant behind', 0, undefined],
+  ['reports a grant ahead of', 1, expect.stringContaining('acknowledge grant 1')],
+])('L1 %s one of space that was granted twice', (_, tainted, verdict) => {
+  const { cluster, one, other } = stage(2);
+  const outbox = [0, 1].map((block) => {
+    const body = { pool: cluster.space.poolOf(block), prefix: cluster.space.prefixOf(block) };
+    return { to: other.member, counter: block + 1, record: { body } } as OutboxEntry;
+  });
+  store(one, { outbox });
+  cluster.tainted.add(tainted);
+  expect(convergence().settled?.(cluster)).toEqual(verdict);
+});
