@@ -47,7 +47,10 @@ function owed(all: Testing, fate: Fate): string | undefined {
     return cluster.violation?.message ?? `${notStaged}: the recipient is not retired`;
 
   const advice = adviceOf(donor);
-  const expected = fate === 'inherited' ? [] : [`force-forget ${recipient.member}`];
+  const expected =
+    fate === 'inherited'
+      ? []
+      : [`power-off ${recipient.member}`, `force-forget ${recipient.member}`];
   if (advice.join() !== expected.join()) return `the donor advises [${advice}]`;
   if (advice.length > 0) {
     const orders = [cluster.replicas.giveUp(recipient.member, donor.member)] as const;
@@ -65,8 +68,24 @@ function owed(all: Testing, fate: Fate): string | undefined {
   return twoHolders(cluster, grant);
 }
 
+/** The retired recipient's machine is still on, so the operator may not force-forget it as it is. */
+function owedAndLeftOn(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 7);
+  const [donor, recipient] = cast(cluster);
+  grantUnanswered(cluster, donor, recipient, 'unaccepted');
+  recipient.crash('stop', false);
+  wait(cluster, 5_000);
+  forget(cluster, recipient, true);
+  wait(cluster, minute);
+  if (!age(at(cluster, 0), 6) || estateOf(donor).outbox.length === 0)
+    return cluster.violation?.message ?? `${notStaged}: no grant waits for a retired member`;
+  all.followAdvice(cluster);
+  return cluster.violation?.message;
+}
+
 /** By name. */
 export const owedToRetired = {
+  owedAndLeftOn,
   owedAndUnaccepted: (all: Testing): string | undefined => owed(all, 'unaccepted'),
   owedAndInherited: (all: Testing): string | undefined => owed(all, 'inherited'),
 };

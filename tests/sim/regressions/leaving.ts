@@ -127,4 +127,16 @@ export const leaving: readonly Regression[] = [
     ],
     test: ['cluster/leaving/leave.test.ts', 'a leave ends if only the set proves its seal'],
   },
+  {
+    name: 'retiredLeftRunning',
+    says: 'the advice force-forgets a retired member without first powering it off',
+    patches: [
+      {
+        file: 'cluster/reducer/remedies.ts',
+        search: ' || isRetired(env.replica, each)',
+        replace: '',
+      },
+    ],
+    situation: 'owedAndLeftOn',
+  },
 ];

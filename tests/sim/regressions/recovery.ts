@@ -331,4 +331,16 @@ export const recovery: readonly Regression[] = [
     ],
     test: ['../../../tests/sim/runDirs.test.ts', 'does not reopen'],
   },
+  {
+    name: 'deadRecipientPolled',
+    says: 'each donor reads the register of a dead recipient once per reclaim delay, forever',
+    patches: [
+      {
+        file: 'cluster/recovery/watchKept.ts',
+        search: 'turn.state.accepted.has(member) && !isDue',
+        replace: 'false',
+      },
+    ],
+    test: ['cluster/recovery/watchKept.test.ts', 'reads the register of a dead recipient'],
+  },
 ];

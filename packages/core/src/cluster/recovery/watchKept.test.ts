@@ -50,6 +50,29 @@ describe('guardians that do not hear an owner any more', () => {
   });
 });
 
+it('a donor reads the register of a dead recipient at growing intervals', () => {
+  const cluster = new TestCluster(five, { ...tuning, reclaimMs: 2 * minute });
+  const donor = cluster.of('a');
+  const inCounter = cluster.of('b').estate.in.a ?? 0;
+  const message: Message = {
+    type: 'request',
+    pool: pool.name,
+    length: 26,
+    needed: true,
+    inCounter,
+  };
+  cluster.down('b');
+  cluster.does('a', { type: 'message', from: 'b', message });
+  cluster.pass(5 * minute);
+  const reads: number[] = [];
+  for (let delays = 3; delays <= 24; delays += 1) {
+    if (cluster.pass(2 * minute).some((text) => /prepare|read|errand/.test(text)))
+      reads.push(delays);
+  }
+  expect(donor.estate.outbox).toHaveLength(1);
+  expect(reads).toEqual([4, 8, 16, 24]);
+});
+
 describe('an operator who forgets a member is refused, and told why,', () => {
   const refusal = (node: TestNode, member: string): string | undefined => {
     const effects = node.take({ type: 'forget', member, now: false });

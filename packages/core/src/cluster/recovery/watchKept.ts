@@ -158,13 +158,19 @@ function withOwnVotes(turn: Turn, record: SignedRecord): SignedRecord {
   return record;
 }
 
+/** The longest time between two reads of a silent recipient's register, in reclaim delays. A power of two. */
+const maxReadDelays = 8;
+
 /**
- * The register of a silent member says how far it had accepted. Something waits for that, so it is read, once in each
- * reclaim delay.
+ * Reads from the register of a silent member which grants it has accepted, once per reclaim delay. After a read has succeeded, the
+ * pauses double: the answer changes only if the member runs where this node cannot reach it.
  */
 function askSilent(turn: Turn, member: MemberId): void {
   if (turn.env.replica.registers.isGone(member)) return;
   const missed = missedMs(turn, member);
+  const delays = Math.floor(missed / turn.state.tuning.reclaimMs);
+  const isDue = Number.isInteger(Math.log2(delays)) || delays % maxReadDelays === 0;
+  if (turn.state.accepted.has(member) && !isDue) return;
   if (mayBeDead(turn, missed) && isOnceMore(turn, missed)) startRecovery(turn, member, 'lookUp');
 }
 

@@ -10,6 +10,7 @@
 import type { MemberId } from '../../crypto/types.ts';
 import type { RecoveryAction, Remedy } from '../../diagnostics/index.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import { canBeForgotten, isCensusRunning, isStranded } from '../census/index.ts';
 import type { Env } from '../contract/index.ts';
 import {
@@ -90,7 +91,10 @@ function clusterRemedies(node: Node): readonly Remedy[] {
   // A census needs an order, which must name another member.
   if (named.size === 0 || named.has(state.member)) return [{ action: 'replace', members: [] }];
   // An operator must confirm that all named members are off. A member that has left keeps running while it is a guardian.
-  const running = [...named].filter((each) => fenced.includes(each) || isReachable(state, each));
+  // A retired member may run too, and this node would not see it.
+  const running = [...named].filter(
+    (each) => fenced.includes(each) || isReachable(state, each) || isRetired(env.replica, each),
+  );
   return [
     ...check,
     ...step('reconnect', absent),
