@@ -82,6 +82,9 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))(
       elm.start(agent);
       await elm.type(ready);
 
+      // A leaving node waits for the cooldown of its last addresses.
+      for (const pool of ['default', 'default6', 'lan'])
+        await alder.type(`hedgerow pool set ${pool} cooldown=1s`);
       const left = await birch.type(pageLine(operations, 'hedgerow leave'));
       expect(lastLine(left.stdout)).toSatisfy(isShown);
     });
