@@ -243,3 +243,18 @@ it('bounds the probes that are under way, and does the rest later', async () => 
   expect(lan.resolved.filter((text) => /^10\.1\.[0-2]\./.test(text))).toHaveLength(maxProbes);
   expect(await after(15_000)).toEqual(['10.1.2.9']);
 });
+
+it('remembers a machine for a day while this host is off its network', async () => {
+  const seen = { pool: 'lan', mac: printer, seenAtMs: 1e12 };
+  const remembered = [{ ...targetOf(addressOf('192.0.2.3'), 'eth0'), ...seen }];
+  const { after } = host({ prefix: '203.0.113.0/24', remembered });
+  expect(await after(rememberMs - 3_600_000, 600_000)).toEqual(['192.0.2.3']);
+  expect(await after(2 * 3_600_000, 600_000)).toEqual([]);
+});
+
+it('withholds the address of a cached entry that it may not reconfirm', async () => {
+  const { lan, after } = host();
+  lan.mayReconfirm = false;
+  lan.table.set('192.0.2.3', { mac: printer, state: 'cached' });
+  expect(await after(1_000)).toEqual(['192.0.2.3']);
+});

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { addressesSeen } from './addressesHere.ts';
+import { addressesOfHost, addressesSeen } from './addressesHere.ts';
+import { namespaceOf } from './namespaces.ts';
 import { ofList, ofTrie } from './netFiles.ts';
 
 it('reads local addresses as the kernel lists them', () => {
@@ -21,8 +22,10 @@ it('reads local addresses as the kernel lists them', () => {
 });
 
 it('leaves out the namespace that this process is in', async () => {
-  const own = (await addressesSeen()).addresses.filter(
-    ({ process: id }) => id === String(process.pid),
+  expect(addressesOfHost()).toContain('127.0.0.1');
+  // A namespace is read through its first process, which is rarely this one.
+  const { addresses } = await addressesSeen();
+  expect(addresses.filter(({ process }) => namespaceOf(process) === namespaceOf('self'))).toEqual(
+    [],
   );
-  expect(own).toEqual([]);
 });

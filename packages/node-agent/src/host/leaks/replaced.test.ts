@@ -98,3 +98,46 @@ test('addresses that a program asks for by name alone may share a namespace', as
   expect(await looks(3)).toEqual(['', '', '']);
   expect(machine.held()).toHaveLength(2);
 });
+
+test('an address that another container still has is kept, although its own namespace has ended', async () => {
+  await looks(1);
+  machine.set.add('10.1.0.16');
+  replace();
+  expect((await looks(2))[1]).toMatch(/^kept: .*has its address/);
+});
+
+test('an address is kept while some container cannot be inspected', async () => {
+  machine.blindAddresses = 'Cannot inspect all containers.';
+  replace();
+  expect((await looks(2))[1]).toMatch(/^kept: .*Cannot inspect/);
+});
+
+test('a container whose namespace was never seen keeps its address after its successor ends and the agent restarts', async () => {
+  machine.used.add(inode);
+  machine.set.add('10.1.0.16');
+  replace();
+  await looks(1);
+  machine.del('new');
+  machine.names.delete(path);
+  collector = machine.collector();
+  expect((await looks(2))[1]).toMatch(/^kept: .*has its address/);
+});
+
+test('the same name in a directory that covers the first one releases nothing', async () => {
+  await looks(1);
+  machine.directories.set('/run/netns', '0:2');
+  machine.open(path);
+  expect((await looks(2))[1]).toMatch(/^kept: .*no longer the directory/);
+});
+
+test.each([
+  ['the same container', { containerId: 'old', ifname: 'eth0' }],
+  ['another interface', { containerId: 'other', ifname: 'net1' }],
+])('a renamed namespace keeps its address after an ADD there for %s', async (_, attachment) => {
+  await looks(1);
+  machine.names.delete(path);
+  machine.names.set('/run/netns/renamed', inode);
+  machine.addFor({ network: 'second', ...attachment }, '/run/netns/renamed');
+  expect((await looks(2))[1]).toMatch(/^kept: .*still in use/);
+  expect(machine.held()).toHaveLength(2);
+});

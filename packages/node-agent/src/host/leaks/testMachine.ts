@@ -1,5 +1,5 @@
 /** A machine for tests: network namespaces and a run directory in memory, with faults that can be switched on. */
-import { must, ok } from '@hedgerow/core';
+import { must, ok, refuse } from '@hedgerow/core';
 import { formatAddress, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import {
@@ -43,6 +43,8 @@ export class TestMachine {
   /** Why a directory, or /proc, cannot be read. */
   blind: string | undefined;
   blindProc: string | undefined;
+  /** Why the addresses of some container cannot be read. */
+  blindAddresses: string | undefined;
   /** True: an ADD sees which namespace it is for, as the plugin does. */
   isSeenByAdd = false;
   /** Called before the last look at a name. */
@@ -79,7 +81,10 @@ export class TestMachine {
   /** A collector as after a start of the agent. */
   collector(files: Files = this.files): LeakCollector {
     const { place, namespaces } = this;
-    const addresses = async () => ok(new Map([...this.set].map((text) => [text, ''])));
+    const addresses = async () =>
+      this.blindAddresses === undefined
+        ? ok(new Map([...this.set].map((text) => [text, ''])))
+        : refuse('blind', this.blindAddresses);
     const claims = createClaimList(files, place);
     return createCollector({
       files,
