@@ -1,6 +1,6 @@
 /**
- * Pools that records add. An authority wants a pool; the record of whoever may add it names that wish, and has it beside it:
- * so whoever knows the record knows the pool.
+ * Records that add or grow a pool. The keystone's owner signs such a record, which names an authority's request and
+ * carries it as its certificate. So any node that has the record also knows the pool.
  */
 import { covers, formatPrefix, type Prefix, prefixOf, subtract } from '../address/index.ts';
 import { checkPool } from '../pool/pool.ts';
@@ -9,10 +9,10 @@ import { membershipEntryId } from './clusterEntry.ts';
 import { decodeEntry } from './entryCodec.ts';
 import type { AdditionBody, RecordBody, SignedAddition, SignedRecord } from './types.ts';
 
-/** What certificates say: each record is asked about again and again, and never changed. */
+/** Cache of decoded requests by certificate. Records are immutable, and examined repeatedly. */
 const known = new WeakMap<Uint8Array, SignedAddition | undefined>();
 
-/** The wish that a record carries out; undefined for one that adds no pool, or no sound one. */
+/** The pool request that a record carries out. Undefined if it has none, or an invalid one. */
 export function additionIn({ body, certificate }: SignedRecord): SignedAddition | undefined {
   if (body.kind !== 'pool' || certificate === undefined) return undefined;
   if (!known.has(certificate)) known.set(certificate, read(certificate));
@@ -38,8 +38,8 @@ export function addedPrefixes({ pool, grows }: AdditionBody): readonly Prefix[] 
 }
 
 /**
- * The roots of lineage of a pool that a record adds, or of the addresses by which it grows one: all are its writer's. They are in
- * force with the record, and are not separate entries: no member can publish a root that names what it adds.
+ * The root records of the addresses that a record adds, as a new pool or as growth. All belong to the record's owner.
+ * They take effect with the record and are not entries themselves: validation rejects a published root with `adds`.
  */
 export function addedRoots(record: SignedRecord): readonly RecordBody[] {
   const request = additionIn(record)?.body;

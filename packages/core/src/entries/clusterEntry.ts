@@ -1,4 +1,7 @@
-/** Names and signatures of what is said of the cluster itself. See `ownership/record.ts` for why each kind has tags of its own. */
+/**
+ * Ids and signatures of the entries about members, pools and disputes. `names.ts` explains why each kind has its own
+ * tags.
+ */
 import { encode } from 'cborg';
 import { concat, sha256Hex, utf8 } from '../crypto/bytes.ts';
 import type { Signer, Verify } from '../crypto/types.ts';
@@ -45,7 +48,7 @@ function signingBytes(entry: Unsigned): Uint8Array {
   return concat(signingTag, canonicalBytes(entry));
 }
 
-/** SHA-256 over body and writer: two authorities that say the same are two entries. */
+/** An entry's id: SHA-256 over body and writer. The same body from two writers makes two entries. */
 export function membershipEntryId(entry: ClusterEntry): RecordId {
   return sha256Hex(encode([entryTag, canonicalBytes(entry), entry.writer]));
 }
@@ -72,17 +75,17 @@ export function signAuthorities(signer: Signer, body: AuthoritiesBody): SignedAu
   return signed(signer, { type: 'authorities', body });
 }
 
-/** This authority's word on what a pool is like. */
+/** Signs a change of a pool's properties, as an authority. */
 export function signProperties(signer: Signer, body: PropertiesBody): SignedProperties {
   return signed(signer, { type: 'properties', body });
 }
 
-/** This authority's wish for one more pool, or for a wider one. */
+/** Signs a request to add or grow a pool, as an authority. */
 export function signAddition(signer: Signer, body: AdditionBody): SignedAddition {
   return signed(signer, { type: 'addition', body });
 }
 
-/** This authority's ruling; or the same, signed by a member that gave way. */
+/** Signs a dispute resolution, as an authority or as a member that has yielded. */
 export function signRuling(signer: Signer, body: RulingBody): SignedRuling {
   return signed(signer, { type: 'ruling', body });
 }

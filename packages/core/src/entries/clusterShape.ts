@@ -1,4 +1,4 @@
-/** The shape and the bounds of what is said of the cluster itself: who is a member, and what pools are like. */
+/** Validates the shape and limits of the entries about members, authorities, pools and disputes. */
 import { isCanonicalAddress, isCanonicalPrefix } from '../pool/table.ts';
 import { propertiesProblem, wholePoolProblem } from './propertiesShape.ts';
 import {
@@ -13,12 +13,12 @@ import {
   type Problem,
 } from './shapeFields.ts';
 
-/** Most authorities of a cluster, as a genesis has it. */
+/** Maximum number of authorities, in the genesis and in later votes. */
 export const maxAuthorities: number = 16;
-/** Most records that one ruling upholds, and most members that it asks to give way: an entry has room for both. */
+/** Maximum upheld records and, below, yielding members in one dispute resolution. Both fit into one entry together. */
 export const maxUpheld = 256;
 export const maxYielding = 128;
-/** Most addresses that a sponsor notes of a member. */
+/** Maximum number of host addresses in an admission. */
 const maxSeen = 16;
 const saltShape = /^[0-9a-f]{32}$/;
 const roles: readonly unknown[] = ['member', 'sponsor', 'operator'];

@@ -9,7 +9,7 @@ import type { SignedEntry } from './types.ts';
 /** Most bytes of one entry: room for a full certificate, and for any announcement. */
 export const maxEntryBytes: number = 32 * 1024;
 
-/** How bytes of others are decoded: one way to write each value, and none that we do not use. */
+/** Options for decoding untrusted CBOR. They reject non-minimal encodings, duplicate keys and unused value types. */
 export const strictCbor: DecodeOptions = {
   strict: true,
   rejectDuplicateMapKeys: true,
@@ -25,7 +25,7 @@ export function encodeEntry(entry: SignedEntry): Uint8Array {
   return encode(entry, { ignoreUndefinedProperties: true });
 }
 
-/** The entry in these bytes. Whether its signature is true is `verifyEntry`'s question. */
+/** Decodes an entry and validates its shape. The signature is checked separately, by `verifyEntry`. */
 export function decodeEntry(bytes: unknown): Result<SignedEntry, Refusal<'malformed-entry'>> {
   if (!(bytes instanceof Uint8Array)) return refuse('malformed-entry', 'an entry is not bytes');
   if (bytes.length > maxEntryBytes) {
@@ -48,7 +48,10 @@ export function decodeEntry(bytes: unknown): Result<SignedEntry, Refusal<'malfor
 /** Fields that many entries have in common. */
 const names = new Set(['writer', 'network', 'member', 'owner', 'store', 'pool', 'kind', 'role']);
 
-/** Much of an entry is kept for good, and changes in nothing but the memory that it takes: a list that grew has room for 16 more. */
+/**
+ * Reduces the memory of long-lived decoded fields, without changing their values. It interns common strings, and copies
+ * arrays, because V8 leaves 16 spare slots in one that has grown.
+ */
 function shrink(decoded: object): void {
   const fields = decoded as Record<string, unknown>;
   for (const [name, value] of Object.entries(fields)) {

@@ -1,5 +1,5 @@
-// The shape and the bounds of entries. Whoever feeds the replicated set checks here first: what passes
-// can be hashed, compared and kept without another look. A record that passes may still be void.
+// Validates the shape and limits of entries before they enter the replicated set. An entry that passes is safe to hash,
+// compare and store. A record that passes may still be void in the ownership view.
 import { signatureLength } from '../crypto/bytes.ts';
 import { isCanonicalAddress, isCanonicalPrefix } from '../pool/table.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';

@@ -1,6 +1,6 @@
 /**
- * Which addresses of pools a member's host has: nobody gives those to containers. A member can keep back no more than a
- * few by it, whatever it says.
+ * The pool addresses that a member announces as used by its host. No node allocates them. The limits keep a Byzantine
+ * member from blocking more than a few addresses this way.
  */
 import {
   type Address,
@@ -19,13 +19,10 @@ import { isListOf } from './shapeFields.ts';
 /** Most prefixes of one announcement. */
 export const maxHostPrefixes = 64;
 
-/** Most addresses in all of them together. */
+/** Maximum number of addresses in all prefixes of one announcement. */
 export const maxHostAddresses = 256;
 
-/**
- * The addresses as an announcement has them: joined into prefixes, in order. Where they are more than one may tell, the
- * largest prefixes are told.
- */
+/** Merges host addresses into sorted prefixes for an announcement. Beyond the limits, larger prefixes are preferred. */
 export function hostPrefixes(addresses: readonly Address[]): readonly Cidr[] {
   const single = addresses.map(({ family, value }) => ({ family, value, length: bitsOf(family) }));
   const bySize = mergePrefixes(single).toSorted((a, b) => sizeNumber(b) - sizeNumber(a));
@@ -35,7 +32,7 @@ export function hostPrefixes(addresses: readonly Address[]): readonly Cidr[] {
     .map(formatPrefix);
 }
 
-/** True for what `hostPrefixes` makes of one address or more: there is one way to say it. */
+/** True for a non-empty list in the canonical form that `hostPrefixes` produces. */
 export function isHostPrefixes(value: unknown): boolean {
   if (!isListOf(value, maxHostPrefixes, isCanonicalPrefix) || value.length === 0) return false;
   const prefixes = value.map(prefixOf);

@@ -1,6 +1,5 @@
-// Names and signatures of what the replicated set contains. Equal bodies have equal bytes and so equal
-// ids on every machine. What is hashed or signed starts with a tag of its kind, so no signature or hash
-// of one kind can pass for another.
+// Ids and signatures of the replicated set's entries. Equal bodies have equal bytes, and so equal ids, on every node.
+// All hashed or signed bytes start with a tag for their kind, so a hash or signature cannot be reused as another kind.
 import { encode } from 'cborg';
 import { concat, sha256Hex, utf8 } from '../crypto/bytes.ts';
 import type { Signer, Verify } from '../crypto/types.ts';
@@ -46,10 +45,10 @@ export function canonicalRegisterBytes({ network, owner, certificate }: Register
   return encode([proofTag, network, owner, certificate]);
 }
 
-/** Bodies are never changed, and each is asked for its id many times. */
+/** Cache of `recordId`. Bodies are immutable, and their ids are needed often. */
 const recordIds = new WeakMap<RecordBody, RecordId>();
 
-/** SHA-256 of the canonical body: what `predecessors` and the view call a record by. */
+/** A record's id, as used in `predecessors` and in the view: the SHA-256 of its canonical body. */
 export function recordId(body: RecordBody): RecordId {
   let id = recordIds.get(body);
   if (id === undefined) {
@@ -65,18 +64,18 @@ export function memberEntryId(body: MemberBody): RecordId {
 }
 
 /**
- * SHA-256 of the canonical proof. It names no writer: a certificate proves itself, so one that several
- * members publish is one entry, and whose signature stays beside it does not matter.
+ * SHA-256 of the canonical proof. The writer is left out, because a certificate is valid regardless of who publishes
+ * it. Copies from several members are therefore one entry, and any of their signatures will do.
  */
 export function registerEntryId(body: RegisterBody): RecordId {
   return sha256Hex(canonicalRegisterBytes(body));
 }
 
 /**
- * The name of an entry in the replicated set. **Not the record id**: it also covers the writer and the
- * certificate. If it were the record id, whoever published somebody else's body under their own
- * signature first would keep the true entry out of some replicas for ever, with equal hashes.
- * The signature is left out: two valid signatures of one writer over one body say the same.
+ * An entry's id in the replicated set. For a record it is **not the record id**: it also covers the writer and the
+ * certificate. Otherwise an attacker could publish another member's record first, under its own signature. That would
+ * keep the real entry out of some replicas permanently, while their hashes matched. The signature is left out, because
+ * two valid signatures of one writer over one body are equivalent.
  */
 export function entryId(entry: SignedEntry): RecordId {
   if (entry.type === 'member') return memberEntryId(entry.body);
@@ -113,15 +112,15 @@ export function signMember(signer: Signer, body: MemberBody): SignedMember {
   return { type: 'member', body, writer: signer.member, signature };
 }
 
-/** The proof, published by this signer: anybody may. */
+/** Signs a register proof for publishing. Any member may do so. */
 export function signRegister(signer: Signer, body: RegisterBody): SignedRegister {
   const signature = signer.sign(registerSigningBytes(body));
   return { type: 'register', body, writer: signer.member, signature };
 }
 
 /**
- * True when the writer signed this body, and an authority, or somebody who says so, the wish for a pool that it adds. Says
- * nothing about whether the writer owned the prefix.
+ * Verifies the record's signature and, if it adds a pool, that of the attached request. Does not check that the writer
+ * owned the prefix, or that the request's signer is an authority.
  */
 export function verifyRecord(record: SignedRecord, verify: Verify): boolean {
   if (!verify(record.writer, recordSigningBytes(record.body), record.signature)) return false;
@@ -136,7 +135,7 @@ export function verifyMember(entry: SignedMember, verify: Verify): boolean {
   return verify(entry.writer, memberSigningBytes(entry.body), entry.signature);
 }
 
-/** True when the writer published this proof. Whether it proves anything is the register book's question. */
+/** Verifies the writer's signature on a register proof. `RegisterBook` verifies the certificate inside. */
 export function verifyRegister(entry: SignedRegister, verify: Verify): boolean {
   return verify(entry.writer, registerSigningBytes(entry.body), entry.signature);
 }

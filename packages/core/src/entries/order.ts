@@ -1,10 +1,9 @@
 /**
- * Signed words of operators about other members: that one is off for good, or that it is to leave. No member ends another one
- * without such an order. Otherwise a single guardian could end a member that is only rebooting, and a stolen node could end
- * any member that it likes.
+ * Signed orders to forget a member, or to make it leave. No member can remove another without one. Otherwise a single
+ * guardian could remove a member that is only rebooting, and a compromised node could remove any member.
  *
- * An `Order` is all that guardians need to forget a member. Where too few of them are left a `GiveUpOrder` takes their place:
- * it names the heir too, so that nobody else can use it.
+ * Guardians need only an `Order` to forget a member. If they have no quorum, a force-forget needs a `GiveUpOrder`. It
+ * also names the heir, so that no other member can use it.
  */
 import { encode } from 'cborg';
 import { concat, utf8 } from '../crypto/bytes.ts';
@@ -14,30 +13,32 @@ const orderTag = utf8('hedgerow/forget-order/1\n');
 const leaveTag = utf8('hedgerow/leave-order/1\n');
 const giveUpTag = utf8('hedgerow/give-up-order/1\n');
 
-/** Who ordered it, and the signature. */
+/** The signer and signature of an order to forget a member, or to make it leave. */
 export interface Order {
   readonly by: MemberId;
   readonly signature: Uint8Array;
 }
 
-/** The word of an authority that `member` is given up: `heir` asks all that live what they have, and gets the rest. */
+/**
+ * An authority's order to force-forget `member`. `heir` runs the census, and inherits the space that no one else holds.
+ */
 export interface GiveUpOrder extends Order {
   readonly member: MemberId;
   readonly heir: MemberId;
 }
 
-/** Who may order it now, and how signatures are checked. */
+/** What verifying an order needs: who may currently give orders, and the signature check. */
 export interface OrderTrust {
   readonly admissions: { mayOrder(member: MemberId): boolean };
   readonly verify: Verify;
 }
 
-/** Signs the order to forget `owner`. Guardians take it of those who may order: see `Admissions.mayOrder`. */
+/** Signs the order to forget `owner`. Guardians accept it only from an authority or an operator. */
 export function signOrder(network: NetworkId, signer: Signer, owner: MemberId): Order {
   return { by: signer.member, signature: signer.sign(orderBytes(orderTag, network, owner)) };
 }
 
-/** Did somebody who may order it now sign that this owner is forgotten? */
+/** True if a current authority or operator signed this order to forget `owner`. */
 export function isOrdered(
   network: NetworkId,
   { admissions, verify }: OrderTrust,
@@ -48,14 +49,12 @@ export function isOrdered(
   return verify(order.by, orderBytes(orderTag, network, owner), order.signature);
 }
 
-/**
- * Signs the order that `member` hands over what it owns, and stops. It counts for ever, as a member that has left never comes back.
- */
+/** Signs the order for `member` to leave. It needs no expiry, because a member that has left never returns. */
 export function signLeaveOrder(network: NetworkId, signer: Signer, member: MemberId): Order {
   return { by: signer.member, signature: signer.sign(orderBytes(leaveTag, network, member)) };
 }
 
-/** Did somebody who may order it now sign that this member leaves? */
+/** True if a current authority or operator signed this order for `member` to leave. */
 export function isLeaveOrdered(
   network: NetworkId,
   { admissions, verify }: OrderTrust,
@@ -69,7 +68,7 @@ function orderBytes(tag: Uint8Array, network: NetworkId, member: MemberId): Uint
   return concat(tag, encode([network, member]));
 }
 
-/** Signs, as an authority, that `heir` gives `member` up. */
+/** Signs, as an authority, the order to force-forget `member` in favour of `heir`. */
 export function signGiveUp(
   network: NetworkId,
   signer: Signer,
@@ -80,8 +79,8 @@ export function signGiveUp(
 }
 
 /**
- * Did one of these authorities sign it? Addresses change hands because of it and may not change back: so those count that ever
- * were authorities, `Authorities.ever`.
+ * True if one of these authorities signed the force-forget order. Pass `Authorities.ever`: the order transfers
+ * addresses irreversibly, so it must stay valid after its authority is removed.
  */
 export function isGiveUpOrdered(
   network: NetworkId,
@@ -92,7 +91,7 @@ export function isGiveUpOrdered(
   return verify(order.by, giveUpBytes(network, order), order.signature);
 }
 
-/** Whose orders to give somebody up count, and how signatures are checked. */
+/** What verifying a force-forget order needs: the keys that may sign it, and the signature check. */
 export interface GiveUpTrust {
   readonly authorities: ReadonlySet<MemberId>;
   readonly verify: Verify;

@@ -1,10 +1,10 @@
-/** The shape and the bounds of what an authority says of a pool. Whether it fits that pool is the question of `Pools`. */
+/** Validates the shape and limits of pools and properties in entries. `Pools` checks whether a value suits its pool. */
 
 import { isWhole } from '../pool/bounds.ts';
 import { isCanonicalPrefix, poolProperties } from '../pool/table.ts';
 import { isFields, matches, type Problem } from './shapeFields.ts';
 
-/** As `checkPools` has it. */
+/** A valid pool name. It must match the rule in `checkPools`. */
 export const poolShape: RegExp = /^[a-z0-9-]{1,63}$/;
 
 /** What is wrong with the pool and the properties that a body names. */
@@ -23,7 +23,7 @@ export function propertiesProblem(pool: unknown, properties: unknown): Problem {
   return undefined;
 }
 
-/** What is wrong with a pool that is described whole. Whether it is sound is the question of `checkPool`. */
+/** What is wrong with the shape of a complete pool definition. `checkPool` checks whether its values are consistent. */
 export function wholePoolProblem(pool: unknown): Problem {
   if (!isFields(pool)) return 'the pool is not a map';
   const { name, prefix, blockLength, subnet, ownsExcluded, ...properties } = pool;

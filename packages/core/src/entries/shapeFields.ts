@@ -1,9 +1,9 @@
 import { isWhole } from '../pool/bounds.ts';
 
-/** Highest version and highest sequence of an announcement, 2^48: no counter of honest members gets there. */
+/** The highest record version or entry sequence. Honest members never reach it. */
 export const maxVersion: number = 2 ** 48;
 
-/** Named values of anything. */
+/** An object whose fields are not validated yet. */
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** What is wrong with a value, or undefined. */

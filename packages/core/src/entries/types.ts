@@ -1,4 +1,4 @@
-/** What the replicated set may contain, as plain data: what is said, and around it who signed it. */
+/** The entries of the replicated set, as plain data. Each has a body, a writer and a signature. */
 import type { Cidr } from '../address/types.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import type { Pool, Properties } from '../pool/types.ts';
@@ -7,9 +7,13 @@ import type { Pool, Properties } from '../pool/types.ts';
 export type RecordId = string;
 
 /**
- * What a record does. The writer of a grant is the owner of its predecessors. `pool`: that owner keeps what it has, and adds the
- * pool that an authority wants: its wish lies beside the record as `certificate`. `coalesce`: that owner keeps what it has, by one
- * record in place of several.
+ * What a record does.
+ * - `genesis`: names the first owner. It has no predecessors.
+ * - `grant`: the previous owner transfers the prefix.
+ * - `reclaim`: the space of a silent or departed member passes to an heir.
+ * - `take-back`: a grant that was never accepted returns to its donor.
+ * - `coalesce`: the owner replaces several of its records with one.
+ * - `pool`: the keystone's owner keeps the prefix, and adds or grows a pool. `certificate` is the authority's request.
  */
 export type RecordKind = 'genesis' | 'grant' | 'reclaim' | 'take-back' | 'coalesce' | 'pool';
 
@@ -26,11 +30,11 @@ export interface RecordBody {
   /** Ids of the records under which the writer owned these addresses: 1 to 16, sorted, no repeats; none for roots. */
   readonly predecessors: readonly RecordId[];
   readonly kind: RecordKind;
-  /** Of a record that adds a pool: the id of the authority's wish. Of the roots of that pool: the same. */
+  /** The id of the authority's request, in a record that adds a pool and in the root records that it creates. */
   readonly adds?: RecordId;
 }
 
-/** What a member tells about itself; the highest sequence wins. */
+/** A member's announcement. The one with the highest sequence counts. */
 export interface MemberBody {
   readonly network: NetworkId;
   readonly member: MemberId;
@@ -40,45 +44,48 @@ export interface MemberBody {
   readonly name: string;
   /** Failure domain label, or ''. */
   readonly zone: string;
-  /** The store in which this member keeps registers of others: another store is another guardian. */
+  /** The id of the member's database. With a new database, the member is a new guardian. */
   readonly store: string;
   /** Addresses of the host that remote nodes route to, IPv4 and IPv6, canonical text. */
   readonly nodeAddresses: readonly string[];
   /** Multiaddrs where the agent can be dialled. */
   readonly dial: readonly string[];
-  /** Addresses of the host that lie in pools, if any: see `hostPrefixes`. Nobody gives them to containers. */
+  /** Addresses of the host that lie in pools, if any: see `hostPrefixes`. No node allocates them. */
   readonly inPools?: readonly Cidr[];
-  /** How many durable addresses it had after `serial` changes of them. Needs feature level 3. */
+  /** The member's number of durable addresses, as of its estate's `durableSerial`. Needs feature level 3. */
   readonly durable?: { readonly count: number; readonly serial: number };
 }
 
-/** What a member may do. `sponsor`: admit others. `operator`: that, and order that a member is forgotten. */
+/** A member's permissions. A `sponsor` may admit nodes. An `operator` may also order members to leave or be forgotten. */
 export type Role = 'member' | 'sponsor' | 'operator';
 
 /** "This key is a member." */
 export interface AdmissionBody {
   readonly network: NetworkId;
   readonly member: MemberId;
-  /** Counts what one writer says of one member, from 1: the highest counts. */
+  /** Numbers one writer's admissions of one member, from 1. The highest counts. */
   readonly sequence: number;
   readonly role: Role;
-  /** 32 hex digits of randomness, drawn by the writer: what is drawn by lot with it no key can be made for. */
+  /**
+   * 32 random hex digits chosen by the writer. They seed random choices, so a node cannot bias those by picking its
+   * key.
+   */
   readonly salt: string;
   /** Addresses that the writer saw the member at, canonical text. */
   readonly nodeAddresses?: readonly string[];
 }
 
-/** "This key is a member no more", whatever admissions say. */
+/** Revokes a member, regardless of its admissions. */
 export interface RevocationBody {
   readonly network: NetworkId;
   readonly member: MemberId;
   readonly sequence: number;
 }
 
-/** A vote of an authority for those who are authorities from then on. */
+/** An authority's vote for the next list of authorities. */
 export interface AuthoritiesBody {
   readonly network: NetworkId;
-  /** One more than that of the authorities who vote; those of the genesis have 1. */
+  /** The proposed list's number: one more than that of the voters' list. The list in the genesis is number 1. */
   readonly sequence: number;
   /** 1 to 16, sorted. */
   readonly authorities: readonly MemberId[];
@@ -87,49 +94,49 @@ export interface AuthoritiesBody {
 /** An authority's request to add or grow a pool. It takes effect once the keystone's owner has carried it out: see `keystoneOf`. */
 export interface AdditionBody {
   readonly network: NetworkId;
-  /** Counts wishes for a pool of this name, from 1: the highest counts until there is one. */
+  /** Numbers the requests for this pool name, from 1. Of the pending ones, the highest counts. */
   readonly sequence: number;
   readonly pool: Pool;
   /** The pool exists with this prefix, and is to grow to that of `pool`. It keeps its properties. */
   readonly grows?: Cidr;
 }
 
-/** The word of an authority on what a pool is like from then on. */
+/** An authority's change of a pool's properties. */
 export interface PropertiesBody {
   readonly network: NetworkId;
   /** Name of the pool. */
   readonly pool: string;
-  /** Counts what authorities say of this pool, from 1: of each property the highest counts. */
+  /** Numbers the changes of this pool, from 1. For each property, the highest counts. */
   readonly sequence: number;
-  /** Those that change: at least one. */
+  /** The properties to change: at least one. */
   readonly properties: Properties;
 }
 
-/** The word of an authority on addresses that somebody gave away more than once: who has them. */
+/** A dispute resolution: an authority's decision on who owns addresses that were granted more than once. */
 export interface RulingBody {
   readonly network: NetworkId;
-  /** Of two rulings against each other the lower one counts: what was ruled stays. */
+  /** If two resolutions conflict, the lower sequence wins, so a later one cannot reverse a decision. */
   readonly sequence: number;
-  /** Ids of records, 1 to 256, sorted: they stand, and so does all that their addresses came from. */
+  /** The sorted ids of 1 to 256 records to uphold. Their ancestors are upheld with them. */
   readonly stands: readonly string[];
   /**
-   * Members that may have some of these addresses too, at most 128, sorted. Each signs the same ruling once it has none of
-   * them any more, and the ruling counts when all have.
+   * The members that must yield these addresses: at most 128, sorted. Each signs the resolution once it holds none of
+   * them, and the resolution takes effect when all have signed.
    */
   readonly yields: readonly MemberId[];
 }
 
-/** A record with what lies beside its body: who wrote it, and that writer's Ed25519 signature. */
+/** A record with its writer and that writer's Ed25519 signature. */
 export interface SignedRecord {
   readonly type: 'ownership';
   readonly body: RecordBody;
   readonly writer: MemberId;
   readonly signature: Uint8Array;
-  /** Guardians' votes over the body, for kinds that the owner did not sign, verified by later rules; or what `adds` names. */
+  /** For a `reclaim` or `take-back`, the guardians' votes or an override. For `pool`, the request that `adds` names. */
   readonly certificate?: Uint8Array;
 }
 
-/** A member's word about itself, in the same replicated set. */
+/** A member's signed announcement. */
 export interface SignedMember {
   readonly type: 'member';
   readonly body: MemberBody;
@@ -137,14 +144,11 @@ export interface SignedMember {
   readonly signature: Uint8Array;
 }
 
-/**
- * What a register decided, as proof for anybody: a Stop (who keeps it from the next epoch on), or a seal (its
- * owner is gone). The certificate says it all; see `Certificate` in `register`.
- */
+/** Proof that a register changed its guardians (a Stop) or was sealed. See `Certificate` in `register`. */
 export interface RegisterBody {
   readonly network: NetworkId;
   readonly owner: MemberId;
-  /** CBOR of a `Certificate`. */
+  /** CBOR of a `Certificate` or an `Override`, or a statement in an envelope (see `envelope.ts`). */
   readonly certificate: Uint8Array;
 }
 
@@ -180,7 +184,7 @@ export interface SignedAuthorities {
   readonly signature: Uint8Array;
 }
 
-/** What a pool is like, with the authority that wrote it. Whether it counts is the question of `Pools`. */
+/** A signed change of a pool's properties. `Pools` decides whether it takes effect. */
 export interface SignedProperties {
   readonly type: 'properties';
   readonly body: PropertiesBody;
@@ -188,7 +192,7 @@ export interface SignedProperties {
   readonly signature: Uint8Array;
 }
 
-/** A pool that an authority wants. Whether it is there is the question of `Pools`. */
+/** A signed request to add or grow a pool. `Pools` tells whether it was carried out. */
 export interface SignedAddition {
   readonly type: 'addition';
   readonly body: AdditionBody;
@@ -196,7 +200,7 @@ export interface SignedAddition {
   readonly signature: Uint8Array;
 }
 
-/** What an authority ruled, signed by it, or by a member that gave way. Whether it counts is the question of `Rulings`. */
+/** A dispute resolution, signed by an authority or by a member that has yielded. `Rulings` decides if it is in effect. */
 export interface SignedRuling {
   readonly type: 'ruling';
   readonly body: RulingBody;
@@ -204,10 +208,10 @@ export interface SignedRuling {
   readonly signature: Uint8Array;
 }
 
-/** What says who is a member. Whether its writer may say it is the question of `Admissions`. */
+/** An entry about members or authorities. `Admissions` checks whether its writer is entitled to it. */
 export type MembershipEntry = SignedAdmission | SignedRevocation | SignedAuthorities;
 
-/** What is said of the cluster itself: who is a member, which pools there are to be, what they are like, and how disputes end. */
+/** An entry about members, authorities, pools or dispute resolutions. */
 export type ClusterEntry = MembershipEntry | SignedProperties | SignedAddition | SignedRuling;
 
 /** Anything that the replicated set may contain. */

@@ -1,11 +1,10 @@
 /**
- * Changes that a census makes: members whose registers have no quorum left are given up, and one member
- * inherits what nobody holds.
+ * The estate changes of a census, which force-forgets members whose registers have lost their quorum. One heir inherits
+ * the space that no remaining member holds.
  *
- * Guarantees: what was on its way to a member that is given up counts as taken by it, for ever; nothing is
- * accepted from it after. A record that a change puts in force stays in the estate until it is in the set,
- * so no crash between the two can lose it. Whether an inheritance is certified is not known here: whoever
- * proposes the change checks the certificate, as for a reclaim.
+ * Guarantees: grants in flight to a force-forgotten member permanently count as accepted, and no further grant from it
+ * is accepted. A record that takes effect stays in the estate until the replicated set has it, so a crash cannot lose
+ * it. This module does not verify an inheritance's certificate: the proposer does, as for a reclaim.
  */
 
 import type { MemberId } from '../crypto/types.ts';
@@ -17,12 +16,12 @@ import { counted } from './floor.ts';
 import { withRecord } from './taking.ts';
 import type { Estate } from './types.ts';
 
-/** True when this estate has shut a member out. */
+/** True if this estate refuses all grants to and from `member`, because it was force-forgotten. */
 export function isShut({ shut }: Estate, member: MemberId): boolean {
   return shut?.includes(member) === true;
 }
 
-/** Shuts a member out. */
+/** Bars all further grants to and from a force-forgotten member. Grants in flight to it count as accepted. */
 export function applyShut(estate: Estate, { member }: Census & { kind: 'shut' }): Changed {
   if (isShut(estate, member)) return refuse('nothing', `${member} is already fenced`);
   if (member === estate.member) return refuse('not-owner', 'a member cannot fence itself');
@@ -34,7 +33,7 @@ export function applyShut(estate: Estate, { member }: Census & { kind: 'shut' })
   });
 }
 
-/** Takes what a member had that is shut out. All of it, or nothing. */
+/** Adds a force-forgotten member's space to the heir's estate. Either all records apply, or none does. */
 export function applyInherit(
   estate: Estate,
   { from, counter, records, rest }: Census & { kind: 'inherit' },
@@ -57,13 +56,13 @@ export function applyInherit(
   });
 }
 
-/** These records are in force with the next write, and may not be in the set yet. */
+/** Adds records to `unpublished`, where they stay until the replicated set has them. */
 export function toPublish(estate: Estate, records: readonly SignedRecord[]): Estate {
   if (records.length === 0) return estate;
   return { ...estate, unpublished: [...(estate.unpublished ?? []), ...records] };
 }
 
-/** Forgets records that the replicated set has. */
+/** Removes records from `unpublished` once the replicated set has them. */
 export function applyPublished(
   estate: Estate,
   { records }: Census & { kind: 'published' },

@@ -161,7 +161,7 @@ function applyAccept(estate: Estate, change: Change & { kind: 'accept' }): Chang
   const taken = withRecord(estate, record, change.rest, promiseOf(change));
   if (!taken.ok) return taken;
   const next = { ...taken.value, ...counted(estate, from, counter, change) };
-  // What guardians prove: they may be gone before this node, killed now, could ask them for their votes again.
+  // Keep a certified reclaim until it is published. After a crash, the guardians that voted for it may be gone.
   const isProven = record.body.kind === 'reclaim' && record.certificate !== undefined;
   return ok(isProven ? toPublish(next, [record]) : next);
 }

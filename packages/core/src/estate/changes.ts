@@ -1,4 +1,4 @@
-/** Every change that an estate can undergo, as plain data: what others do to it, and why one does not apply, too. */
+/** The changes that an owner or its guardians can make to an estate, as plain data, and the reasons to refuse one. */
 import type { Cidr } from '../address/types.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { Order } from '../entries/order.ts';
@@ -14,17 +14,17 @@ export type Change =
   | { readonly kind: 'commit'; readonly pool: string; readonly block: Cidr }
   /** committed → reserve, of one block that is gone from the run directory. */
   | { readonly kind: 'release'; readonly pool: string; readonly block: Cidr }
-  /** Give reserve away; `counter` is `out[to] + 1`. */
+  /** Grants reserve to another member. `counter` is `out[to] + 1`. */
   | {
       readonly kind: 'grant';
       readonly to: MemberId;
       readonly counter: number;
       readonly record: SignedRecord;
       readonly generation?: number;
-      /** Grants the committed block that has this promise, instead of reserve. */
+      /** Grants the open block that is promised to this handover target, instead of reserve. */
       readonly promisedTo?: HandoverTarget;
     }
-  /** Take what a grant gives; `counter` is `in[from] + 1`. */
+  /** Accepts a grant. `counter` is `in[from] + 1`. */
   | {
       readonly kind: 'accept';
       readonly from: MemberId;
@@ -34,7 +34,7 @@ export type Change =
       readonly generation?: number;
       readonly promisedTo?: HandoverTarget;
     }
-  /** An authority ruled that these addresses are others': nothing of them is held here any more, whatever its use was. */
+  /** Drops a prefix, even if it has open blocks, because an authority resolved a dispute in another member's favour. */
   | { readonly kind: 'yield'; readonly pool: string; readonly prefix: Cidr }
   /** `to` accepted every grant up to `counter`. */
   | { readonly kind: 'acknowledged'; readonly to: MemberId; readonly counter: number }
@@ -70,7 +70,7 @@ export interface DurableChange extends DurableBinding {
   readonly kind: 'bindDurable' | 'unbindDurable';
 }
 
-/** One more pool, by a record of kind `pool` over the holding that has the keystone. */
+/** Adds or grows a pool, by a record of kind `pool` for the holding that contains the keystone. */
 export interface Pooling {
   readonly kind: 'addPool';
   readonly record: SignedRecord;
@@ -95,17 +95,17 @@ export type ChangeRefusal = Refusal<
   | 'shut'
 >;
 
-/** An estate, or why there is none. */
+/** The estate after a change, or the reason why the change was refused. */
 export type Changed = Result<Estate, ChangeRefusal>;
 
-/** A record under its counter. */
+/** A grant's record, with its recipient and its sequence number among the grants to that recipient. */
 export interface Numbered {
   readonly to: MemberId;
   readonly counter: number;
   readonly record: SignedRecord;
 }
 
-/** One change of an estate by somebody else than its owner, or because of such a change. */
+/** The changes that recover the space of a silent or departed member, or clean up afterwards. */
 export type Recovery =
   /** All reserve goes to an heir: one record for each holding, as `reclaimBodies` makes them. */
   | {
@@ -118,8 +118,8 @@ export type Recovery =
       readonly generation?: number;
     }
   /**
-   * All holdings go to an heir, and the estate ends. `counter` is that of the first record. `now`: an operator
-   * waives the rest of what was committed; what was resting here came from another member, and rests on.
+   * Transfers all holdings to an heir, and ends the estate. `counter` is that of the first record. With `now`, open
+   * blocks skip the hold-down. Blocks already in hold-down came from another member, and do not skip it.
    */
   | {
       readonly kind: 'seal';
@@ -127,15 +127,18 @@ export type Recovery =
       readonly counter: number;
       readonly records: readonly SignedRecord[];
       readonly now?: true;
-      /** Of an operator, where others than the owner end it. */
+      /** The operator's signed order, if a member other than the owner seals the register. */
       readonly order?: Order;
       /** The number of durable addresses that the operator agreed to release. */
       readonly releaseDurable?: number;
       readonly generation?: number;
     }
-  /** The grant was never accepted: its recipient is sealed. `onward`: a sealed estate keeps nothing. */
+  /**
+   * Takes back a grant whose recipient was sealed without accepting it. If this estate is sealed too, `onward` passes
+   * the space to an heir.
+   */
   | ({ readonly kind: 'takeBack'; readonly onward?: Numbered & Stamped } & Numbered)
-  /** resting → reserve. */
+  /** Ends a prefix's hold-down, which makes it reserve. */
   | { readonly kind: 'rested'; readonly pool: string; readonly prefix: Cidr }
   /** Drops the counter of grants from a member. The floor keeps its old grants from being accepted again. */
   | { readonly kind: 'dropCounter'; readonly member: MemberId }
@@ -144,9 +147,9 @@ export type Recovery =
 
 /** One change of an estate because of a census. */
 export type Census =
-  /** Nothing more is taken from this member or given to it; what was on its way to it is its own now. */
+  /** Bars all further grants to and from a force-forgotten member. Grants in flight to it count as accepted. */
   | { readonly kind: 'shut'; readonly member: MemberId }
-  /** Take over what a member had that was given up; `counter` is `in[from] + 1`, that of the first record. */
+  /** Inherits a force-forgotten member's space. `counter` is that of the first record, `in[from] + 1`. */
   | {
       readonly kind: 'inherit';
       readonly from: MemberId;

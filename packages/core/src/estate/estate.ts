@@ -1,4 +1,4 @@
-/** The estate of a member that owns nothing, or what its genesis gives it. */
+/** Creates a member's initial estate, and reads which of its grants are acknowledged. */
 import type { MemberId } from '../crypto/types.ts';
 import { normalise } from './holdings.ts';
 import type { Estate, Holding } from './types.ts';

@@ -1,9 +1,8 @@
 /**
  * Pure arithmetic on the holdings of one estate.
  *
- * Invariant kept by every function here: holdings are disjoint, sorted by pool and address; reserve
- * and resting pieces of one record are merged as far as CIDR allows; a committed holding is exactly
- * one block and never merged.
+ * Every function keeps this invariant: holdings are disjoint, and sorted by pool and address. Holdings with the same
+ * record and use are merged as far as CIDR allows, except that an open block is always a holding of its own.
  */
 
 import {
@@ -20,7 +19,7 @@ import type { Cidr, Prefix } from '../address/types.ts';
 import { once } from '../memoized.ts';
 import type { Estate, Holding, Use } from './types.ts';
 
-/** Same record and use: the two could be halves of one piece. */
+/** True if two holdings may merge when adjacent: they share a record and a use, and neither is open or promised. */
 function sameOrigin(a: Holding, b: Holding): boolean {
   if (a.promisedTo !== undefined || b.promisedTo !== undefined) return false;
   return a.pool === b.pool && a.record === b.record && a.use === b.use && a.use !== 'committed';
@@ -132,7 +131,7 @@ export function exactReserveBlocks(
   return blocks;
 }
 
-/** The same as a number for messages and reports: at most 2^53 - 1. */
+/** The number of whole blocks in a pool's reserve, capped at 2^53 - 1, for messages and reports. */
 export function reserveBlocks(
   holdings: readonly Holding[],
   pool: string,
@@ -148,7 +147,7 @@ export function reserveBlocks(
   return Math.min(blocks, Number.MAX_SAFE_INTEGER);
 }
 
-/** All that an estate holds in as few prefixes as there can be, whatever it is used for and whoever gave it. */
+/** The fewest prefixes that cover exactly an estate's holdings, regardless of their use and record. */
 export function heldPrefixes({
   holdings,
 }: Pick<Estate, 'holdings'>): readonly Pick<Holding, 'pool' | 'prefix'>[] {

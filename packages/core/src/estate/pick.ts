@@ -1,10 +1,9 @@
 /**
- * What an estate gives when it is asked for space, and which block it commits next.
+ * Chooses the prefix that a donor grants, and the block that a node opens next.
  *
- * Guarantees: a picked prefix is CIDR-aligned, wholly in reserve, a multiple of one block, at most
- * half of the reserve in that pool (a last block may be given whole), and made of at most
- * `maxPredecessors` records. It fits into the smallest aggregate that is large enough, so that large
- * ones stay large.
+ * Guarantees: a prefix from `pickGrant` is CIDR-aligned, wholly in reserve, and a whole number of blocks. It is at most
+ * half of the pool's reserve, unless it is the last block, and spans at most `maxPredecessors` records. It is cut from
+ * the smallest reserve prefix that is large enough, so that large ones stay whole.
  */
 
 import {
@@ -24,10 +23,10 @@ import type { Pool } from '../pool/types.ts';
 import { exactReserveBlocks, ofUse, overlapping } from './holdings.ts';
 import type { Estate, Holding } from './types.ts';
 
-/** What `aggregates` said of holdings, by pool: holdings are never changed, and are asked about at every turn. */
+/** Cache of `aggregates`, by holdings and pool. Holdings are immutable, and queried at every step. */
 const merged = new WeakMap<readonly Holding[], Map<string, readonly Prefix[]>>();
 
-/** The reserve of a pool as maximal aggregates, whatever records gave the parts. */
+/** A pool's reserve, merged into the largest possible prefixes regardless of records. */
 function aggregates({ holdings }: Estate, pool: string): readonly Prefix[] {
   const known = once(merged, holdings, () => new Map<string, readonly Prefix[]>());
   return once(known, pool, () =>
@@ -58,9 +57,8 @@ function firstPart(prefix: Prefix, length: number): Prefix {
 }
 
 /**
- * The prefix to grant when somebody asks for a prefix of `length`, or undefined when there is no reserve
- * beyond the `keep` blocks that stay. May be smaller than asked for, never larger than asked for unless that
- * is less than a block.
+ * The prefix to grant for a request of prefix length `length`, or undefined if the reserve has at most `keep` blocks.
+ * The result may be smaller than requested. It is larger only if the request is for less than a block.
  */
 export function pickGrant(
   estate: Estate,
@@ -83,21 +81,20 @@ export function pickGrant(
   return formatPrefix(picked);
 }
 
-/** 0 for everything below 2. */
+/** The base-2 logarithm, rounded down. Returns 0 for 0. */
 function floorLog2(value: bigint): number {
   return value.toString(2).length - 1;
 }
 
-/** The next block to commit: first of the smallest aggregate, so that large ones stay whole. */
+/** The next block to open: the first of the smallest reserve prefix, so that large ones stay whole. */
 export function pickCommit(estate: Estate, pool: Pool): Cidr | undefined {
   const from = bestFit(aggregates(estate, pool.name), pool.blockLength);
   return from === undefined ? undefined : formatPrefix(firstPart(from, pool.blockLength));
 }
 
 /**
- * The same for somebody who cannot use what lies in `excluded`: the first block, of the smallest aggregate that has one,
- * that does not lie wholly in these prefixes and of which `isUsable` says true. Looks at some dozens of blocks at most
- * for each excluded prefix, however large the reserve is.
+ * Like `pickCommit`, but skips blocks that lie wholly in `excluded` or fail `isUsable`. It examines at most a few dozen
+ * blocks per excluded prefix, however large the reserve is.
  */
 export function pickOutside(
   estate: Estate,
@@ -128,7 +125,9 @@ function firstOutside(
   return firstOutside(low, length, near, isUsable) ?? firstOutside(high, length, near, isUsable);
 }
 
-/** All of the reserve of a pool in as few prefixes as records may join: what a member that leaves gives away. */
+/**
+ * A pool's whole reserve, for a leaving member to grant: the fewest prefixes of at most `maxPredecessors` records each.
+ */
 export function wholeReserve(estate: Estate, pool: string): readonly Cidr[] {
   const joined = (prefix: Prefix): readonly Prefix[] => {
     if (predecessorsOf(estate, pool, prefix).length <= maxPredecessors) return [prefix];

@@ -19,14 +19,17 @@ export function isSameTarget(one?: HandoverTarget, other?: HandoverTarget): bool
   return one?.member === other?.member && one?.id === other?.id;
 }
 
-/** A holding that has arrived, or whose hold-down has ended: with a promise it is committed instead of reserve. */
+/**
+ * Adjusts a holding that was just accepted, or whose hold-down has ended. If it is promised for a handover, it becomes
+ * an open block instead of reserve. The promise ends if this member is its target.
+ */
 export function withPromiseKept({ member }: Estate, holding: Holding): Holding {
   const { promisedTo, ...plain } = holding;
   if (promisedTo === undefined || holding.use === 'resting') return holding;
   return { ...(promisedTo.member === member ? plain : holding), use: 'committed' };
 }
 
-/** Makes or cancels a promise. A block has at most one. */
+/** Promises a block to a handover's target, or cancels that. A block has at most one target. */
 export function applyPromise(estate: Estate, change: Promising): Changed {
   const { kind, pool, block, promisedTo, rest } = change;
   const holding = estate.holdings.find((each) => each.pool === pool && each.prefix === block);

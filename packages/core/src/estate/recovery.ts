@@ -1,9 +1,9 @@
 /**
- * Changes that others make to an estate whose owner is silent or gone, and what follows from them.
+ * The changes that recover space from an estate whose owner is silent or gone.
  *
- * Guarantees: what leaves the holdings stands in the outbox for the heir, under the next counters, until
- * it is acknowledged or taken back; nothing is in two places and nothing is nowhere. A sealed estate has
- * no holdings, and what comes back to it goes straight on to an heir.
+ * Guarantees: space that leaves the holdings enters the outbox under the heir's next counters, and stays there until it
+ * is acknowledged or taken back. So no space is duplicated or lost. A sealed estate has no holdings: space that it
+ * takes back goes directly to an heir.
  */
 
 import { prefixOf } from '../address/index.ts';
@@ -158,7 +158,7 @@ function follows(body: RecordBody, version: number, record: string): boolean {
   );
 }
 
-/** Takes a grant back; a sealed estate gives it on in the same step. */
+/** Takes back a grant that was never accepted. A sealed estate passes the space to an heir in the same change. */
 export function applyTakeBack(
   estate: Estate,
   { to, counter, record, onward }: Recovery & { kind: 'takeBack' },
@@ -188,7 +188,10 @@ export function applyTakeBack(
   return ok({ ...estate, outbox, holdings: normalise([...estate.holdings, holding]) });
 }
 
-/** A promised address comes back in hold-down, because a pod on its target may use it. The promise stays unless that is the sealed member. */
+/**
+ * The hold-down and handover fields of a grant that is taken back. A promised address returns in hold-down, because a
+ * pod on its target may use it. It stays promised, unless the target is the sealed recipient.
+ */
 function returned({ to, rest, promisedTo }: OutboxEntry): Pick<OutboxEntry, 'rest' | 'promisedTo'> {
   if (promisedTo === undefined) return rest ? { rest } : {};
   return promisedTo.member === to ? { rest: true } : { rest: true, promisedTo };
@@ -225,7 +228,7 @@ function giveOn(
   });
 }
 
-/** Forgets the counter of grants to a member that is gone. */
+/** Drops the counter of grants to a departed member. Refuses while any of them is in flight. */
 export function applyPrune(estate: Estate, { member }: Recovery & { kind: 'prune' }): Changed {
   if (estate.out[member] === undefined) return refuse('nothing', `no counter for ${member}`);
   if (estate.outbox.some((entry) => entry.to === member)) {

@@ -1,4 +1,4 @@
-/** How one record becomes a holding, whoever it comes from. */
+/** Turns an accepted or inherited record into a holding. */
 import { overlaps, prefixOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import { recordId } from '../entries/names.ts';
@@ -9,7 +9,10 @@ import { normalise, overlapping } from './holdings.ts';
 import { withPromiseKept } from './promises.ts';
 import type { Estate, OutboxEntry, Promised } from './types.ts';
 
-/** The estate with what the record gives; refused where any of it is here, or on its way from here, already. */
+/**
+ * Adds the record's prefix to the estate, in hold-down if `rest` is set. Refuses if it overlaps a holding or the
+ * outbox.
+ */
 export function withRecord(
   estate: Estate,
   { body }: SignedRecord,

@@ -1,16 +1,19 @@
 /**
- * With how many members a register may trade. Each takes up to 180 bytes until its counters are dropped, and a whole
- * value must fit into one message when guardians change: so there is a bound, well before that.
+ * Limits the number of members that an estate exchanges grants with. Each costs up to 180 bytes until its counters are
+ * dropped, and the whole estate must fit into one message when the guardians change.
  *
- * What a dead member had on its way, and what one that leaves hands over, is taken all the same.
+ * The limit does not apply to a dead member's grants in flight, or to the space that a leaving member hands over.
  */
 import type { MemberId } from '../crypto/types.ts';
 import type { Estate } from './types.ts';
 
-/** Members that a register has counters for. With 1,000 open blocks that takes 0.9 of a message. */
+/** Maximum number of members that an estate has grant counters for. With 1,000 open blocks, it fills 90% of a message. */
 export const mostTraded = 4096;
 
-/** True when nobody is asked, and given to, for the first time any more. */
+/**
+ * True if the estate has reached `mostTraded`, so its owner exchanges grants only with members that it has counters
+ * for.
+ */
 export function isTradedOut({ in: taken, out: given }: Estate): boolean {
   const gave = Object.keys(given);
   const counted = Object.keys(taken).length;
@@ -18,7 +21,7 @@ export function isTradedOut({ in: taken, out: given }: Estate): boolean {
   return gave.filter((member) => taken[member] === undefined).length + counted >= mostTraded;
 }
 
-/** May space go from or to this member: were there dealings with it before, or is there room for one more? */
+/** True if the estate may exchange grants with this member: it has a counter for it, or room for another. */
 export function mayTrade(estate: Estate, member: MemberId): boolean {
   const isKnown = estate.in[member] !== undefined || estate.out[member] !== undefined;
   return isKnown || !isTradedOut(estate);

@@ -3,9 +3,10 @@ import type { MemberId } from '../crypto/types.ts';
 import type { RecordId, SignedRecord } from '../entries/types.ts';
 
 /**
- * - `reserve`: owned, unused, at hand to commit or to give away.
- * - `committed`: one block whose addresses this node may put on interfaces.
- * - `resting`: reclaimed after a `forget`; neither committed nor granted until its rest ends.
+ * The state of a holding.
+ * - `reserve`: owned and unused. It can be opened or granted.
+ * - `committed`: one open block, from which this node allocates.
+ * - `resting`: in hold-down after a `forget`. It cannot be opened or granted until that ends.
  */
 export type Use = 'reserve' | 'committed' | 'resting';
 
@@ -26,7 +27,7 @@ export interface Holding extends Promised {
   readonly pool: string;
   readonly prefix: Cidr;
   readonly version: number;
-  /** The record that gave it. Pieces of one record share its id and version. */
+  /** The record by which the member owns this prefix. Holdings split from one record share its id and version. */
   readonly record: RecordId;
   readonly use: Use;
   /** The durable addresses of a committed block, as `key:offset` with spaces between. Needs feature level 3. */
@@ -45,11 +46,11 @@ export interface OutboxEntry extends Stamped, Promised {
   /** Counter of grants from us to `to`, from 1 without gaps. */
   readonly counter: number;
   readonly record: SignedRecord;
-  /** The addresses may still be in use where they come from: they arrive resting. */
+  /** The addresses may still be in use, so the recipient puts them in hold-down. */
   readonly rest?: true;
 }
 
-/** A store that keeps registers of others: a member whose database is new is a new guardian. */
+/** An acceptor of registers: a member and the id of its database. With a new database, a member is a new guardian. */
 export interface Guardian {
   readonly member: MemberId;
   readonly store: string;
@@ -58,7 +59,7 @@ export interface Guardian {
 /** The guardians that keep a register: members with the store that each had when it was seeded. */
 export interface GuardianSet {
   readonly epoch: number;
-  /** Empty means self. */
+  /** Empty if the owner is its own only guardian. */
   readonly members: readonly Guardian[];
 }
 
@@ -75,7 +76,10 @@ export interface Estate {
   readonly out: Readonly<Record<MemberId, number>>;
   /** Last counter of a grant accepted from each member. */
   readonly in: Readonly<Record<MemberId, number>>;
-  /** Beside each counter of `in`: the floor when it began, and the highest generation that it covers. Absent where both are 0. */
+  /**
+   * For each donor in `in`: the floor when its counter was created, and the highest generation accepted from it. Absent
+   * if both are 0.
+   */
   readonly generations?: Readonly<
     Record<MemberId, { readonly floor: number; readonly last: number }>
   >;
@@ -85,15 +89,20 @@ export interface Estate {
   readonly durableSerial?: number;
   readonly outbox: readonly OutboxEntry[];
   readonly guardians: GuardianSet;
-  /** Fresh at each start of the owner's agent; a foreign one here is a clone. */
+  /**
+   * The id of the current start of the owner's agent. If another id replaces it while that agent runs, a clone exists.
+   */
   readonly bootNonce: string;
-  /** Set for ever by a `forget`: no holdings, `in` frozen, only the outbox still empties. */
+  /**
+   * Set permanently by a leave or a forget. A sealed estate has no holdings and accepts no grants, but its outbox
+   * drains.
+   */
   readonly sealed?: true;
-  /** Members that an operator gave up by a census, sorted: nothing is taken from them or given to them, ever. */
+  /** The force-forgotten members, sorted. Grants to and from them are permanently refused. */
   readonly shut?: readonly MemberId[];
   /**
-   * Records that this register put in force and that may not be in the replicated set yet: whoever reads
-   * them here publishes them. Absent when there are none.
+   * Records that took effect in this register, and may not be in the replicated set yet. Any member that reads them
+   * here publishes them. Absent if there are none.
    */
   readonly unpublished?: readonly SignedRecord[];
 }

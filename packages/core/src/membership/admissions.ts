@@ -1,10 +1,9 @@
 /**
- * Who is a member, with which role, and by whom: derived from the genesis and from admissions, revocations and votes
- * of authorities.
+ * Derives the members, their roles and their sponsors from the genesis, admissions, revocations and authority votes.
  *
- * Guarantees: equal sets of entries give equal answers, whatever the order in which they came. What somebody signed counts
- * as long as the signer may sign it: with an authority that is none any more, or a sponsor that was revoked, go the
- * members that only they admitted. Who ends one therefore has what should stay signed again first (`signedBy`).
+ * Guarantees: the result does not depend on the order of entries. An entry counts only while its signer is entitled to
+ * sign it. Removing an authority or revoking a sponsor therefore also removes the members that only it admitted. To
+ * keep them, have another signer repeat its entries first (`signedBy`).
  */
 
 import type { MemberId } from '../crypto/types.ts';
@@ -19,23 +18,23 @@ import { Authorities } from './authorities.ts';
 import { isBefore, keepLatest, latest, type Words } from './latest.ts';
 import type { Genesis } from './types.ts';
 
-/** What of a genesis says who may admit. */
+/** The parts of the genesis that determine who may admit members. */
 export type TrustRoots = Pick<Genesis, 'nonce' | 'authorities'> & {
   readonly founders: readonly Pick<Genesis['founders'][number], 'member'>[];
 };
 
-/** What a member is. */
+/** A member's role, and the details of its admission. */
 export interface Standing {
   readonly role: Role;
-  /** See `AdmissionBody`; of founders the nonce of the genesis. */
+  /** The admission's random salt (see `AdmissionBody`). For a founder, the nonce of the genesis. */
   readonly salt: string;
   /** Who admitted it; undefined for a founder. */
   readonly by: MemberId | undefined;
-  /** Where its sponsor saw it. */
+  /** The host addresses at which its sponsor saw it. */
   readonly nodeAddresses: readonly string[];
 }
 
-/** See the top of this file. */
+/** The members and authorities that follow from a set of membership entries. */
 export class Admissions {
   readonly #founders: ReadonlySet<MemberId>;
   readonly #authorities: Authorities;
@@ -44,12 +43,12 @@ export class Admissions {
   readonly #revocations = new Map<MemberId, Words<SignedRevocation>>();
   readonly #writers = new Set<MemberId>();
   readonly roots: TrustRoots;
-  /** The same with nobody taken out: neither members nor authorities. */
+  /** The same admissions, evaluated as if no member had been revoked and no authority removed. */
   readonly #former: Admissions;
-  /** Answers since the last change that could touch them. */
+  /** Cache of `standing`, cleared for the members that a new entry can affect. */
   readonly #known = new Map<MemberId, Standing | undefined>();
 
-  /** Those of the genesis alone. `shared` is for this class: what the one has that this is the `#former` of. */
+  /** Starts with only the genesis. `shared` is internal: it lets the `#former` instance use its parent's admissions. */
   constructor(roots: TrustRoots, shared?: Map<MemberId, Words<SignedAdmission>>) {
     this.roots = roots;
     this.#founders = new Set(roots.founders.map(({ member }) => member));
@@ -58,12 +57,12 @@ export class Admissions {
     this.#former = shared === undefined ? new Admissions(roots, this.#admissions) : this;
   }
 
-  /** Who may sign for the cluster now, and the number of that list. */
+  /** The current and past authorities, and the sequence number of the current list. */
   get authorities(): Pick<Authorities, 'current' | 'ever' | 'sequence' | 'votersFor'> {
     return this.#authorities;
   }
 
-  /** Takes an entry whose signature was checked. True when somebody may stand differently now. */
+  /** Adds an entry whose signature was verified. True if any membership or role may have changed. */
   add(entry: MembershipEntry): boolean {
     if (entry.type === 'authorities') {
       this.#former.#vote(entry);
@@ -78,7 +77,7 @@ export class Admissions {
     return true;
   }
 
-  /** What a member is; undefined when it is none. */
+  /** A member's role and admission. Undefined for a non-member. */
   standing(member: MemberId): Standing | undefined {
     const known = this.#known.get(member);
     if (known !== undefined || this.#known.has(member)) return known;
@@ -87,34 +86,34 @@ export class Admissions {
     return standing;
   }
 
-  /** True for a member. */
+  /** True if the key has a valid admission or is a founder, and is not revoked. */
   isAdmitted(member: MemberId): boolean {
     return this.standing(member) !== undefined;
   }
 
-  /** True also for who was taken out again: its name and its space are still to be seen. */
+  /** Like `isAdmitted`, but also true after a revocation, because the member's name and space must remain visible. */
   wasAdmitted(member: MemberId): boolean {
     return this.#former.isAdmitted(member);
   }
 
-  /** True for who admitted somebody: what others are may hang on what it is. */
+  /** True if this key signed an admission or a revocation, so other memberships may depend on its own. */
   hasAdmitted(member: MemberId): boolean {
     return this.#writers.has(member);
   }
 
-  /** True when an authority took somebody out: no admission brings it back. */
+  /** True if a current authority revoked this member. No admission overrides that. */
   isRevoked(member: MemberId): boolean {
     return this.#revocation(member) !== undefined;
   }
 
-  /** What shows that somebody was taken out: the votes for the authority that says so, and its word. Nothing for who was not. */
+  /** Proof of a revocation: the votes that appointed its authority, then the revocation. Empty if there is none. */
   proofOfEnd(member: MemberId): readonly MembershipEntry[] {
     const revocation = this.#revocation(member);
     if (revocation === undefined) return [];
     return [...(this.#authorities.votesFor(revocation.writer) ?? []), revocation];
   }
 
-  /** True for an authority, and for a member whose admissions others believe, in this role. */
+  /** True if `writer` may admit a member with this role. */
   mayAdmit(writer: MemberId, role: Role = 'member'): boolean {
     const most = this.#gives(writer);
     return most === 'any role' || most === role;
@@ -132,7 +131,7 @@ export class Admissions {
     return [...named].filter((member) => this.isAdmitted(member)).sort();
   }
 
-  /** What counts on the word of this writer: another signs it again before this one is ended. */
+  /** The effective admissions and revocations by this writer. Another must sign them again before it is removed. */
   signedBy(writer: MemberId): readonly OfMember[] {
     const admissions = this.members().map((member) => this.#decisive(member));
     const revocations = [...this.#revocations.keys()].map((member) => this.#revocation(member));
@@ -142,8 +141,8 @@ export class Admissions {
   }
 
   /**
-   * What shows to somebody who has only the genesis that this is a member: nothing for a founder, else its admission, after
-   * that of its sponsor and the votes for their authority. Undefined for who is no member.
+   * The entries that prove a membership from the genesis alone: the votes for the authority, the sponsor's admission,
+   * then the member's own. Empty for a founder, and undefined for a non-member.
    */
   proofOf(member: MemberId): readonly MembershipEntry[] | undefined {
     if (!this.isAdmitted(member)) return undefined;
@@ -160,7 +159,7 @@ export class Admissions {
     return isChanged;
   }
 
-  /** Whoever admitted nobody changes nobody's standing but its own. */
+  /** Invalidates the cached standing of the entry's member, or of all members if that one has admitted others. */
   #judgeAgain({ body: { member }, writer }: OfMember): void {
     if (this.#writers.has(member)) this.#known.clear();
     else this.#known.delete(member);
@@ -197,7 +196,7 @@ export class Admissions {
     return latest(all, (writer) => this.#isFounder(writer), saysMore);
   }
 
-  /** The most that an admission by this writer makes of a member. */
+  /** The roles that this writer may assign in an admission. */
   #gives(writer: MemberId): 'any role' | 'member' | 'nothing' {
     if (this.#isAuthority(writer) || this.#isFounder(writer)) return 'any role';
     return this.#isSponsor(writer) ? 'member' : 'nothing';
@@ -208,13 +207,15 @@ export class Admissions {
     return this.#authorities.current.includes(writer);
   }
 
-  /** A founder whom no authority made something less. */
+  /** True for a founder that no authority has revoked or demoted. */
   #isFounder(writer: MemberId): boolean {
     if (!this.#founders.has(writer) || this.isRevoked(writer)) return false;
     return (this.#direct(writer)?.body.role ?? 'operator') === 'operator';
   }
 
-  /** Admitted by an authority or a founder to admit others. Who was admitted by a sponsor admits nobody. */
+  /**
+   * True if an authority or a founder admitted this member as sponsor or operator. A sponsor cannot pass that role on.
+   */
   #isSponsor(writer: MemberId): boolean {
     const role = this.#direct(writer)?.body.role ?? 'member';
     return role !== 'member' && !this.isRevoked(writer);
@@ -225,13 +226,16 @@ type OfMember = SignedAdmission | SignedRevocation;
 
 const roles: readonly Role[] = ['member', 'sponsor', 'operator'];
 
-/** Of founders the one that gives more: else one that lies could take the role of whom others let in, and all that came by them. */
+/**
+ * Ranks admissions by founders: the higher role wins. Otherwise a Byzantine founder could demote another founder's
+ * sponsor, and so remove all members that this sponsor admitted.
+ */
 function saysMore(one: SignedAdmission, other: SignedAdmission): boolean {
   const above = roles.indexOf(one.body.role) - roles.indexOf(other.body.role);
   return above > 0 || (above === 0 && isBefore(one, other));
 }
 
-/** True when these entries alone, of which each signature was checked, show that somebody is a member. */
+/** True if these entries and the genesis alone prove a membership. The caller verifies their signatures. */
 export function provesAdmission(
   roots: TrustRoots,
   member: MemberId,

@@ -25,9 +25,9 @@ interface Term {
 /** The succession of authorities. */
 export class Authorities {
   readonly #first: Term;
-  /** By sequence, then by the list itself. */
+  /** The proposed lists, by sequence and then by their joined keys. */
   readonly #proposals = new Map<number, Map<string, Proposal>>();
-  /** By sequence: where an authority voted for two lists there may be several. */
+  /** The lists that won a majority, by sequence. There can be several if an authority voted for two. */
   readonly #proven = new Map<number, Proposal[]>();
   readonly #ever: Set<MemberId>;
   #terms: readonly Term[];
@@ -38,14 +38,14 @@ export class Authorities {
     this.#terms = [this.#first];
   }
 
-  /** Those who may sign now. */
+  /** The current authorities. */
   get current(): readonly MemberId[] {
     return (this.#terms.at(-1) as Term).authorities;
   }
 
   /**
-   * Those of the genesis, and all to whom any chain of votes leads. Nobody ever leaves this set, whatever votes come later: so
-   * what must never be taken back can hang on it.
+   * Every key that the genesis or any valid chain of votes made an authority. This set only grows, so irreversible
+   * decisions can depend on it.
    */
   get ever(): ReadonlySet<MemberId> {
     return this.#ever;
@@ -56,13 +56,13 @@ export class Authorities {
     return this.#terms.length;
   }
 
-  /** Which of those who may vote now want these to be the next ones. */
+  /** The current authorities that have voted for this list as their successors. */
   votersFor(authorities: readonly MemberId[]): readonly MemberId[] {
     const votes = this.#proposals.get(this.sequence + 1)?.get(authorities.join())?.votes;
     return this.current.filter((voter) => votes?.has(voter) === true);
   }
 
-  /** Takes a vote whose signature was checked. True when others are authorities now. */
+  /** Adds a vote whose signature was verified. True if the current authorities changed. */
   add(vote: SignedAuthorities): boolean {
     const proposal = this.#proposalOf(vote);
     if (proposal.votes.has(vote.writer)) return false;
@@ -74,7 +74,9 @@ export class Authorities {
     return this.current.join() !== before.join();
   }
 
-  /** The votes that make somebody an authority, oldest first: none for one of the genesis; undefined for who is none. */
+  /**
+   * The votes that appointed an authority, oldest first. Empty if the genesis names it; undefined if it is not current.
+   */
   votesFor(authority: MemberId): readonly SignedAuthorities[] | undefined {
     if (!this.current.includes(authority)) return undefined;
     const since = this.#terms.findIndex(({ authorities }) => authorities.includes(authority));
@@ -92,7 +94,7 @@ export class Authorities {
     return proposal;
   }
 
-  /** Believes a list if it can, then those after it that waited for it: a list of work, not recursion. */
+  /** Marks a list as proven if it has a majority, then any later lists that depend on it. Avoids recursion. */
   #prove(first: Proposal): void {
     const work = [first];
     for (let next = work.pop(); next !== undefined; next = work.pop()) {
@@ -107,7 +109,7 @@ export class Authorities {
     }
   }
 
-  /** The lists that may vote for one of this number. */
+  /** The proven lists whose authorities may elect the list with this sequence. */
   #before(sequence: number): readonly (readonly MemberId[])[] {
     if (sequence === 2) return [this.#first.authorities];
     return (this.#proven.get(sequence - 1) ?? []).map(({ authorities }) => authorities);
@@ -123,7 +125,7 @@ export class Authorities {
     }
   }
 
-  /** Two lists with a majority need an authority that voted for both. Then the same one wins everywhere. */
+  /** The list that `voters` elected. If double votes gave two a majority, every node picks the one that sorts first. */
   #elected(voters: readonly MemberId[], sequence: number): Term | undefined {
     const elected = (this.#proven.get(sequence) ?? [])
       .filter(({ votes }) => isElected(voters, votes))

@@ -1,6 +1,6 @@
 /**
- * The birth certificate of a cluster. Its hash is the network id, so two members that agree on the
- * network id agree on pools, founders and authorities, byte for byte.
+ * Encodes and validates the genesis. Its hash is the cluster id, so two members with the same cluster id agree on the
+ * first pools, founders and authorities, byte for byte.
  */
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
@@ -22,7 +22,7 @@ import type { Founder, Genesis } from './types.ts';
 
 const tag = 'hedgerow/genesis/1';
 
-/** A genesis is sent whole to a newcomer: more than this is refused. Bytes. */
+/** Maximum size of an encoded genesis, which is sent whole to each joining node. */
 export const maxGenesisBytes: number = 256 * 1024;
 
 const member: z.ZodType<MemberId> = z
@@ -44,7 +44,7 @@ const genesisShape: z.ZodType<Genesis> = z.strictObject({
         prefix: cidr,
         blockLength: z.int().min(1).max(128),
         subnet: z.enum(['pool', 'block']),
-        // A pool without them has the bytes that it had before they were known.
+        // Absent properties stay absent, so a genesis from before they existed keeps its bytes and its cluster id.
         ...propertySchemas<Pick<Pool, PropertyName>>(({ schema }) => schema.exactOptional()),
       }),
     )
@@ -67,12 +67,15 @@ export function encodeGenesis(genesis: Genesis): Uint8Array {
   return encode([tag, genesis]);
 }
 
-/** `sha256:<hex>` over the canonical bytes. */
+/** The cluster id: `sha256:<hex>` over the canonical bytes of the genesis. */
 export function networkIdOf(genesis: Genesis): NetworkId {
   return `sha256:${sha256Hex(encodeGenesis(genesis))}`;
 }
 
-/** Decodes and checks; the bytes must be the canonical ones, or the hash would not name one cluster. */
+/**
+ * Decodes and validates a genesis. Other key orders pass too, so get the cluster id from `networkIdOf`, not from
+ * `bytes`.
+ */
 export function decodeGenesis(bytes: Uint8Array): Result<Genesis> {
   if (bytes.length > maxGenesisBytes) {
     return refuse('genesis', `the genesis has ${bytes.length} bytes, more than ${maxGenesisBytes}`);
@@ -89,7 +92,9 @@ export function decodeGenesis(bytes: Uint8Array): Result<Genesis> {
   return checkGenesis(plain[1]);
 }
 
-/** Shape and meaning of a genesis: pools in order, founders inside pools, nothing owned twice. */
+/**
+ * Validates a genesis: its shape, its pools, and that the founders' prefixes are disjoint whole blocks of those pools.
+ */
 export function checkGenesis(plain: unknown): Result<Genesis> {
   const parsed = genesisShape.safeParse(plain, { error: issueText });
   if (!parsed.success) {
@@ -130,7 +135,7 @@ function checkFounders(genesis: Genesis): Result<true> {
   return ok(true);
 }
 
-/** The root records that a genesis stands for: version 1, no predecessors, nobody's signature. */
+/** The root records that a genesis implies. They have version 1, no predecessors and no signature. */
 export function genesisRecords(genesis: Genesis): readonly RecordBody[] {
   const network = networkIdOf(genesis);
   return genesis.founders.flatMap((founder) =>
@@ -160,8 +165,8 @@ export function genesisHoldings(genesis: Genesis, member: MemberId): readonly Ho
 }
 
 /**
- * The keystone: the first address that a founder had. Whoever owns it adds pools. As it has one owner at any time, and goes on to
- * an heir when that one is gone, all additions follow one another. Undefined where nobody owned anything.
+ * The keystone: the first address of the founders' first prefix, or undefined if they have none. Only its owner adds
+ * pools. It has one owner at a time, and passes to an heir like any address, so additions are serialized.
  */
 export function keystoneOf({
   founders,
@@ -172,7 +177,7 @@ export function keystoneOf({
   return { pool: first.pool, prefix: formatPrefix({ family, value, length: bitsOf(family) }) };
 }
 
-/** The usual list: one founder that owns every pool. */
+/** A founder that owns every pool, which is the usual case. */
 export function soleFounder(genesis: Pick<Genesis, 'pools'>, member: MemberId): Founder {
   const prefixes = genesis.pools.flatMap((pool) =>
     ownable(pool).map((prefix) => ({ pool: pool.name, prefix: formatPrefix(prefix) })),

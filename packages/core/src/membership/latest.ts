@@ -1,13 +1,13 @@
-/** Which of several words on one matter counts: the highest sequence of those who may speak, whatever came first. */
+/** Picks the effective entry on a subject: the highest sequence among entitled writers, regardless of arrival order. */
 
 import type { MemberId } from '../crypto/types.ts';
 import { membershipEntryId } from '../entries/clusterEntry.ts';
 import type { ClusterEntry } from '../entries/types.ts';
 
-/** Words on one matter: the only one, as there nearly always is, or one of each writer. */
+/** Each writer's latest entry on one subject. The usual case of a single writer needs no map. */
 export type Words<E> = E | Map<MemberId, E>;
 
-/** Keeps an entry if it is the latest word of its writer on this matter. */
+/** Stores an entry under the subject `matter`, unless its writer already has a later one there. */
 export function keepLatest<E extends ClusterEntry>(
   all: Map<string, Words<E>>,
   matter: string,
@@ -28,7 +28,7 @@ function hasSeveral<E extends ClusterEntry>(words: Words<E>): words is Map<Membe
   return words instanceof Map;
 }
 
-/** What counts of those who may say it. Default: the latest. */
+/** The winning entry among the writers that `may` allows. By default, the highest sequence wins. */
 export function latest<E extends ClusterEntry>(
   words: Words<E> | undefined,
   may: (writer: MemberId) => boolean,
@@ -43,7 +43,7 @@ export function latest<E extends ClusterEntry>(
   return best;
 }
 
-/** Highest sequence first; among equals the lower id, everywhere. */
+/** True if `one` takes precedence: it has the higher sequence or, in a tie, the lower id. */
 export function isBefore(one: ClusterEntry, other: ClusterEntry): boolean {
   const ahead = one.body.sequence - other.body.sequence;
   return ahead > 0 || (ahead === 0 && membershipEntryId(one) < membershipEntryId(other));

@@ -88,15 +88,15 @@ export function memberOfLevel({ body }: SignedRegister): MemberId | undefined {
   return readEnvelope(body.certificate, fieldsShape)?.member;
 }
 
-/** The levels in one replicated set. See the top of this file. */
+/** Tracks each member's announced feature level, and the level needed to read the replicated set. */
 export class Levels {
   readonly #verify: Verify;
-  /** Verified on the first lookup of that member: a start would otherwise verify one more signature per member. */
+  /** Pending signature checks, run on a member's first lookup. This saves one verification per member at startup. */
   readonly #unchecked = new Map<MemberId, (() => number)[]>();
   readonly #checked = new Map<MemberId, number>();
   #needed: number;
 
-  /** `pools`: those of the genesis. `least`: what the set needs in any case. */
+  /** `pools` are those of the genesis. `least` is a lower bound for `needed`. */
   constructor(pools: readonly Pool[], verify: Verify, least = 0) {
     this.#verify = verify;
     this.#needed = Math.max(least, ...pools.map(levelOfPool));

@@ -1,10 +1,10 @@
 /**
- * Which pools there are, and what they are like: as the genesis has them, and as authorities added, widened and changed them since.
+ * The current pools: those of the genesis, with the additions, growth and property changes that authorities signed.
  *
- * Guarantees: equal sets of entries give equal pools, whatever the order in which they came. No two share an address or a name:
- * of two that do the one counts whose record has the lower version, among equals the lower id. Of each property the latest
- * word counts that an authority of now gave; one that does not fit the pool counts nowhere. So two authorities that
- * change two properties at the same time both have their way, and of one property everybody sees the same.
+ * Guarantees: the result does not depend on the order of entries. No two pools share an address or a name. In a
+ * conflict, the record with the lower version wins, then the lower id. Each property takes the latest value that a
+ * current authority signed, ignoring values that are invalid for the pool. So concurrent changes of different
+ * properties both apply, and all nodes agree on each property.
  */
 import {
   bitsOf,
@@ -39,26 +39,26 @@ export type PoolsByName = ReadonlyMap<string, Pool>;
 
 type ByMatter<E> = Map<string, Words<E>>;
 
-/** See the top of this file. */
+/** Derives the current pools and the pending pool requests from the replicated set. */
 export class Pools {
   readonly #first: readonly Pool[];
   readonly #authorities: Pick<Authorities, 'current' | 'ever'>;
   readonly #view: Pick<OwnershipView, 'added'>;
-  /** Words on properties, by pool and property; and all that ever came, as one may come before its pool. */
+  /** Property changes, by pool and property. `#heard` keeps all of them, because one may arrive before its pool. */
   readonly #words: ByMatter<SignedProperties> = new Map();
   readonly #heard: SignedProperties[] = [];
-  /** By name of the pool. */
+  /** Requests to add or grow a pool, by pool name. */
   readonly #wishes: ByMatter<SignedAddition> = new Map();
-  /** Without what was said of them later. */
+  /** The pools as created and grown, without later property changes. */
   #born: PoolsByName;
   #current: PoolsByName;
   #wanted: readonly SignedAddition[] = [];
-  /** Whose words the others are made of; undefined when there are new words. */
+  /** The authorities for which the pools were last computed. Undefined if an entry has arrived since. */
   #spoken: readonly MemberId[] | undefined;
-  /** How many additions, and authorities of any time, they are made of: neither ever gets fewer. */
+  /** Additions plus all-time authorities at the last computation. Both only grow, so their sum reveals any change. */
   #seen = 0;
 
-  /** Those of the genesis alone. `authorities`: those of now, whenever they are asked for. `view`: what was added. */
+  /** `first` are the pools of the genesis. `authorities` and `view` are live objects, read again on each query. */
   constructor(
     first: readonly Pool[],
     authorities: Pick<Authorities, 'current' | 'ever'>,
@@ -71,13 +71,15 @@ export class Pools {
     this.#current = this.#born;
   }
 
-  /** As they are now. The same object as long as nothing changes. */
+  /** The current pools. Returns the same object until they change. */
   get current(): PoolsByName {
     this.#look();
     return this.#current;
   }
 
-  /** What authorities of now want and nobody has added yet, though it could be. By name of the pool. */
+  /**
+   * The valid requests of current authorities to add or grow a pool that are not carried out yet, sorted by pool name.
+   */
   get wanted(): readonly SignedAddition[] {
     this.#look();
     return this.#wanted;
@@ -102,7 +104,7 @@ export class Pools {
     return ok(withFormerSubnets(pools.#changed(pool)));
   }
 
-  /** Takes a word whose signature was checked. */
+  /** Adds a property change or a pool request whose signature was verified. */
   add(entry: SignedProperties | SignedAddition): void {
     this.#spoken = undefined;
     if (entry.type === 'addition') return keepLatest(this.#wishes, entry.body.pool.name, entry);
@@ -110,14 +112,14 @@ export class Pools {
     this.#keep(entry);
   }
 
-  /** The number of the next word on a pool, or of the next wish for it. */
+  /** The sequence number for this pool's next property change or request. */
   nextSequence(pool: Pick<Pool, 'name'>): number {
     const said = propertyNames.map((name) => this.#decisive(pool, name)?.body.sequence ?? 0);
     const wish = this.#wish(pool.name)?.body.sequence ?? 0;
     return 1 + Math.max(wish, ...said);
   }
 
-  /** What counts on the word of this authority: another signs it again before this one is ended. */
+  /** The effective property values that this authority signed. Another must sign them again before it is removed. */
   saidBy(writer: MemberId): readonly PropertiesBody[] {
     this.#look();
     return [...this.#born.values()].flatMap((pool) =>
@@ -129,7 +131,7 @@ export class Pools {
     );
   }
 
-  /** Works everything out anew where a word, an authority or a pool is new. Asked in every step, so it is quick where none is. */
+  /** Recomputes the pools if an entry, an authority or an addition is new. Runs at every step, so the check is cheap. */
   #look(): void {
     const { current: authorities, ever } = this.#authorities;
     const { added } = this.#view;
@@ -149,7 +151,7 @@ export class Pools {
     });
   }
 
-  /** What was added counts once its wish was that of an authority, whoever is one now: a pool never ends. */
+  /** Applies the additions that any past or current authority requested. A pool must outlast its authority's removal. */
   #found(added: readonly Added[]): void {
     let all = this.#first;
     for (const { addition } of [...added].sort(compareAdded)) {
@@ -207,12 +209,12 @@ function keyOf(pool: Pick<Pool, 'name'>, name: PropertyName): string {
   return `${pool.name} ${name}`;
 }
 
-/** One of these properties; nothing where they say nothing of it. */
+/** Picks one property. The result is empty if that property is absent. */
 function only(properties: Properties, name: PropertyName): Properties {
   return Object.hasOwn(properties, name) ? { [name]: properties[name] } : {};
 }
 
-/** True for one property that a pool of this prefix may have. What each may be does not depend on the others. */
+/** True if this single property is valid for the pool's prefix. Its validity does not depend on other properties. */
 function fits(pool: Pool, property: Properties): boolean {
   if (Object.keys(property).length === 0) return false;
   return propertyProblem(withProperties(pool, property), prefixOf(pool.prefix)) === undefined;

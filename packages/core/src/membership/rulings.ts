@@ -1,19 +1,19 @@
 /**
- * What authorities ruled about addresses that somebody gave away more than once.
+ * Tracks which dispute resolutions are in effect.
  *
- * Guarantees: equal sets of entries give equal answers, whatever the order in which they came. A ruling counts while an
- * authority of now has signed it, and once every member that it asks to give way has signed it too: by that it says that it has
- * nothing there any more. So nobody uses what was ruled to be his before the other one has let go.
+ * Guarantees: the result does not depend on the order of entries. A resolution takes effect once a current authority
+ * and every member that must yield have signed it. A member's signature confirms that it no longer holds the addresses,
+ * so the winner never uses them before the losers have stopped.
  */
 
 import type { MemberId } from '../crypto/types.ts';
 import type { RulingBody, SignedRuling } from '../entries/types.ts';
 import type { Authorities } from './authorities.ts';
 
-/** A ruling that does not count yet. */
+/** A dispute resolution that is not in effect yet. */
 export interface WaitingRuling {
   readonly body: RulingBody;
-  /** Who has not given way. */
+  /** The members that have not yet confirmed yielding. */
   readonly missing: readonly MemberId[];
 }
 
@@ -25,48 +25,48 @@ interface Ruling {
 
 const none: readonly never[] = [];
 
-/** See the top of this file. */
+/** The dispute resolutions in the replicated set, with their signers. */
 export class Rulings {
   readonly #authorities: Pick<Authorities, 'current'>;
   readonly #all = new Map<string, Ruling>();
   #standing: readonly string[] = none;
   #waiting: readonly WaitingRuling[] = none;
-  /** Whose rulings the two are made of; undefined when there is something new. */
+  /** The authorities for which `#standing` and `#waiting` were computed. Undefined if they must be recomputed. */
   #spoken: readonly MemberId[] | undefined;
 
-  /** None yet. `authorities`: those of now, whenever they are asked for. */
+  /** `authorities` is a live object, read again on each query. */
   constructor(authorities: Pick<Authorities, 'current'>) {
     this.#authorities = authorities;
   }
 
-  /** Ids of the records that stand, earlier rulings first. The same object as long as nothing changes. */
+  /** Ids of the upheld records, from earlier resolutions first. Returns the same array until they change. */
   get standing(): readonly string[] {
     this.#look();
     return this.#standing;
   }
 
-  /** Rulings that wait for somebody to give way, without those that others made needless. */
+  /** The resolutions that wait for a member to yield, except those whose records are all upheld already. */
   get waiting(): readonly WaitingRuling[] {
     this.#look();
     return this.#waiting;
   }
 
-  /** Takes a ruling whose signature was checked. */
+  /** Adds one signer's copy of a resolution. Its signature must have been verified. */
   add({ body, writer }: SignedRuling): void {
     const name = JSON.stringify([body.sequence, body.stands, body.yields]);
     const ruling = this.#all.get(name) ?? { name, body, signers: new Set() };
     this.#all.set(name, ruling);
     ruling.signers.add(writer);
-    // Every member can publish such entries without end: those that no authority signed must cost nothing more.
+    // Any member can publish many of these, so one that no authority signed must not cause a recomputation.
     if (this.#isSigned(ruling)) this.#spoken = undefined;
   }
 
-  /** The number of the next ruling. */
+  /** The sequence number for the next resolution. */
   nextSequence(): number {
     return this.#signed().reduce((next, { body }) => Math.max(next, body.sequence + 1), 1);
   }
 
-  /** What counts on the word of this authority alone: another one signs it as well before this one is ended. */
+  /** The resolutions that no other current authority has signed. One must sign them before this authority is removed. */
   saidBy(writer: MemberId): readonly RulingBody[] {
     const others = this.#authorities.current.filter((each) => each !== writer);
     return this.#signed()
@@ -91,7 +91,7 @@ export class Rulings {
     );
   }
 
-  /** Those of authorities of now: what was ruled first comes first, everywhere. */
+  /** The resolutions that a current authority signed, oldest first, in the same order on every node. */
   #signed(): readonly Ruling[] {
     return [...this.#all.values()]
       .filter((ruling) => this.#isSigned(ruling))

@@ -9,13 +9,13 @@ export interface Founder {
   readonly prefixes: readonly { readonly pool: string; readonly prefix: Cidr }[];
 }
 
-/** The birth certificate of a cluster. Its hash is the network id. */
+/** The document that founds a cluster. Its hash is the cluster id. */
 export interface Genesis {
   readonly cluster: string;
-  /** 32 hex digits of randomness: two clusters with one name are still two networks. */
+  /** 32 random hex digits, so that two clusters with the same name have different cluster ids. */
   readonly nonce: string;
   readonly pools: readonly Pool[];
   readonly founders: readonly Founder[];
-  /** Keys that admit and revoke members, and sign tokens and orders. Not members: each is a key of its own. */
+  /** Keys that admit and revoke members, and sign tokens and orders. They are separate from the members' keys. */
   readonly authorities: readonly MemberId[];
 }

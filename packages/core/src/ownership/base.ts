@@ -1,4 +1,4 @@
-/** Tells which records a checkpoint has passed. */
+/** Detects records that are no newer than a checkpoint's base. */
 
 import { comparePrefix, overlaps, prefixOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';

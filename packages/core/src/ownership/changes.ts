@@ -1,4 +1,4 @@
-// Collects what one `add` changed, and tells it in the terms of the partition as it is afterwards.
+// Collects the regions that one `add` changed, and reports them as pieces of the resulting view.
 import { comparePrefix, formatPrefix } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import type { Partition, Piece, PieceNode, RecordState } from './partition.ts';
@@ -27,7 +27,7 @@ export class Changes {
         pieces.push({ pool: partition.pool, piece });
       }
     }
-    // One record changes one pool, unless it adds another: those that it wakes, or that name it, are of the same.
+    // No need to sort by pool: a record and its successors change only one, unless the record adds a pool.
     pieces.sort((a, b) => comparePrefix(a.piece.prefix, b.piece.prefix));
     return {
       changed: pieces.map(({ pool, piece }) => ownershipOf(pool, piece)),
@@ -36,7 +36,7 @@ export class Changes {
   }
 }
 
-/** A piece that somebody owns, as the view tells it. */
+/** Converts an owned piece to its public form. */
 export function ownershipOf(pool: string, piece: Piece): Ownership {
   const top = piece.node.top as RecordState;
   return {

@@ -4,7 +4,7 @@ import { comparePrefix, covers, enclosingPrefix } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import type { RecordId } from '../entries/types.ts';
 
-/** What claims: compared by reference, ordered by id. */
+/** A record that takes addresses from a predecessor. Compared by reference, and ordered by id. */
 interface Claimant {
   readonly id: RecordId;
 }
@@ -47,7 +47,7 @@ export class ClaimList<R extends Claimant> {
     entry.records.splice(place < 0 ? entry.records.length : place, 0, record);
   }
 
-  /** Where others claim addresses of this region: one proof for each outermost part. */
+  /** The overlaps between `record` and other records within this region: one for each outermost overlapping prefix. */
   against(region: Prefix, record: R): Overlap<R>[] {
     for (let length = 0; length <= region.length; length += 1) {
       const other = this.other(enclosingPrefix(region, length), record);
@@ -57,8 +57,8 @@ export class ClaimList<R extends Claimant> {
   }
 
   /**
-   * All overlaps, each record of an equivocation in one at least. A function of the claims alone: the
-   * smallest id of the nearest outer region, or of the same one, stands against each other record.
+   * Lists overlaps so that every conflicting record appears at least once, regardless of insertion order. Each record
+   * is paired with the smallest id of the nearest enclosing region or, if there is none, of its own region.
    */
   *overlaps(): Iterable<Overlap<R>> {
     const around: Entry<R>[] = [];

@@ -1,5 +1,5 @@
-// Which records granted the same addresses out of one predecessor, and which members may have them now. The claims of a
-// predecessor's followers are listed only once two of them may overlap, so honest owners never pay for it.
+// Finds records that grant the same addresses from one predecessor, and the members that may hold them now. A record's
+// successors are indexed only once two of them may overlap, so honest owners cause no extra work.
 import { comparePrefix, formatPrefix, mergePrefixes, sizeOf } from '../address/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import { ClaimList, type Overlap } from './claimList.ts';
@@ -7,7 +7,7 @@ import { type Claim, claimsOf, takenBy } from './lineage.ts';
 import type { RecordState } from './partition.ts';
 import type { Contender, Dispute } from './types.ts';
 
-/** Two followers of one record that claim the same addresses. */
+/** Two successors of one record that take the same addresses. */
 interface Fork extends Overlap<RecordState> {
   readonly parent: RecordState;
 }
@@ -17,14 +17,14 @@ export class Equivocations {
   private readonly forked: Set<RecordState>;
   private listed: readonly Dispute[] | undefined;
 
-  /** `suspects`: predecessors out of which active records may have claimed the same. */
+  /** `suspects` are the records whose active successors may overlap. */
   constructor(suspects: Iterable<RecordState> = []) {
     this.forked = new Set(suspects);
   }
 
   /**
-   * A record is about to become active. `suspects` are those of its predecessors out of which others may
-   * have claimed the same. Returns one proof for each outermost part where they did.
+   * Registers a record that is about to become active. `suspects` are those of its predecessors whose other successors
+   * may overlap it. Returns one dispute for each outermost overlapping prefix.
    */
   note(
     record: RecordState,
@@ -45,7 +45,7 @@ export class Equivocations {
     return found;
   }
 
-  /** All proofs, by pool, prefix and ids: a function of the set of active records alone. */
+  /** All disputes, sorted by pool, prefix and ids. The result depends only on the set of active records. */
   list(): readonly Dispute[] {
     this.listed ??= [...this.forked].flatMap(forksUnder).sort(compareForks).map(disputeOf);
     return this.listed;
@@ -57,7 +57,7 @@ export function equivocates(record: RecordState, claims: readonly Claim[]): bool
   return claims.some(({ parent, region }) => claimsOn(parent).against(region, record).length > 0);
 }
 
-/** What active records claim out of this one. */
+/** The index of the addresses that active successors take from `parent`. Built on first use. */
 function claimsOn(parent: RecordState): ClaimList<RecordState> {
   if (parent.claims !== undefined) return parent.claims;
   const claims = parent.followers
@@ -89,15 +89,15 @@ function compareForks(a: Fork, b: Fork): number {
   );
 }
 
-/** Order of code units: the same everywhere, unlike a locale's. */
+/** Compares strings by code unit, so that the order does not depend on a node's locale. */
 export function compareText(a: string, b: string): number {
   if (a === b) return 0;
   return a < b ? -1 : 1;
 }
 
 /**
- * All records that came from a giver, at whatever distance, and still give addresses to their owner, on each branch.
- * `records`: those in force, predecessors first.
+ * All records that descend from a record owned by one of `givers`, on any branch, and that have not passed on all their
+ * addresses. `records` are the active records, predecessors first.
  */
 export function contendersOf(
   records: readonly RecordState[],
@@ -120,7 +120,7 @@ export function contendersOf(
   return found;
 }
 
-/** True while nobody has some of its addresses by a later record. */
+/** True if the record still has addresses that no active successor has taken. */
 function hasLeft(record: RecordState): boolean {
   const taken = record.followers
     .filter((each) => each.standing === 'active' && !each.fallen)

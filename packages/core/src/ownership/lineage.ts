@@ -11,8 +11,8 @@ export interface Claim {
 }
 
 /**
- * Which predecessor each address of a record comes from: the one with the highest version that contains
- * it. The regions are disjoint and in address order; none when some address comes from nowhere.
+ * Splits a record's prefix by predecessor: each address comes from the highest version that contains it. The regions
+ * are disjoint and in address order. Returns none if the predecessors do not cover the whole prefix.
  */
 export function claimsOf(record: RecordState): readonly Claim[] {
   const candidates = [...record.predecessors].sort((a, b) => (beats(a, b) ? -1 : 1));
@@ -35,7 +35,7 @@ function collectClaims(
   return (halves(region) ?? []).every((half) => collectClaims(half, near, claims));
 }
 
-/** True when the record keeps the rules that its body and those of all its predecessors can break. */
+/** True if the record's owner, pool, version and prefix are consistent with its predecessors. Ignores signatures. */
 function keepsRules(record: RecordState): boolean {
   const { predecessors, owner, partition, kind } = record;
   const giver = giverOf(record);
@@ -50,33 +50,33 @@ function keepsRules(record: RecordState): boolean {
   return claims.length > 0 && claims.every(wasOwned);
 }
 
-/** False where a record of a base had given the addresses away before the checkpoint. */
+/** False if the predecessor is from a checkpoint's base, and had already passed these addresses on. */
 function wasOwned({ parent, region }: Claim): boolean {
   return parent.owns?.some((each) => covers(each, region)) ?? true;
 }
 
-/** Who had what the record takes. Whatever is judged has predecessors: roots are in force from the start. */
+/** The previous owner of the record's addresses. Root records have none, but are never judged. */
 function giverOf({ predecessors }: RecordState): Owner {
   return (predecessors[0] as RecordState).owner;
 }
 
-/** True when the kind stands on guardians' votes instead of the owner's signature. */
+/** True for the kinds of record that need the guardians' votes instead of the previous owner's signature. */
 export function needsCertificate(kind: RecordState['kind']): boolean {
   return kind === 'reclaim' || kind === 'take-back';
 }
 
 /**
- * True when the owner of its predecessors wrote this record, or that owner's guardians vouch for it: a
- * register vouches for what its own owner had, never for what others have.
+ * True if the previous owner signed this record, or that owner's guardians voted for it. Votes from any other member's
+ * register do not count.
  */
 function isAuthorised(record: RecordState): boolean {
   return record.writers.includes(giverOf(record).member);
 }
 
-/** Where a record stands by what is known of its predecessors. */
+/** A record's validity, given what is known about its predecessors. */
 export type Verdict = 'active' | 'pending' | 'void';
 
-/** Final unless it is pending. */
+/** Judges a record by its predecessors and signers. `active` and `void` are final. */
 export function verdictOf(state: RecordState): Verdict {
   if (state.missing > 0) return 'pending';
   if (!state.lawful && !keepsRules(state)) return 'void';
@@ -93,7 +93,7 @@ export function takenBy(
   return own.map(({ region }) => ({ region, record }));
 }
 
-/** True when a record is the one `before`, or has all addresses of this region by way of it. A lineage may have any length. */
+/** True if `record` is `before`, or all its addresses in `region` descend from it. Iterative, as chains can be long. */
 export function comesFrom(record: RecordState, region: Prefix, before: RecordState): boolean {
   const open = [{ record, region }];
   for (let next = open.pop(); next !== undefined; next = open.pop()) {

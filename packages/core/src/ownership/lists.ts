@@ -1,4 +1,4 @@
-// What waits for something, by what it waits for.
+// A multimap that groups waiting records by what they wait for.
 
 /** Lists by key; each is taken as a whole. */
 export class Lists<K, T> {
@@ -14,7 +14,7 @@ export class Lists<K, T> {
     return this.lists.get(key) ?? [];
   }
 
-  /** What was added under this key, and is no longer here. */
+  /** Removes and returns the items under this key. */
   take(key: K): readonly T[] {
     const list = this.lists.get(key) ?? [];
     this.lists.delete(key);

@@ -1,6 +1,7 @@
-// Who owns what of one pool now: records, and a binary tree over the bits of addresses. Invariants: a node has two
-// children or none; leaves are disjoint and together the base; two sibling leaves differ in record or
-// dispute, so the tree is a function of the ownership map alone, whatever led to it.
+// The current owners of one pool, as a binary tree over address bits whose leaves point to records.
+//
+// Invariants: a node has two children or none. The leaves are disjoint, and together cover `base`. Sibling leaves
+// differ in their record or dispute flag. So the tree depends only on the ownership map, and not on its history.
 import { bitsOf, covers, enclosingPrefix } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import type { MemberId } from '../crypto/types.ts';
@@ -13,13 +14,13 @@ export interface PieceNode {
   zero: PieceNode | undefined;
   one: PieceNode | undefined;
   top: RecordState | undefined;
-  /** Of a leaf: under dispute. Of an inner node: all leaves below are. */
+  /** True if this leaf is disputed or, for an inner node, if all leaves below it are. */
   disputed: boolean;
-  /** The record that all other owners of leaves below beat. Undefined when a leaf has no owner. */
+  /** The lowest-ranked record (see `beats`) among the leaves below. Undefined if any of them has no owner. */
   weakest: RecordState | undefined;
 }
 
-/** A leaf and its place. */
+/** A leaf and its prefix. */
 export interface Piece {
   readonly node: PieceNode;
   readonly prefix: Prefix;
@@ -27,10 +28,10 @@ export interface Piece {
 
 export class Partition {
   readonly pool: string;
-  /** The smallest prefix around all roots of lineage. */
+  /** The prefix of the tree's root. It covers all the pool's root records. */
   base: Prefix;
   root: PieceNode = newLeaf(undefined, false);
-  /** Addresses of each owner. None is 0. */
+  /** The number of addresses of each owner. Owners without addresses are absent. */
   readonly shares: Map<Owner, bigint> = new Map();
 
   constructor(pool: string, base: Prefix) {
@@ -38,7 +39,7 @@ export class Partition {
     this.base = base;
   }
 
-  /** Nobody owns anything. */
+  /** Resets the pool to having no owners. */
   clear(): void {
     this.root = newLeaf(undefined, false);
     this.shares.clear();
@@ -63,7 +64,7 @@ export class Partition {
     return { node, prefix: enclosingPrefix(prefix, length) };
   }
 
-  /** The owner of that piece. */
+  /** The owner of the piece that contains all of this prefix. */
   ownerOf(prefix: Prefix): MemberId | undefined {
     return this.towards(prefix).node.top?.owner.member;
   }
@@ -87,7 +88,7 @@ export class Partition {
     }
   }
 
-  /** True when nothing inside is disputed, and, if an owner record is given, all of it is that record's. */
+  /** True if no piece in the prefix is disputed and, if `top` is given, all of them belong to that record. */
   isUndisputed(prefix: Prefix, top: RecordState | undefined): boolean {
     for (const { node } of this.piecesWithin(prefix)) {
       if (node.disputed || (top !== undefined && node.top !== top)) return false;
@@ -130,7 +131,7 @@ export class RecordState {
   readonly owner: Owner;
   readonly kind: RecordKind;
   standing: 'pending' | 'active' | 'void' = 'pending';
-  /** Those that are known. All of them once `missing` is 0. */
+  /** The known predecessors. The list is complete once `missing` is 0. */
   predecessors: readonly RecordState[] = none;
   /** Known records that name this one as predecessor. */
   followers: readonly RecordState[] = none;
@@ -138,17 +139,17 @@ export class RecordState {
   missing = 0;
   /** How many predecessors are not active, unknown ones included. */
   inactive = 0;
-  /** Who signed this body, or whose guardians vouch for it, while that may still matter. */
+  /** The members that signed this record, or whose guardians voted for it. Cleared once it is no longer pending. */
   writers: readonly MemberId[] = none;
-  /** True once the rules that only bodies can break were checked and kept. */
+  /** True once the record is known to be consistent with its predecessors, so that this check runs only once. */
   lawful = false;
-  /** In force by its lineage, and not by a ruling. */
+  /** True if the record is otherwise valid, but a dispute resolution overruled it. */
   fallen = false;
   /** How many pieces of the partition this record owns now. */
   pieces = 0;
-  /** Of a record of a checkpoint's base, which has no predecessors: the parts of its prefix that it owned there. */
+  /** Only for a record from a checkpoint's base: the parts of its prefix that it still owned at the checkpoint. */
   declare owns?: readonly Prefix[];
-  /** Which record claims what of this one; only kept once two of them overlapped. */
+  /** The addresses that each successor takes from this record. Built only once two of them may overlap. */
   claims: ClaimList<RecordState> | undefined = undefined;
 
   constructor(
@@ -168,18 +169,18 @@ export class RecordState {
   }
 }
 
-/** True when `a` beats `b` where both are in force: higher version, then, under dispute, smaller id. */
+/** True if `a` outranks `b` where both cover an address: by higher version or, in a dispute, by smaller id. */
 export function beats(a: RecordState, b: RecordState): boolean {
   return a.version > b.version || (a.version === b.version && a.id < b.id);
 }
 
-/** One record names another one that is known now. */
+/** Links a record and one of its predecessors in both directions. */
 export function follow(state: RecordState, predecessor: RecordState): void {
   state.predecessors = appended(state.predecessors, predecessor);
   predecessor.followers = appended(predecessor.followers, state);
 }
 
-/** What waited for this record knows it now. */
+/** Links a newly arrived predecessor to the records that waited for it. */
 export function lead(waiters: readonly RecordState[], predecessor: RecordState): void {
   for (const waiter of waiters) {
     follow(waiter, predecessor);
@@ -200,7 +201,7 @@ export function wordsOf(prefix: Prefix): readonly number[] {
   ];
 }
 
-/** The bit at this place, the highest being 0. */
+/** The bit at index `place`, where 0 is the most significant. */
 export function bitAt(words: readonly number[], place: number): number {
   return ((words[place >>> 5] as number) >>> (31 - (place & 31))) & 1;
 }

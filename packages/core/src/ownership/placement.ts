@@ -1,8 +1,8 @@
-// Puts one record that became active into the partition of its pool, and tells what that changed.
+// Inserts a newly active record into its pool's tree, and reports what changed.
 //
-// Why this finds every fork: where no two records have one parent, the records that contain an address
-// are a chain, and its end owns the address. So a record forks there exactly when its parent is not the
-// owner. Where there was a fork before, the dispute stays for ever.
+// This finds every dispute. Without one, the records that contain an address form a chain, whose last record owns the
+// address. A new record therefore forks the chain exactly if its predecessor is not that last record. An address that
+// is already disputed stays so.
 import { bitsOf, sizeOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import {
@@ -26,7 +26,7 @@ export class Placement {
   private readonly region: Prefix;
   private readonly words: readonly number[];
 
-  /** `parent` is undefined for roots of lineage. The region must be inside the partition's base. */
+  /** Assigns `region`, which must be inside the partition's base, to `record`. A root record has no `parent`. */
   constructor(record: RecordState, region: Prefix, parent: RecordState | undefined) {
     this.partition = record.partition;
     this.record = record;
@@ -36,7 +36,7 @@ export class Placement {
     this.descend(this.partition.root, this.partition.base.length);
   }
 
-  /** On the way to the region. */
+  /** Walks down to the region's node, splitting leaves on the way and merging them on return. */
   private descend(node: PieceNode, length: number): void {
     if (length === this.region.length) {
       this.cover(node, this.region);
@@ -48,14 +48,14 @@ export class Placement {
     join(node);
   }
 
-  /** Inside the region. */
+  /** Applies the record to every leaf of a subtree inside the region. */
   private cover(node: PieceNode, prefix: Prefix): void {
     const { zero, one } = node;
     if (zero === undefined) {
       if (this.relabels(node)) this.relabel(node, prefix);
       return;
     }
-    // Nothing to change below. Without this a liar could make everybody walk the whole tree in vain.
+    // Nothing below can change. Without this shortcut, a Byzantine member could make every node walk the whole tree.
     if (node.disputed && beats(node.weakest as RecordState, this.record)) {
       this.suspicious = true;
       return;
@@ -104,7 +104,7 @@ export class Placement {
   }
 }
 
-/** Two leaves in place of one. */
+/** Splits a leaf into two equal halves. */
 function split(leaf: PieceNode): void {
   leaf.zero = newLeaf(leaf.top, leaf.disputed);
   leaf.one = newLeaf(leaf.top, leaf.disputed);
@@ -112,7 +112,7 @@ function split(leaf: PieceNode): void {
   leaf.top = undefined;
 }
 
-/** One leaf in place of two equal ones; else what an inner node says of those below. */
+/** Recomputes an inner node's summary of its children, and merges them if they are equal leaves. */
 function join(node: PieceNode): void {
   const zero = node.zero as PieceNode;
   const one = node.one as PieceNode;

@@ -1,5 +1,5 @@
-// The pools of a cluster, each with its partition: those of the genesis, as their roots of lineage declare them, and those
-// that records add. Records of a pool may come before the one that adds it.
+// The ownership tree of each pool, for both the pools of the genesis and those added later. A pool's records may arrive
+// before the record that adds the pool.
 import { bitsOf, covers, enclosingPrefix, prefixOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import type { RecordBody } from '../entries/types.ts';
@@ -8,12 +8,14 @@ import { Partition } from './partition.ts';
 
 export class Partitions {
   readonly #born: ReadonlyMap<string, Partition>;
-  /** By family and name: an added pool has no base that all would agree on before it is known. */
+  /**
+   * The trees of added pools, by family and name. Each spans its whole family, as the pool's prefix may be unknown yet.
+   */
   readonly #others = new Map<string, Partition>();
   #names: readonly string[];
   readonly #first: RecordBody | undefined;
 
-  /** Throws when one pool has roots of both families: whoever checked the roots let it through. */
+  /** Throws if one pool has root records of both address families. Callers validate that beforehand. */
   constructor(roots: readonly RecordBody[]) {
     this.#born = partitionsOf(roots);
     this.#names = [...this.#born.keys()];
@@ -27,18 +29,18 @@ export class Partitions {
     return covers(prefix, { family, value, length: bitsOf(family) });
   }
 
-  /** Those that have roots, in order. */
+  /** The sorted names of the pools that have root records. */
   get names(): readonly string[] {
     return this.#names;
   }
 
-  /** All that there are. */
+  /** All trees, including those of pools that are not added yet. */
   *values(): Generator<Partition, void> {
     yield* this.#born.values();
     yield* this.#others.values();
   }
 
-  /** The partition that a prefix of this pool belongs to, whether or not anybody has heard of the pool. */
+  /** The tree for a prefix of this pool. Creates one if the pool is unknown. */
   of(pool: string, { family }: Prefix): Partition {
     const known = this.#born.get(pool) ?? this.#others.get(`${family} ${pool}`);
     if (known !== undefined) return known;
@@ -47,20 +49,22 @@ export class Partitions {
     return partition;
   }
 
-  /** The partition around a prefix; undefined where the pool does not reach. */
+  /** The pool's tree that covers this prefix, if any. */
   around(pool: string, prefix: Prefix): Partition | undefined {
     const partition = this.#born.get(pool) ?? this.#others.get(`${prefix.family} ${pool}`);
     return partition !== undefined && covers(partition.base, prefix) ? partition : undefined;
   }
 
-  /** All of a pool. A second one is there only where two were added under one name, and only one of the two counts. */
+  /**
+   * The trees of a pool. There are two only if the name was used in both address families; only one pool is then valid.
+   */
   named(pool: string): readonly Partition[] {
     const born = this.#born.get(pool);
     if (born !== undefined) return [born];
     return [4, 6].flatMap((family) => this.#others.get(`${family} ${pool}`) ?? []);
   }
 
-  /** The pool has one more root, because it grows. False where that cannot belong to a pool of the genesis. */
+  /** Makes room for a new root record of a growing pool. False if a pool of the genesis has the other address family. */
   grow(pool: string, root: Prefix): boolean {
     const born = this.#born.get(pool);
     if (born === undefined) return this.found(pool);
@@ -69,7 +73,7 @@ export class Partitions {
     return true;
   }
 
-  /** The pool has roots from now on. False for one of the genesis, which has its own. */
+  /** Lists an added pool in `names`. False if the genesis already has a pool of that name. */
   found(pool: string): boolean {
     if (this.#born.has(pool)) return false;
     if (!this.#names.includes(pool)) this.#names = [...this.#names, pool].sort(compareText);

@@ -1,6 +1,6 @@
-// Where each record stands. A verdict needs a record, its predecessors and theirs, so it does not depend
-// on the order of arrival. Records wait for predecessors by id; what one more record settles spreads to
-// its followers with a list of work, never by recursion: a chain may have any length.
+// Tracks whether each record is pending, active or void. That depends only on the record and its ancestors, not on the
+// order of arrival. Records wait for missing predecessors by id. Verdicts spread to successors through a work list
+// instead of recursion, because a chain can have any length.
 
 import { covers, type Prefix, parseCidr, prefixOf } from '../address/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
@@ -17,7 +17,7 @@ import type { BaseRecord } from './types.ts';
 
 type Work = readonly [RecordState, 'active' | 'void'];
 
-/** The owner of the register whose guardians' votes stand beside a record; undefined when they prove nothing yet. */
+/** Returns the owner of the register whose votes prove a record, or undefined if they cannot be verified yet. */
 export type Certified = (record: SignedRecord) => MemberId | undefined;
 
 /** The owner of the register that a record's certificate is about, whether or not it proves anything yet. */
@@ -30,7 +30,7 @@ export class Records {
   private readonly registerOf: RegisterOf | undefined;
   private readonly authorities: ReadonlySet<MemberId> | undefined;
   private readonly states = new Map<RecordId, RecordState>();
-  /** Of a record that is void only its name is kept. */
+  /** The ids of void records. Nothing else is kept of them. */
   private readonly voids = new Set<RecordId>();
   private readonly waiting = new Lists<RecordId, RecordState>();
   /** Records whose certificates prove nothing yet, by the register that these are about. */
@@ -70,19 +70,19 @@ export class Records {
     return this.owners.get(member);
   }
 
-  /** The record behind a state that adds a pool. */
+  /** The signed record of `state`, if it adds or grows a pool. */
   adds(state: RecordState): SignedRecord | undefined {
     return this.adding.get(state);
   }
 
-  /** All that are in force by their lineage, in no order. */
+  /** All active records in no particular order, including those that a dispute resolution overruled. */
   *active(): Generator<RecordState, void> {
     for (const state of this.states.values()) {
       if (state.standing === 'active') yield state;
     }
   }
 
-  /** A root of lineage, active from the start. Throws on a malformed one. */
+  /** Adds a root record of the genesis, which is active at once. Throws if it is malformed. */
   addRoot(body: RecordBody): RecordState {
     if (body.network !== this.network || body.predecessors.length > 0) {
       throw new Error(`not a root of ${this.network}: ${body.pool} ${body.prefix}`);
@@ -140,7 +140,7 @@ export class Records {
     for (const [state] of waiting) this.settle(judged(state), activate);
   }
 
-  /** True when a pending record is known on the word of the author of this one. */
+  /** True if this record is pending, and already has the same signer or certifying register. */
   isVouched(record: SignedRecord): boolean {
     const known = this.states.get(recordId(record.body));
     if (known?.standing !== 'pending') return false;
@@ -148,7 +148,7 @@ export class Records {
     return known.writers.some((each) => each === author);
   }
 
-  /** The state that a record would have, without keeping it: `void`, or as it would stand. */
+  /** Computes the state and verdict that a record would have, without adding it. */
   preview(
     record: SignedRecord,
   ): { readonly state: RecordState; readonly verdict: Verdict } | 'void' {
@@ -163,7 +163,7 @@ export class Records {
     state.missing = record.body.predecessors.length - predecessors.length;
     const active = predecessors.filter((each) => each.standing === 'active').length;
     state.inactive = record.body.predecessors.length - active;
-    // What was signed before does not count: had it been enough, the record would be active.
+    // Ignore signers of earlier copies: had one of them sufficed, the record would be active.
     const author = this.authorOf(record);
     if (author !== undefined) state.writers = [author];
     return { state, verdict: verdictOf(state) };
@@ -193,7 +193,7 @@ export class Records {
     return [...activated.values()].slice(1);
   }
 
-  /** Keeps a new record, and says what follows at once. */
+  /** Stores a new record, and returns the immediate verdicts on it and on the records that waited for it. */
   private admit(id: RecordId, record: SignedRecord): Work[] {
     const waiters = this.waiting.take(id);
     const state = this.stateOf(id, record);
@@ -209,7 +209,7 @@ export class Records {
     return [...waiters, state].flatMap(judged);
   }
 
-  /** The roots of a pool that a record adds, which has just come into force: they are with it. */
+  /** Creates the root records of the pool that a newly active record adds or grows. They become active with it. */
   private foundedBy(record: SignedRecord): Work[] {
     const isGrowth = additionIn(record)?.body.grows !== undefined;
     const bodies = addedRoots(record).filter(({ pool, prefix }) =>
@@ -268,17 +268,20 @@ export class Records {
     }
   }
 
-  /** On whose word the record stands; undefined when its certificate is missing or proves nothing yet. */
+  /**
+   * The member that backs a record: its signer, or the owner of the certifying register. Undefined while its
+   * certificate is missing or unproven.
+   */
   private authorOf(record: SignedRecord): MemberId | undefined {
     const addition = additionIn(record);
-    // Else the keystone's owner could sign a growth itself, and take addresses that the pool already has.
+    // Growth needs an authority. Otherwise the keystone's owner could sign one, and take addresses that the pool has.
     if (addition?.body.grows !== undefined && this.authorities?.has(addition.writer) !== true)
       return undefined;
     if (!needsCertificate(record.body.kind)) return record.writer;
     return record.certificate === undefined ? undefined : this.certified?.(record);
   }
 
-  /** The bare state of a record, or undefined when it is void already by what it says itself. */
+  /** Creates a record's state, not yet linked to its predecessors. Undefined if it is already known to be void. */
   private stateOf(id: RecordId, record: SignedRecord): RecordState | undefined {
     const { body } = record;
     const { network, kind, predecessors } = body;
@@ -291,7 +294,7 @@ export class Records {
     return this.isOld(body) ? undefined : this.describe(id, body, prefix.value);
   }
 
-  /** Who owns the keystone adds pools, and nobody else. */
+  /** True if the record carries a valid pool request and covers the keystone, whose owner alone may add pools. */
   private mayAdd(record: SignedRecord, prefix: Prefix): boolean {
     return (
       additionIn(record) !== undefined && this.partitions.hasKeystone(record.body.pool, prefix)

@@ -1,9 +1,9 @@
 /**
- * Which records stand by a ruling, and which fall with that.
+ * Determines which records a dispute resolution upholds, and which it overrules (`fallen`).
  *
- * A record that stands does so with all that its addresses came from. Whatever takes any of the same addresses out of the same
- * predecessor as one of these falls, and so does what follows from it. So who once gave something away can sign it away again as
- * often as he likes: each such record falls when it comes. Nothing that follows from what stands is touched.
+ * Upholding a record also upholds its ancestors. Any other record that takes the same addresses from the same
+ * predecessor is overruled, and so are its descendants. If a donor signs the same space away again, each such record is
+ * therefore overruled on arrival. Descendants of upheld records are unaffected.
  */
 
 import type { RecordId } from '../entries/types.ts';
@@ -12,13 +12,13 @@ import { type Claim, claimsOf, takenBy } from './lineage.ts';
 import type { Partition, RecordState } from './partition.ts';
 import { Placement } from './placement.ts';
 
-/** See the top of this file. */
+/** The upheld records, indexed to find those that conflict with them. */
 export class Standing {
   private readonly upheld = new Set<RecordState>();
-  /** What stands, by the predecessor that it came out of. */
+  /** The upheld records, by predecessor. */
   private readonly heirs = new Map<RecordState, ClaimList<RecordState>>();
 
-  /** Upholds a record that is in force. False, and nothing changes, where that is against what stands already. */
+  /** Upholds an active record and its ancestors. Returns false and changes nothing if that causes a conflict. */
   uphold(record: RecordState): boolean {
     const fresh = this.ancestry(record);
     for (const each of fresh) {
@@ -29,13 +29,13 @@ export class Standing {
         this.heirs.set(parent, list);
       }
     }
-    // They are against what stands, or, as a liar's own records can be, against each other.
+    // They may conflict with records upheld earlier or, if a Byzantine member signed them, with each other.
     if (!fresh.some((each) => this.isTaken(each, claimsOf(each)))) return true;
     this.drop(fresh);
     return false;
   }
 
-  /** True for what falls: it takes from what stands, or follows from what fell. Asked in the order of lineage. */
+  /** True if a record conflicts with an upheld one, or descends from an overruled one. Call it on predecessors first. */
   isAgainst(record: RecordState, claims: readonly Claim[]): boolean {
     return claims.some(({ parent }) => parent.fallen) || this.isTaken(record, claims);
   }
@@ -47,7 +47,7 @@ export class Standing {
     });
   }
 
-  /** The record and what its addresses came from, as far as that does not stand yet. */
+  /** The record and its ancestors, without those that are already upheld. */
   private ancestry(record: RecordState): readonly RecordState[] {
     const found = new Set<RecordState>();
     const open = [record];
@@ -70,16 +70,16 @@ export class Standing {
   }
 }
 
-/** What a view is made of besides its partitions. */
+/** The state that `restart` rebuilds besides the ownership trees. */
 interface Restarted {
   readonly standing: Standing;
-  /** Predecessors out of which more than one record may have taken the same. */
+  /** The records whose successors may overlap. */
   readonly suspects: ReadonlySet<RecordState>;
 }
 
 /**
- * Puts all records in force into empty partitions, without those that fall because `stands` do. A ruling is rare, and may change
- * what any record means, so the view is rebuilt.
+ * Rebuilds the ownership trees from all active records, except those that upholding `stands` overrules. A dispute
+ * resolution is rare and can affect any record, so it is not applied incrementally.
  */
 export function restart(
   active: Iterable<RecordState>,
@@ -107,7 +107,7 @@ export function restart(
   return { standing, suspects };
 }
 
-/** Those of these records that stand, the first ones before those after them. */
+/** Upholds the records with the ids in `stands`. In a conflict, the earlier id wins. */
 export function standingOf(records: Iterable<RecordState>, stands: readonly RecordId[]): Standing {
   const byId = new Map(Array.from(records, (record) => [record.id, record]));
   const standing = new Standing();
@@ -118,7 +118,7 @@ export function standingOf(records: Iterable<RecordState>, stands: readonly Reco
   return standing;
 }
 
-/** Predecessors first: their versions are lower. */
+/** Sorts records by version, which puts predecessors first. */
 export function inLineage(records: Iterable<RecordState>): readonly RecordState[] {
   return [...records].sort((a, b) => a.version - b.version);
 }

@@ -1,4 +1,4 @@
-/** What follows from the records that are known, as plain data. */
+/** The types of the ownership view. */
 
 import type { Cidr } from '../address/types.ts';
 import type { MemberId } from '../crypto/types.ts';
@@ -12,15 +12,15 @@ import type {
 
 /** Where a record stands in the view. */
 export type RecordStatus =
-  /** in force for the addresses that no later record covers */
+  /** It determines the owner of those of its addresses that no later record covers. */
   | 'active'
-  /** a predecessor, or a valid signature of their owner (or certificate), is not known yet */
+  /** It waits for a predecessor, for the previous owner's signature, or for a valid certificate. */
   | 'pending'
-  /** the rule is broken: wrong version, uncovered prefix, predecessors of several owners or void */
+  /** Invalid: its version is wrong, or its predecessors do not cover it, have different owners or are void. */
   | 'void'
-  /** it takes from what stands by a ruling, or follows from what does */
+  /** Overruled: it or an ancestor conflicts with a record that a dispute resolution upholds. */
   | 'fallen'
-  /** active once, now covered everywhere by higher versions */
+  /** It was active, and later records now cover all its addresses. */
   | 'dominated';
 
 /** Who owns a prefix now: one maximal CIDR piece of the partition of a pool. */
@@ -44,7 +44,7 @@ export interface Dispute {
   readonly signer: MemberId;
 }
 
-/** A record in force that adds a pool, with the authority's wish for it. */
+/** An active record that adds or grows a pool, with the authority's request. */
 export interface Added {
   readonly record: RecordId;
   readonly version: number;
@@ -71,14 +71,14 @@ export interface ViewBase {
   readonly fallen: readonly RecordId[];
 }
 
-/** A record by which somebody may have addresses that its giver gave away more than once. */
+/** A record whose addresses came from the signer of a dispute, and whose owner may still hold some of them. */
 export interface Contender {
   readonly record: RecordId;
   readonly pool: string;
   readonly prefix: Cidr;
   readonly owner: MemberId;
   readonly kind: RecordKind;
-  /** So many records that it came from belonged to members that are not trusted. */
+  /** How many of its ancestors belonged to distrusted members, on the chain that has the most. */
   readonly byDistrusted: number;
 }
 
@@ -90,15 +90,15 @@ export interface ViewChange {
 }
 
 /**
- * The ownership map: a pure function of the set of records, kept incrementally.
- * It is information (routes, donors, pictures). A member never believes it about itself.
+ * The ownership map: a pure function of the set of records, updated incrementally. It serves routes, the choice of
+ * donors and display. For what a member itself owns, it relies only on its register.
  */
 export interface OwnershipView {
-  /** Adds a record whose signature was verified. Costs what it touches, never the whole set. */
+  /** Adds a record whose signature was verified. The cost depends on the affected pieces, not on the size of the set. */
   add(record: SignedRecord): ViewChange;
   /**
-   * What `add` would make of this record, without adding it. `disputed`: it would be active and equivocate
-   * with a record that is known. A record that is already in the set answers for itself.
+   * The status that `add` would give this record, without adding it. `disputed` means that it would be active, and
+   * conflict with a known record. A record that is already in the set does not conflict with itself.
    */
   assess(record: SignedRecord): 'active' | 'pending' | 'void' | 'disputed';
   /** The piece that contains this prefix or address (`a.b.c.d/32`), or undefined. O(prefix length). */
@@ -110,31 +110,34 @@ export interface OwnershipView {
   /** Owners with the number of addresses each has in a pool. */
   shares(pool: string): ReadonlyMap<MemberId, bigint>;
   status(id: RecordId): RecordStatus | undefined;
-  /** How a record that is not void came about; undefined for one that is not known. */
+  /** A record's kind. Undefined if the record is unknown or void. */
   kindOf(id: RecordId): RecordKind | undefined;
-  /** True when a pending record is known on the same word as this one has: to add it again changes nothing. */
+  /** True if this record is pending with the same signer or certifying register, so adding it again changes nothing. */
   isVouched(record: SignedRecord): boolean;
-  /** Looks again at records whose certificate could not be believed yet: more is known of guardians now, or only of those of `owner`. */
+  /**
+   * Retries the records with unproven certificates. Call it when more guardian sets are known. With `owner`, only
+   * certificates of that member's register are retried.
+   */
   recheck(owner?: MemberId): ViewChange;
   disputes(): readonly Dispute[];
   /**
-   * These records stand by a ruling, the first ones before those after them: see `Standing`. The same list again changes
-   * nothing; another one costs as much as adding all records again, once somebody looks.
+   * Sets the records that dispute resolutions uphold. In a conflict, the earlier one wins. Passing the same array again
+   * changes nothing. Any other array makes the next query rebuild the view from all records.
    */
   uphold(stands: readonly RecordId[]): void;
-  /** Who may have what the signers of disputes ever gave away, on whatever branch: to choose from for a ruling. */
+  /** The candidates for a dispute resolution: all records by which members may hold space from a dispute's signer. */
   contenders(distrusted: ReadonlySet<MemberId>): readonly Contender[];
-  /** Those of these records that can stand beside what stands, each before those after it. */
+  /** Those of these records that can be upheld in addition to the current ones. In a conflict, the earlier one wins. */
   compatible(records: readonly RecordId[]): readonly RecordId[];
   /**
-   * The parts of what a record gave to its owner that are somebody else's where these stand. Undefined while nobody can tell: some of them
-   * have the same addresses, and that record has not come, or not all that it came from.
+   * The parts of a holding that its owner loses if the records in `stands` are upheld. Undefined if one of them
+   * overlaps the holding while the holding's record is still unknown or pending.
    */
   lostTo(
     stands: readonly RecordId[],
     held: { readonly prefix: Cidr; readonly record: RecordId },
   ): readonly Cidr[] | undefined;
-  /** Pools as roots of lineage declare them, by name. */
+  /** The sorted names of the pools that have root records. */
   readonly pools: readonly string[];
   /** Records that added pools, in the order in which they came into force here. It only grows. */
   readonly added: readonly Added[];

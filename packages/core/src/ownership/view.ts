@@ -1,8 +1,8 @@
-// The ownership map as a pure function of the set of records, kept incrementally. Adding never takes
-// anything back: what is active stays active, what is void stays void, a dispute stays. So the result
-// does not depend on the order in which records come, and one more costs only what it touches.
+// The ownership map as a pure function of the set of records, updated incrementally.
 //
-// Rulings alone take something back. They are rare: the map is made anew when somebody looks next.
+// Adding is monotonic: active records stay active, void ones stay void, and disputes remain. So the result does not
+// depend on the order of arrival, and an addition costs only as much as it changes. Only dispute resolutions undo
+// anything. They are rare, so the next query rebuilds the map.
 
 import { encode } from 'cborg';
 import {
@@ -40,25 +40,29 @@ import type {
 /** Starts the canonical bytes, on which two replicas with the same records must agree. */
 const tag = 'hedgerow/view/1';
 
-/** What a view of one network begins with. */
+/** Options of `createView`. */
 export interface ViewOptions {
   readonly network: NetworkId;
   /** Records that are active from the start: the genesis document's. They must not overlap. */
   readonly roots: readonly RecordBody[];
   /**
-   * Whose register the votes beside a `reclaim` or `take-back` are of. What it answers once it must answer for
-   * ever; where it answered nothing it may answer later, and `recheck` asks again. Without it those kinds are void.
+   * Verifies the certificate of a `reclaim` or `take-back`, and returns the owner of the register that voted. That
+   * result must never change, except from undefined; `recheck` then asks again. Without this option, both kinds are
+   * void.
    */
   readonly certified?: Certified;
-  /** Lets `recheck(owner)` skip other registers. Without it, loading a long history checks every waiting record after every proof. */
+  /**
+   * Names the register of a record's certificate, so that `recheck(owner)` can skip other registers. Without it,
+   * loading a long history checks every waiting record after every proof.
+   */
   readonly registerOf?: (record: SignedRecord) => MemberId | undefined;
   /** Keys that ever were authorities: a pool grows only at the request of one. Call `recheck` when there are more. Default: none. */
   readonly authorities?: ReadonlySet<MemberId>;
-  /** What a checkpoint says, in place of the roots. Not stable. */
+  /** A checkpoint's ownership, to start from instead of the root records. Not stable. */
   readonly base?: ViewBase | undefined;
 }
 
-/** A view of the roots alone. Throws on roots that overlap or belong to another network. */
+/** Creates a view of the root records, or of `base`. Throws if they overlap or belong to another cluster. */
 export function createView(options: ViewOptions): OwnershipView {
   return new View(options);
 }
@@ -70,16 +74,16 @@ class View implements OwnershipView {
   private readonly partitions: Partitions;
   private readonly records: Records;
   private equivocations = new Equivocations();
-  /** Ids of records that stand by rulings, as they were given. */
+  /** The ids last passed to `uphold`. */
   private upheld: readonly RecordId[] = [];
   private upheldIds: ReadonlySet<RecordId> = new Set();
   private standing = new Standing();
-  /** The partitions are not what they should be since rulings changed, or one of their records came. */
+  /** True if the trees must be rebuilt, because the dispute resolutions changed or an upheld record arrived. */
   private isStale = false;
-  /** Made when asked for, dropped when a record of that pool becomes active: asked far more often. */
+  /** Cache of `shares` by pool, cleared when a record of that pool becomes active. Reads far outnumber changes. */
   private readonly sharesOf = new Map<string, ReadonlyMap<MemberId, bigint>>();
 
-  /** Records that fell before the checkpoint. */
+  /** Records that a dispute resolution overruled before the checkpoint. */
   private readonly fallen: ReadonlySet<RecordId>;
 
   constructor({ network, roots, certified, registerOf, authorities, base }: ViewOptions) {
@@ -276,7 +280,7 @@ class View implements OwnershipView {
     return encode([tag, this.network, pools, disputes]);
   }
 
-  /** Makes the map anew where it is not what it should be. */
+  /** Rebuilds the ownership trees if they are stale. */
   private settle(): void {
     if (!this.isStale) return;
     this.isStale = false;
@@ -296,7 +300,7 @@ class View implements OwnershipView {
     if (addition !== undefined) {
       this.added.push({ record: state.id, version: state.version, addition });
     }
-    // What is against it may have a place already.
+    // An upheld record forces a rebuild, because records that it overrules may already be in the tree.
     this.isStale ||= this.upheldIds.has(state.id);
     if (this.isStale) return;
     if (state.predecessors.length === 0) {

@@ -1,8 +1,8 @@
 /**
  * One guardian's acceptor for one register and epoch, as a state machine around `judge`.
  *
- * Guarantees: an answer leaves only when the record it rests on is durable; one persist is in flight at
- * a time, and what arrives meanwhile waits; a persist that failed leaves no trace and no answer.
+ * Guarantees: an answer is sent only after the record that it depends on is durable. One disk write is in flight at a
+ * time, and requests queue behind it. A failed write changes nothing and produces no answer.
  */
 
 import type { MemberId } from '../crypto/types.ts';
@@ -15,10 +15,10 @@ import type { AcceptorRecord } from './judgement.ts';
 import type { Answer, Ask } from './messages.ts';
 import type { Ballot } from './types.ts';
 
-/** Heartbeats of silence after which a new start of an owner is believed. */
+/** Heartbeat intervals for which an owner's previous start must be silent before a guardian serves a new start. */
 export const silentHeartbeats = 3;
 
-/** Messages that wait for a persist; more are dropped, and asked again by whoever sent them. */
+/** Maximum number of requests queued behind a disk write. Further ones are dropped, and their senders retry. */
 const maxWaiting = 64;
 
 interface Envelope<V, C> {
@@ -26,19 +26,22 @@ interface Envelope<V, C> {
   readonly message: Answer<V, C>;
 }
 
-/** An acceptor as it lives in memory. */
+/** An acceptor's in-memory state. */
 export interface AcceptorState<V, C> {
-  /** What the disk has. */
+  /** The record that is durable on disk. */
   readonly record: AcceptorRecord<V, C>;
-  /** What is on its way to the disk, and the answer that waits for it. */
+  /** The record being written, and the answers to send once it is durable. */
   readonly flight?: {
     readonly record: AcceptorRecord<V, C>;
     readonly answers: readonly Envelope<V, C>[];
   };
   readonly waiting: readonly { readonly from: MemberId; readonly ask: Ask<V, C> }[];
-  /** A suspicion that is not durable yet; it goes first. */
+  /** A reason to stop voting that is not stored yet. It is stored before any queued request is handled. */
   readonly suspected?: string;
-  /** The start of the owner that was heard last. Not durable: it paces, it does not protect. */
+  /**
+   * The owner's current start, and the intervals since its last heartbeat. Not stored: it only delays a new start, and
+   * safety does not depend on it.
+   */
   readonly heard?: { readonly bootNonce: string; readonly silent: number };
 }
 
@@ -47,13 +50,13 @@ export type AcceptorInput<V, C> =
   | { readonly type: 'ask'; readonly from: MemberId; readonly ask: Ask<V, C> }
   | { readonly type: 'persisted' }
   | { readonly type: 'persistFailed' }
-  /** The owner gave a sign of life. */
+  /** A heartbeat from the owner arrived. */
   | { readonly type: 'heard'; readonly bootNonce: string }
   /** The owner stopped cleanly: its next start need not wait. */
   | { readonly type: 'left'; readonly bootNonce: string }
   /** One heartbeat interval went by. */
   | { readonly type: 'heartbeat' }
-  /** This store suspects that its state went back in time. */
+  /** This guardian must stop voting: it suspects a rollback, or a census is replacing the register's quorum. */
   | { readonly type: 'suspect'; readonly reason: string };
 
 /** What an acceptor does, in order. A `persist` is answered by `persisted` or `persistFailed`. */
@@ -61,18 +64,18 @@ export type AcceptorEffect<V, C> =
   | { readonly type: 'persist'; readonly record: AcceptorRecord<V, C> }
   | { readonly type: 'send'; readonly to: MemberId; readonly message: Answer<V, C> };
 
-/** Where one step of an acceptor leads. */
+/** An acceptor's new state and effects after one input. */
 export interface AcceptorStep<V, C> {
   readonly state: AcceptorState<V, C>;
   readonly effects: readonly AcceptorEffect<V, C>[];
 }
 
-/** An acceptor as the disk has it. */
+/** Creates an acceptor from its stored record. */
 export function openAcceptor<V, C>(record: AcceptorRecord<V, C>): AcceptorState<V, C> {
   return { record, waiting: [] };
 }
 
-/** What a guardian starts from that is asked to keep a register from `set.epoch` on, and knows nothing of it. */
+/** The initial record of a guardian that is asked to serve a register in `set.epoch`. It has no value until seeded. */
 export function enlistedRecord<V, C = Change>(
   owner: MemberId,
   guardian: Guardian,
@@ -82,7 +85,10 @@ export function enlistedRecord<V, C = Change>(
   return { owner, guardian, set, previous, ready: false, promised: seedBallot };
 }
 
-/** The record of an owner's own store at its birth: epoch 1, nobody before. Also where a census gave it a later one. */
+/**
+ * The initial record of a register whose only guardian is its owner. The epoch is 1 for a new member, and higher if a
+ * census returned the register to its owner.
+ */
 export function bornRecord<V, C>(
   rules: Rules<V, C>,
   owner: MemberId,
@@ -96,7 +102,7 @@ export function bornRecord<V, C>(
   return { owner, guardian, set, previous: set, ready: true, promised: seedBallot, accepted };
 }
 
-/** Carries one input through an acceptor. */
+/** Applies one input to an acceptor. */
 export function acceptorStep<V, C>(
   rules: Rules<V, C>,
   state: AcceptorState<V, C>,
@@ -151,7 +157,7 @@ function watch<V, C>(state: AcceptorState<V, C>, input: Sign): AcceptorState<V, 
   }
 }
 
-/** Works off what waits until something must be stored. */
+/** Handles queued requests until one needs a disk write. */
 function work<V, C>(
   rules: Rules<V, C>,
   from: AcceptorState<V, C>,

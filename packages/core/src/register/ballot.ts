@@ -8,21 +8,21 @@ import type { Ballot } from './types.ts';
 /** Below every proposal: the ballot under which a seeded guardian holds its first value. */
 export const seedBallot: Ballot = { counter: 0, proposer: '', bootNonce: '' };
 
-/** Counters stay below this: far from where numbers lose digits, and nobody gets there in small steps. */
+/** Exclusive limit of ballot counters. It is well within the safe integers, and too high to reach in small steps. */
 export const counterLimit: number = 2 ** 48;
 
-/** How far above the promise of a guardian a ballot may lie. */
+/** How far a ballot's counter may exceed the counter that a guardian has promised. */
 export const longestLeap: number = 2 ** 20;
 
 /**
- * What a proposer that used `own` believes of a counter that a guardian names: no more than half a leap. Else one guardian
- * that lies could send it to the end of all counters.
+ * Caps a counter that a guardian reports (`named`) at half of `longestLeap` above the proposer's own. Otherwise one
+ * Byzantine guardian could push the proposer to `counterLimit`.
  */
 export function believable(own: number, named: number): number {
   return Math.min(named, own + longestLeap / 2);
 }
 
-/** Negative, zero or positive. */
+/** Sort order of ballots: negative if `a` is lower, zero if they are equal, positive if `a` is higher. */
 export function compareBallots(a: Ballot, b: Ballot): number {
   if (a.counter !== b.counter) return a.counter - b.counter;
   return compareTexts(a.proposer, b.proposer) || compareTexts(a.bootNonce, b.bootNonce);
@@ -38,12 +38,12 @@ export function ballotAfter(counter: number, proposer: MemberId, bootNonce: stri
   return { counter: counter + 1, proposer, bootNonce };
 }
 
-/** The same proposer's next ballot: promised to it together with the acceptance of this one. */
+/** The same proposer's next ballot. A guardian that accepts `ballot` also promises this one. */
 export function nextBallot(ballot: Ballot): Ballot {
   return { ...ballot, counter: ballot.counter + 1 };
 }
 
-/** The same order everywhere, unlike a locale's. */
+/** Compares strings by code unit, so that the order does not depend on a node's locale. */
 export function compareTexts(a: string, b: string): number {
   if (a === b) return 0;
   return a < b ? -1 : 1;

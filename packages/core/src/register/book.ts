@@ -1,11 +1,13 @@
 /**
- * What the proofs in the replicated set say about everybody's registers.
+ * Derives each register's guardians, and whether it has ended, from the proofs in the replicated set.
  *
- * Guarantees: the answers depend on the set of proofs alone, not on their order or repetition, and only
- * grow. A proof is believed when a quorum of a proven guardian set of its epoch decided it. The first set
- * is the owner's own store, so there the owner's vote is the proof; each later one is named by the Stop of
- * the epoch before. Where no quorum is left an override stands in, on the order of an authority; where votes that made it one are
- * missing, it waits for them. A lying owner can prove several sets of one epoch: all are kept, none is preferred.
+ * Guarantees: the result only grows, and does not depend on the order or repetition of proofs. A certificate counts if
+ * a quorum of a proven guardian set of its epoch voted for it. In epoch 1 the owner is the only guardian, so its vote
+ * suffices. Each later set is named by the previous epoch's Stop.
+ *
+ * If a register has lost its quorum, an override ordered by an authority replaces the certificate. The override waits
+ * until its ordering key is known to be an authority. A Byzantine owner can prove several sets for one epoch: all are
+ * kept, and any of them can back a certificate.
  */
 
 import type { MemberId, NetworkId } from '../crypto/types.ts';
@@ -28,16 +30,16 @@ import { isOverrideValid, type Override, overrideVouches } from './override.ts';
 import { setText } from './quorum.ts';
 import type { RegisterBook, StopProof } from './types.ts';
 
-/** A certificate, and where it can be read again. */
+/** A certificate, and a reference to the entry that contains it. */
 interface Told {
   readonly certificate: Certificate;
   readonly place: Readonly<{ entry: SignedEntry }>;
 }
 
-/** A Stop, and where it can be read again. */
+/** A Stop, and a reference to the entry from which its votes can be decoded. */
 interface KnownStop {
   readonly epoch: number;
-  /** How the digest begins of what it shows. */
+  /** The first digits of the Stop's digest. */
   readonly mark: string;
   readonly place: Told['place'];
 }
@@ -45,7 +47,7 @@ interface KnownStop {
 /** Epochs before the latest whose Stops are kept. */
 const keptStops = 2;
 
-/** Hex digits that tell the Stops of one epoch apart. A longer piece of a text would keep the whole text in memory. */
+/** Hex digits that tell the Stops of one epoch apart. In V8, a longer slice would keep the whole digest in memory. */
 const markLength = 12;
 
 /**
@@ -66,7 +68,7 @@ class KnownStops {
     const known = this.stops.get(owner) ?? [];
     const mark = digestShown(this.network, certificate).slice(0, markLength);
     if (known.some((each) => each.epoch === epoch && each.mark === mark)) return;
-    // A member that lives long changes its guardians often, and each Stop has the votes of several.
+    // Drop old Stops to bound memory: a long-lived member changes guardians often, and each Stop has several votes.
     const others = known.filter((each) => !isOld(each.epoch, latest));
     this.stops.set(sharedText(owner), appended(others, { epoch, mark, place }));
   }
@@ -90,8 +92,8 @@ function isOld(epoch: number, latest: number): boolean {
 }
 
 /**
- * An empty book. Throws nothing: proofs come from anywhere, and what proves nothing is left aside. `trust.authorities` may grow:
- * see `RegisterBook.recheck`.
+ * Creates a `RegisterBook`, empty or from a checkpoint (`base`). Proofs are untrusted input, so the book ignores
+ * invalid ones and never throws. `trust.authorities` may grow: see `RegisterBook.recheck`.
  */
 export function createRegisterBook(
   network: NetworkId,
@@ -101,7 +103,7 @@ export function createRegisterBook(
   return new Book(network, trust, base);
 }
 
-/** What a checkpoint says of registers. It needs no proofs. */
+/** The state of the registers according to a checkpoint. It is trusted without proofs. */
 interface BookBase {
   readonly guardians: ReadonlyMap<MemberId, readonly GuardianSet[]>;
   readonly ended: ReadonlyMap<MemberId, unknown>;
@@ -116,9 +118,9 @@ class Book implements RegisterBook {
   private readonly gone = new Set<MemberId>();
   readonly overridden = new Map<MemberId, GiveUpOrder>();
   private readonly back = new Map<MemberId, GuardianSet>();
-  /** Proofs that nothing backs yet, by owner and epoch. */
+  /** Certificates that no proven guardian set backs yet, by owner and epoch. */
   private readonly waiting = new Map<string, Told[]>();
-  /** Overrides on the order of keys that are no authorities, as far as votes are known. */
+  /** Overrides whose ordering key is not known to be an authority yet, by that key. */
   private readonly unordered = new Map<MemberId, Override[]>();
 
   private readonly retired: BookBase['tombstones'] | undefined;
@@ -202,7 +204,7 @@ class Book implements RegisterBook {
     this.gone.add(sharedText(owner));
   }
 
-  /** A register was ended, or given back to its owner's own store. */
+  /** Applies an override, which ends a register or makes its owner its only guardian. True if that is new. */
   private overrule(override: Override): boolean {
     const { owner, next, order } = override;
     if (!this.trust.authorities.has(order.by)) {
@@ -222,7 +224,10 @@ class Book implements RegisterBook {
     return known === undefined;
   }
 
-  /** Believes certificates if it can, then those that waited for what they prove: a list, not recursion. */
+  /**
+   * Applies the certificates that a proven set backs, then any that waited for the sets which these prove. True if a
+   * new set or seal was learned. A work list keeps long chains off the call stack.
+   */
   private learn(first: readonly Told[]): boolean {
     let isNew = false;
     const work = [...first];
@@ -269,19 +274,19 @@ class Book implements RegisterBook {
   }
 }
 
-/** The first sets that a certificate's votes name: the owner, with any store. */
+/** The possible guardian sets of epoch 1: the owner alone, with each store id under which it voted here. */
 function ownSets({ owner, votes }: Certificate): readonly GuardianSet[] {
   return votes
     .filter(({ guardian }) => guardian.member === owner)
     .map(({ guardian }) => ({ epoch: 1, members: [guardian] }));
 }
 
-/** Of several orders the one with the smallest heir counts, everywhere. */
+/** Sort key of orders to force-forget one member. Every node picks the order with the smallest heir id. */
 function rankOf({ heir, by }: GiveUpOrder): string {
   return `${heir} ${by}`;
 }
 
-/** Of two sets of one epoch the one with the smaller text counts, everywhere. */
+/** True if `set` replaces `known`. The higher epoch wins, then the smaller `setText`, so all nodes agree. */
 function isLater(set: GuardianSet, known: GuardianSet | undefined): boolean {
   if (known?.epoch !== set.epoch) return set.epoch > (known?.epoch ?? 0);
   return setText(set) < setText(known);

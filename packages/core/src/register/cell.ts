@@ -11,17 +11,17 @@ import type { Ballot } from './types.ts';
 export interface Cell<V> {
   /** Counts versions: two decided cells of one version are the same cell. */
   readonly version: number;
-  /** The owner's last write in here, `nonce/counter` of the ballot that it was first proposed in. */
+  /** Identifies the owner's last write that this cell includes: `nonce/counter` of the ballot that first proposed it. */
   readonly mark: string;
   readonly value: V;
-  /** Set: this is the Stop of its epoch, nothing follows but the next set seeded with it. */
+  /** The next epoch's guardians. If present, this cell is a Stop: it ends its epoch, and seeds those guardians. */
   readonly next?: GuardianSet;
 }
 
 /** Names one cell of one register and epoch; equal cells have equal digests. */
 export type Digest = string;
 
-/** What an acceptor or a proposer puts its name under. */
+/** The content that an acceptor or a proposer signs. */
 export interface Statement {
   /** A proposer proposes; a guardian promises, and votes. */
   readonly kind: 'proposal' | 'promise' | 'vote';
@@ -29,24 +29,24 @@ export interface Statement {
   readonly epoch: number;
   readonly ballot: Ballot;
   readonly digest: Digest;
-  /** Who promises or votes; absent in a proposal, where the ballot names the proposer. */
+  /** The guardian that promises or votes. Absent in a proposal, where the ballot names the proposer. */
   readonly guardian?: Guardian;
-  /** In a promise: the ballot under which it had accepted the cell of this digest. */
+  /** In a promise: the ballot under which the guardian accepted the cell of `digest`. */
   readonly accepted?: Ballot;
-  /** In a promise, where a guardian had proposed that cell: the ballot of the one that it started from. */
+  /** In a promise, if a guardian proposed the accepted cell: the ballot of the cell that this proposal was based on. */
   readonly from?: Ballot;
 }
 
-/** What is true of the values in a register, and the signatures of whoever runs the code. */
+/** The operations on a register's values, and the local member's functions to sign and verify. */
 export interface Rules<V, C> {
   /** The value after a change, or undefined when the change does not apply. */
   readonly apply: (value: V, change: C) => V | undefined;
   /** True for changes that guardians may make as well. All others are the owner's alone. */
   readonly isForGuardians: (change: C) => boolean;
-  /** The value as the next guardians hold it. */
+  /** Adapts a value to a new guardian set, for the first cell of that set's epoch. */
   readonly move: (value: V, to: GuardianSet) => V;
   readonly digest: (owner: MemberId, epoch: number, cell: Cell<V>) => Digest;
-  /** True for a value so large that it would not fit into a message with what proves it. Default: none is. */
+  /** True if the value and its proof would not fit into one message. By default there is no limit. */
   readonly isTooLarge?: (value: V) => boolean;
   /** Signs as the member that runs this code. */
   readonly sign: (statement: Statement) => Uint8Array;
@@ -54,7 +54,7 @@ export interface Rules<V, C> {
   readonly verify: (signer: MemberId, statement: Statement, signature: Uint8Array) => boolean;
 }
 
-/** What makes a cell's successor. */
+/** The difference between a cell and its successor. */
 export interface Step<C> {
   readonly changes: readonly C[];
   readonly mark: string;
@@ -78,7 +78,7 @@ export function successor<V, C>(
   return step.next === undefined ? after : { ...after, next: step.next };
 }
 
-/** The first cell of an epoch: what the Stop before it says. The same for all who are seeded. */
+/** Derives an epoch's first cell from the previous epoch's Stop. Every guardian derives the same cell. */
 export function seededCell<V, C>(rules: Rules<V, C>, stop: Cell<V>, to: GuardianSet): Cell<V> {
   const { version, mark, value } = stop;
   return { version: version + 1, mark, value: rules.move(value, to) };

@@ -1,9 +1,8 @@
 /**
- * Proof for anybody that a register decided something: the head of the decided cell and the votes of a
- * quorum of the guardians of its epoch.
+ * A certificate proves to any node that a register decided a cell. It has the cell's head and a quorum's votes.
  *
- * Guarantees: bytes from anywhere decode to a bounded certificate or a refusal; a certificate is believed
- * only against the guardian set of its epoch. Which sets those are is the register book's knowledge.
+ * Guarantees: untrusted bytes decode to a certificate of bounded size, or to a refusal. A certificate is only verified
+ * against a guardian set of its own epoch. `RegisterBook` tracks those sets.
  */
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
@@ -23,14 +22,14 @@ import { newSetText } from './quorum.ts';
 import { isDecided } from './seed.ts';
 import type { Ballot, Vote } from './types.ts';
 
-/** A decided cell, as far as others need to see it. */
+/** Proof that a register decided a cell: the cell's summary, and the votes for it. */
 export interface Certificate {
   readonly owner: MemberId;
   readonly epoch: number;
   readonly ballot: Ballot;
   readonly head: Head;
   readonly votes: readonly Vote[];
-  /** Shows that a record is among those vouched for. */
+  /** Merkle path from one record's id to `head.records`. It proves that the votes cover that record. */
   readonly path?: MerklePath;
 }
 
@@ -52,10 +51,10 @@ export function certify(
   return path === undefined ? undefined : { ...bare, path };
 }
 
-/** Answers of `isCertified`, by network and set: votes are dear to check. */
+/** Cache of `isCertified` by cluster id and guardian set, because verifying signatures is expensive. */
 const answers = new WeakMap<Verify, WeakMap<Certificate, Map<string, boolean>>>();
 
-/** Did a quorum of this set decide the cell that the certificate shows? Certificates are never changed. */
+/** True if a quorum of `set` voted for the certificate's cell. The result is cached, so never mutate a certificate. */
 export function isCertified(
   network: NetworkId,
   verify: Verify,
@@ -69,7 +68,7 @@ export function isCertified(
   return once(bySet, key, () => isVoted(network, verify, certificate, set));
 }
 
-/** Digests of what certificates show, by network: each member that this process plays works out the same ones. */
+/** Cache of `digestShown` by cluster id. In a simulation, all members of one process compute the same digests. */
 const digests = new WeakMap<Certificate, Map<NetworkId, Digest>>();
 
 /** The digest of the cell that a certificate shows. */
@@ -94,7 +93,10 @@ function isVoted(
   );
 }
 
-/** Does the certificate, believed already, vouch for this record? A take-back is vouched for by the seal. */
+/**
+ * True if a certificate covers this record. The caller verifies the votes. A reclaim needs a Merkle path. A take-back
+ * needs only the seal of the grant's recipient.
+ */
 export function vouchesFor(certificate: Certificate, body: RecordBody): boolean {
   const { head, path } = certificate;
   if (body.kind === 'take-back') return head.sealed;
@@ -103,12 +105,12 @@ export function vouchesFor(certificate: Certificate, body: RecordBody): boolean 
   return once(known, body, () => isOnPath(head.records, recordId(body), path));
 }
 
-/** Answers about records of paths that were followed before: a record waits, and is asked about again. */
+/** Cache of Merkle path checks, because a record that waits for its proof is checked repeatedly. */
 const vouched = new WeakMap<Certificate, WeakMap<RecordBody, boolean>>();
 
 const hash = z.string().regex(/^[0-9a-f]{64}$/);
 const member = z.string().regex(/^[A-Za-z0-9._-]{1,128}$/);
-// Without a slash in the one and a space in the other, the text of a set stands for one set only.
+// Member ids have no slash and store ids have no space, so `setText` is unambiguous.
 const store = z.string().regex(/^[!-~]{1,64}$/);
 const counter = z.int().min(0);
 const guardian = z.strictObject({ member, store });
@@ -159,16 +161,16 @@ export function decodeCertificate(bytes: Uint8Array): Decoded<Certificate> {
   return decodeAs(shape, bytes);
 }
 
-/** An override as bytes, where a certificate may stand. */
+/** Encodes an override for a field that otherwise holds an encoded certificate. */
 export function encodeOverride(override: Override): Uint8Array {
   return encode(override, { ignoreUndefinedProperties: true });
 }
 
 const proofShape = z.union([shape, overrideShape]);
-/** What bytes said when they were first read: a proof is asked about again and again, and never changed. */
+/** Cache of `decodeProof`. The same bytes are decoded repeatedly, and never mutated. */
 const proofs = new WeakMap<Uint8Array, Decoded<Certificate | Override>>();
 
-/** What these bytes prove: votes, or an override. Code: `malformed-certificate`. */
+/** Decodes a certificate or an override, without verifying signatures. Code: `malformed-certificate`. */
 export function decodeProof(bytes: Uint8Array): Decoded<Certificate | Override> {
   return once(proofs, bytes, () => decodeAs(proofShape, bytes));
 }

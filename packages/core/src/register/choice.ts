@@ -1,14 +1,16 @@
 /**
- * Which cell a proposer must take up, of those that a quorum of promises showed: the one under the highest ballot. Nobody shows a cell
- * that its proposer might not propose (`grounds.ts`). A guardian that lies can still sign two of them under one ballot, and say of
- * itself what it likes; so two kinds of words count less:
+ * Chooses the cell that a proposer must continue from: of those that a quorum's promises report, the one with the
+ * highest ballot. A cell that its proposer was not entitled to propose never gets here (`grounds.ts`). A Byzantine
+ * guardian can still sign two cells under one ballot, and misreport its own state. Two rules handle that:
  *
- *  1. Who signed two cells under one ballot is proven to lie: what it says of its own store does not count. Of the two cells
- *     the one that more others have is taken; where both may be decided one waits for the others.
- *  2. What a proposer proposed itself counts for it only where others have it, or something later: it shows its own promise to them
- *     without the grounds. What it has seen and can prove counts again (`isLater`, `isShownLater`).
+ * 1. A guardian that signed two cells under one ballot is proven Byzantine, and its promise is ignored. The cell that
+ *    more of the other guardians report wins. If either may have been decided, the proposer waits for more promises.
+ * 2. A guardian's own earlier proposal counts only if another guardian reports it or a later one, because the proposer
+ *    forwards its own promise without the justification. What it can prove with votes or earlier promises still counts
+ *    (`isLater`, `isShownLater`).
  *
- * Both need sets in which two quorums share two guardians: four or six. In a set of three a liar decides with one other.
+ * Both rules need any two quorums to share two guardians, as in sets of four or six. In a set of three, a Byzantine
+ * guardian and one other form a quorum.
  */
 
 import type { MemberId } from '../crypto/types.ts';
@@ -20,14 +22,14 @@ import { guardianKey, isGuardian, quorumOf } from './quorum.ts';
 import { isDecided } from './seed.ts';
 import type { Ballot, Proof } from './types.ts';
 
-/** Whose register, and who asked for the promises. */
+/** A register, its guardians, and the proposer that requested the promises. */
 export interface Asked {
   readonly owner: MemberId;
   readonly set: GuardianSet;
   readonly asker: MemberId;
 }
 
-/** The readings that count, the one to go on from first; none while there are too few. */
+/** The promises that count, starting with the one to continue from. Empty if more promises are needed. */
 export function chosen<R extends Reading>(asked: Asked, all: readonly R[]): readonly R[] {
   const { owner, set } = asked;
   const liars = all.filter(({ accepted }) => isContradicted(owner, accepted, all));
@@ -49,7 +51,7 @@ export function chosen<R extends Reading>(asked: Asked, all: readonly R[]): read
       sameBallot(accepted.ballot, top.accepted.ballot) &&
       !isSameCell(accepted, top.accepted),
   );
-  // Whoever proposed both may have voted for both, and so may those who do not answer.
+  // The runner-up may have been decided too: its Byzantine proposer and the silent guardians may have voted for it.
   const unheard = set.members.length - heard.length;
   return other !== undefined && shownBy(other) + unheard >= quorumOf(set) ? [] : counted;
 }
@@ -58,7 +60,10 @@ function isSameCell(one: Proposal, other: Proposal): boolean {
   return one.digest === other.digest && sameBallot(one.ballot, other.ballot);
 }
 
-/** True for a cell that the asker proposed for another member, and that nobody else has, nor anything later. */
+/**
+ * True if the requester proposed this cell in another member's register, and no other guardian reports that ballot or a
+ * later one. Always false if two quorums may share only one guardian.
+ */
 export function isOwn(
   { owner, set, asker }: Asked,
   { accepted: { ballot } }: Reading,
@@ -72,8 +77,8 @@ export function isOwn(
 }
 
 /**
- * The last ballot of which a guardian heard a cell. What it proposed itself may be in its own store alone, and says nothing of what somebody
- * else proposed since the cell that it came from.
+ * The latest ballot that a guardian's promise is evidence of. Its own proposal may exist only in its own store, and
+ * says nothing about other proposals since the cell that it was based on. In that case, that cell's ballot counts.
  */
 function lastOf({ guardian, accepted: { ballot, from } }: Reading): Ballot {
   return ballot.proposer === guardian.member && from !== undefined ? from : ballot;
@@ -90,7 +95,10 @@ function isContradicted(
   );
 }
 
-/** Under which ballot was the cell of `digest` proposed? Undefined where this does not show that a proposer may start from it. */
+/**
+ * Verifies that `basis` entitles the proposer of `ballot` to continue from the cell of `digest`. Returns the ballot
+ * under which that cell was proposed, or undefined if the check fails.
+ */
 export function foundedOn<V, C>(
   rules: Rules<V, C>,
   { owner, set }: Pick<Asked, 'owner' | 'set'>,
@@ -118,7 +126,7 @@ export function foundedOn<V, C>(
   return last?.accepted.digest === digest ? last.accepted.ballot : undefined;
 }
 
-/** What these promises of a ballot say is to be gone on from; undefined where they are too few, or not signed. */
+/** Verifies promises for `ballot`, and returns the one to continue from. Undefined if they are too few or invalid. */
 function topOf<V, C>(
   rules: Rules<V, C>,
   asked: Asked,
@@ -135,7 +143,7 @@ function topOf<V, C>(
     return (
       isGuardian(set, guardian) &&
       rules.verify(guardian.member, promised(owner, epoch, ballot, each), signature) &&
-      // Any other ballot of nobody would be one that a liar made up, above all others.
+      // Only `seedBallot` needs no signature. Otherwise a Byzantine guardian could invent a ballot above all others.
       (sameBallot(at, seedBallot) || rules.verify(at.proposer, proposal, accepted.signature))
     );
   });
@@ -147,8 +155,10 @@ function distinct(readings: readonly Reading[]): readonly Reading[] {
 }
 
 /**
- * True for a cell that was decided after all that promises show. Example: a guardian saw that what it proposed was decided. Then the
- * disk of another one went back, and a third does not answer: nobody else shows that cell, and its votes prove it all the same.
+ * True if `proven` has a higher ballot than the highest cell that the promises report (`top`).
+ *
+ * Example: a guardian sees its proposal decided. Then a second guardian is rolled back, and a third is unreachable. No
+ * other guardian reports the cell, but its votes still prove the decision.
  */
 export function isLater<P extends Pick<Proof, 'ballot'>>(
   proven: P | undefined,
@@ -158,9 +168,12 @@ export function isLater<P extends Pick<Proof, 'ballot'>>(
 }
 
 /**
- * True for promises of an earlier ballot that are later than all that those of now show. Example: they showed a guardian a cell, and it
- * proposed that again, which only its own store took. Then the disk went back of the one that had shown the cell, and a third does not
- * answer. Where all answer the cell is among what they show.
+ * True if the promises of an earlier round (`shown`) take precedence over the current ones: their ballot is above the
+ * highest cell reported now, and not all guardians have answered.
+ *
+ * Example: promises report a cell to a guardian. It proposes the cell again, but only its own store accepts. Then the
+ * guardian that reported the cell is rolled back, and a third is unreachable. If all guardians answer, one of them
+ * reports the cell, so the earlier round is not needed.
  */
 export function isShownLater<S extends Shown>(
   set: GuardianSet,

@@ -1,14 +1,15 @@
 /**
- * What a proposer does with the highest accepted cell that a quorum of promises showed. Numbered cases:
+ * What a proposer does with the highest accepted cell in a quorum's promises. To confirm a cell, it proposes that cell
+ * again, unless a quorum already reports it.
  *
- *  1. A Stop: nothing may follow it; propose it again for its votes and go on in the next set.
- *  2. A read: that cell, made sure of.
- *  3. A change of guardians: the Stop, unless the register has moved on already; enlisted first, should a detour
- *     through other epochs have led here before the next guardians were.
- *  4. A write that finds its own cell, or its own mark underneath: it happened; make sure.
- *  5. A write whose base is still there: propose the change, under the new ballot.
- *  6. A write that finds another cell in its place: conflict, made sure of. When so much has happened since
- *     that nobody can tell whether ours is underneath: uncertain.
+ * 1. The cell is a Stop: nothing may follow it. Propose it again to collect votes, and continue in the next epoch.
+ * 2. A read: confirm the cell and return it.
+ * 3. A change of guardians: propose the Stop, unless the register has already moved on. Enlist the next guardians first
+ *    if that was skipped because the proposer began in an older epoch.
+ * 4. A write that finds its own cell, or a later cell with its mark: the write took effect. Confirm the cell.
+ * 5. A write whose base is still current: propose the change under the new ballot.
+ * 6. A write that finds another cell: confirm it and report `conflict`. Report `uncertain` if later versions hide
+ *    whether the write took effect.
  */
 import type { MemberId } from '../crypto/types.ts';
 import { compareBallots, sameBallot } from './ballot.ts';
@@ -22,7 +23,7 @@ import type { Ballot } from './types.ts';
 type WriteGoal<C> = Extract<Goal<C>, { kind: 'write' }>;
 type MoveGoal = Extract<Goal<never>, { kind: 'move' }>;
 
-/** Two cells that the owner signed under one ballot, as proof; undefined when there are none. */
+/** Proof that the owner signed two cells under the highest reported ballot, or undefined if it did not. */
 export function contradiction(
   owner: MemberId,
   reports: readonly Proposal[],
@@ -35,7 +36,7 @@ export function contradiction(
   return { ballot, digests: [digest, other.digest], signatures: [signature, other.signature] };
 }
 
-/** Goes on from a quorum of promises for `ballot`; `top` is the highest accepted cell among them. */
+/** Continues after a quorum has promised `ballot`. `top` is the highest accepted cell in the promises. */
 export function decideFrom<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
@@ -79,8 +80,8 @@ export function decideFrom<V, C>(
 }
 
 /**
- * Goes on from the standing ballot, without a round of promises; undefined when there is nothing to propose
- * on `current`. Then the guardians must be asked: what we remember may be old, and is no answer.
+ * Proposes under the ballot that a quorum has already promised, which saves the prepare round. Returns undefined if the
+ * goal yields no proposal on `current`. The caller must then prepare, because `current` may be stale.
  */
 export function decideFromStanding<V, C>(
   rules: Rules<V, C>,
@@ -100,7 +101,7 @@ export function isNext<V, C>({ set }: ProposerState<V, C>, { next }: MoveGoal): 
   return next.epoch === set.epoch + 1;
 }
 
-/** Is what was read our own write, the base that it needs, or something else? */
+/** Classifies the cell that a write has read: `base` if the write can be proposed on it, otherwise its outcome. */
 function recognise<V, C>(
   { owner, member }: ProposerState<V, C>,
   { base, sent }: WriteGoal<C>,
@@ -121,7 +122,7 @@ function stopStep<V, C>(
   return { changes: [], mark: cell.mark, next };
 }
 
-/** The owner marks its writes, so that it knows them again under whatever others put on top. */
+/** Builds a write's step. The owner sets a new mark, so that it recognizes its write after guardians write on top. */
 function writeStep<V, C>(
   { owner, member }: ProposerState<V, C>,
   { changes, sent }: WriteGoal<C>,

@@ -1,7 +1,6 @@
 /**
- * The bytes of an estate that its digest is the hash of: CBOR with sorted keys, exactly as `encode` of cborg
- * writes them. Guardians and owner work them out at every write, and most holdings of an estate are those of
- * the version before: each holding is encoded once.
+ * Encodes an estate for hashing: CBOR with sorted keys, byte for byte as cborg's `encode` writes it. The owner and the
+ * guardians do this on every write, and most holdings are unchanged, so each holding's encoding is cached.
  */
 import { encode } from 'cborg';
 import type { Estate, Holding } from '../estate/types.ts';
@@ -13,10 +12,10 @@ const estateTag: Uint8Array = encode('hedgerow/estate/1');
 const arrayType = 0x80;
 const mapType = 0xa0;
 
-/** Holdings are never changed. */
+/** Cache of encoded holdings, which are immutable. */
 const known = new WeakMap<Holding, Uint8Array>();
 
-/** CBOR of the tag of estates and this estate, as one array. */
+/** The CBOR encoding of `['hedgerow/estate/1', estate]`. */
 export function estateBytes(estate: Estate): Uint8Array {
   const keys = Object.keys(estate).sort(compareKeys) as (keyof Estate)[];
   const parts = [headOf(arrayType, 2), estateTag, headOf(mapType, keys.length)];
@@ -39,14 +38,14 @@ function addHoldings(parts: Uint8Array[], holdings: readonly Holding[]): void {
   for (const holding of holdings) parts.push(once(known, holding, (each) => encode(each)));
 }
 
-/** The head of an array or map: that of the same number, under another major type. */
+/** The CBOR header of an array or map: the encoding of the integer `count`, with the major type replaced. */
 function headOf(type: number, count: number): Uint8Array {
   const head = encode(count);
   head[0] = type | (head[0] as number);
   return head;
 }
 
-/** One array of all parts: there may be more of them than a call takes arguments. */
+/** Concatenates the parts. Takes an array, because their number can exceed the limit on a call's arguments. */
 function joined(parts: readonly Uint8Array[]): Uint8Array {
   const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
   let at = 0;

@@ -1,8 +1,8 @@
 /**
- * Estates as register values: how one is named, and what guardians and proposers sign.
+ * Estates as register values: their digests, and the bytes that guardians and proposers sign.
  *
- * A cell's digest is the hash of a small head, so that a certificate can show what was decided without
- * the estate: which records the votes vouch for, whether the estate is sealed, and who comes next.
+ * A cell's digest is the hash of a small summary, its head. A certificate can therefore omit the estate, and still
+ * prove which records the votes cover, whether the estate is sealed, and who the next guardians are.
  */
 import { encode } from 'cborg';
 import { concat, sha256Hex, utf8 } from '../crypto/bytes.ts';
@@ -19,13 +19,13 @@ import { merkleRoot } from './merkle.ts';
 import { guardianKey } from './quorum.ts';
 import type { Ballot } from './types.ts';
 
-/** Most bytes of an estate that guardians keep: a message of 1 MiB has room for it and for what proves it. */
+/** The largest encoded estate that guardians accept. It fits into a message of 1 MiB together with its proof. */
 export const maxEstateBytes = 1_000_000;
 
 const cellTag = 'hedgerow/cell/1';
 const statementTag = utf8('hedgerow/register-signature/1\n');
 
-/** What a certificate shows of a cell. */
+/** The summary of a cell that a certificate contains. The cell's digest is computed from it. */
 export interface Head {
   readonly version: number;
   readonly mark: string;
@@ -38,7 +38,9 @@ export interface Head {
   readonly next?: GuardianSet;
 }
 
-/** Ids of the records that a register's votes vouch for: nobody but its guardians can. */
+/**
+ * Ids of the reclaim records in the outbox. Their previous owner did not sign them, so the guardians' votes prove them.
+ */
 export function vouchedRecords(estate: Estate): readonly RecordId[] {
   return once(vouched, estate.outbox, (outbox) =>
     outbox
@@ -50,7 +52,7 @@ export function vouchedRecords(estate: Estate): readonly RecordId[] {
 /** One list per outbox, so that `merklePath` builds its tree once. */
 const vouched = new WeakMap<Estate['outbox'], readonly RecordId[]>();
 
-/** Hashes of estates, which are never changed: one estate is in many cells, and a cell is named many times. */
+/** Cache of each estate's hashes and encoded length. Estates are immutable, and their digests are needed repeatedly. */
 const named = new WeakMap<Estate, Named>();
 
 interface Named {
@@ -66,7 +68,7 @@ function nameOf(value: Estate): Named {
   });
 }
 
-/** The head of a cell. */
+/** Summarizes a cell for its digest and its certificates. */
 export function headOf({ version, mark, value, next }: Cell<Estate>): Head {
   const head = {
     version,
@@ -90,7 +92,7 @@ export function digestOfHead(
   );
 }
 
-/** The bytes behind a signature of a proposer or a guardian. */
+/** The bytes that a proposer or a guardian signs. */
 export function statementBytes(network: NetworkId, statement: Statement): Uint8Array {
   const { kind, owner, epoch, ballot, digest, guardian, accepted, from } = statement;
   const who = guardian === undefined ? null : [guardian.member, guardian.store];
@@ -103,7 +105,7 @@ function partsOf({ counter, proposer, bootNonce }: Ballot): readonly (number | s
   return [counter, proposer, bootNonce];
 }
 
-/** What guardians do for an owner that is silent or gone. */
+/** The changes that guardians may propose for an owner that is silent or gone. */
 const forGuardians: readonly Change['kind'][] = [
   'reclaim',
   'seal',
@@ -112,7 +114,7 @@ const forGuardians: readonly Change['kind'][] = [
   'published',
 ];
 
-/** Rules for estates of one network, signing as one member. */
+/** The register rules for the estates of one cluster, signing as `signer`. */
 export function estateRules(
   network: NetworkId,
   signer: Signer,

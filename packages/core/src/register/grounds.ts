@@ -1,4 +1,7 @@
-/** What a guardian proposes for another member must follow from what was there, by changes that guardians may make. */
+/**
+ * Verifies a guardian's proposal in another member's register. It must derive from the register's latest cell, by
+ * changes that guardians may make.
+ */
 
 import { type Cell, type Rules, type Step, successor } from './cell.ts';
 import { type Asked, foundedOn } from './choice.ts';
@@ -6,8 +9,8 @@ import type { Grounds } from './messages.ts';
 import type { Ballot } from './types.ts';
 
 /**
- * The cell that a guardian proposed, and the ballot of the one that it started from; undefined where its grounds do not show that
- * it might. `kept` is the cell that it proposed again, where it made none.
+ * Recomputes a guardian's proposal from its justification. Returns the proposed cell and the ballot of the cell that it
+ * is based on, or undefined if the justification is invalid. `kept` is the cell if it was proposed again unchanged.
  */
 export function grounded<V, C>(
   rules: Rules<V, C>,
@@ -27,7 +30,7 @@ export function grounded<V, C>(
   return cell && { cell, from };
 }
 
-/** A guardian changes what guardians may, and does not pose as the owner, who knows its writes by their mark. */
+/** True if a guardian may propose this step. It must keep the mark, by which the owner recognizes its own writes. */
 function isForGuardians<V, C>(rules: Rules<V, C>, cell: Cell<V>, step: Step<C>): boolean {
   return step.mark === cell.mark && step.changes.every(rules.isForGuardians);
 }

@@ -1,8 +1,8 @@
 /**
- * Who keeps a register, by the size and the spread of the cluster.
+ * Chooses a register's guardians from the cluster's size and zones.
  *
- * Guarantees: the choice depends on the set of members alone, not on their order; a member that comes or
- * goes changes at most what it must (highest random weight, Thaler and Ravishankar 1998).
+ * Guarantees: the choice does not depend on the order of members. A member that joins or leaves changes as few
+ * guardians as possible (highest random weight, Thaler and Ravishankar 1998).
  */
 import { sha256Hex, utf8 } from '../crypto/bytes.ts';
 import type { MemberId } from '../crypto/types.ts';
@@ -16,7 +16,7 @@ export interface Candidate extends Guardian {
   readonly zone: string;
 }
 
-/** Zones from which registers are spread over them. */
+/** The number of zones needed for a set with two guardians in each zone. */
 export const manyZones = 3;
 
 /** The smallest set that survives a rolled-back disk or a Byzantine guardian: any two of its quorums share two guardians. */
@@ -29,10 +29,16 @@ export const largeSet = 6;
 export const largeSetFrom = 9;
 
 /**
- * The guardians that `self` should have. `members` are all that count: admitted, not left, not forgotten,
- * `self` among them. 1 or 2: itself. 3 and 4: all. From 5: four others, at most two of one zone where the
- * others allow it. From 7 in 3 zones: six others, two a zone. From 9: six others in any case, and six stay six while there
- * are six others. Those `inOffice` come before others; `seed` draws the rest, and must be secret from any node that chooses a member id.
+ * The guardians that `self` should have. `members` lists all current members, including `self`. By their number:
+ *
+ * - 1 or 2: `self` alone.
+ * - 3 or 4: all members.
+ * - 5 or more: four others, at most two per zone if possible.
+ * - 7 or more, with two others in each of three zones: six others, two per zone.
+ * - 9 or more: always six others. A set of six keeps its size while six others exist.
+ *
+ * Current guardians (`inOffice`) are preferred. `seed` ranks the rest, and must be secret from any node that chooses a
+ * member id.
  */
 export function chooseGuardians(
   members: readonly Candidate[],
@@ -64,7 +70,7 @@ export function fillGuardians(
   return named(fill(staying, others, size));
 }
 
-/** Six, two in each of the three zones that weigh most; undefined where there are no such zones. */
+/** Picks two candidates from each of the first three zones that have two. Undefined if fewer zones do. */
 function spreadOver(others: readonly Candidate[]): readonly Candidate[] | undefined {
   const zones = new Map<string, Candidate[]>();
   for (const each of others) zones.set(each.zone, [...(zones.get(each.zone) ?? []), each]);
@@ -97,7 +103,7 @@ function ranked(members: readonly Candidate[], seed: string): readonly Candidate
   return heavy.map(({ each }) => each);
 }
 
-/** Weights that were worked out: the same few are asked for whenever a member comes or goes. */
+/** Cache of weights by seed and member. The same ones are needed whenever a member joins or leaves. */
 const weights = new Map<string, Map<MemberId, string>>();
 const mostWeights = 1 << 16;
 let weighed = 0;

@@ -1,15 +1,16 @@
 /**
- * What an acceptor decides about one message: the record it must store, and the answer that may leave
- * once that is durable. Numbered cases, in the order in which they are tried:
+ * An acceptor's decision on one request: the record to store, and the answer to send once it is durable. The cases:
  *
- *  1. A frozen register answers everything with the proof. One that abstains, or was never seeded, refuses.
- *  2. A proposal that its proposer did not sign, or that somebody else brings, is invalid.
- *  3. The ballot it accepted last: the same cell is acknowledged again, another one of the owner freezes the register.
- *  4. A ballot below the promised one is refused. One that is too far above it is refused too, and the promise goes
- *     towards it by one leap: so nobody can use the counters up, and a guardian that missed much comes after.
- *  5. A new start of the owner while the old one was heard a moment ago is refused (pacing only).
- *  6. A prepare is promised. An accept is recomputed, compared with its digest, and taken; with that the
- *     proposer's next ballot is promised.
+ * 1. A frozen register answers every request with the proof of its owner's equivocation. An acceptor that has stopped
+ *    voting, or was never seeded, refuses.
+ * 2. A proposal is invalid unless its proposer both signed and sent it.
+ * 3. Under the last accepted ballot, the same cell gets the vote again. A different cell from the owner freezes the
+ *    register.
+ * 4. A ballot below the promised one is refused. So is one more than `longestLeap` above it, but the promise then rises
+ *    by that amount. No proposer can exhaust the counters, and a guardian that is far behind still catches up.
+ * 5. A new start of the owner is refused while the previous start is in recent contact. Safety does not depend on this.
+ * 6. A prepare gets a promise. For an accept, the acceptor recomputes the cell, checks its digest and stores it. That
+ *    also promises the proposer's next ballot.
  */
 import type { MemberId } from '../crypto/types.ts';
 import {
@@ -39,7 +40,7 @@ import type { Ballot } from './types.ts';
 
 type AskOf<V, C, T> = Extract<Ask<V, C>, { type: T }>;
 
-/** Judges one message of `from`. `isBusy` says that another start of the owner is too recent (case 5). */
+/** Decides on one request from `from`. `isBusy` is true while another start of the owner is in recent contact. */
 export function judge<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
@@ -77,7 +78,7 @@ export function judge<V, C>(
   }
 }
 
-/** The promise goes up by one leap. */
+/** Raises the promised counter by `longestLeap`. */
 function afterLeap<V, C>(record: AcceptorRecord<V, C>): AcceptorRecord<V, C> {
   const counter = record.promised.counter + longestLeap;
   return { ...record, promised: { ...seedBallot, counter } };
@@ -118,7 +119,7 @@ function judgeAccept<V, C>(
   }
   if (sameBallot(ballot, accepted.ballot)) {
     if (digest === accepted.digest) return { record, answer: voteOf(rules, record, accepted) };
-    // The first cell stays. A guardian that signs another one under the same ballot shows that it lies.
+    // Keep the first cell. A guardian that signs a second one under the same ballot is Byzantine.
     if (ballot.proposer !== record.owner) return refused(record, type, 'invalid', ballot);
     return freeze(record, {
       ballot,
@@ -139,7 +140,10 @@ function judgeAccept<V, C>(
   return { record: next, answer: voteOf(rules, next, taken) };
 }
 
-/** The proposed cell; that of a guardian with its grounds. */
+/**
+ * Recomputes the proposed cell, with its justification if a guardian proposed it. Returns `lacks` if this acceptor does
+ * not have the cell that the request refers to, and undefined if the proposal is invalid.
+ */
 function madeOf<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
@@ -161,7 +165,7 @@ function madeOf<V, C>(
   return made && { ...made, grounds };
 }
 
-/** Is this set asked to follow the set that is known to be before it? */
+/** True if the request names the same previous set as the record, and the record's epoch directly follows it. */
 function isSuccession<V, C>(
   { previous, set }: AcceptorRecord<V, C>,
   ask: AskOf<V, C, 'enlist'>,
@@ -169,7 +173,7 @@ function isSuccession<V, C>(
   return set.epoch === previous.epoch + 1 && sameSet(previous, ask.previous);
 }
 
-/** Seeded once, by proof of the Stop before; a second seed changes nothing. */
+/** Stores the epoch's first cell, given proof of the previous epoch's Stop. A second seed changes nothing. */
 function judgeSeed<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
@@ -188,7 +192,7 @@ function judgeSeed<V, C>(
   if (rules.isTooLarge?.(cell.value)) return refused(record, 'seed', 'invalid');
   const digest = rules.digest(owner, to.epoch, cell);
   const accepted = { ballot: seedBallot, digest, signature: new Uint8Array(0), cell };
-  // The counters go on from the Stop: its proposer's next ballot is no leap.
+  // Continue from the Stop's counter, so that its proposer's next ballot is within `longestLeap`.
   const promised = { ...seedBallot, counter: seed.ballot.counter };
   return {
     record: { ...record, set: to, promised, accepted },

@@ -1,4 +1,4 @@
-/** What an acceptor keeps, how it words its answers, and the proof that freezes a register. */
+/** An acceptor's stored record, constructors of its answers, and the check of the proof that freezes a register. */
 
 import type { MemberId } from '../crypto/types.ts';
 import type { Change } from '../estate/changes.ts';
@@ -8,20 +8,20 @@ import type { Rules, Statement } from './cell.ts';
 import type { Accepted, Answer, Equivocation, RefusedBecause } from './messages.ts';
 import type { Ballot } from './types.ts';
 
-/** What an acceptor keeps on disk for one register and epoch. Never deleted: a Stop is kept for ever. */
+/** What an acceptor stores for one register and epoch. `cluster/guarding/over.ts` decides when it can be deleted. */
 export interface AcceptorRecord<V, C = Change> {
   readonly owner: MemberId;
   readonly guardian: Guardian;
   readonly set: GuardianSet;
   /** The set whose Stop seeds this epoch. */
   readonly previous: GuardianSet;
-  /** True once `ready` may be said: that this store knows of the register is durable. */
+  /** True once the guardian has enlisted. It answers `ready` only after this is durable. */
   readonly ready: boolean;
-  /** Nothing below is answered with anything but a refusal. */
+  /** The highest promised ballot. Lower ballots are refused. */
   readonly promised: Ballot;
   /** Absent until seeded. */
   readonly accepted?: Accepted<V, C>;
-  /** Why this store does not answer in this epoch any more. */
+  /** If present, the guardian has stopped voting in this epoch, for this reason. */
   readonly abstains?: string;
   readonly frozen?: Equivocation;
 }
@@ -53,7 +53,7 @@ export function voteOf<V, C>(
   return { ...about(record), type: 'accepted', ballot, digest, signature };
 }
 
-/** Whose register, in which epoch, and who speaks. */
+/** The fields that every answer has: the register's owner, the epoch and the answering guardian. */
 export function about<V, C>(
   record: AcceptorRecord<V, C>,
 ): {
@@ -64,7 +64,7 @@ export function about<V, C>(
   return { owner: record.owner, epoch: record.set.epoch, guardian: record.guardian };
 }
 
-/** Nothing is done, for this reason. */
+/** Refuses a request, and leaves the record unchanged. */
 export function refused<V, C>(
   record: AcceptorRecord<V, C>,
   of: 'prepare' | 'accept' | 'enlist' | 'seed',

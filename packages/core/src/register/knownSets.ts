@@ -1,9 +1,9 @@
 /**
- * The guardian sets that are proven, by owner and epoch. Each is kept once, its guardians and the sets of
- * one epoch in one order, so that the answers do not depend on who told what first.
+ * The proven guardian sets, by owner and epoch. Sets are deduplicated and sorted, so results do not depend on the order
+ * in which proofs arrive.
  *
- * Most are of epochs long over, and of members long gone, and hardly anybody asks for them: so guardians have numbers, and a set is a short
- * text of these.
+ * Most sets belong to past epochs or departed members, and are rarely read. To save memory, each guardian gets a
+ * number, and a set is stored as a string of these numbers.
  */
 
 import type { MemberId } from '../crypto/types.ts';
@@ -14,30 +14,30 @@ import { inserted } from '../shortLists.ts';
 import { compareTexts } from './ballot.ts';
 import { guardianKey, newSetText } from './quorum.ts';
 
-/** What is known of one owner. */
+/** The proven guardian sets of one owner. */
 interface Chain {
-  /** In order. One of which several sets are proven is there as often. */
+  /** Ascending. An epoch appears once for each of its proven sets. */
   epochs: readonly number[];
-  /** The numbers of the guardians, beside `epochs`: '12 45 7 9'. */
+  /** For each element of `epochs`, the numbers of the set's guardians, such as '12 45 7 9'. */
   sets: readonly string[];
-  /** The set of the last epoch, once somebody has asked for it: it is asked for again and again. */
+  /** Cache of the latest epoch's decoded set, which is read often. */
   latest: GuardianSet | undefined;
-  /** True for an owner that is gone: nobody has to keep its register any more. */
+  /** True if the owner has left or was forgotten, so its register no longer needs guardians. */
   isOver: boolean;
 }
 
-/** See the module. */
+/** A compact index of the proven guardian sets, by owner and epoch. */
 export class KnownSets {
   private readonly chains = new Map<MemberId, Chain>();
   private readonly guardians: Guardian[] = [];
-  /** The `guardianKey` of each, by its number. */
+  /** Each guardian's `guardianKey`, indexed by its number. */
   private readonly keys: string[] = [];
-  /** By `guardianKey`. */
+  /** Each guardian's number, by `guardianKey`. */
   private readonly numbers = new Map<string, number>();
   /** How many registers each guardian keeps, by its number. */
   private readonly kept: number[] = [];
 
-  /** False when the set was known. */
+  /** Adds a proven set. Returns false if it was already known. */
   add(owner: MemberId, set: GuardianSet): boolean {
     const { epoch } = set;
     const chain = this.chainOf(owner);
@@ -45,7 +45,7 @@ export class KnownSets {
     const first = firstFrom(chain.epochs, epoch);
     const next = firstFrom(chain.epochs, epoch + 1);
     for (let at = first; at < next; at += 1) if (chain.sets[at] === text) return false;
-    // An honest owner has one set of each epoch: that need not be compared.
+    // An honest owner has one set per epoch, so the sort key is usually not needed.
     const whole = first === next ? '' : newSetText(set);
     const at = firstWhere(first, next, (each) => {
       return compareTexts(newSetText(this.setAt(chain, each)), whole) > 0;
@@ -58,19 +58,19 @@ export class KnownSets {
     return true;
   }
 
-  /** This owner is gone for good. */
+  /** Notes that the owner has left or was forgotten. Its register no longer counts in `keptBy`. */
   end(owner: MemberId): void {
     const chain = this.chainOf(owner);
     this.count(chain, -1);
     chain.isOver = true;
   }
 
-  /** In how many latest sets this guardian is, of owners that are not gone. */
+  /** The number of current members whose latest set includes this guardian. */
   keptBy(guardian: Guardian): number {
     return this.kept[this.numbers.get(guardianKey(guardian)) ?? -1] ?? 0;
   }
 
-  /** All sets of an epoch, the one with the smallest text first. */
+  /** All proven sets of an epoch, sorted by `setText`. */
   of(owner: MemberId, epoch: number): readonly GuardianSet[] {
     const chain = this.chains.get(owner);
     if (chain === undefined) return [];
@@ -80,7 +80,7 @@ export class KnownSets {
     return sets;
   }
 
-  /** True when a member is in a set of any epoch. */
+  /** True if `member` was a guardian of `owner` in any proven epoch. */
   names(owner: MemberId, member: MemberId): boolean {
     const chain = this.chains.get(owner);
     if (chain === undefined) return false;
@@ -92,7 +92,7 @@ export class KnownSets {
     return this.chains.get(owner)?.epochs.at(-1) ?? 0;
   }
 
-  /** The first of the highest epoch, when that is above 1: the first epoch was never changed to. */
+  /** The first set of the highest proven epoch. Undefined in epoch 1, before any change of guardians. */
   latest(owner: MemberId): GuardianSet | undefined {
     const chain = this.chains.get(owner);
     const epoch = chain?.epochs.at(-1) ?? 0;
@@ -107,7 +107,7 @@ export class KnownSets {
     });
   }
 
-  /** Counts the guardians of the last epoch, or takes them out of the count. */
+  /** Adds `by` to the register count of each guardian in the latest set. */
   private count({ epochs, sets, isOver }: Chain, by: 1 | -1): void {
     const text = sets[firstFrom(epochs, epochs.at(-1) ?? 0)];
     if (text === undefined || isOver) return;
@@ -124,7 +124,7 @@ export class KnownSets {
     return text.split(' ').map((number) => this.guardians[Number(number)] as Guardian);
   }
 
-  /** Equal sets have equal texts here. */
+  /** Encodes a set as its guardians' numbers. The same guardians give the same string in any order. */
   private textOf({ members }: GuardianSet): string {
     const numbers = members.map((each) => this.numberOf(each));
     const keyOf = (number: number): string => this.keys[number] as string;
@@ -142,12 +142,12 @@ export class KnownSets {
   }
 }
 
-/** Where the first epoch stands that is not before this one. */
+/** The index of the first element that is at least `epoch`. */
 function firstFrom(epochs: readonly number[], epoch: number): number {
   return firstWhere(0, epochs.length, (at) => (epochs[at] as number) >= epoch);
 }
 
-/** The first of these where something is so, which is so for all after it; `high` where it is so for none. */
+/** Binary search for the first index in [low, high) where the monotonic `isSo` is true. Returns `high` if none is. */
 function firstWhere(low: number, high: number, isSo: (at: number) => boolean): number {
   if (low >= high) return high;
   const middle = (low + high) >>> 1;

@@ -7,11 +7,11 @@ import type { Cell, Digest, Step } from './cell.ts';
 import type { Ballot, Proof, Vote } from './types.ts';
 
 /**
- * A proposed cell. A write ships what changed (`step`); `keep` proposes the accepted cell again; a whole
- * cell goes only to a guardian that said `lacks`: the proposed one, or the one before and the step.
+ * How an accept request conveys the proposed cell. `step` has only the changes, and `keep` proposes the accepted cell
+ * again. `whole` goes only to a guardian that answered `lacks`: it has the proposed cell, or its parent and the step.
  *
- * From others than the owner it counts only with the `basis`: what shows that the cell they start from is the last one. Else
- * one guardian that lies could lift what another one still has, but others have replaced, above all that came later.
+ * A proposer other than the owner must add `basis`, the proof that it continues from the latest cell. Otherwise a
+ * Byzantine guardian could take an outdated cell that one acceptor still has, and raise it above all later ones.
  */
 export type Body<V, C> = { readonly basis?: Basis } & (
   | { readonly kind: 'keep' }
@@ -19,7 +19,7 @@ export type Body<V, C> = { readonly basis?: Basis } & (
   | { readonly kind: 'whole'; readonly cell: Cell<V>; readonly step?: Step<C> }
 );
 
-/** A signed promise, as others may check it: what this guardian had accepted when it made it. */
+/** A guardian's signed promise, with the proposal that it had last accepted. Any node can verify it. */
 export interface Reading {
   readonly guardian: Guardian;
   readonly accepted: Proposal;
@@ -33,8 +33,11 @@ export interface Shown {
 }
 
 /**
- * Why a proposer starts from this cell: a quorum's promises of its ballot, and what is later than all that they show: a cell that it saw
- * decided, or what promises of an earlier ballot of its own had shown; or votes under the ballot before.
+ * Proof that a proposer continues from the right cell.
+ *
+ * - `promises`: a quorum's promises for its ballot. It may add evidence that is newer than any cell they report: the
+ *   votes for a decided cell (`proven`), or the promises for one of its earlier ballots (`shown`).
+ * - `votes`: a quorum's votes for the cell under the proposer's previous ballot.
  */
 export type Basis =
   | {
@@ -45,36 +48,39 @@ export type Basis =
     }
   | { readonly kind: 'votes'; readonly votes: readonly Vote[] };
 
-/** A cell by its name, under its ballot. The proposer of the ballot signed; nobody signs under `seedBallot`. */
+/** A cell's digest and ballot, signed by the ballot's proposer. Under `seedBallot` the signature is empty. */
 export interface Proposal {
   readonly ballot: Ballot;
   readonly digest: Digest;
   readonly signature: Uint8Array;
-  /** Where a guardian proposed it: the ballot of the cell that it started from. */
+  /** If a guardian proposed the cell: the ballot of the cell that the proposal was based on. */
   readonly from?: Ballot;
 }
 
 /**
- * What shows that a guardian might propose a cell. Who accepted it has checked that, and whoever it is shown to checks it again: so a
- * guardian that lies shows nothing that it made up, and nothing that is past.
+ * The justification of a guardian's proposal. Acceptors verify it, and so does each proposer to which they report the
+ * cell. A Byzantine guardian therefore cannot pass off an invented or outdated cell.
  */
 export interface Grounds<V, C = Change> {
   readonly basis: Basis;
-  /** What it made the cell of; absent where it proposed again the one that it started from. */
+  /** The parent cell and the step applied to it. Absent if the guardian proposed an existing cell again. */
   readonly made?: { readonly of: Cell<V>; readonly step: Step<C> };
 }
 
-/** The cell that a guardian keeps. */
+/** The proposal that a guardian last accepted, with its cell. */
 export interface Accepted<V, C = Change> extends Proposal {
   readonly cell: Cell<V>;
-  /** Where a guardian proposed it. */
+  /** The proposal's justification. Present if a guardian proposed the cell instead of the owner. */
   readonly grounds?: Grounds<V, C>;
 }
 
-/** `Accepted` on the wire: without the cell when the asker has it, or can make it of the grounds. */
+/** `Accepted` as sent in a promise. The cell is omitted if the proposer has it, or can compute it from `grounds`. */
 export type Report<V, C = Change> = Omit<Accepted<V, C>, 'cell'> & { readonly cell?: Cell<V> };
 
-/** Proof that `from` decided to stop: what seeds each guardian of `stop.next`. Anyone may carry it. */
+/**
+ * A Stop, with the votes by which the set `from` decided it. It gives each guardian of `stop.next` its first cell, and
+ * is valid regardless of the sender.
+ */
 export interface Seed<V> {
   readonly from: GuardianSet;
   readonly stop: Cell<V>;
@@ -105,7 +111,7 @@ export type Ask<V, C> = About &
         readonly signature: Uint8Array;
         readonly body: Body<V, C>;
       }
-    /** Will you keep this register in this epoch, after `previous`? */
+    /** Asks a member to serve as a guardian in `set`, which is to succeed `previous`. */
     | { readonly type: 'enlist'; readonly set: GuardianSet; readonly previous: GuardianSet }
     | { readonly type: 'seed'; readonly seed: Seed<V> }
     | { readonly type: 'freeze'; readonly proof: Equivocation }
@@ -113,24 +119,25 @@ export type Ask<V, C> = About &
 
 /** Why an acceptor does not do what it was asked. */
 export type RefusedBecause =
-  /** it promised a higher ballot */
+  /** The acceptor has promised a higher ballot. */
   | 'promised'
-  /** it does not have the cell that the step starts from: send the whole one */
+  /** The acceptor lacks the cell that the request refers to. The proposer must send the whole cell. */
   | 'lacks'
-  /** it keeps no value of this register in this epoch */
+  /** The acceptor has no value for this register and epoch yet. */
   | 'unseeded'
-  /** it suspects that its own state went back in time */
+  /** The acceptor has stopped voting, for example because it suspects that it was rolled back. */
   | 'abstains'
-  /** another start of the proposer is alive, or was a moment ago */
+  /** Another start of the owner is running, or was a moment ago. */
   | 'nonce'
-  /** the proposal ends the register of an owner that this guardian hears */
+  /** The proposal would seal the register of an owner that is reachable from this guardian. */
   | 'heard'
-  /** the proposal contradicts itself */
+  /** The request fails validation, for example of its signature, digest or ballot. */
   | 'invalid';
 
 /**
- * Whether a guardian hears an owner. `yes`: it does, and would not vote for its end. `unsure`: it does not, but was cut off itself until a
- * moment ago, and the owner may be about to find it again. Not said: it does not.
+ * Whether an owner is reachable from a guardian. `yes`: it is, so the guardian would not vote for a seal. `unsure`: it
+ * is not, but the guardian was itself cut off until recently, and the owner may be about to reconnect. An absent value
+ * means unreachable.
  */
 export type Heard = 'yes' | 'unsure';
 
@@ -140,12 +147,12 @@ export type Answer<V, C = Change> = About & { readonly guardian: Guardian } & (
         readonly type: 'promise';
         readonly ballot: Ballot;
         readonly accepted: Report<V, C>;
-        /** Makes a `Reading` of it. */
+        /** The guardian's signature of the promise, which lets the proposer forward it as a `Reading`. */
         readonly signature: Uint8Array;
-        /** Told to others than the owner. */
+        /** Whether the owner is reachable from this guardian. Only sent to proposers other than the owner. */
         readonly heard?: Heard;
       }
-    /** It also promises the proposer's next ballot. */
+    /** The guardian's vote. It also promises the proposer's next ballot. */
     | {
         readonly type: 'accepted';
         readonly ballot: Ballot;
@@ -158,7 +165,7 @@ export type Answer<V, C = Change> = About & { readonly guardian: Guardian } & (
         readonly ballot: Ballot;
         readonly because: RefusedBecause;
         readonly promised: Ballot;
-        /** As with a promise. */
+        /** Whether the owner is reachable from this guardian. Only sent to proposers other than the owner. */
         readonly heard?: Heard;
       }
     | { readonly type: 'ready' }

@@ -1,12 +1,12 @@
 /**
- * An operator's word about a register that has no quorum left, on the order of an authority.
+ * An override replaces the guardians' votes for a register that has lost its quorum. There are two kinds:
  *
- * Two kinds. Owner and heir differ: the owner is gone for good, and the heir has what the records say. Owner and
- * heir are one: the owner lives and lost its guardians; `next`, its own store, keeps its register from then on.
+ * - Owner and heir differ: the owner is force-forgotten, and the heir receives the space in the listed records.
+ * - Owner and heir are the same: the owner is alive but lost its guardians, and becomes its own only guardian (`next`).
  *
- * Guarantees: believed only with the order of an authority, which names the owner and the heir, and under the heir's own
- * signature: so nobody takes anything from a member that no authority gave up, and nobody moves the register of another that
- * lives. It vouches for no record but those in its tree, and for those only as the heir's, out of what the owner had.
+ * Guarantees: an override needs both an authority's order and the heir's signature. So a member loses space only if an
+ * authority's order names it and the heir, and only a living owner itself can move its register. An override proves
+ * only the records in its Merkle tree, and only as transfers from the owner to the heir.
  */
 import { encode } from 'cborg';
 import { concat, utf8 } from '../crypto/bytes.ts';
@@ -26,29 +26,29 @@ export interface OverrideBody {
   /** The last epoch of the owner's register that was known. */
   readonly epoch: number;
   readonly heir: MemberId;
-  /** Merkle root over the ids of the records that hand on what the owner had. */
+  /** Merkle root over the ids of the records that transfer the owner's space to the heir. */
   readonly records: string;
-  /** The owner's own store, as the guardian of the epoch after: only where owner and heir are one. */
+  /** The next epoch's guardian set, which is the owner alone. Present only if owner and heir are the same. */
   readonly next?: GuardianSet;
 }
 
-/** The signed word; beside a record with the path that leads to it. */
+/** A signed override. When attached to a record, it includes that record's Merkle path. */
 export interface Override extends OverrideBody {
   readonly kind: 'override';
-  /** That the owner is given up; where owner and heir are one, that one of those is that were lost with its guardians. */
+  /** The order to force-forget the owner or, if owner and heir are the same, one of the lost members. */
   readonly order: GiveUpOrder;
   readonly signature: Uint8Array;
   readonly path?: MerklePath;
 }
 
-/** The bytes behind the heir's signature. */
+/** The bytes that the heir signs. */
 export function overrideBytes(network: NetworkId, body: OverrideBody): Uint8Array {
   const { owner, epoch, heir, records, next } = body;
   const then = next === undefined ? null : [next.epoch, next.members.map(guardianKey).sort()];
   return concat(signingTag, encode([network, owner, epoch, heir, records, then]));
 }
 
-/** The owner is gone, the signer has these records. */
+/** Signs, as the heir, an override that ends the register of `order.member` and covers `records`. */
 export function signOverride(
   network: NetworkId,
   signer: Signer,
@@ -60,7 +60,7 @@ export function signOverride(
   return { kind: 'override', ...body, order, signature };
 }
 
-/** Did an authority order this and the heir sign it, and does it make sense? */
+/** True if an authority signed the order, the heir signed the override, and their fields are consistent. */
 export function isOverrideValid(
   network: NetworkId,
   trust: GiveUpTrust,
@@ -80,7 +80,7 @@ function isOwnStore(owner: MemberId, epoch: number, next: GuardianSet): boolean 
   return next.epoch === epoch + 1 && only?.member === owner && others.length === 0;
 }
 
-/** Is this record among those that the override, believed already, hands to the heir? */
+/** True if the override covers this record as a reclaim for its heir. The caller verifies the override itself. */
 export function overrideVouches({ heir, records, path }: Override, body: RecordBody): boolean {
   if (body.kind !== 'reclaim' || body.owner !== heir || path === undefined) return false;
   return isOnPath(records, recordId(body), path);

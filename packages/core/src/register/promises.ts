@@ -1,4 +1,4 @@
-/** A proposer collects promises, and goes on from the highest accepted cell that a quorum of them shows. */
+/** A proposer's prepare phase: it collects a quorum's promises, and continues from their highest accepted cell. */
 import { sameBallot, seedBallot } from './ballot.ts';
 import type { Cell, Rules } from './cell.ts';
 import { chosen, isLater, isOwn, isShownLater, promised } from './choice.ts';
@@ -12,7 +12,7 @@ import { seedNext, still } from './rounds.ts';
 import { provenStop } from './seed.ts';
 import type { Ballot } from './types.ts';
 
-/** A guardian promised, and shows what it has. */
+/** Verifies and counts a guardian's promise, which reports the cell that the guardian last accepted. */
 export function onPromise<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
@@ -37,7 +37,7 @@ export function onPromise<V, C>(
   return fromPromises(rules, { ...state, phase: { ...phase, promises } }, false);
 }
 
-/** Did this guardian show the same proposal? Most do, and its grounds were checked then. */
+/** Matches an earlier promise that reported the same proposal, whose justification then needs no second check. */
 function isSame<V, C>({ ballot, digest, from }: Report<V, C>) {
   return ({ accepted }: Promised<V>): boolean =>
     accepted.digest === digest &&
@@ -46,8 +46,8 @@ function isSame<V, C>({ ballot, digest, from }: Report<V, C>) {
 }
 
 /**
- * Goes on once enough guardians have promised. Where this one alone has a cell that it proposed the others are waited for, until
- * patience ends (`isLate`).
+ * Continues once a quorum has promised. If the proposer is a guardian and alone reports a cell that it proposed, it
+ * waits for the remaining guardians, until `lonePatience` runs out (`isLate`).
  */
 export function fromPromises<V, C>(
   rules: Rules<V, C>,
@@ -81,8 +81,8 @@ export function fromPromises<V, C>(
 }
 
 /**
- * What a guardian goes on from, and how it shows that: from `cell`, which is the highest that counts of what it was shown, or from what it
- * has seen after that.
+ * Picks the cell that a proposing guardian continues from, and builds the proof for it. That is `cell`, the highest
+ * that counts in the current promises, unless `seen` has newer evidence.
  */
 function startOf<V, C>(
   { set, seen }: ProposerState<V, C>,
@@ -113,7 +113,10 @@ function proposalOf<V, C>({ ballot, digest, signature, from }: Report<V, C>): Pr
   return { ballot, digest, signature, ...(from === undefined ? {} : { from }) };
 }
 
-/** The cell that a guardian shows: what its proposer signed, and might propose. Undefined for anything else. */
+/**
+ * The cell that a promise reports, or undefined unless its proposer signed it and was entitled to propose it. `checked`
+ * is the cell if it was already verified for another promise.
+ */
 function shownCell<V, C>(
   rules: Rules<V, C>,
   { owner, set, current }: ProposerState<V, C>,

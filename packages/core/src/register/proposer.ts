@@ -1,9 +1,9 @@
 /**
  * A proposer of one register (CASPaxos, arXiv 1802.07000), as a state machine over plain data.
  *
- * Guarantees: it proposes nothing but what follows from the highest accepted cell that a quorum of
- * promises showed it; one ballot carries one cell; answers count once for each guardian of the set, and
- * only from that guardian; one goal is in work at a time. With a standing ballot a write is one round.
+ * Guarantees: every proposal derives from the highest accepted cell in a quorum's promises. One ballot carries one
+ * cell. Each guardian's answer counts once, and only if that guardian sent it. One goal is in progress at a time. A
+ * write takes one round if a quorum has already promised its ballot (`standing`).
  */
 
 import type { MemberId } from '../crypto/types.ts';
@@ -19,15 +19,17 @@ import { hasAnswered, helping, onFrozen, onRefused } from './refusals.ts';
 import { askAll, audience, decided, finish, prepare, still } from './rounds.ts';
 
 /**
- * Rounds and timeouts after which a goal is given up. The owner never gives up a write or a read: it may be decided
- * already, and without a quorum there is nothing else to do. Nobody gives up a Stop that was proposed.
+ * Retries after which a proposer abandons a goal. The owner never abandons a read or a write: the write may already be
+ * decided, and without a quorum it can do nothing else. A change of guardians is abandoned only while enlisting.
  */
 export const patience = 6;
 
 /**
- * Rounds for which guardians are waited for that could show that a cell was decided which only this proposer has, who proposed it
- * itself. Example: A, B and C of four decided X, which A proposed, and A restarted. C's disk went back in time, and B's answer was
- * lost once: A cannot tell any more whether others ever had X.
+ * Retries for which a guardian waits for more promises when it alone reports a cell that it proposed. The missing
+ * promises could show that the cell was decided.
+ *
+ * Example: A, B and C of four guardians decide A's proposal X, and A restarts. C is rolled back, and one answer from B
+ * is lost. Without waiting for B, A cannot tell whether any other guardian accepted X.
  */
 export const lonePatience = 3;
 
@@ -37,9 +39,10 @@ const ownerLead = 1_024;
 type AnswerOf<V, C, T> = Extract<Answer<V, C>, { type: T }>;
 
 /**
- * A proposer that knows nothing but who the guardians were. `highest`: any ballot counter known of. Each
- * proposer of one register, and each start of one, needs a `bootNonce` of its own: two with one nonce would
- * use the same ballots. `seen`: what an earlier proposer of this member saw among these guardians.
+ * Creates an idle proposer for the last known guardian set. `highest` is the highest known ballot counter. `seen` is
+ * the evidence that an earlier proposer of this member collected from the same set.
+ *
+ * Each proposer of a register needs a fresh `bootNonce`, also after a restart. Otherwise two would share ballots.
  */
 export function openProposer<V, C>(
   owner: MemberId,
@@ -53,7 +56,7 @@ export function openProposer<V, C>(
   return { owner, member, bootNonce, set, highest, phase: { kind: 'idle' }, tries: 0, ...known };
 }
 
-/** Starts on a goal. Throws when another one is in work: that is our bug. */
+/** Starts a read, a write or a change of guardians. Throws if another goal is in progress, which is a bug. */
 export function propose<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
@@ -71,7 +74,7 @@ function tryStanding<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Prop
   return decideFromStanding(rules, state) ?? prepare(rules, state);
 }
 
-/** Carries one input through a proposer. What is late, strange or a repetition changes nothing. */
+/** Applies one input to a proposer. Late, unrelated and duplicate answers change nothing. */
 export function proposerStep<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
@@ -101,7 +104,7 @@ export function proposerStep<V, C>(
   }
 }
 
-/** The epoch that this phase talks about. */
+/** The epoch of the current phase's messages. */
 function epochOf<V, C>({ phase, set }: ProposerState<V, C>): number {
   return phase.kind === 'enlisting' ? phase.next.epoch : set.epoch;
 }
@@ -155,7 +158,7 @@ function onSeeded<V, C>(
   const next = { ...state, phase: { ...phase, seeded } };
   if (seeded.length < quorumOf(set)) return still(next);
   if (mayPropose(state.owner, [set], state.member)) return prepare(rules, next);
-  // It has no say among the next guardians, and what they have decided since it cannot know.
+  // This member may not propose to the new guardians, so it cannot learn what they have decided since.
   return finish(next, { kind: 'unreachable', reason: 'the register has moved to other guardians' });
 }
 

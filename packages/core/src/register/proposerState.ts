@@ -1,4 +1,4 @@
-/** What a proposer knows and wants: plain data, cheap to copy. */
+/** A proposer's state, goals, inputs and effects. All are plain data, and cheap to copy. */
 
 import type { MemberId } from '../crypto/types.ts';
 import type { GuardianSet } from '../estate/types.ts';
@@ -6,36 +6,36 @@ import type { Cell, Digest } from './cell.ts';
 import type { Answer, Ask, Basis, Body, Equivocation, Reading, Seed, Shown } from './messages.ts';
 import type { Ballot, Proof, StopProof, Vote } from './types.ts';
 
-/** A cell, its name, and the ballot that decided it. */
+/** A cell, its digest, and the ballot that decided it. */
 export interface DecidedCell<V> {
   readonly ballot: Ballot;
   readonly digest: Digest;
   readonly cell: Cell<V>;
-  /** In an outcome: who voted for it, where this proposer saw them vote. The stuff of certificates. */
+  /** The votes, from which a certificate can be built. Present in an outcome if this proposer collected them. */
   readonly votes?: readonly Vote[];
 }
 
 /**
- * What a guardian has seen of a register, and can prove. Its own store may have that as well, but under a ballot of its own: others do not
- * believe it that, nor does it itself.
+ * Signed evidence that a guardian collected while proposing in another member's register. Its own acceptor may have the
+ * same cell, but under the guardian's own ballot, which does not count without such evidence (see choice.ts).
  */
 export interface Seen<V> {
-  /** The last cell that it saw decided, with the votes. */
+  /** The last cell that the guardian saw decided, with the votes. */
   readonly proven?: DecidedCell<V> & Proof;
-  /** The cell that promises showed it after that, and these promises. */
+  /** The promises of a prepare round after `proven`, and the cell that the guardian chose from them (`from`). */
   readonly shown?: Shown & { readonly from: DecidedCell<V> };
 }
 
-/** What a write sent out last: how it knows itself again. */
+/** Identifies the cell that a write last proposed, so that a retry can tell whether it took effect. */
 interface Sent {
   readonly digest: Digest;
   readonly version: number;
   readonly mark: string;
 }
 
-/** What a proposer is asked for. */
+/** The operation that a proposer carries out: a read, a write or a change of guardians. */
 export type Goal<C> =
-  /** With `proof` the guardians vote on what was read, though it is decided: for a certificate. */
+  /** With `proof`, the guardians vote again on an already decided cell, so that a certificate can be built. */
   | { readonly kind: 'read'; readonly proof?: true }
   /** With `base` a compare-and-set; without, the changes apply to whatever is there. */
   | {
@@ -44,18 +44,18 @@ export type Goal<C> =
       readonly base?: Digest;
       readonly sent?: Sent;
     }
-  /** `ready`: all of the next guardians have said that they know of the register. */
+  /** Changes the guardians to `next`. `ready` is set once all of them have enlisted. */
   | { readonly kind: 'move'; readonly next: GuardianSet; readonly ready?: true };
 
 /** How the goal ends once the cell of this round is decided. */
 export type Verdict = 'decided' | 'conflict' | 'uncertain';
 
-/** What a guardian showed with its promise. */
+/** A guardian's promise, with the accepted cell that it reported. */
 export interface Promised<V> extends Reading {
   readonly cell: Cell<V>;
 }
 
-/** Where a proposer stands. Guardians are keys of `guardianKey`, so that none counts twice. */
+/** A proposer's current phase. Answers are indexed by `guardianKey`, so that no guardian counts twice. */
 export type Phase<V, C> =
   | { readonly kind: 'idle' }
   /** Outbid: waits for a timeout, then tries a higher ballot. */
@@ -66,18 +66,18 @@ export type Phase<V, C> =
       readonly ballot: Ballot;
       readonly promises: Readonly<Record<string, Promised<V>>>;
       readonly outbid: readonly string[];
-      /** The counters that those named. */
+      /** The promised counters that the guardians in `outbid` reported, highest first. */
       readonly named?: readonly number[];
     }
   | {
       readonly kind: 'accepting';
       readonly held: DecidedCell<V>;
       readonly body: Body<V, C>;
-      /** What a step starts from. */
+      /** The cell that the step applies to. Present only if the proposer is not the owner. */
       readonly parent?: Cell<V>;
       readonly votes: Readonly<Record<string, Vote>>;
       readonly outbid: readonly string[];
-      /** The counters that those named. */
+      /** The promised counters that the guardians in `outbid` reported, highest first. */
       readonly named?: readonly number[];
       readonly verdict: Verdict;
     }
@@ -93,20 +93,23 @@ export interface ProposerState<V, C> {
   readonly set: GuardianSet;
   /** The highest ballot counter seen or used. */
   readonly highest: number;
-  /** A ballot that a quorum has promised us and that holds `current`: one accept needs no prepare. */
+  /** A ballot that a quorum has already promised. The next write on `current` uses it, and skips the prepare round. */
   readonly standing?: Ballot;
-  /** Why others than the owner may start from what they have read. */
+  /** Proof that this proposer continues from the latest cell. The owner needs none. */
   readonly basis?: Basis;
   /** The last decided cell that is known. */
   readonly current?: DecidedCell<V>;
-  /** Only where the proposer is not the owner. */
+  /** Evidence from earlier rounds. Present only if the proposer is not the owner. */
   readonly seen?: Seen<V>;
-  /** What seeds the guardians of `set` that were not reached yet. */
+  /** The previous epoch's Stop with its votes, for guardians of `set` that are not seeded yet. */
   readonly seed?: Seed<V>;
-  /** Stops of `set` that are proven: one guardian that has such a cell, or the one before it, is enough to go on. */
+  /** Proven Stops of `set`. If one guardian reports such a Stop or its parent, the proposer moves on without a quorum. */
   readonly stops?: readonly StopProof[];
   readonly goal?: Goal<C>;
-  /** Guardians that were seeded in this round since the last timeout, and asked again after that: once each. */
+  /**
+   * The unseeded guardians that were sent the seed (`seeded`), and then the request again (`asked`). Each is sent once
+   * per guardian, until the next round or timeout.
+   */
   readonly helped?: Readonly<Record<string, 'seeded' | 'asked'>>;
   readonly phase: Phase<V, C>;
   /** Rounds and timeouts of this goal so far. */
@@ -115,11 +118,11 @@ export interface ProposerState<V, C> {
 
 /**
  * How a goal ended.
- * - `decided`: ours is decided, durably; `value` is the register's value, ours or what others put on top.
- * - `conflict`: another value was decided; it is here, ours was not. Nothing of ours happened.
- * - `uncertain`: others have written since, over ours or without it.
- * - `unreachable`: no quorum answered; ours may be decided all the same.
- * - `frozen`: one proposer signed two values under one ballot; the register takes nothing any more.
+ * - `decided`: it took effect durably. `value` is the register's cell, which may include later writes by others.
+ * - `conflict`: it did not take effect. `value` is the cell that was decided instead.
+ * - `uncertain`: other proposers have written since, and `value` may or may not include this write.
+ * - `unreachable`: no quorum answered. The proposal may still have been decided.
+ * - `frozen`: the owner signed two cells under one ballot, so the register accepts no more writes.
  */
 export type ProposerOutcome<V> =
   | { readonly kind: Verdict; readonly value: DecidedCell<V> }
@@ -133,7 +136,7 @@ export interface ProposerEffect<V, C> {
   readonly message: Ask<V, C>;
 }
 
-/** Where one step of a proposer leads. `outcome` is set when the goal has ended. */
+/** A proposer's new state and effects after one input. `outcome` is set when the goal has ended. */
 export interface ProposerStep<V, C> {
   readonly state: ProposerState<V, C>;
   readonly effects: readonly ProposerEffect<V, C>[];

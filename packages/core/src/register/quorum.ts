@@ -12,7 +12,7 @@ export function quorumOf(set: GuardianSet): number {
   return Math.floor(set.members.length / 2) + 1;
 }
 
-/** The set that an estate names: nobody means the owner's own store. */
+/** Resolves an estate's guardian set, in which an empty list means that the owner is the only guardian. */
 export function effectiveSet(set: GuardianSet, owner: MemberId, store: string): GuardianSet {
   return set.members.length > 0 ? set : { ...set, members: [{ member: owner, store }] };
 }
@@ -22,15 +22,15 @@ export function guardianKey({ member, store }: Guardian): string {
   return `${member}/${store}`;
 }
 
-/** Is this very store in the set? */
+/** True if the set has this member with the same store id. */
 export function isGuardian(set: GuardianSet, guardian: Guardian): boolean {
   const key = guardianKey(guardian);
   return set.members.some((each) => guardianKey(each) === key);
 }
 
 /**
- * May this member propose anything in a register that these sets keep, or will keep? Only its owner and its guardians
- * may: whoever else wants something of it asks one of them.
+ * True if `proposer` is the register's owner, or a guardian in one of `sets`. Any other member must ask one of these to
+ * propose for it.
  */
 export function mayPropose(
   owner: MemberId,
@@ -51,15 +51,15 @@ export function sameSet(a: GuardianSet, b: GuardianSet): boolean {
   return isInOrder || setText(a) === setText(b);
 }
 
-/** One text for each set: equal sets have equal texts. It is kept for as long as the set is. */
+/** A set's canonical string: equal sets give equal strings. Cached for the lifetime of the set object. */
 export function setText(set: GuardianSet): string {
   return once(texts, set, newSetText);
 }
 
-/** The same, made anew: for sets that are kept for good, and hardly ever compared. */
+/** `setText` without the cache, which would waste memory on long-lived sets that are rarely compared. */
 export function newSetText({ epoch, members }: GuardianSet): string {
   return [`${epoch}`, ...members.map(guardianKey).sort()].join(' ');
 }
 
-/** Sets are never changed, and compared again and again. */
+/** Cache of `setText`. Sets are immutable, and compared often. */
 const texts = new WeakMap<GuardianSet, string>();

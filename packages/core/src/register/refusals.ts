@@ -1,4 +1,4 @@
-/** What a proposer does when guardians refuse: help them, go higher, or give the register up as frozen. */
+/** How a proposer handles refusals: it sends the missing data, raises its ballot, or reports the register as frozen. */
 import type { Guardian } from '../estate/types.ts';
 import { believable, sameBallot } from './ballot.ts';
 import type { Rules } from './cell.ts';
@@ -11,8 +11,8 @@ import { acceptAsk, finish, prepare, still, wholeOf } from './rounds.ts';
 type Refusal<V, C> = Extract<Answer<V, C>, { type: 'refused' }>;
 
 /**
- * True when a guardian did already what this round asks of it. What it says besides is late, or the word of a copy of
- * it: helping both again and again would double the messages each time.
+ * True if the guardian has already promised or voted in this round. A further answer is late, or comes from a clone.
+ * Replying to both the guardian and its clone would double the messages with each exchange.
  */
 export function hasAnswered<V, C>({ phase }: ProposerState<V, C>, guardian: Guardian): boolean {
   const key = guardianKey(guardian);
@@ -20,7 +20,7 @@ export function hasAnswered<V, C>({ phase }: ProposerState<V, C>, guardian: Guar
   return phase.kind === 'accepting' && phase.votes[key] !== undefined;
 }
 
-/** A guardian does not do what it was asked. */
+/** Handles a guardian's refusal of the current prepare or accept request. */
 export function onRefused<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
@@ -50,7 +50,10 @@ export function onRefused<V, C>(
   return onOutbid(rules, state, key, promised.counter);
 }
 
-/** Notes how far a guardian was helped: it may have a copy beside it that needs the same help after each answer. */
+/**
+ * Notes that a guardian was sent the seed, or the request again. This prevents an endless exchange with a clone of it
+ * that stays unseeded.
+ */
 export function helping<V, C>(
   state: ProposerState<V, C>,
   key: string,
@@ -72,8 +75,11 @@ function isAbout<V, C>(
 }
 
 /**
- * A guardian follows somebody else. Once too many do, a higher ballot is needed: at once, then paced. What two of them name is
- * believed: else one that lies could lift the counters a thousand times, and the owner would take hours to come after.
+ * Handles a guardian that refused in favour of another proposer. Once a quorum is impossible, the proposer retries with
+ * a higher ballot: immediately the first time, and later after a timeout.
+ *
+ * A counter that two guardians have reached is adopted without the cap of `believable`. Otherwise a Byzantine guardian
+ * could raise the counters a thousand times, and the owner would need hours to catch up.
  */
 function onOutbid<V, C>(
   rules: Rules<V, C>,
@@ -93,7 +99,7 @@ function onOutbid<V, C>(
   return prepare(rules, { ...next, tries: 1 });
 }
 
-/** The register is frozen, or must be: tell every guardian, and end. */
+/** If the proof of the owner's equivocation is valid, sends it to every guardian and ends the goal as `frozen`. */
 export function onFrozen<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,

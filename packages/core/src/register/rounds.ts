@@ -41,10 +41,7 @@ function askFor<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Ask<V, C>
   }
 }
 
-/**
- * The accept of this round with this body: what changed, or the whole cell for a guardian that lacks the parent. Others than
- * the owner show why they start from there.
- */
+/** Builds and signs this round's accept request. A proposer other than the owner attaches its `basis`. */
 export function acceptAsk<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
@@ -58,7 +55,10 @@ export function acceptAsk<V, C>(
   return { ...about, body: basis === undefined ? body : { ...body, basis } };
 }
 
-/** What a guardian is sent that lacks the parent. Others than the owner show what they start from. */
+/**
+ * The request body for a guardian that lacks the parent cell. The owner sends the proposed cell. Other proposers send
+ * the parent and the step, so that the guardian can verify the change.
+ */
 export function wholeOf<V, C>({ held, body, parent }: Accepting<V, C>): Body<V, C> {
   if (body.kind !== 'step' || parent === undefined) return { kind: 'whole', cell: held.cell };
   return { kind: 'whole', cell: parent, step: body.step };
@@ -69,7 +69,7 @@ export function audience<V, C>({ set, phase }: ProposerState<V, C>): readonly Gu
   return phase.kind === 'enlisting' ? phase.next.members : set.members;
 }
 
-/** Asks those of these guardians who have not answered in this phase. Default: all that it talks to. */
+/** Sends the current phase's request to each of `guardians` that has not answered it yet. */
 export function askAll<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
@@ -119,7 +119,10 @@ export function repropose<V, C>(
   return accept(rules, state, held, { kind: 'keep' }, verdict);
 }
 
-/** Proposes what follows from a cell that is decided, or will be with this; undefined when it does not apply. */
+/**
+ * Proposes the result of applying `step` to `parent`. Deciding it also confirms `parent`. Returns undefined if the step
+ * does not apply.
+ */
 export function advance<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
@@ -173,7 +176,7 @@ export function decided<V, C>(
   });
 }
 
-/** The old set has stopped: carry the proof to every guardian of the next one. */
+/** Enters the next epoch after a decided Stop, and sends the seed to each new guardian. */
 export function seedNext<V, C>(
   rules: Rules<V, C>,
   { standing: _, current: __, stops: ___, seen: ____, ...state }: ProposerState<V, C>,
@@ -192,7 +195,7 @@ export function finish<V, C>(
   return { state: { ...state, phase: { kind: 'idle' }, tries: 0 }, effects: [], outcome };
 }
 
-/** Nothing happens. */
+/** A step without effects. */
 export function still<V, C>(state: ProposerState<V, C>): ProposerStep<V, C> {
   return { state, effects: [] };
 }

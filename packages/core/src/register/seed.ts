@@ -1,4 +1,4 @@
-/** Votes as proof: how many of a set signed one thing, whether a seed may be believed, and what makes one. */
+/** Verifies a quorum's votes, and verifies and builds the seeds that carry a register into its next epoch. */
 
 import type { MemberId } from '../crypto/types.ts';
 import type { GuardianSet } from '../estate/types.ts';
@@ -15,7 +15,7 @@ export interface Claim {
   readonly digest: Digest;
 }
 
-/** Did a quorum of the set vote for this? A guardian counts once, a stranger and a wrong signature never. */
+/** True if a quorum of the set voted for this ballot and digest. Ignores duplicate, foreign and badly signed votes. */
 export function isDecided(
   verify: (signer: MemberId, statement: Statement, signature: Uint8Array) => boolean,
   { owner, set, ballot, digest }: Claim,
@@ -52,8 +52,8 @@ export function isSeedValid<V, C>(
 }
 
 /**
- * The seed that a cell of the old set makes, where the Stop is proven: the cell is that Stop, or the one that the Stop
- * was put upon. A Stop changes nothing in a cell, so it can be worked out again; its digest is what the votes say.
+ * Builds a seed if `cell` is one of the proven Stops, or the parent of one. A Stop does not change the value, so it can
+ * be recomputed from its parent and compared with the digest that was voted for.
  */
 export function provenStop<V, C>(
   rules: Rules<V, C>,

@@ -18,7 +18,7 @@ export function openSelf(value: Versioned): SelfState {
   return { value, proposed: undefined };
 }
 
-/** Puts an estate on its way: `proposed` is to be stored. Throws when one is on its way: that is our bug. */
+/** Begins a write. The caller must store `proposed`. Throws if another write is in flight, which is a bug. */
 export function proposeSelf({ value, proposed }: SelfState, estate: Estate): ProposedSelf {
   if (proposed !== undefined) throw new Error('register: a write is in flight');
   return { value, proposed: { ballot: nextBallot(value.ballot, estate), estate } };

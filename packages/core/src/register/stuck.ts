@@ -1,10 +1,10 @@
 /**
- * What a living member signs that lost too many of its guardians. First that it is stuck: then the guardians that are left say
- * nothing any more in that epoch. Once all of them have said so, it consents to go on alone: that is the override that gives its
- * register back to its own store.
+ * The two statements that a living member signs after its register has lost its quorum. First it declares itself stuck,
+ * and its remaining guardians stop voting in that epoch. Once all have confirmed that, it consents to continue as its
+ * own only guardian. This consent is the signature of an override.
  *
- * Guarantee: nobody else can say either of it. Both in one signature would not do: whoever has the consent can publish it,
- * also while the old guardians may still decide something.
+ * Guarantee: no other member can make either statement. One signature for both would be unsafe: any holder of the
+ * consent can publish it, even while the old guardians can still decide a write.
  */
 import { encode } from 'cborg';
 import { concat, utf8 } from '../crypto/bytes.ts';
@@ -15,19 +15,19 @@ import { type Override, type OverrideBody, overrideBytes } from './override.ts';
 
 const stuckTag = utf8('hedgerow/stuck-signature/1\n');
 
-/** Whose register it is, in which epoch that ends, and the owner's own store. */
+/** The register's owner, the epoch that is to end, and the owner's store id. */
 type Place = Omit<Stuck, 'signature'>;
 
-/** A living member that cannot write any more, by its own word. */
+/** A member's signed statement that its register has lost its quorum in this epoch. */
 export interface Stuck {
   readonly member: MemberId;
   readonly epoch: number;
-  /** Its own store. */
+  /** The id of the member's own database, which is to become the register's only guardian. */
   readonly store: string;
   readonly signature: Uint8Array;
 }
 
-/** The signer says that it is stuck. */
+/** Signs the statement that the signer's register has lost its quorum. */
 export function signStuck(
   network: NetworkId,
   signer: Signer,
@@ -37,7 +37,7 @@ export function signStuck(
   return { ...place, signature: signer.sign(stuckBytes(network, place)) };
 }
 
-/** Did the member itself say so? */
+/** True if the member that the statement names signed it. */
 export function isStuckSigned(network: NetworkId, verify: Verify, stuck: Stuck): boolean {
   return verify(stuck.member, stuckBytes(network, stuck), stuck.signature);
 }
@@ -46,12 +46,12 @@ function stuckBytes(network: NetworkId, { member, epoch, store }: Place): Uint8A
   return concat(stuckTag, encode([network, member, epoch, store]));
 }
 
-/** The signer goes on alone with its register. */
+/** Signs the owner's consent to continue as its register's only guardian. */
 export function signConsent(network: NetworkId, signer: Signer, stuck: Stuck): Uint8Array {
   return signer.sign(overrideBytes(network, givenBack(stuck)));
 }
 
-/** The override that this consent makes, on the order to give up somebody who was lost. */
+/** Builds an override from the owner's consent (`signature`) and an authority's order to force-forget a lost member. */
 export function consented(stuck: Stuck, signature: Uint8Array, order: GiveUpOrder): Override {
   return { kind: 'override', ...givenBack(stuck), order, signature };
 }

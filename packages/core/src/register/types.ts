@@ -23,7 +23,7 @@ export interface Proof {
   readonly votes: readonly Vote[];
 }
 
-/** Proof that the guardians of one epoch decided to stop for those of the next. */
+/** Proof that an epoch's guardians decided a Stop, which passes the register to the guardians in `next`. */
 export interface StopProof extends Proof {
   readonly next: GuardianSet;
 }
@@ -35,27 +35,29 @@ export interface Versioned {
 }
 
 /**
- * What is known of everybody's registers from the proofs in the replicated set: who keeps each, and who is
- * gone for good. It only grows, and depends on the set of proofs alone, not on their order.
+ * What the proofs in the replicated set establish about all registers: their guardians, and which have ended. This
+ * knowledge only grows, and does not depend on the order of the proofs.
  */
 export interface RegisterBook {
   /**
-   * Adds a proof. True when something new is believed because of it: look at uncertified records again. `place` has the entry for good: votes
-   * that are hardly ever asked for are read there again, and not kept here.
+   * Adds a proof. Returns true if it establishes something new; the caller must then recheck uncertified records.
+   * `place.entry` must stay readable: the book decodes rarely needed votes from it instead of keeping them.
    */
   add(entry: SignedRegister, place?: Readonly<{ entry: SignedEntry }>): boolean;
-  /** Votes made others authorities: what waited for that counts from now on. Look at uncertified records again. */
+  /**
+   * Applies the overrides whose ordering key has become an authority. The caller must then recheck uncertified records.
+   */
   recheck(): void;
   /** The guardians of an owner's latest epoch that is proven; undefined before the first change of guardians. */
   latest(owner: MemberId): GuardianSet | undefined;
   /**
-   * The guardians of one epoch, as proven: of several the one with the smallest text. Epoch 1 is the owner's own
-   * store, which its vote in a proof of that epoch tells.
+   * The proven guardians of one epoch. If several sets are proven, returns the first in canonical order. In epoch 1 the
+   * owner is the only guardian, and its vote in a proof of that epoch supplies its store id.
    */
   setOf(owner: MemberId, epoch: number): GuardianSet | undefined;
   /**
-   * That the guardians of an epoch stopped for others: one proof for each Stop, of several any. Of epochs long before the latest nobody
-   * asks, and there are none.
+   * One proof for each known Stop of an epoch. Empty for epochs more than two before the latest, which no guardian
+   * needs.
    */
   stopsOf(owner: MemberId, epoch: number): readonly StopProof[];
   /** True for a member that was a guardian of this owner's register in any epoch that is proven. */
@@ -64,15 +66,15 @@ export interface RegisterBook {
   keptBy(guardian: Guardian): number;
   /** True for members whose estate was sealed or overridden: they left, or were forgotten. */
   isGone(member: MemberId): boolean;
-  /** Members that were given up, with the order: of several the one with the smallest heir. */
+  /** The force-forgotten members, each with its order. Of several orders, the one with the smallest heir id counts. */
   readonly overridden: ReadonlyMap<MemberId, GiveUpOrder>;
-  /** True for members that were given up: their registers say nothing any more. */
+  /** True if the member was force-forgotten, so its register no longer counts. */
   isOverridden(member: MemberId): boolean;
-  /** The latest set that a living owner got back that had lost its guardians: its own store. */
+  /** The latest set by which a census made a living owner its own only guardian, after it had lost its quorum. */
   givenBack(owner: MemberId): GuardianSet | undefined;
   /**
-   * The owner of the register whose guardians, or an override in their place, vouch for this record. It counts only where that owner had the
-   * predecessors: a register vouches for what is in its own outbox.
+   * The owner of the register whose certificate or override proves this record, if any. The caller must check that this
+   * member owned the record's predecessors, because a register can only vouch for transfers of its own space.
    */
   vouchedBy(record: SignedRecord): MemberId | undefined;
 }

@@ -1,4 +1,7 @@
-/** What a replica has once it takes a checkpoint: the base, and the entries after the cut at their old positions. */
+/**
+ * Computes a replica's content after it adopts a checkpoint: the base, plus the entries after the cut, which keep their
+ * log positions.
+ */
 
 import {
   type Base,
@@ -24,7 +27,10 @@ export interface AfterCut {
   readonly dropped: readonly Place[];
 }
 
-/** Changes nothing in `before`. Throws if the base contradicts itself or the genesis. */
+/**
+ * Builds the content that continues from `checkpoint`, without changing `before`. Throws if the base contradicts itself
+ * or the genesis.
+ */
 export function cutAt(before: Held, checkpoint: Checkpoint): AfterCut {
   const { logs, tombstones } = checkpoint.base;
   const log = Log.startingAt(logs.filter(({ publisher }) => !tombstones.has(publisher)));

@@ -1,8 +1,9 @@
-// The bytes of accepted entries. They are most of what a set takes in memory, and hardly anybody asks for them once the view has been
-// made of them: so they leave the doc when they are stored, and are read again where somebody wants them.
+// Holds the encoded bytes of accepted entries. They take most of the replicated set's memory, and are rarely needed
+// once the view is built. So they are evicted from the Yjs document once stored, and read from disk on demand.
 //
-// What Yjs itself keeps of an entry leaves with them: it calls that a collected struct, of which it knows the place alone. Those beside each
-// other are one, and a log that is nothing else leaves the doc until it goes on: each transaction of Yjs goes through all logs of the doc.
+// Eviction replaces an entry's Yjs item with a garbage-collected struct (`GC`), which has only a position. Adjacent
+// ones merge. A fully evicted log leaves the document until it grows again, because each Yjs transaction visits all
+// logs.
 import { applyUpdate, createID, type Doc, findIndexSS, GC, type Map as YMap } from 'yjs';
 import { equalBytes } from '../crypto/index.ts';
 import type { MemberId } from '../crypto/types.ts';
@@ -12,25 +13,25 @@ import { openTrusted } from './gate.ts';
 import type { Place } from './types.ts';
 import { decodeUpdate, encodeUpdate, rootName, type Struct } from './wire.ts';
 
-// A place of the Yjs replica's log. Its entry stays as bytes, in the doc or on the disk, and is decoded when somebody asks: decoded
-// entries of a large set would take more memory than everything else that the replica keeps of them.
+// Entries stay encoded, in the document or on disk, and are decoded on each access. In a large set, decoded entries
+// would take more memory than everything else that the replica keeps about them.
 
-/** Has the bytes of places, or gets them. */
+/** Supplies the bytes at a log position, from memory or from disk. */
 interface Shelf {
   get(place: DocPlace): Uint8Array;
 }
 
-/** What all places of one log have in common. A set has many more places than logs. */
+/** The fields that all positions of one log share. Keeping them once per log saves memory. */
 interface Source {
   readonly client: number;
   readonly publisher: MemberId;
   readonly shelf: Shelf;
 }
 
-/** Of a place whose bytes the doc has. */
+/** The value of `DocPlace.stored` while the entry's bytes are in the Yjs document. */
 export const inDoc = -1;
 
-/** A place whose entry lies under `keyOf(place)`. */
+/** A log position whose entry is looked up under `keyOf(place)`, and decoded on demand. */
 export class DocPlace implements Place {
   readonly id: RecordId;
   readonly clock: number;
@@ -39,7 +40,7 @@ export class DocPlace implements Place {
   stored: number = inDoc;
   readonly #source: Source;
 
-  /** `first`: the first place of this log, where there is one. */
+  /** `first` is the same log's first position, if any. The two share their `Source`. */
   constructor(place: Place, shelf: Shelf, first: DocPlace | undefined) {
     const { client, publisher, clock, id, bytes = 0 } = place;
     this.id = id;
@@ -56,7 +57,7 @@ export class DocPlace implements Place {
     return this.#source.publisher;
   }
 
-  /** The envelope. Throws where the disk does not give it: see `readOr`. */
+  /** The entry's encoded envelope. Throws if it cannot be read from disk: see `readOr`. */
   get value(): Uint8Array {
     return this.#source.shelf.get(this);
   }
@@ -75,7 +76,9 @@ export type ReadAgain = (stored: number) => Uint8Array;
 /** The disk failed, or its database was closed. */
 class Unreadable extends Error {}
 
-/** Stored updates that are kept as they were read. Who wants one of their entries often wants the next one too; logs lie side by side. */
+/**
+ * How many stored updates the read cache holds. Consecutive entries are often read together, from several logs in turn.
+ */
 const mostRecent = 4;
 
 /** Structs that follow each other in one log. */
@@ -85,12 +88,12 @@ interface Run {
   readonly length: number;
 }
 
-/** What a doc has in its root map, be it there or on a disk. */
+/** The bytes of all accepted entries, whether in the Yjs document's root map or evicted to disk. */
 export class Bodies implements Shelf {
   readonly #doc: Doc;
   readonly #root: YMap<Uint8Array>;
   readonly #readAgain: ReadAgain | undefined;
-  /** Those that were read last, the oldest first. */
+  /** Cache of recently read updates by their number, least recently used first. */
   readonly #recent = new Map<number, ReadonlyMap<string, Uint8Array>>();
 
   /** Without `readAgain` everything stays in memory. */
@@ -100,7 +103,7 @@ export class Bodies implements Shelf {
     this.#readAgain = readAgain;
   }
 
-  /** Puts accepted structs into the doc, and returns their update: `bytes`, where the caller has it. */
+  /** Adds accepted structs to the document, and returns them as an update. Pass `bytes` if they are already encoded. */
   add(structs: readonly Struct[], bytes: Uint8Array = encodeUpdate(structs)): Uint8Array {
     const { clients } = this.#doc.store;
     let before: number | undefined;
@@ -123,7 +126,10 @@ export class Bodies implements Shelf {
     throw new Error(`the doc lacks ${key}: who else writes to it?`);
   }
 
-  /** This update was stored under a number: what the doc has of it leaves memory. `placeAt`: the places that were accepted. */
+  /**
+   * Evicts an update's entries from memory after it was stored under the number `stored`. With `isMoved`, entries that
+   * are already evicted point to that number from now on. `placeAt` looks up accepted positions.
+   */
   shelve(
     update: Uint8Array,
     { stored, isMoved }: { readonly stored: number; readonly isMoved: boolean },
@@ -133,13 +139,13 @@ export class Bodies implements Shelf {
     if (!structs?.ok) return;
     // After a compaction, the store uses numbers again.
     this.#recent.delete(stored);
-    /** Structs of one log, one after the other, that are in the map no more. */
+    /** The consecutive structs of one log that were just removed from the map. */
     let run = { client: 0, clock: 0, length: 0 };
     for (const { client, clock, key, value } of structs.value) {
       const place = placeAt(client, clock);
       const held = this.#root.get(key);
       if (isMoved && place !== undefined && held === undefined) place.stored = stored;
-      // Whatever is not the same there is not what this update would give back.
+      // Keep an entry in memory unless this update has exactly its bytes.
       if (place === undefined || held === undefined || !equalBytes(held, value)) continue;
       place.stored = stored;
       this.#root._map.delete(key);
@@ -158,7 +164,7 @@ export class Bodies implements Shelf {
     }
   }
 
-  /** Puts one collected struct in the place of so many, and of those beside them that were collected before. */
+  /** Replaces a run of structs with one `GC` struct, merged with any adjacent ones. */
   #collect({ client, clock, length }: Run): void {
     if (length === 0) return;
     const structs = this.#doc.store.clients.get(client) ?? [];
@@ -192,7 +198,7 @@ export class Bodies implements Shelf {
   }
 }
 
-/** What `read` gives, or `otherwise` where the disk does not give it: others have it, too. */
+/** Calls `read`, and returns `otherwise` if stored entries cannot be read. Peers can get them from other members. */
 export function readOr<T>(read: () => T, otherwise: T): T {
   try {
     return read();

@@ -67,7 +67,7 @@ export class ByteReader {
   }
 }
 
-/** Collects what `ByteReader` reads. */
+/** Writes the encoding that `ByteReader` reads. */
 export class ByteWriter {
   readonly #parts: Uint8Array[] = [];
   #small: number[] = [];

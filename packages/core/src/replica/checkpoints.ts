@@ -23,12 +23,12 @@ export function entriesAfterCut(replica: Replica): number {
     : replica.size;
 }
 
-/** The cut after everything that a replica has. */
+/** The cut at the current end of all the replica's logs. */
 export function wholeCut(replica: Replica): Cut {
   return CoreReplica.coreOf(replica).log.vector();
 }
 
-/** The cut of a base. */
+/** The log positions up to which a base replaces the entries. */
 export function cutOf({ logs }: Base): Cut {
   return new Map(logs.map(({ client, next }) => [client, next]));
 }
@@ -49,7 +49,7 @@ export function baseAt(replica: Replica, cut: Cut): Base | undefined {
   return canFold(core, cut) ? readOr(() => fold(core, cut), undefined) : undefined;
 }
 
-/** True if the replica would say the same of addresses, living members and guardians after taking this base. */
+/** True if adopting this base would not change the ownership view, the living members or their guardians. */
 export function isHarmless(replica: Replica, base: Base): boolean {
   return readOr(() => changesNothing(CoreReplica.coreOf(replica), base), false);
 }

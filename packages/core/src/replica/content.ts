@@ -1,5 +1,5 @@
-// A set of entries and the logs in which they stand. Clock continuity is decided here and only here. A replica has one of its own; simulated
-// ones may read one together while they have the same.
+// A replica's entries, and the logs that contain them. Only this module decides whether a position continues its log.
+// Each replica has its own content, but simulated replicas may share one while they are equal.
 import type { Digest } from '../crypto/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { SignedEntry } from '../entries/index.ts';
@@ -10,12 +10,12 @@ import type { Packer } from './outgoing.ts';
 import { EntrySet } from './set.ts';
 import type { Place } from './types.ts';
 
-/** Why a place was left out. */
+/** Why a log position was rejected: see `Content.take`. */
 export type LeftOut = 'gap' | 'taken' | 'stranger';
 
-/** What became of places that were offered. */
+/** The result of `Content.take`. */
 export interface Taken {
-  /** Those that were new, in order: entries new or known. */
+  /** The newly accepted positions, in order. Their entries may already be known from other positions. */
   readonly places: readonly Place[];
   readonly added: readonly SignedEntry[];
   readonly change: ViewChange;
@@ -23,14 +23,14 @@ export interface Taken {
   readonly left: Readonly<Record<LeftOut, number>>;
 }
 
-/** What a replica has. */
+/** A replica's set of entries, and its logs. */
 export interface Content {
   readonly set: EntrySet;
   readonly log: Log;
   /**
-   * Takes what follows in its publisher's log. A place that does not follow ('gap'), whose place has another entry ('taken') or
-   * whose log is not that of a member ('stranger') is left out, and the others are not harmed. `offered` hears of each place before its
-   * entry is in the set.
+   * Accepts each position that is next in its log. Skips one whose predecessors are missing (`gap`), that already has
+   * another entry (`taken`), or whose publisher is not a member (`stranger`). Skipping one does not affect the others.
+   * `offered` is called for each member's position, before its entry is added to the set.
    */
   take(
     places: readonly Place[],
@@ -49,7 +49,7 @@ export class OwnContent implements Content {
     this.log = log;
   }
 
-  /** Without entries; `ledger` is empty and belongs to it. */
+  /** Creates empty content. It takes ownership of `ledger`, which must be empty. */
   static empty(ledger: Ledger, digest?: Digest): OwnContent {
     return new OwnContent({ set: new EntrySet(ledger, digest), log: new Log() });
   }
@@ -97,8 +97,8 @@ export class OwnContent implements Content {
   }
 
   /**
-   * On whose account something new goes: on that of the member that wrote it. Honest members publish what others give them, and
-   * one that lies could use up their share otherwise.
+   * The member whose publishing limit a new entry counts against: its writer, if that was ever admitted. Honest members
+   * publish entries that others send them, so a Byzantine member could otherwise exhaust their limit.
    */
   #authorOf({ entry: { writer }, publisher }: Place): MemberId {
     return this.set.ledger.admissions.wasAdmitted(writer) ? writer : publisher;

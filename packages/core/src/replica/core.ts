@@ -1,5 +1,5 @@
-// What both replicas are: a set of entries, a log of places for each publisher, and what we publish ourselves.
-// It takes places that passed a gate and knows no encoding.
+// The state that both kinds of replica share: the set of entries, each publisher's log, and this node's prepared
+// updates. It accepts only validated positions, and is independent of the encoding.
 import type { Checkpoint } from '../checkpoint/index.ts';
 import type { Digest } from '../crypto/index.ts';
 import type { RecordId, SignedEntry } from '../entries/index.ts';
@@ -13,12 +13,12 @@ import { Outgoing, type Packer } from './outgoing.ts';
 import { EntrySet } from './set.ts';
 import type { Place, Update } from './types.ts';
 
-/** What became of places. */
+/** The result of `ReplicaCore.accept`: the new positions, and the reason if some were rejected. */
 export interface Accepted extends Omit<Taken, 'left'> {
   readonly refused?: Refusal<LeftOut>;
 }
 
-/** What a restart reads. */
+/** The part of a replica that survives a restart. */
 export type Stored = Pick<Content, 'set' | 'log'>;
 
 /** The state of a replica. */
@@ -27,9 +27,14 @@ export class ReplicaCore {
   readonly #content: Content;
   readonly #packer: Packer;
   #isFromPast = false;
-  /** Published again by us and, as far as we know, at places that hold: at which clock. */
+  /**
+   * The entries that this node has republished, each with its clock. Only positions with no known conflict are listed.
+   */
   readonly #again: Map<RecordId, number>;
-  /** Those that a peer lacked all the same. Each is believed once: one that lies could else have all entries published without end. */
+  /**
+   * Republished entries that a peer still reported missing. Each gets only one more attempt, or a Byzantine peer could
+   * make this node republish forever.
+   */
   readonly #doubted: Set<RecordId>;
 
   constructor(packer: Packer, content: Content, from?: ReplicaCore) {
@@ -41,7 +46,7 @@ export class ReplicaCore {
     this.#doubted = new Set(from === undefined ? [] : from.#doubted);
   }
 
-  /** One without entries; `ledger` is empty and belongs to it. */
+  /** Creates an empty replica state. It takes ownership of `ledger`, which must be empty. */
   static empty(packer: Packer, ledger: Ledger, digest?: Digest): ReplicaCore {
     return new ReplicaCore(packer, OwnContent.empty(ledger, digest));
   }
@@ -60,12 +65,12 @@ export class ReplicaCore {
     return new ReplicaCore(this.#packer, new OwnContent(stored), this);
   }
 
-  /** What it has now, without its ledger, which goes on changing. O(members and publishers). */
+  /** A snapshot of the set and the logs. The ledger is not copied, and keeps changing. O(members and publishers). */
   stored(): Stored {
     return { set: EntrySet.sharing(this.set, this.set.ledger), log: Log.copy(this.log) };
   }
 
-  /** What a restart makes of this: nothing is under way. `ledger` has its entries. */
+  /** The state after a restart from a snapshot, with no prepared updates. `ledger` must already have its entries. */
   reopened({ set, log }: Stored, ledger: Ledger): ReplicaCore {
     const stored = { set: EntrySet.sharing(set, ledger), log: Log.copy(log) };
     return new ReplicaCore(this.#packer, new OwnContent(stored));
@@ -89,7 +94,7 @@ export class ReplicaCore {
     return { dropped: after.dropped, lost };
   }
 
-  /** The client of our own log. */
+  /** The Yjs client id of this node's own log. */
   get client(): number {
     return this.#packer.client;
   }
@@ -117,7 +122,10 @@ export class ReplicaCore {
     }
   }
 
-  /** Nobody takes a log that does not begin with the proof of its publisher: to begin it otherwise is our own bug. */
+  /**
+   * Prepares an update of these entries. Throws if this node's log would not begin with the proof of its admission:
+   * that is a bug, and every peer would reject the log.
+   */
   #placed(entries: ReadonlyMap<RecordId, SignedEntry>): Update | undefined {
     const update = this.outgoing.prepare(entries);
     const places = update === undefined ? [] : (this.outgoing.placesOf(update) ?? []);
@@ -137,7 +145,7 @@ export class ReplicaCore {
     return Log.floorOf(this.log, client) > 0 ? [] : headOf(this.log.of(client), client);
   }
 
-  /** See `Content.take`. `own`: prepared here. `isTold`: by a peer, and not by our own disk. */
+  /** See `Content.take`. `own`: this node prepared the positions. `isTold`: they come from a peer, not from disk. */
   accept(places: readonly Place[], own: boolean, isTold: boolean): Accepted {
     const { keep } = this.#packer;
     const { left, ...taken } = this.#content.take(places, keep, (place, offer) => {
@@ -149,8 +157,8 @@ export class ReplicaCore {
   }
 
   /**
-   * Our own client in what others send, new or contradicting, proves that our log was rolled back: then what was
-   * published again may stand at places that others know otherwise, and may be published once more.
+   * Tracks the positions of this node's own log. If a peer sends a new or conflicting one, this node was rolled back.
+   * Its republished entries may then be at positions where peers have other entries, so they may be republished again.
    */
   #watchOwn(place: Place, offer: Offer, own: boolean, isTold: boolean): void {
     if (place.client !== this.#packer.client || offer === 'known' || offer === 'gap') return;

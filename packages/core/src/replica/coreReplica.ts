@@ -19,10 +19,10 @@ import { Roster } from './roster.ts';
 import { EntrySet } from './set.ts';
 import type { Place, Portion, Received, Replica, Sender, Update, Vector, Volume } from './types.ts';
 
-/** So many places of our own log go again with what follows them, at most. Comparing sets brings the others. */
+/** Maximum number of this node's earlier log positions that are resent with an update. Anti-entropy fills larger gaps. */
 const mostBefore = 64;
 
-/** Everything but the encoding of updates and vectors, and the gate. */
+/** The base class of both replicas. Subclasses validate updates, and encode updates and vectors. */
 export abstract class CoreReplica implements Replica {
   protected readonly core: ReplicaCore;
 
@@ -157,7 +157,7 @@ export abstract class CoreReplica implements Replica {
     return places.length === 0 ? undefined : this.write(places);
   }
 
-  /** Places of our own log from a clock on, up to this one of an update; none where that are many. */
+  /** The positions of this node's log from `since` to just before `first`. Empty if there are more than `mostBefore`. */
   protected before(first: Pick<Place, 'client' | 'clock'> | undefined, since: number): Place[] {
     const { client, log } = this.core;
     if (first?.client !== client || first.clock - since > mostBefore) return [];
@@ -207,8 +207,8 @@ export abstract class CoreReplica implements Replica {
   }
 
   /**
-   * Why nothing of this is taken from its sender. What others pass on is always taken, or sets would differ for ever; so
-   * this looks at what somebody says of itself.
+   * The reason to reject a sender's whole update, if any. Only its introduction and its own logs are checked. Relayed
+   * entries must always be accepted, or replicas would never converge.
    */
   protected faultOf(
     sender: Sender | undefined,
@@ -229,7 +229,7 @@ export abstract class CoreReplica implements Replica {
     return refuse('invalid', what).error;
   }
 
-  /** The leading places that one update can hold; at least one, or a large entry could never travel. */
+  /** The leading positions that fit into one update. Always at least one, or a large entry could never be sent. */
   protected firstWithin(places: Iterable<Place>, maxBytes: number): Place[] {
     const most = Math.min(maxBytes, maxUpdateBytes);
     const first: Place[] = [];
@@ -247,7 +247,7 @@ export abstract class CoreReplica implements Replica {
 
   /** Bytes that an accepted place adds to an update, at most. */
   protected abstract sizeOf(place: Place): number;
-  /** The update of accepted places, in the order of `Log.missing`, as it goes to others. */
+  /** Encodes accepted positions as an update for peers. They must be in the order of `Log.missing`. */
   protected abstract write(places: readonly Place[]): Update;
   protected abstract writeVector(next: ReadonlyMap<number, number>): Vector;
   /** Undefined when the vector is malformed or of another kind of replica. */
@@ -259,7 +259,7 @@ export function refusedWhole(refused: Refusal<'invalid'>): Received {
   return { added: [], change: { changed: [], disputes: [] }, update: undefined, refused };
 }
 
-/** The answer when places were taken into account; `update` holds those that were new. */
+/** The result of `receive` for a valid update. `update` contains the positions that were new. */
 export function receivedOf(accepted: Accepted, update: Update | undefined): Received {
   const { places: _, ...rest } = accepted;
   return { ...rest, update };

@@ -1,6 +1,8 @@
-// What stands between an entry and the CRDT: who published it, and where. The publisher signs the place, so
-// nobody can publish in another's name, and the client id is a hash of the publisher's, so nobody
-// can sit on another's places either (a collision takes 2^53 tries, and costs one round of repair).
+// The envelope around each entry in the CRDT, which names its publisher and binds it to a log position.
+//
+// The publisher signs the position, so no member can publish in another's name. The client id is a hash of the
+// publisher's identity, so no member can occupy another's positions either. A collision takes 2^53 attempts, and costs
+// only one round of repair.
 import { decode, encode } from 'cborg';
 import {
   concat,
@@ -27,15 +29,15 @@ export interface Envelope {
   readonly publisher: MemberId;
   /** Random, made together with the publisher's database; 1 to 64 printable characters. */
   readonly storeId: string;
-  /** The publisher's, over `envelopeSigningBytes`. */
+  /** The publisher's signature over `envelopeSigningBytes`. */
   readonly signature: Uint8Array;
   /** `encodeEntry(entry)` */
   readonly payload: Uint8Array;
 }
 
 /**
- * The Yjs client id of a member on one store: the first 53 bits of a hash. It outlives restarts and ends with
- * the database, so a new database never meets the places that the lost one had used.
+ * The Yjs client id of a member's log: the first 53 bits of a hash of its member id and store id. It survives restarts
+ * and changes with the database, so a new database never reuses the positions of a lost one.
  */
 export function clientIdOf(member: MemberId, storeId: string): number {
   const hash = sha256Bytes(encode([clientTag, member, storeId]));
@@ -44,19 +46,19 @@ export function clientIdOf(member: MemberId, storeId: string): number {
 }
 
 /**
- * The key of a place in the root map. The entry id makes it content-addressed; client and clock make it
- * unique, for a second value under one key would delete the first one, and deletions cannot be healed.
+ * The key of a log position in the root map. The entry id makes it content-addressed. Client and clock make it unique,
+ * because Yjs deletes the first value when a key gets a second, and a deletion cannot be repaired.
  */
 export function keyOf({ id, client, clock }: Pick<Place, 'id' | 'client' | 'clock'>): string {
   return `${id}/${client.toString(36)}/${clock.toString(36)}`;
 }
 
-/** The entry id in a key, as a text of its own: a piece of the key would keep the whole of it in memory. */
+/** Extracts the entry id from a key, as a separate string. A plain slice would keep the whole key in memory. */
 export function idOfKey(key: string): RecordId {
   return sharedText(key.slice(0, 2 * digestLength));
 }
 
-/** What a publisher signs: the entry's bytes at this place, in this network. */
+/** The bytes that a publisher signs. They bind the encoded entry to this log position and cluster. */
 function envelopeSigningBytes(
   network: NetworkId,
   client: number,
@@ -88,7 +90,7 @@ export function decodeEnvelope(value: Uint8Array): Envelope | undefined {
   return equalBytes(encode([publisher, storeId, signature, payload]), value) ? envelope : undefined;
 }
 
-/** The same, however it is encoded: for bytes that have passed `decodeEnvelope` before. */
+/** Like `decodeEnvelope`, without the check for canonical encoding. For bytes that passed it before. */
 export function readEnvelope(value: Uint8Array): Envelope | undefined {
   let fields: unknown;
   try {

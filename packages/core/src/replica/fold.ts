@@ -31,7 +31,7 @@ const keptSets = 8;
 /** Reconfiguration proofs kept per register, to seed guardians that were missed. */
 const keptProofs = 2;
 
-/** The first missing position of each log. */
+/** The boundary of a checkpoint: for each log's client id, the first clock that the checkpoint does not cover. */
 export type Cut = ReadonlyMap<number, number>;
 
 /** True if the logs have every position before the cut, and the cut does not go back behind their checkpoint. */
@@ -136,7 +136,7 @@ function latestSets({ registers }: Ledger, owner: MemberId): readonly GuardianSe
   return epochs.flatMap((epoch) => registers.setOf(owner, epoch) ?? []);
 }
 
-/** True for an entry that says something which a base of this set does not say in another form. */
+/** True if a checkpoint must keep this entry verbatim, because the base's summary does not replace it. */
 export function matters(
   { ledger, roster }: EntrySet,
   entry: SignedEntry,
@@ -161,7 +161,7 @@ export function matters(
   }
 }
 
-/** True for a record that waits for a predecessor or a proof, or that the view has neither seen nor passed. */
+/** True if a record waits for a predecessor or a proof, or is unknown to the view and newer than the checkpoint. */
 function isUnsettled({ view }: Ledger, id: RecordId, body: RecordBody): boolean {
   const status = view.status(id);
   return status === 'pending' || (status === undefined && view.isOld?.(body) !== true);

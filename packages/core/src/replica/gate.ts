@@ -1,6 +1,7 @@
-// The gate: what a stranger's bytes must be before any of it gets near Yjs, the set or the view.
-// It looks at bytes only. What a replica happens to know (members, lineage, revocations) decides nothing here:
-// else two replicas could refuse different things, and would differ for ever.
+// Update validation: the checks that untrusted bytes must pass before they reach Yjs, the set or the view.
+//
+// The result depends only on the bytes, never on what a replica knows about members, records or revocations. Otherwise
+// two replicas could reject different entries, and would never converge.
 import { equalBytes, type Verify } from '../crypto/index.ts';
 import type { NetworkId } from '../crypto/types.ts';
 import {
@@ -16,7 +17,7 @@ import { decodeEnvelope, idOfKey, keyOf, readEnvelope, verifyEnvelope } from './
 import type { Place } from './types.ts';
 import { decodeUpdate, type Struct } from './wire.ts';
 
-/** What the gate of one network checks with. */
+/** The cluster id and the signature check that validation uses. */
 export interface GateRules {
   readonly network: NetworkId;
   readonly verify: Verify;
@@ -24,10 +25,13 @@ export interface GateRules {
 
 type Refused = Refusal<'invalid'>;
 
-/** The bytes of the entries of one update whose signatures are valid, by id. Every log repeats the admission of its publisher's sponsor. */
+/**
+ * The entries already verified in one update, as bytes by id. This saves work, because every log repeats the admission
+ * of its publisher's sponsor.
+ */
 type Checked = Map<RecordId, Uint8Array>;
 
-/** All places of an update, in its order, when bounds, structure and every signature are right; else nothing. */
+/** Validates an update's limits, structure and signatures. Returns all its positions in order, or refuses it whole. */
 export function openUpdate(
   update: Uint8Array,
   rules: GateRules,
@@ -36,7 +40,7 @@ export function openUpdate(
   return structs.ok ? openStructs(structs.value, rules) : structs;
 }
 
-/** As `openUpdate`, of what `decodeUpdate` gave. */
+/** Like `openUpdate`, for an update that is already decoded. */
 export function openStructs(
   structs: readonly Struct[],
   rules: GateRules,
@@ -51,7 +55,7 @@ export function openStructs(
   return ok(places);
 }
 
-/** The place in a struct of our own database: its signatures were checked before it was stored. */
+/** Decodes a struct from this node's own database. Skips the signatures, which were verified before it was stored. */
 export function openTrusted({ client, clock, key, value }: Struct): Result<Place, Refused> {
   const envelope = readEnvelope(value);
   const id = idOfKey(key);
@@ -65,7 +69,7 @@ export function openTrusted({ client, clock, key, value }: Struct): Result<Place
   return isKey ? ok(place) : invalid(id, 'has a key that is not its own');
 }
 
-/** The id of an entry that belongs to this network and that its writer signed. */
+/** Returns an entry's id, or refuses the entry if it belongs to another cluster or its writer did not sign it. */
 export function checkSigned(
   entry: SignedEntry,
   rules: GateRules,
@@ -76,7 +80,7 @@ export function checkSigned(
   return ok(id);
 }
 
-/** A struct of others need not have its key: it follows from the rest. */
+/** Validates one struct. A peer may omit the key, which can be computed from the entry and its position. */
 function openStruct(struct: Struct, rules: GateRules, checked: Checked): Result<Place, Refused> {
   const { client, clock, value } = struct;
   const name = struct.key === '' ? `at ${client}/${clock}` : idOfKey(struct.key);
@@ -105,7 +109,7 @@ function openStruct(struct: Struct, rules: GateRules, checked: Checked): Result<
   return ok({ client, publisher, clock, id, entry: entry.value, bytes });
 }
 
-/** `name`: the id of the entry, or where it stands. */
+/** The refusal of an update because of one entry. `name` is the entry's id or log position. */
 function invalid(name: string, what: string): { readonly ok: false; readonly error: Refused } {
   return refuse(
     'invalid',

@@ -1,12 +1,12 @@
-// What a member that lies can put on the wire: updates and vectors in good form with anything in them. For tests
-// and simulations of the gate; an honest replica publishes through `prepare` alone.
+// Builds well-formed updates and vectors with arbitrary content, as a Byzantine member could. Tests and simulations use
+// them to exercise update validation. An honest replica publishes only through `prepare`.
 import type { NetworkId, Signer } from '../crypto/types.ts';
 import { encodeEntry, entryId, type RecordId, type SignedEntry } from '../entries/index.ts';
 import { clientIdOf, keyOf, sealEnvelope } from './envelope.ts';
 import type { Place, Update, Vector } from './types.ts';
 import { encodeUpdate, encodeVector } from './wire.ts';
 
-/** Somebody's update with one entry under whatever id, in the log of a store of its own, after what shows who that is. */
+/** Describes an update that starts a new log: the signer's proof of admission, then one entry under an arbitrary id. */
 export interface Published {
   readonly network: NetworkId;
   readonly signer: Signer;
@@ -16,7 +16,7 @@ export interface Published {
   readonly entry: SignedEntry;
 }
 
-/** How one kind of replica encodes what nobody honest would send. */
+/** Encodes unchecked updates and vectors for one kind of replica. */
 export interface Encoding {
   update(published: Published): Update;
   vector(next: ReadonlyMap<number, number>): Vector;
@@ -28,7 +28,7 @@ export const plainEncoding: Encoding = {
   vector: (next) => ({ next }),
 };
 
-/** For Yjs replicas: the envelope is signed by who publishes, as the gate wants it. */
+/** For Yjs replicas. The envelopes have valid signatures, so that only their content can fail validation. */
 export const yjsEncoding: Encoding = {
   update(published) {
     const { network, signer, storeId } = published;

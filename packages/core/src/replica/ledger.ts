@@ -1,5 +1,6 @@
-// What follows from a set of entries: the view, the register book, the admissions, the pools and the rulings. The view believes
-// the certificates that the book can check, and what authorities ruled. All are functions of the set of entries alone.
+// The ledger is the state derived from the replicated set: the ownership view, the registers' guardians, the members,
+// the pools and the dispute resolutions. Each depends only on which entries the set has. The view relies on the
+// register book to verify certificates, and applies the dispute resolutions.
 import { type Checkpoint, Proposals, voteCarrier } from '../checkpoint/index.ts';
 import type { Verify } from '../crypto/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
@@ -19,7 +20,7 @@ import type { Genesis } from '../membership/types.ts';
 import { createView, type OwnershipView, type ViewChange } from '../ownership/index.ts';
 import { createRegisterBook, decodeProof, type RegisterBook } from '../register/index.ts';
 
-/** What a set of entries says: who owns what, who keeps whose register, who is a member, and what pools are like. */
+/** The state derived from the replicated set, such as the owners of addresses, the guardians, members and pools. */
 export interface Ledger {
   readonly view: OwnershipView;
   readonly registers: RegisterBook;
@@ -28,7 +29,7 @@ export interface Ledger {
   readonly rulings: Rulings;
   readonly fences?: Fences | undefined;
   readonly levels?: Levels | undefined;
-  /** Not stable, like the fields below. */
+  /** The cluster id. This field and those below are not a stable API. */
   readonly network?: NetworkId | undefined;
   readonly checkpoint?: Checkpoint | undefined;
   readonly proposals?: Proposals | undefined;
@@ -36,7 +37,7 @@ export interface Ledger {
   readonly restart?: ((checkpoint: Checkpoint | undefined) => Ledger) | undefined;
 }
 
-/** What a ledger is made of. */
+/** Options of `createLedger`. */
 export interface LedgerOptions {
   readonly network: NetworkId;
   /** Records that are active from the start: the genesis document's. */
@@ -48,7 +49,7 @@ export interface LedgerOptions {
 
 const unchanged: ViewChange = { changed: [], disputes: [] };
 
-/** A ledger of the roots alone. Throws on roots that overlap or belong to another network. */
+/** Creates a ledger with only the genesis. Throws if root records overlap or belong to another cluster. */
 export function createLedger(options: LedgerOptions): Ledger {
   return ledgerFrom(options, undefined);
 }
@@ -82,8 +83,8 @@ function registerOf({ certificate }: SignedRecord): MemberId | undefined {
 }
 
 /**
- * Enters a verified entry: what it did to the view, be it through a proof that records waited for. `place` has it for as long as the
- * ledger lives.
+ * Adds a verified entry, and returns the change of the view, including that from records which waited for this entry.
+ * `place.entry` must stay readable for the ledger's lifetime.
  */
 export function enter(
   ledger: Ledger,
@@ -112,7 +113,7 @@ export function enter(
   }
 }
 
-/** A proof about a register, or the statement about a migration that travels as one. */
+/** Adds a register proof, or a checkpoint vote or fence statement that is encoded as one. */
 function enterProof(
   { view, registers, fences, proposals }: Ledger,
   entry: SignedRegister,
@@ -131,7 +132,7 @@ function enterProof(
   return view.recheck(entry.body.owner);
 }
 
-/** Others may be members and authorities now: who may rule, and whose orders count. */
+/** Adds a membership entry, and re-evaluates the fences, dispute resolutions and orders that depend on membership. */
 function enterMembership(ledger: Ledger, entry: MembershipEntry): ViewChange {
   const { view, registers, admissions, rulings } = ledger;
   if (entry.type === 'admission' && isRetiredIn(ledger, entry.body.member)) return unchanged;

@@ -22,14 +22,15 @@ export const maxClock = 0x7fff_ffff;
 export const maxVectorClients = 100_000;
 
 /**
- * How much one member may publish in all its logs together, before others take nothing more from its own mouth. An honest
- * one comes to a fraction of that in years. What others pass on is always taken: else sets would differ for ever.
+ * The most that one member may publish in all its logs. Beyond it, peers accept no more directly from that member. An
+ * honest member reaches a fraction of this in years. Relayed entries are always accepted, or replicas would never
+ * converge.
  */
 export const maxPublished: Volume = { entries: 262_144, bytes: 268_435_456 };
 
 /**
- * Logs that one member may begin, one for each store that it ever had. Each takes room in every vector that members exchange:
- * with a hundred thousand of them no two replicas could compare any more.
+ * Maximum number of logs per member, which needs one for each database that it ever had. Every log takes room in every
+ * state vector, and beyond `maxVectorClients` logs replicas could no longer synchronize.
  */
 export const maxLogs = 64;
 
@@ -39,8 +40,8 @@ export function isFull({ entries, bytes }: Volume): boolean {
 }
 
 /**
- * True when a member should publish no more for others: whoever lies about what it lacks could use up its share
- * otherwise.
+ * True once a member has used half of its publishing limit. It then stops republishing for peers, so that a peer which
+ * falsely reports missing entries cannot exhaust the limit.
  */
 export function isHalfFull({ entries, bytes }: Volume): boolean {
   return isFull({ entries: 2 * entries, bytes: 2 * bytes });

@@ -1,17 +1,17 @@
-// What was stored comes back a part at a time: all at once, decoded, would take several times the memory of the set itself.
-// Updates are mostly stored in the order of their logs; what comes too early waits here.
+// Loads stored updates in batches, because decoding all at once would take several times the set's own memory. Updates
+// are mostly stored in log order. A struct that is read before its predecessors waits here.
 import type { Result } from '../result.ts';
 import type { Log } from './log.ts';
 import type { Struct } from './wire.ts';
 
-/** Bytes and updates of a part. Not one by one: where the doc keeps them, each transaction of Yjs goes through all publishers. */
+/** Maximum bytes and updates per batch. Loading them singly would be slow: each Yjs transaction visits all logs. */
 export const loadedAtOnce = { size: 131_072, count: 512 } as const;
 
 /** A store whose updates are loaded. */
 export interface Source {
   /** The number that an update is stored under. */
   numberOf(update: Uint8Array): number;
-  /** Nothing needs these bytes any more. */
+  /** Called when the replica no longer needs this update's buffer. */
   release(update: Uint8Array): void;
 }
 
@@ -20,7 +20,7 @@ export interface StoredStruct extends Struct {
   readonly stored: number;
 }
 
-/** Stored structs that are not in the log yet. Of two for one place the first counts. */
+/** Stored structs that are not in the log yet. If two have the same position, the first wins. */
 export class Loading {
   readonly #log: Pick<Log, 'next'>;
   /** By client and clock. */
@@ -30,7 +30,7 @@ export class Loading {
     this.#log = log;
   }
 
-  /** Takes some more; `place` gets all that follow in their logs now, in the order of an update. */
+  /** Queues these structs, and calls `place` with all that now continue their logs, ordered as in an update. */
   add(structs: readonly StoredStruct[], place: (next: readonly StoredStruct[]) => void): void {
     const clients = new Set<number>();
     for (const struct of structs) {
@@ -56,7 +56,7 @@ export class Loading {
     }
   }
 
-  /** How many found no place. */
+  /** The number of structs that could not be added to their logs so far. */
   get left(): number {
     return [...this.#waiting.values()].reduce((sum, { size }) => sum + size, 0);
   }
@@ -69,7 +69,7 @@ export class Loading {
   }
 }
 
-/** Runs of these, each as long as `sizeOf` and `count` allow; one at least in each. */
+/** Splits `all` into batches within the limits of `most`. A single item that exceeds the size gets its own batch. */
 export function* inParts<T>(
   all: Iterable<T>,
   sizeOf: (each: T) => number,
@@ -88,7 +88,7 @@ export function* inParts<T>(
   if (part.length > 0) yield part;
 }
 
-/** What could be read; why the rest could not goes into `problems`. */
+/** Returns the successful values, and adds each failure's message to `problems`. */
 export function sound<T>(all: readonly Result<T>[], problems: Set<string>): T[] {
   for (const each of all) if (!each.ok) problems.add(each.error.message);
   return all.flatMap((each) => (each.ok ? [each.value] : []));

@@ -1,5 +1,5 @@
-// Who published what at which place. First come stays: a place never changes its entry, and a log has no
-// holes. Two replicas whose logs agree on every place have the same set; the reverse need not hold.
+// Each publisher's log of entries. A position keeps the first entry that it gets, and a log has no gaps. Replicas with
+// equal logs have equal sets, but equal sets can come from different logs.
 import type { LogCut } from '../checkpoint/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { MembershipEntry, SignedEntry } from '../entries/index.ts';
@@ -7,7 +7,7 @@ import { provesAdmission, type TrustRoots } from '../membership/admissions.ts';
 import { appended } from '../shortLists.ts';
 import type { Place, Volume } from './types.ts';
 
-/** A publisher's places. The list may be shared with copies that go on; only `length` of it are ours. */
+/** One log. Copies may share `places` and append to it, so only the clocks below `length` belong to this log. */
 interface Run {
   places: readonly Place[];
   length: number;
@@ -16,7 +16,7 @@ interface Run {
   readonly publisher: MemberId;
 }
 
-/** What offering a place came to. */
+/** The result of `Log.offer`. `gap`: earlier positions are missing. `taken`: the position has another entry. */
 export type Offer = 'new' | 'known' | 'gap' | 'taken';
 
 /** Hex digits of `Log.mark`. */
@@ -26,12 +26,12 @@ export const logMarkLength = 16;
 export class Log {
   readonly #runs = new Map<number, Run>();
   readonly #volumes = new Map<MemberId, Volume>();
-  /** How many logs each has. */
+  /** The number of logs of each publisher. */
   readonly #counts = new Map<MemberId, number>();
-  /** Sums over all places, in whatever order they came. */
+  /** Two order-independent checksums of all positions, for `mark`. */
   #marks: readonly [number, number] = [0, 0];
   #size = 0;
-  /** Made when asked for, dropped when a place is added. */
+  /** Cache of `vector()`, cleared when a position is added. */
   #vector: ReadonlyMap<number, number> | undefined;
 
   /** An independent log with the same places. O(publishers): the places themselves are shared. */
@@ -74,7 +74,7 @@ export class Log {
     return this.#runs.get(client)?.length ?? 0;
   }
 
-  /** Appends a place that follows, and says so ('new'); leaves everything as it is otherwise. */
+  /** Appends a position if it is next in its log, and returns `new`. Any other result changes nothing. */
   offer(place: Place): Offer {
     const { client, publisher } = place;
     const run = this.#runs.get(client) ?? { places: [], length: 0, floor: 0, publisher };
@@ -98,7 +98,7 @@ export class Log {
     return 'new';
   }
 
-  /** Counts a place that was new, on the account of `author`. */
+  /** Counts a new position against the publishing limit of `author`, and a new log against its publisher's. */
   count({ publisher, clock, bytes = 0 }: Place, author: MemberId): void {
     if (clock === 0) this.#counts.set(publisher, (this.#counts.get(publisher) ?? 0) + 1);
     const before = this.published(author);
@@ -113,7 +113,7 @@ export class Log {
     return this.#volumes.get(publisher) ?? { entries: 0, bytes: 0 };
   }
 
-  /** How many logs a publisher would have with these places of its own; 0 when they begin none. */
+  /** How many logs a publisher would have after adding these positions of its own. Returns 0 if they start no new log. */
   countWith(publisher: MemberId, places: readonly Place[]): number {
     const fresh = new Set(
       places.map(({ client }) => client).filter((each) => this.next(each) === 0),
@@ -134,7 +134,10 @@ export class Log {
       yield places[clock - floor] as Place;
   }
 
-  /** Tells logs apart that have other places, whatever stands there. It is no secret how: who makes two look equal gains nothing. */
+  /**
+   * A checksum of which positions are filled, regardless of their entries. Not cryptographic: a collision gains
+   * nothing.
+   */
   mark(): string {
     return this.#marks.map((each) => each.toString(16).padStart(logMarkLength / 2, '0')).join('');
   }
@@ -174,7 +177,7 @@ export class Log {
   }
 }
 
-/** 32 bits that hang on all bits of a place: the client has 53. */
+/** A 32-bit hash of a position's clock and all 53 bits of its client id. */
 function markOf({ client, clock }: Place, salt: number): number {
   let mark = salt;
   for (const part of [client, client / 2 ** 32, clock]) {
@@ -184,11 +187,11 @@ function markOf({ client, clock }: Place, salt: number): number {
   return Math.imul(mark, 0x297a2d39) >>> 0;
 }
 
-// Whose logs are taken. The log of a founder always; of anybody else when it begins with what shows, to who has only the
-// genesis, that its publisher was admitted. That depends on the log alone, and not on what a replica happens to
-// know: so all replicas take the same logs, whatever came first.
+// A founder's log is always accepted. Any other log must begin with entries that prove its publisher's admission from
+// the genesis alone. The check uses nothing else that a replica knows, so all replicas accept the same logs, in any
+// order of arrival.
 
-/** Most entries that a proof is looked for in: votes for authorities, a sponsor's admission, the own one. */
+/** Maximum entries in a proof of admission: votes for authorities, the sponsor's admission and the publisher's own. */
 const maxProof = 64;
 
 /** True for entries that say who is a member. */
@@ -197,7 +200,7 @@ function isMembership(entry: SignedEntry): entry is MembershipEntry {
   return type === 'admission' || type === 'revocation' || type === 'authorities';
 }
 
-/** Clients whose logs would begin with these places, and do not show that their publishers are members. */
+/** The client ids of the logs that these positions would start without a proof of the publisher's admission. */
 export function strangers(
   places: readonly Place[],
   log: Log,
@@ -213,7 +216,7 @@ export function strangers(
   return found;
 }
 
-/** The places that a part of an answer may hold: it does not end within the proof that a log begins with. */
+/** Trims a partial update so that it does not end inside a log's proof of admission, which must arrive whole. */
 export function withoutCutProof(part: readonly Place[]): readonly Place[] {
   const last = part.at(-1);
   if (last === undefined || last.clock >= maxProof || !isMembership(last.entry)) return part;
@@ -221,7 +224,7 @@ export function withoutCutProof(part: readonly Place[]): readonly Place[] {
   return first > 0 && part[first]?.client === last.client ? part.slice(0, first) : part;
 }
 
-/** What a log begins with that says who is a member. */
+/** The membership entries at the start of a log. */
 export function headOf(places: Iterable<Place>, client: number): readonly Place[] {
   const head: Place[] = [];
   for (const place of places) {

@@ -1,21 +1,21 @@
-// What this replica publishes: entries get the next places of our own client as soon as they are prepared,
-// so updates under way never meet. A place is given out once; only `abandon` takes places back.
+// The updates that this replica has prepared for publishing. Preparing reserves the next positions of its own log, so
+// pending updates never conflict. A position is assigned once, and only `abandon` frees it.
 import type { MemberId } from '../crypto/types.ts';
 import type { RecordId, SignedEntry } from '../entries/index.ts';
 import type { Log } from './log.ts';
 import type { Place, Update } from './types.ts';
 
-/** How a kind of replica makes updates and keeps places. */
+/** The encoding-specific operations that create updates and retain log positions. */
 export interface Packer {
-  /** Our own client. */
+  /** The client id of this replica's own log. */
   readonly client: number;
   /** The member that we publish as. */
   readonly publisher: MemberId;
-  /** The entry's id. An entry that a gate would refuse is our own bug, and throws. */
+  /** Validates an entry and returns its id. Throws if peers would reject the entry, which is a bug. */
   idOf(entry: SignedEntry): RecordId;
   /**
-   * What to hold on to of a place, should it be accepted: itself, or something smaller that finds the entry again. `first`: the first one
-   * of its log, where there is one.
+   * The object to retain if a position is accepted: the position itself, or a smaller one that loads the entry on
+   * demand. `first` is the same log's first position, if any.
    */
   keep(place: Place, first: Place | undefined): Place;
   /** One update of entries at consecutive clocks from `clock`, as many as its bounds allow, at least one. */
@@ -29,11 +29,11 @@ interface Prepared {
 }
 
 interface Waiting extends Prepared {
-  /** Ids of the entries asked for: more than the places when they exceeded one update. */
+  /** Ids of all entries passed to `prepare`. They outnumber `places` if they did not fit into one update. */
   readonly asked: readonly RecordId[];
 }
 
-/** Has the log that we publish in: of a content that is read together that may be another one each time. */
+/** Gives access to the current logs. Do not cache `log`: checkpoints and shared simulated content replace it. */
 interface Holder {
   readonly log: Log;
 }
@@ -49,14 +49,14 @@ export class Outgoing {
     this.#content = content;
   }
 
-  /** The copy of a replica takes over what the original has under way. */
+  /** Copies the prepared updates for a copy of the replica. */
   static copy(other: Outgoing, content: Holder): Outgoing {
     const outgoing = new Outgoing(other.#packer, content);
     outgoing.#waiting = [...other.#waiting];
     return outgoing;
   }
 
-  /** An update that places these entries. The same entries while one is under way: that same update. */
+  /** Assigns log positions to these entries. If the same entries are already pending, returns that same update. */
   prepare(entries: ReadonlyMap<RecordId, SignedEntry>): Update | undefined {
     if (entries.size === 0) return undefined;
     const asked = [...entries.keys()];
@@ -69,18 +69,18 @@ export class Outgoing {
     return prepared.update;
   }
 
-  /** The places in an update that was prepared here: they need no gate. */
+  /** The positions of a pending update, which need no validation. Undefined for any other update. */
   placesOf(update: Update): readonly Place[] | undefined {
     return this.#waiting.find((prepared) => prepared.update === update)?.places;
   }
 
-  /** Forgets what has become part of the log, or lost its places to entries that came from others. */
+  /** Drops the pending updates whose positions are now filled, either by themselves or by entries from a peer. */
   settle(): void {
     const next = this.#content.log.next(this.#packer.client);
     this.#waiting = this.#waiting.filter(({ places }) => (places[0]?.clock ?? 0) >= next);
   }
 
-  /** Gives back all places that are under way. */
+  /** Drops all pending updates, which frees their positions. */
   abandon(): void {
     this.#waiting = [];
   }

@@ -1,5 +1,5 @@
-// The replica for simulations: the same set, log and rules as the Yjs replica, over plain objects. Nothing is
-// encoded and places are not signed, so it believes *who published*; entries are checked as everywhere.
+// The replica for simulations: the same set, logs and rules as the Yjs replica, over plain objects. Nothing is encoded
+// and positions are not signed, so it trusts the stated publisher. Entries are validated as usual.
 import type { Digest, Verify } from '../crypto/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { checkEntry, type RecordId, type SignedEntry } from '../entries/index.ts';
@@ -13,23 +13,23 @@ import { maxUpdateEntries } from './limits.ts';
 import type { Packer } from './outgoing.ts';
 import type { Place, PlainUpdate, PlainVector, Received, Sender, Update, Vector } from './types.ts';
 
-/** Stands for the bytes of an entry in `diff`'s limit: about what the Yjs replica needs for a record. */
+/** The size that `diff` assumes for each entry: about what a record takes in the Yjs replica. */
 const nominalEntryBytes = 700;
 
-/** Whether an entry may be in the set of a network, and its id. */
+/** Validates an entry for one cluster, and returns its id. */
 export type EntryCheck = (entry: SignedEntry) => Result<RecordId, Refusal>;
 
-/** What a plain replica is made of. */
+/** Options of `createPlainReplica`. */
 export interface PlainReplicaOptions {
   readonly network: NetworkId;
   readonly member: MemberId;
   readonly storeId: string;
   readonly verify: Verify;
-  /** Empty; belongs to the replica from now on. */
+  /** An empty ledger, of which the replica takes ownership. */
   readonly ledger: Ledger;
-  /** Of `createEntryCheck`, shared among the nodes of a simulation so that each entry is checked once. */
+  /** A result of `createEntryCheck`. Share it among simulated nodes, so that each entry is validated once. */
   readonly check?: EntryCheck;
-  /** What sets are hashed with: SHA-256, or something faster where nobody looks for collisions. */
+  /** The set's hash function. Default: SHA-256. A faster one is safe where no attacker searches for collisions. */
   readonly digest?: Digest;
 }
 
@@ -56,7 +56,7 @@ export function createPlainReplica(options: PlainReplicaOptions): PlainReplica {
   );
 }
 
-/** What a plain replica had at some time. */
+/** A plain replica's entries and logs at one moment. */
 export interface PlainSnapshot {
   has(id: RecordId): boolean;
   /** @internal */
@@ -74,20 +74,20 @@ export class PlainReplica extends CoreReplica {
   }
 
   /**
-   * An independent replica in the same state, with what it has under way; for crashes, snapshots and clones. Places
-   * and entries are shared with the original; `ledger` is new and gets all entries.
+   * An independent replica in the same state, including pending updates, to simulate crashes, snapshots and clones. It
+   * shares the immutable positions and entries with the original. `ledger` must be empty, and receives all entries.
    */
   clone(ledger: Ledger): PlainReplica {
     return new PlainReplica(this.core.copy(ledger), this.#check);
   }
 
-  /** What it has now, for `reopened`. O(members and publishers). */
+  /** Captures the current entries and logs for `reopened`. O(members and publishers). */
   snapshot(): PlainSnapshot {
     const stored = this.core.stored();
     return { has: (id) => stored.set.has(id), stored };
   }
 
-  /** What a restart would read from a disk with this snapshot of ours. `ledger` has its entries already. */
+  /** Simulates a restart from one of this replica's snapshots. `ledger` must already have the snapshot's entries. */
   reopened({ stored }: PlainSnapshot, ledger: Ledger): PlainReplica {
     return new PlainReplica(this.core.reopened(stored, ledger), this.#check);
   }

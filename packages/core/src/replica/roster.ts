@@ -1,5 +1,5 @@
-// What members say of themselves, and which of them have not ended. Kept up entry by entry: members come and go all the
-// time, and none of that makes anybody go through all that there ever were.
+// The members' latest announcements, and which members have not left or been forgotten. The lists are updated per
+// entry, so that frequent joins and departures do not each scan all past members.
 import type { MemberId } from '../crypto/types.ts';
 import { memberEntryId } from '../entries/names.ts';
 import type { MemberBody, RecordId, SignedEntry } from '../entries/types.ts';
@@ -12,16 +12,16 @@ interface Lists {
   readonly zones: Map<string, number>;
 }
 
-/** Of one set. Anybody can make keys and speak for them: those that nobody admitted do not count. */
+/** The announced members of one replicated set. Any key can sign an announcement, so only admitted keys are listed. */
 export class Roster {
   readonly #ledger: Ledger;
-  /** The latest word of everybody, members or not. */
+  /** The latest announcement of every key, admitted or not. */
   readonly #announced: Map<MemberId, MemberBody>;
-  /** Undefined when they must be worked out. */
+  /** Undefined when the lists must be rebuilt. */
   #lists: Lists | undefined;
   #changes = 0;
 
-  /** `from`: one whose entries `ledger` has as well. */
+  /** `from` is a roster to copy. `ledger` must already have the same entries. */
   constructor(ledger: Ledger, from?: Roster) {
     this.#ledger = ledger;
     this.#announced = new Map(from === undefined ? [] : from.#announced);
@@ -39,7 +39,7 @@ export class Roster {
     return roster.#changes;
   }
 
-  /** Takes a new entry, after the ledger has. */
+  /** Updates the lists for a new entry, which the ledger must already have. */
   add(id: RecordId, entry: SignedEntry): void {
     if (['member', 'authorities', 'admission'].includes(entry.type)) this.#changes += 1;
     if (entry.type === 'member') this.#announce(id, entry.body);
@@ -47,13 +47,13 @@ export class Roster {
     else if (entry.type === 'authorities') this.#lists = undefined;
     else if (entry.type === 'admission') {
       const { member } = entry.body;
-      // Who admitted nobody changes nobody's standing but its own.
+      // If this member has admitted others, their membership may change too, so rebuild the lists.
       if (this.#ledger.admissions.hasAdmitted(member)) this.#lists = undefined;
       this.#list(member);
     }
   }
 
-  /** The highest sequence wins. Two with one sequence mean a restored member: the lower id wins everywhere. */
+  /** Keeps the announcement with the highest sequence. After a rollback two can share one; the lower id then wins. */
   #announce(id: RecordId, body: MemberBody): void {
     const known = this.#announced.get(body.member);
     if (known !== undefined && known.sequence > body.sequence) return;

@@ -28,29 +28,29 @@ interface Written {
 export class EntrySet {
   readonly ledger: Ledger;
   readonly roster: Roster;
-  /** Each entry at one of its places: the first that came. */
+  /** For each entry, the first log position at which it arrived. */
   #trie: Trie<Place> = emptyTrie();
   #size = 0;
   #written = new Map<MemberId, Written>();
-  /** Asked for far more often than it changes. */
+  /** Cache of `hash()`, which is read far more often than the set changes. */
   #hash: string | undefined;
   #ids: readonly RecordId[] | undefined;
   readonly #digest: Digest | undefined;
 
-  /** `ledger` must be empty, as the set is: it belongs to this set from now on. */
+  /** Creates an empty set. It takes ownership of `ledger`, which must be empty. */
   constructor(ledger: Ledger, digest?: Digest, roster: Roster = new Roster(ledger)) {
     this.roster = roster;
     this.ledger = ledger;
     this.#digest = digest;
   }
 
-  /** A set with the same entries. `ledger` gets all of them, so this costs what it costs to fill one. */
+  /** Copies a set, and adds every entry to the empty `ledger`. This costs as much as building the set again. */
   static copy(other: EntrySet, ledger: Ledger): EntrySet {
     for (const place of trieEntries(other.#trie)) enter(ledger, place.entry, place);
     return EntrySet.sharing(other, ledger);
   }
 
-  /** A set with the same entries, that `ledger` has already. O(members). */
+  /** Copies a set whose entries `ledger` already has. O(members). */
   static sharing(other: EntrySet, ledger: Ledger): EntrySet {
     const set = new EntrySet(ledger, other.#digest, new Roster(ledger, other.roster));
     set.#trie = other.#trie;
@@ -83,7 +83,10 @@ export class EntrySet {
     return trieGet(this.#trie, id)?.entry;
   }
 
-  /** Those of these that are here, in their order. Read as they lie in logs: on a disk neighbours are one piece. */
+  /**
+   * The known entries among `ids`, in the given order. They are read in log order, because neighbours share a disk
+   * read.
+   */
   some(ids: readonly RecordId[]): ReadonlyMap<RecordId, SignedEntry> {
     const places = ids.flatMap((id) => trieGet(this.#trie, id) ?? []);
     const inLogs = places.toSorted((one, other) => {
@@ -94,8 +97,8 @@ export class EntrySet {
   }
 
   /**
-   * Adds the verified entry at a place. Undefined when it was there; else what it did to the view. The place
-   * is kept and asked for its entry later, the entry itself is not.
+   * Adds a verified entry. Returns the change of the view, or undefined if the entry was known. The set retains only
+   * `place`, and reads the entry from it when needed.
    */
   add(place: Place, entry: SignedEntry): ViewChange | undefined {
     const { id } = place;
@@ -119,7 +122,9 @@ export class EntrySet {
     return ids.reverse();
   }
 
-  /** Hash of the set of entry ids, 64 hex digits. Costs a path of hashes for what came since the last call. */
+  /**
+   * Hash of the set of entry ids, 64 hex digits. Only the trie paths of entries added since the last call are rehashed.
+   */
   hash(): string {
     this.#hash ??= toHex(trieHash(this.#trie, this.#digest));
     return this.#hash;

@@ -1,10 +1,12 @@
 /**
- * What an authority has to sign so that all disputes end, worked out from the set.
+ * Computes from the replicated set the resolutions that an authority must sign to end all disputes.
  *
- * Truth is in the registers of owners, and who takes a grant publishes its record: so a record that its own new owner published
- * is one that somebody has. Where only one member has the addresses that is the one that stands. Where several have, an operator
- * says who gives way. Everything that the signers of disputes ever gave and that somebody has is upheld with it, disputed or not: so
- * none of them can sign any of it away again.
+ * Only a member's register says what it really holds. But a recipient publishes the record of each grant that it
+ * accepts, so a record published by its new owner shows that this owner holds the addresses. If only one member holds
+ * them, its record is upheld. If several do, an operator chooses who yields.
+ *
+ * Every other accepted grant of the disputes' signers is upheld too, disputed or not, so that they cannot grant that
+ * space a second time.
  */
 import { mergePrefixes, overlaps, type Prefix, prefixOf } from '../address/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
@@ -14,27 +16,27 @@ import { needsCertificate } from '../ownership/lineage.ts';
 import type { Contender } from '../ownership/types.ts';
 import type { Replica } from './types.ts';
 
-/** What the set does not say. */
+/** The inputs of `settlementOf` that do not come from the replicated set. */
 export interface Settling {
   readonly network: NetworkId;
-  /** Who gives way where others have the same addresses. */
+  /** The members that must yield where another member holds the same addresses. */
   readonly against: ReadonlySet<MemberId>;
-  /** True for members in reach: they are asked whether they have anything, though nothing says so. */
+  /** True for a reachable member. If its record loses, it must confirm yielding even with no sign that it accepted it. */
   readonly isInReach: (member: MemberId) => boolean;
 }
 
-/** What ends the disputes. */
+/** A plan to end all disputes. */
 export interface Settlement {
-  /** Each for an authority to sign. Members that a ruling asks to give way sign it too, by themselves. */
+  /** The resolutions for an authority to sign. Members that must yield add their own signatures automatically. */
   readonly rulings: readonly RulingBody[];
   /**
-   * Who would lose addresses that it has, and to whom, though nobody said that it gives way: with any of these the rulings are not
-   * to be signed.
+   * Conflicts in which a member that is not in `against` would lose addresses that it holds. Do not sign the
+   * resolutions unless this is empty.
    */
   readonly undecided: readonly (readonly [loser: Contender, winner: Contender])[];
 }
 
-/** See the top of this file. Looks at the whole set. */
+/** Computes the resolutions that end all disputes. Reads the whole replicated set. */
 export function settlementOf(replica: Replica, settling: Settling): Settlement {
   const { view, rulings } = replica;
   const all = ranked(replica, settling.against);
@@ -62,7 +64,10 @@ function isAgainst(one: Ranked, other: Ranked): boolean {
 const ranks = ['taken', 'certified', 'against', 'nobody'] as const;
 
 interface Ranked extends Contender {
-  /** Why it may be believed that its owner has the addresses, the best reason first. */
+  /**
+   * The record's priority, highest first: its owner published it (`taken`), guardians voted for it (`certified`), its
+   * owner must yield (`against`), or no trusted member is known to hold it (`nobody`).
+   */
   readonly rank: (typeof ranks)[number];
 }
 
@@ -87,12 +92,12 @@ function ranked(replica: Replica, against: ReadonlySet<MemberId>): readonly Rank
     );
 }
 
-/** True for a member that nobody took out or forgot: it can have something, and can say so. */
+/** True for an admitted member that has not left or been forgotten, so it can hold space and confirm yielding. */
 function isLiving({ admissions, registers }: Replica, member: MemberId): boolean {
   return admissions.isAdmitted(member) && !registers.isGone(member);
 }
 
-/** One ruling for those that wait for the same members: nobody waits for more than he must. */
+/** Groups the upheld records into resolutions by who must yield, so that no record waits for an unrelated member. */
 function rulingsOn(
   replica: Replica,
   { network, isInReach }: Settling,
@@ -127,7 +132,7 @@ function portions(stands: readonly RecordId[]): readonly (readonly RecordId[])[]
   );
 }
 
-/** Who else may have which addresses. */
+/** The addresses that losing members and the signers of disputes may still hold. */
 class Others {
   private readonly places = new Map<MemberId, Map<string, readonly Prefix[]>>();
 
@@ -137,7 +142,7 @@ class Others {
     pools.set(pool, mergePrefixes([...(pools.get(pool) ?? []), prefixOf(prefix)]));
   }
 
-  /** Those that may have something of what this one has. */
+  /** The other members that may hold any of this contender's addresses. */
   in({ owner, pool, prefix }: Contender): MemberId[] {
     const own = prefixOf(prefix);
     return [...this.places].flatMap(([member, pools]) => {

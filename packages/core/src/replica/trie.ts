@@ -1,20 +1,21 @@
-// A persistent Merkle trie over entry ids: what it holds determines its shape and so its hash, whatever
-// the order of arrival. Adding copies one path, so older tries stay valid and copies share their nodes.
+// A persistent Merkle trie over entry ids. Its content determines its shape and so its hash, regardless of the order of
+// arrival. An addition copies one path, so older tries stay valid and copies share their nodes. Ids are hashes, so a
+// path has about log16(n) nodes.
 //
-// Why not an incremental multiset hash: adding 256-bit hashes modulo 2^256 falls to Wagner's generalized
-// birthday attack (CRYPTO 2002), and members can grind ids; what resists, LtHash (Lewi et al., "Securing
-// Update Propagation with Homomorphic Hashing", IACR ePrint 2019/227), expands every id to 2 KiB, 64
-// SHA-256 compressions. A path here costs as much, a batch of additions far less, and a collision of
-// the root is a collision of SHA-256. Ids are hashes themselves, so paths are as short as log16(n).
+// An incremental multiset hash would be no better. A sum of hashes modulo 2^256 is broken by Wagner's generalized
+// birthday attack (CRYPTO 2002), and members can grind ids. LtHash resists that (Lewi et al., "Securing Update
+// Propagation with Homomorphic Hashing", IACR ePrint 2019/227), but expands each id to 2 KiB, which takes 64 SHA-256
+// compressions. One path here costs the same, a batch of additions far less, and a collision of the root is a collision
+// of SHA-256.
 import { type Digest, sha256Bytes, toHex } from '../crypto/index.ts';
 
 const fanOut = 16;
 const idLength = 32;
 const header = 4;
-/** What is hashed next: one branch at a time. */
+/** Scratch buffer for the hash input of one branch. */
 const bytes = new Uint8Array(header + fanOut * idLength);
 
-/** What a trie holds is its own leaf: it knows its id, 64 lower-case hex digits. */
+/** A value in the trie, which serves as its own leaf node. `id` is 64 lower-case hex digits. */
 interface Leaf {
   readonly id: string;
 }
@@ -22,7 +23,7 @@ interface Leaf {
 interface Branch<V extends Leaf> {
   /** One for each value of the next hex digit. */
   readonly children: readonly (V | Branch<V> | undefined)[];
-  /** Computed when first asked for; a branch never changes. One character a byte: that takes a quarter of what an array does. */
+  /** Cached on first use. It is a string with one character per byte, which takes a quarter of an array's memory. */
   hash: string | undefined;
 }
 
@@ -58,8 +59,8 @@ export function* trieEntries<V extends Leaf>(trie: Trie<V>, prefix: string = '')
 }
 
 /**
- * Equal for equal sets of ids that begin with `prefix`, whatever else there is: '' when there is none, the id
- * when there is one, else 64 hex digits. Two tries differ in the slices where these do.
+ * A hash of only the ids that begin with `prefix`: '' for none, the id itself for one, and otherwise 64 hex digits.
+ * Comparing these locates the differences between two tries.
  */
 export function trieSliceHash<V extends Leaf>(
   trie: Trie<V>,
@@ -72,9 +73,8 @@ export function trieSliceHash<V extends Leaf>(
 }
 
 /**
- * SHA-256 over which children there are, which of them are ids, and each child's id or hash: 32 bytes.
- * Only branches that are new since it was last asked for are hashed. A simulation may take another digest,
- * the same for all its tries.
+ * The trie's 32-byte hash. Each branch hashes a bitmap of its children, a bitmap of those that are leaves, and each
+ * child's id or hash. Only new branches are hashed. A simulation may pass another digest, but the same for all tries.
  */
 export function trieHash<V extends Leaf>(trie: Trie<V>, digest: Digest = sha256Bytes): Uint8Array {
   return Uint8Array.from(hashOf(trie, digest), (character) => character.charCodeAt(0));
@@ -131,7 +131,7 @@ function addBelow<V extends Leaf>(node: Branch<V>, depth: number, leaf: V): Bran
   return branch(children);
 }
 
-/** The smallest branch below which two different ids part. */
+/** Builds the smallest subtree that separates two different ids. */
 function fork<V extends Leaf>(depth: number, one: V, other: V): Branch<V> {
   if (one.id === other.id) throw new Error(`entry ${one.id} is in the trie already`);
   return addBelow(addBelow(emptyTrie<V>(), depth, one), depth, other);
@@ -145,7 +145,7 @@ function isLeaf<V extends Leaf>(node: Node<V>): node is V {
   return 'id' in node;
 }
 
-/** 0 to 15; something else, where no child is, for what is not a lower-case hex digit. */
+/** The value of the id's hex digit at `depth`. The character is not validated. */
 function digitAt(id: string, depth: number): number {
   const code = id.charCodeAt(depth);
   return code < 58 ? code - 48 : code - 87;

@@ -11,22 +11,22 @@ import type { RegisterBook } from '../register/types.ts';
 import type { Refusal } from '../result.ts';
 
 /**
- * One entry at its place in a publisher's log. A log has no holes: clocks count from 0.
- * The same entry may stand at several places: published again by others, or after a restored snapshot.
+ * An entry at one position of a publisher's log. Clocks count from 0 without gaps. The same entry can have several
+ * positions, if other members publish it too or it is republished after a rollback.
  */
 export interface Place {
-  /** Who published: `clientIdOf(member, store id)`, 53 bits. */
+  /** The log's id: `clientIdOf(member, store id)`, 53 bits. */
   readonly client: number;
   readonly publisher: MemberId;
   readonly clock: number;
   /** Entry id. */
   readonly id: RecordId;
   readonly entry: SignedEntry;
-  /** What it takes on the wire; undefined where nothing is encoded. */
+  /** The encoded size. Undefined in the plain replica, which encodes nothing. */
   readonly bytes?: number;
 }
 
-/** How much somebody published. */
+/** How much a member has published. */
 export interface Volume {
   readonly entries: number;
   readonly bytes: number;
@@ -51,30 +51,32 @@ export type Update = Uint8Array | PlainUpdate;
 /** What a peer has, in the replica's own encoding: bytes (a Yjs state vector), or a plain object. */
 export type Vector = Uint8Array | PlainVector;
 
-/** Whom an update comes from: a neighbour, not its author. */
+/** The peer that sent an update, which need not be its publisher. */
 export interface Sender {
   readonly member: MemberId;
-  /** It introduces itself by this update. */
+  /** Set if the peer presents this update as the proof of its own admission. */
   readonly introduces?: true;
 }
 
-/** What became of an update. */
+/** The result of `Replica.receive`. */
 export interface Received {
   /** Entries that were new here, in the order in which they were applied. */
   readonly added: readonly SignedEntry[];
-  /** What they did to the view, in the order in which it happened. */
+  /** How the added entries changed the ownership view, in order. */
   readonly change: ViewChange;
   /**
-   * What to store and pass on: the accepted part of the update, or undefined when nothing was new. It can
-   * be there with nothing `added`: known entries at new places, which must be stored all the same.
+   * The accepted part of the update, to store and relay. Undefined if nothing was new. It can be present while `added`
+   * is empty: known entries at new log positions must be stored too.
    */
   readonly update: Update | undefined;
   /**
-   * Why something was left out. `invalid`: hostile or damaged, refused whole, nothing changed.
-   * `gap`: a publisher's earlier entries are missing here, its part waits for anti-entropy.
-   * `taken`: another entry already holds a place (its publisher was restored from a snapshot); what fits
-   * was accepted. Both `gap` and `taken`: `taken` is told. The cure is the same: compare hashes with the sender.
-   * `stranger`: a publisher does not show that it is a member; all that it published was left out.
+   * Why all or part of the update was rejected.
+   * - `invalid`: it is forged or damaged. Nothing changed.
+   * - `gap`: a publisher's earlier entries are missing here. Its part waits for anti-entropy.
+   * - `taken`: a log position already has another entry, because its publisher was rolled back. The rest was accepted.
+   * - `stranger`: a publisher has no proof of membership. All its entries were skipped.
+   *
+   * `taken` is reported in preference to `gap`. For both, compare hashes with the sender.
    */
   readonly refused?: Refusal<'gap' | 'taken' | 'stranger' | 'invalid'>;
 }
@@ -86,92 +88,105 @@ export interface Portion {
 }
 
 /**
- * A container of the grow-only set of entries, and the view over it. Join is set union.
- * Two implementations agree entry for entry: `PlainReplica` for simulation and `YjsReplica` for the wire.
+ * One node's copy of the grow-only replicated set, and the state derived from it. Merging is set union. Two
+ * implementations behave alike: `PlainReplica` for simulations, and `YjsReplica` for real agents.
  *
- * Publishing: `prepare` or `republish`, make the update durable, then `receive` it, in the order in which
- * they were prepared. Places are reserved at once, so several may be under way, each following the one before.
- * When storing fails: store the same update again (the same entries asked for again give the same update), or,
- * with no other under way, `abandon`. Should `receive` answer `taken`, what did not get in is prepared anew.
+ * To publish, call `prepare` or `republish`, store the update durably, and pass it to `receive`. Preparing reserves log
+ * positions, so several updates can be pending; receive them in the order of preparation. If storing fails, store the
+ * same update again (the same entries give the same update), or call `abandon` if no other is pending. If `receive`
+ * reports `taken`, prepare the rejected entries again.
  */
 export interface Replica {
   readonly view: OwnershipView;
   /** Latest announcement of each member. */
   readonly members: ReadonlyMap<MemberId, MemberBody>;
-  /** The same without those that left or were forgotten. */
+  /** Like `members`, without those that left or were forgotten. */
   readonly present: ReadonlyMap<MemberId, MemberBody>;
-  /** Grows whenever `members` may have changed. Not stable, and absent like `fences`. */
+  /** A counter that rises whenever `members` may have changed. Not stable; optional for compatibility. */
   readonly memberChanges?: number;
-  /** How many of these stand in each zone that has a name. */
+  /** The number of `present` members in each named zone. */
   readonly zones: ReadonlyMap<string, number>;
   /** What the proofs in the set say about registers. */
   readonly registers: RegisterBook;
   /** Who is a member. */
   readonly admissions: Admissions;
-  /** What pools are like. */
+  /** The pools and their current properties. */
   readonly pools: Pools;
-  /** How disputes ended, or will. */
+  /** The dispute resolutions, both effective and waiting. */
   readonly rulings: Rulings;
-  /** What members state about migrations from other allocators. Not stable. Absent in one that a program built for release 45f18412 supplies. */
+  /**
+   * The members' fence statements for migrations from other allocators. Not stable. Optional, because a replica that a
+   * program implemented for release 45f18412 lacks it.
+   */
   readonly fences?: Fences | undefined;
-  /** Which entries the members' agents can read. Not stable, and absent like `fences`. */
+  /** The feature levels that the members' agents have announced. Not stable; optional for compatibility. */
   readonly levels?: Levels | undefined;
   /** The checkpoint that the set continues from; undefined before the first. Not stable. */
   readonly checkpoint?: Checkpoint | undefined;
-  /** The proposals for the next checkpoint. Not stable, and absent like `fences`. */
+  /** The proposals for the next checkpoint. Not stable; optional for compatibility. */
   readonly proposals?: Proposals | undefined;
   /** Number of distinct entries (by entry id). */
   readonly size: number;
   has(id: RecordId): boolean;
   get(id: RecordId): SignedEntry | undefined;
-  /** Entry ids of the ownership records that a member signed, regardless of publisher, in order of arrival. Not stable, and absent like `fences`. */
+  /**
+   * Entry ids of the ownership records that a member signed, regardless of publisher, in order of arrival. Not stable;
+   * optional for compatibility.
+   */
   recordsBy?(writer: MemberId): readonly RecordId[];
   /**
-   * The update that publishes these entries under our own client, without applying it. Entries already in
-   * the set are left out; undefined when none is left. What exceeds one update's bounds is left out too:
-   * after `receive`, call again until undefined.
+   * Builds the update that appends these entries to this node's log, without applying it. Skips entries that the set
+   * already has, and returns undefined if none remains. Entries beyond one update's limits are also skipped: after
+   * `receive`, call again until it returns undefined.
    */
   prepare(entries: readonly SignedEntry[]): Update | undefined;
   /**
-   * Like `prepare`, for entries in the set that a peer with an equal vector lacks: gives them a new place under
-   * our own client. Leaves out unknown ids and what was published again already since this replica was
-   * made (unless our own log turned out to have been rolled back), so rounds with many peers cost one copy. Undefined
-   * also when half of what a member may publish is used up.
+   * Like `prepare`, for known entries that a peer lacks although its vector is equal. They get new positions in this
+   * node's log. Skips unknown ids. Also skips entries that this replica has already republished, unless a rollback was
+   * detected since, so one copy serves all peers. Returns undefined once half of the publishing limit is used.
    */
   republish(ids: Iterable<RecordId>): Update | undefined;
-  /** True once others had what we published and do not know of: our own store went back in time. */
+  /** True once a peer has shown entries of this node's own log that this node lacked, which proves a rollback. */
   readonly isFromPast: boolean;
-  /** How many places our own log has. */
+  /** The length of this node's own log. */
   readonly ownPlaces: number;
   /**
-   * A peer that has so many places of our own log lacks these entries. So where we published one of them again it has something else, which we
-   * had published in an earlier life: `republish` gives it another
-   * place, once.
+   * Reports that a peer lacks these entries, although it has the first `places` positions of this node's log. If one
+   * was republished within those, the peer has another entry there, from before a rollback. `republish` may then
+   * publish it once more.
    */
   doubt(ids: Iterable<RecordId>, places: number): void;
-  /** Gives back the places of everything prepared and not received: only when none of it was stored. */
+  /** Frees the log positions of all prepared updates that were not received. Call it only if none of them was stored. */
   abandon(): void;
   /**
-   * The gate, then set union. Hostile input changes nothing. Who introduces itself by it is refused whole when another one
-   * published any of it, or when an authority took that one out. So is a sender that begins more logs than a member may.
+   * Validates an update and merges it into the set. Invalid input changes nothing. An introduction
+   * (`sender.introduces`) is rejected whole if the sender is revoked or did not publish all of it. So is an update that
+   * takes its sender beyond `maxLogs` logs.
    */
   receive(update: Update, sender?: Sender): Received;
   /**
-   * An update of ours, or one that was received, as it goes to others: without what follows from the rest. `since`: one of ours goes with what
-   * we published before it from this clock on, where that is not much.
+   * Converts an update to the form sent to peers, which omits the keys that they can compute. With `since`, an update
+   * of this node also includes its earlier positions from that clock on, if they are few.
    */
   sent(update: Update, since?: number): Update;
-  /** What this member wrote, whoever published it, and what it published again or for those who are no members. */
+  /**
+   * What counts against a member's publishing limit: the entries that it wrote, regardless of publisher, plus those
+   * that it republished or published for non-members.
+   */
   published(member: MemberId): Volume;
-  /** Records that their new owners published themselves: they took what those give. Looks at the whole set. */
+  /** The records that their new owners published, which shows that they accepted the space. Reads the whole set. */
   taken(): ReadonlySet<RecordId>;
-  /** What our own log begins with: it shows to anybody that we are a member. Undefined for a founder. */
+  /**
+   * The start of this node's log, which proves its admission. Undefined if the genesis or a checkpoint proves it
+   * instead.
+   */
   proof(): Update | undefined;
   /** Hash of the set of entry ids, hex, kept incrementally: equal sets, equal hash, whoever published. */
   hash(): string;
   /**
-   * What two replicas tell each other to see whether they are equal, 64 hex digits: they have the same entries, at the same places. Of an
-   * entry that two published one of them may lack a place; then it could not take what that publisher says next.
+   * A fingerprint of both the entries and the filled log positions, 64 hex digits. Replicas compare it to see whether
+   * they are in sync. `hash` is not enough: if two members published one entry, a replica may lack one of its
+   * positions, and could then accept nothing further from that log.
    */
   mark(): string;
   vector(): Vector;
@@ -182,15 +197,15 @@ export interface Replica {
   /** True when a peer with this vector has entries that we lack; false when the vector is malformed. */
   lacks(vector: Vector): boolean;
   /**
-   * For the rare case of equal vectors and different hashes: where do two sets differ? Equal for equal sets of entry ids
-   * that begin with these hex digits, '' where there are none. Compare 16 slices, then those of one that differs.
+   * A hash of the entry ids that begin with these hex digits, or '' if there are none. It locates the difference in the
+   * rare case of equal vectors and different hashes: compare 16 slices, then descend into one that differs.
    */
   sliceHash(prefix: string): string;
-  /** All entry ids, sorted, or those that begin with these hex digits: costs what it returns. */
+  /** The sorted entry ids, optionally only those that begin with these hex digits. Takes time linear in the result. */
   ids(prefix?: string): readonly RecordId[];
 }
 
-/** The bytes of an encoded update or vector. A plain one here is our own bug: it belongs to simulations. */
+/** Narrows an encoded update or vector to bytes. Throws on a plain one, which only simulations may use. */
 export function bytesOf(encoded: Update | Vector): Uint8Array {
   if (encoded instanceof Uint8Array) return encoded;
   throw new Error('a plain update or vector has no bytes; use the Yjs replica on a wire');

@@ -27,7 +27,7 @@ const binaryUnderKey = 0x23;
 const parentByRootName = 1;
 const maxClient = Number.MAX_SAFE_INTEGER;
 
-/** One key and value at its place, as it stands in an update. */
+/** One Yjs item of an update: a key and a value at a log position. */
 export interface Struct {
   readonly client: number;
   readonly clock: number;
@@ -63,7 +63,7 @@ function writeStruct(writer: ByteWriter, struct: Struct): void {
   writer.bytes(struct.value);
 }
 
-/** The structs of an update within bounds, in its order; values are views into it. Refusal 'invalid'. */
+/** Decodes an update into its structs, in order. Values are views into `bytes`. Code: `invalid`, also beyond a limit. */
 export function decodeUpdate(bytes: Uint8Array): Result<readonly Struct[], Refusal<'invalid'>> {
   if (bytes.length > maxUpdateBytes) {
     return invalid(`it has ${bytes.length} bytes, and ${maxUpdateBytes} are allowed`);
@@ -112,7 +112,7 @@ export function encodeVector(next: ReadonlyMap<number, number>): Uint8Array {
   return writer.finish();
 }
 
-/** What a state vector within bounds says. Refusal 'invalid'. */
+/** Decodes a state vector into each client's first missing clock. Code: `invalid`, also beyond a limit. */
 export function decodeVector(
   bytes: Uint8Array,
 ): Result<ReadonlyMap<number, number>, Refusal<'invalid'>> {

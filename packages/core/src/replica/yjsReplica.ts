@@ -1,6 +1,8 @@
-// The replica for the wire: a Y.Doc carries the entries, write-once, and is never more than a container.
-// Invariant: the doc's root map has exactly the places of the log that are not shelved; with those its entries are exactly the set.
-// Every byte reaches the doc through the gate and our own encoder; nobody else may write to the doc.
+// The replica that real agents use. A Y.Doc serves only as a write-once container of the entries.
+//
+// Invariant: the document's root map has exactly the log positions that were not evicted to disk (`shelve`). These, the
+// evicted ones and the checkpoint's entries make up the set. Only validated bytes from this package's encoder reach the
+// document, and no other code may write to it.
 import { Doc } from 'yjs';
 import { equalBytes, type Signer, type Verify } from '../crypto/index.ts';
 import type { NetworkId } from '../crypto/types.ts';
@@ -27,10 +29,10 @@ import { decodeUpdate, decodeVector, encodeUpdate, encodeVector, type Struct } f
 
 // How the Yjs replica publishes: each entry in an envelope that we sign, at the next clock of our client.
 
-/** Bytes of a struct besides key and value, and, counted with each, of its publisher's part: at most. */
+/** Upper bound of a struct's encoded bytes besides key and value, including the header of its publisher's part. */
 const structOverhead = 48;
 
-/** What signs and places our own entries. */
+/** The identity under which this replica signs and publishes entries. */
 interface Publisher {
   readonly network: NetworkId;
   readonly signer: Signer;
@@ -39,7 +41,7 @@ interface Publisher {
   readonly client: number;
 }
 
-/** See `Packer`. `bodies` will have what was accepted. */
+/** The `Packer` of the Yjs replica. Accepted positions read their bytes from `bodies`. */
 function yjsPacker(publisher: Publisher, bodies: Bodies): Packer {
   return {
     client: publisher.client,
@@ -79,26 +81,26 @@ function pack(
   return { update: encodeUpdate(structs), places };
 }
 
-/** What a Yjs replica is made of. */
+/** Options of `createYjsReplica`. */
 export interface YjsReplicaOptions {
   readonly network: NetworkId;
   readonly signer: Signer;
   /** Random, made together with the database; 1 to 64 printable characters. */
   readonly storeId: string;
   readonly verify: Verify;
-  /** Empty; belongs to the replica from now on. */
+  /** An empty ledger, of which the replica takes ownership. */
   readonly ledger: Ledger;
-  /** Empty; for programs that want to watch it. The replica alone writes to it. */
+  /** An empty document, for programs that want to observe it. Only the replica may write to it. */
   readonly doc?: Doc;
-  /** Reads again what `shelve` was told of. Without it all entries stay in memory. */
+  /** Reads a stored update by the number passed to `shelve`. Without it, all entries stay in memory. */
   readonly readAgain?: ReadAgain;
 }
 
 /** What `load` found. */
 export interface Loaded {
-  /** Places that are in the log now. */
+  /** The number of log positions loaded. */
   readonly places: number;
-  /** What could not be used, in words: damaged updates, places without the ones before them. */
+  /** Messages about what could not be loaded: damaged updates, and positions whose predecessors are missing. */
   readonly problems: readonly string[];
 }
 
@@ -119,8 +121,8 @@ export class YjsReplica extends CoreReplica {
     const { network, signer, storeId, verify, ledger } = options;
     const doc = options.doc ?? new Doc();
     if (doc.store.clients.size > 0) throw new Error('the doc of a new replica must be empty');
-    // Not our client id: Yjs draws a new one and complains when updates bring entries of its own client, and
-    // ours come in as updates, also those of an earlier life. Yjs itself never writes here.
+    // Do not use this node's client id. Its own entries also arrive as updates, and Yjs warns and picks a new id when
+    // an update has the document's id. Yjs never writes under this id itself.
     doc.clientID = 0;
     const bodies = new Bodies(doc, options.readAgain);
     const client = clientIdOf(signer.member, storeId);
@@ -137,7 +139,7 @@ export class YjsReplica extends CoreReplica {
     }
     const structs = decodeUpdate(update);
     if (!structs.ok) return refusedWhole(structs.error);
-    // Its keys are stored with it, and what is too long could not be read again.
+    // The omitted keys are added before storing. If that exceeded the limit, the update could not be loaded again.
     const keyless = structs.value.filter(({ key }) => key === '');
     if (update.length + maxKeyBytes * keyless.length > maxUpdateBytes) {
       return refusedWhole(refuse('invalid', 'an update is too long; nothing was changed').error);
@@ -163,15 +165,15 @@ export class YjsReplica extends CoreReplica {
       [],
     );
     const whole = encodeUpdate([...before, ...keyless]);
-    // Longer ones are not gossiped.
+    // Gossip does not send updates above `defaultDiffBytes`.
     return whole.length <= defaultDiffBytes ? whole : encodeUpdate(keyless);
   }
 
   /**
-   * Takes what was stored: updates that `prepare`, `receive` or `snapshot` of this replica's earlier lives
-   * gave, in any order. Decoded strictly, but signatures and ids are not computed again: they were
-   * checked before they were stored, and whoever can change the database has the key beside it.
-   * With `source` they are shelved from the start: the doc must be empty then.
+   * Loads stored updates, in any order: results of `prepare`, `receive` or `snapshot` from earlier runs. Decoding is
+   * strict, but signatures and ids are not verified again. They were verified before storing, and an attacker who can
+   * change the database also has the node's key. With `source`, the entries' bytes stay on disk; the document must then
+   * be empty.
    */
   load(updates: Iterable<Uint8Array>, source?: Source): Loaded {
     if (source !== undefined && this.doc.store.clients.size > 0)
@@ -218,15 +220,15 @@ export class YjsReplica extends CoreReplica {
     return readOr(() => super.portion(vector, maxBytes), undefined);
   }
 
-  /** Every `hello` has it, and only a checkpoint changes it. */
+  /** Cached, because every `hello` message contains the proof, and only a checkpoint changes it. */
   override proof(): Update | undefined {
     this.#proof ??= readOr(() => super.proof(), undefined);
     return this.#proof;
   }
 
   /**
-   * An update that was received here is stored under a number: the bytes of its entries leave memory, and are read again where somebody
-   * wants one of them. Whoever watches `doc` does not find them there any more. `isMoved`: it is of a `snapshot` that has replaced what was stored.
+   * Evicts a received update's entries from memory and from `doc`, after it was stored under the number `stored`. They
+   * are read again on demand. Set `isMoved` for an update from a `snapshot` that has replaced the stored updates.
    */
   shelve(update: Uint8Array, stored: number, isMoved = false): void {
     this.#bodies.shelve(update, { stored, isMoved }, (client, clock) =>
@@ -234,7 +236,7 @@ export class YjsReplica extends CoreReplica {
     );
   }
 
-  /** Everything, as updates of at most so many bytes: what a database may keep instead of all it stored before. */
+  /** All logs, as updates of at most `maxBytes` each. A database can replace its stored updates with these. */
   *snapshot(maxBytes: number = maxUpdateBytes): Generator<Uint8Array> {
     const most = { size: Math.min(maxBytes, maxUpdateBytes), count: maxUpdateEntries };
     for (const places of inParts(this.core.log.missing(new Map()), this.sizeOf, most)) {
@@ -264,7 +266,7 @@ export class YjsReplica extends CoreReplica {
     return next?.ok ? next.value : undefined;
   }
 
-  /** The gate, but for what is here byte for byte: gossip brings most things twice. */
+  /** Validates structs. Skips those already held byte for byte, because gossip delivers most of them twice. */
   #open(structs: readonly Struct[]): Result<readonly Place[], Refusal<'invalid'>> {
     return openStructs(
       structs.filter((struct) => !this.#holds(struct)),
@@ -297,7 +299,7 @@ function placeName({ client, clock }: Pick<Struct, 'client' | 'clock'>): string 
   return `${client}/${clock}`;
 }
 
-/** What lies at an accepted place. All places of this log are such ones: `yjsPacker` makes them. */
+/** The struct at an accepted position. The cast is safe, because `yjsPacker` keeps every position as a `DocPlace`. */
 function structOf(place: Place, key: string): Struct {
   const { client, clock, value } = place as DocPlace;
   return { client, clock, key, value };
