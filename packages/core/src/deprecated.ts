@@ -1,7 +1,7 @@
 /**
- * Names that release 623671a exported and that have since moved or become internal. Each is re-exported by the entry point
- * that had it. Those of the reducer and the simulator are in `cluster/reducer/deprecated.ts` and `testing/run/deprecated.ts`,
- * so that importing a small entry point does not load either.
+ * Names that release 623671a exported and that have since moved or become internal. Each is re-exported by the entry
+ * point that had it. Those of the reducer and the simulator are in `cluster/reducer/deprecated.ts` and
+ * `testing/run/deprecated.ts`, so that importing a small entry point does not load either.
  */
 import type * as keys from './crypto/index.ts';
 import * as entries from './entries/index.ts';

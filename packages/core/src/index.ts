@@ -1,6 +1,6 @@
 /**
- * `Result`, refusals and option checks, which all of core uses. Import the rest by subpath, such as `@hedgerow/core/address`, so
- * that a program loads only what it needs.
+ * `Result`, refusals and option checks, which all of core uses. Import the rest by subpath, such as
+ * `@hedgerow/core/address`, so that a program loads only what it needs.
  *
  * @module
  */

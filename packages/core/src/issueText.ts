@@ -1,6 +1,6 @@
 /**
- * What is wrong with a value that a schema refused, in words for whoever wrote it: a schema itself speaks of types. Give it
- * to `safeParse` as `error`; what a schema says in words of its own stays.
+ * Rewords Zod's type-oriented errors for the person who wrote the value. Pass `issueText` to `safeParse` as `error`. A
+ * schema's custom messages take precedence.
  */
 import type * as z from 'zod';
 

@@ -1,6 +1,9 @@
 /** Caches for pure functions. */
 
-/** `compute`, with up to `most` results kept. Callers share these, so none may change one. An undefined result is not kept. */
+/**
+ * Caches up to `most` results of `compute`. Results are shared, so callers must not mutate them. Undefined is not
+ * cached.
+ */
 export function memoized<T>(most: number, compute: (text: string) => T): (text: string) => T {
   const known = new Map<string, T>();
   return (text) => {
@@ -19,7 +22,7 @@ interface Memory<K, T> {
   set(key: K, value: T): unknown;
 }
 
-/** What `known` has for this key, or else what `make` says, which is kept there. */
+/** Returns the value cached in `known` for this key. On a miss, computes it with `make` and caches it. */
 export function once<K, T>(known: Memory<K, T>, key: K, make: (key: K) => T): T {
   let value = known.get(key);
   if (value === undefined) {

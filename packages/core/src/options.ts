@@ -1,6 +1,7 @@
 /**
- * What callers give whose types nobody checked. It is looked at once, at the door of a public function, so that a refusal names the
- * option and not a line of ours. No schema: each address that a program gets passes here, and an allocator loads no schemas.
+ * Runtime type checks for the options of public functions. They run once, on entry, so that a refusal names the bad
+ * option instead of failing deep inside. They use no schema library: every allocation by a program passes here, and the
+ * allocator loads no schemas.
  */
 import { quote } from './address/explain.ts';
 import { ok, type Refusal, type Result, refuse } from './result.ts';
@@ -25,7 +26,7 @@ const isOfKind: Readonly<Record<OptionKind, (value: unknown) => boolean>> = {
   'a list of texts': (value) => Array.isArray(value) && value.every(isText),
   'an object': isObject,
   'a text or an object': (value) => isText(value) || isObject(value),
-  // Core has none to compare with.
+  // Checked by shape, because core has no `AbortSignal` global for `instanceof`.
   'an AbortSignal': (value) => isObject(value) && 'aborted' in value,
   'a function': (value) => typeof value === 'function',
 };
@@ -38,8 +39,8 @@ export type OptionKinds<T> = {
 };
 
 /**
- * Returns the options if each has its required type. The caller must check the contents of objects and of other lists. Code:
- * `bad-option`.
+ * Returns the options if each has its required type. The caller must check the contents of objects and of other lists.
+ * Code: `bad-option`.
  */
 export function checkOptions<T extends object>(
   options: T,
@@ -55,7 +56,7 @@ export function checkOptions<T extends object>(
   return ok(options);
 }
 
-/** What is wrong with an option of another kind. */
+/** The error message for an option whose value has the wrong type. */
 export function wrongKind(name: string, kind: OptionKind, value: unknown): string {
   if (kind === 'a list of texts' && Array.isArray(value)) {
     const at = value.findIndex((each) => !isText(each));

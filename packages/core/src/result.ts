@@ -4,8 +4,8 @@ export type Result<T, E = Refusal> =
   | { readonly ok: false; readonly error: E };
 
 /**
- * Why an operation was refused, as plain data. `code` is stable and meant for programs. `message` tells a person what is wrong, what
- * it means and what to do.
+ * Why an operation was refused, as plain data. `code` is stable and meant for programs. `message` tells a person what
+ * is wrong, what it means and what to do.
  */
 export interface Refusal<Code extends string = string> {
   readonly code: Code;

@@ -1,8 +1,9 @@
-// Texts that are kept in great number, most of them equal: a large set names each member a dozen times, and its network in every entry.
+// String interning. A large replicated set repeats each member id a dozen times, and the cluster id in every entry.
 
 /**
- * An equal text, of which memory has one for all who asked. Names of properties are such texts, and are collected like all else: nothing
- * that a stranger sends stays by that. Of a piece of a longer text it is a copy, which does not keep the whole.
+ * Returns an equal string whose memory all callers share. It relies on the engine interning property names. These are
+ * still garbage-collected, so untrusted input cannot pile up. A slice is copied, which frees the string that it came
+ * from.
  */
 export function sharedText(text: string): string {
   const holder: Record<string, true> = Object.create(null);

@@ -1,4 +1,4 @@
-// Single addresses: text, order. Total on any text: a refusal says what is wrong and what to write.
+// Parses, formats and compares single addresses. Parsing never throws: a refusal says what is wrong and what to write.
 
 import { wrongKind } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
@@ -13,8 +13,8 @@ export function bitsOf(family: Family): 32 | 128 {
 }
 
 /**
- * Parses a strict dotted quad (no leading zeros), or any RFC 4291 form of IPv6 without a zone id. Refuses anything else with code
- * `bad-address`.
+ * Parses a strict dotted quad (no leading zeros), or any RFC 4291 form of IPv6 without a zone id. Refuses anything else
+ * with code `bad-address`.
  */
 export function parseAddress(text: string): Result<Address, Refusal<'bad-address'>> {
   if (typeof text !== 'string') return refuse('bad-address', wrongKind('address', 'a text', text));
@@ -22,7 +22,7 @@ export function parseAddress(text: string): Result<Address, Refusal<'bad-address
   return address ? ok(address) : refuse('bad-address', explainAddress(text));
 }
 
-/** The address that `text[0, to)` is, or undefined. */
+/** Parses `text[0, to)` as an IPv4 or IPv6 address. Undefined if it is neither. */
 export function readAddress(text: string, to: number): Address | undefined {
   const ipv4 = readIpv4(text, 0, to);
   if (ipv4 !== undefined) return { family: 4, value: BigInt(ipv4) };

@@ -1,10 +1,13 @@
-// Why a text is not an address or a prefix, in words. Runs only on refused input.
+// Error messages for strings that are not valid addresses or prefixes. Runs only on refused input.
 
 import { readIpv4 } from './ipv4.ts';
 
 const SHOWN = 60;
 
-/** Quotes a string for an error message, escapes control characters and truncates long input. Other values are described by their type. */
+/**
+ * Quotes a string for an error message, escapes control characters and truncates long input. Other values are described
+ * by their type.
+ */
 export function quote(text: unknown): string {
   if (Array.isArray(text)) return 'a list';
   if (typeof text === 'object' && text !== null) return 'an object';
@@ -12,7 +15,7 @@ export function quote(text: unknown): string {
   return JSON.stringify(text.length > SHOWN ? `${text.slice(0, SHOWN)}...` : text);
 }
 
-/** What is wrong with a text that is not an address. */
+/** Explains why a string is not a valid address. */
 export function explainAddress(text: string): string {
   const shown = quote(text);
   const slash = text.indexOf('/');

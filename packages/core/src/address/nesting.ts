@@ -1,5 +1,5 @@
-// How prefixes lie to each other. Two prefixes are either disjoint or one covers the other; everything
-// here rests on that. Prefixes of different families are disjoint.
+// Containment and overlap of prefixes. All functions rely on the fact that two prefixes are either disjoint or nested.
+// Prefixes of different families are disjoint.
 
 import { bitsOf } from './address.ts';
 import { enclosingPrefix, sizeOf } from './prefix.ts';
@@ -48,8 +48,8 @@ export function nextPrefix(prefix: Prefix): Prefix | undefined {
 }
 
 /**
- * Lazily yields all prefixes of this length inside `prefix`, in address order; there may be 2^128. Yields nothing if `length` is
- * shorter than the prefix's own or longer than an address.
+ * Lazily yields all prefixes of this length inside `prefix`, in address order; there may be 2^128. Yields nothing if
+ * `length` is shorter than the prefix's own or longer than an address.
  */
 export function* splitInto(prefix: Prefix, length: number): IterableIterator<Prefix> {
   const { family } = prefix;

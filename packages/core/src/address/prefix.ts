@@ -11,8 +11,8 @@ import type { Address, Cidr, Prefix } from './types.ts';
 export type PrefixRefusal = Refusal<'bad-prefix' | 'host-bits'>;
 
 /**
- * Parses `ADDRESS/LENGTH`, with the address forms of `parseAddress`. Host bits must be zero: `10.0.0.5/24` is refused with code
- * `host-bits`, and the message suggests the intended prefix.
+ * Parses `ADDRESS/LENGTH`, with the address forms of `parseAddress`. Host bits must be zero: `10.0.0.5/24` is refused
+ * with code `host-bits`, and the message suggests the intended prefix.
  */
 export function parsePrefix(text: string): Result<Prefix, PrefixRefusal> {
   if (typeof text !== 'string') return refuse('bad-prefix', wrongKind('prefix', 'a text', text));
@@ -47,8 +47,8 @@ function readLength(text: string, from: number): number | undefined {
 }
 
 /**
- * Like `parsePrefix`, but accepts only the canonical form (lower case, RFC 5952). Records and messages must use that form, so that
- * equal prefixes have equal bytes.
+ * Like `parsePrefix`, but accepts only the canonical form (lower case, RFC 5952). Records and messages must use that
+ * form, so that equal prefixes have equal bytes.
  */
 export function parseCidr(text: Cidr): Result<Prefix, PrefixRefusal> {
   const parsed = parsePrefix(text);
@@ -59,7 +59,7 @@ export function parseCidr(text: Cidr): Result<Prefix, PrefixRefusal> {
   return refuse('bad-prefix', `${quote(text)} is not in canonical form; write ${canonical}`);
 }
 
-/** Estates and records are texts that are read again and again. */
+/** A cached `parseCidr`. Estates and records store prefixes as strings, which are parsed repeatedly. */
 const read = memoized(8192, parseCidr);
 
 /** Parses a prefix that has already been validated. Throws if it is not in canonical form. */

@@ -6,7 +6,10 @@ import { covers, halves, overlaps, supernet } from './nesting.ts';
 import { comparePrefix, enclosingPrefix, sizeNumber } from './prefix.ts';
 import type { Prefix } from './types.ts';
 
-/** The parts of `prefix` that no prefix of `inner` covers. The prefixes of `inner` may overlap and extend beyond `prefix`. */
+/**
+ * The parts of `prefix` that no prefix of `inner` covers. The prefixes of `inner` may overlap and extend beyond
+ * `prefix`.
+ */
 export function subtract(prefix: Prefix, inner: readonly Prefix[]): Prefix[] {
   const left: Prefix[] = [];
   collectRest(prefix, inner, left);

@@ -13,7 +13,10 @@ export interface Span {
   readonly last: bigint;
 }
 
-/** Parses `FIRST-LAST`, a prefix or one address. `192.0.2.10-50` names only the last byte of the end, and `fd00::10-50` its last group. */
+/**
+ * Parses `FIRST-LAST`, a prefix or one address. `192.0.2.10-50` names only the last byte of the end, and `fd00::10-50`
+ * its last group.
+ */
 export function parseSpan(text: string): Result<Span> {
   if (typeof text !== 'string' || !text.includes('-')) return parseAligned(text);
   const [from = '', to = ''] = text.split(/-(.*)/s, 2).map((part) => part.trim());

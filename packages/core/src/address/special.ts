@@ -1,4 +1,4 @@
-// Ranges whose addresses cannot be given to a pod, whatever an operator wants.
+// Special-purpose ranges whose addresses can never be allocated, regardless of configuration.
 
 import { overlaps } from './nesting.ts';
 import { prefixOf } from './prefix.ts';

@@ -5,7 +5,10 @@ import type { Prefix } from '../address/types.ts';
 import { blockOf, rolesIn } from './subnet.ts';
 import type { BookPool } from './types.ts';
 
-/** How many addresses of `area`, outside `excluded`, can be allocated automatically or on request while the pool is enabled. */
+/**
+ * How many addresses of `area`, outside `excluded`, can be allocated automatically or on request while the pool is
+ * enabled.
+ */
 export function countAllocatable(
   pool: BookPool,
   area: Prefix,
@@ -18,7 +21,10 @@ export function countAllocatable(
   return spans.reduce((sum, span) => sum - countRoles(pool, span), countSpans(spans));
 }
 
-/** The span must be wholly listed or unlisted. Then all its blocks reserve the same offsets. */
+/**
+ * Counts the addresses of a span that subnets reserve, such as gateways. `isListed` must be the same for the whole
+ * span, so that all its blocks reserve the same offsets.
+ */
 function countRoles(pool: BookPool, { family, first, last }: Span): bigint {
   if (pool.subnet === 'pool') {
     const roles = [...rolesIn(pool, pool.prefix).keys()];

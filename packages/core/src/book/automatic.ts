@@ -1,5 +1,6 @@
-// Which addresses of a pool are allocated without being requested: those in its ranges, outside its static area, its exclusions
-// and the addresses that its subnet keeps. A disabled pool has none. `candidates` yields the same addresses one by one.
+// Which addresses of a pool are allocated without being requested: those in its ranges, outside its static area, its
+// exclusions and the addresses that its subnet keeps. A disabled pool has none. `candidates` yields the same addresses
+// one by one.
 
 import { bitsOf, enclosingPrefix, formatAddress, mergePrefixes } from '../address/index.ts';
 import { countSpans, prefixesOf, type Span, spanOf, withoutSpans } from '../address/spans.ts';
@@ -9,8 +10,9 @@ import { bookPool, isListed, rolesIn } from './subnet.ts';
 import type { BookPool } from './types.ts';
 
 /**
- * The addresses of `area` that may be allocated automatically, as disjoint spans. `area` is a block, several blocks or the whole
- * pool. With `subnet=block`, what each block keeps is left out only if `area` is one block. `excluded`: what one network excludes.
+ * The addresses of `area` that may be allocated automatically, as disjoint spans. `area` is a block, several blocks or
+ * the whole pool. With `subnet=block`, a block's gateway, first and last addresses are left out only if `area` is one
+ * block. `excluded` are one network's exclusions.
  */
 export function automaticIn(
   pool: BookPool,
@@ -60,7 +62,10 @@ function findUsable(pool: BookPool, excluded: readonly Prefix[]): readonly Prefi
   );
 }
 
-/** Warnings about a valid pool's ranges, static area and sticky names. Each is a sentence that begins with the pool's name. */
+/**
+ * Warnings about a valid pool's ranges, static area and sticky names. Each is a sentence that begins with the pool's
+ * name.
+ */
 export function rangeWarnings({ disabled: _, ...pool }: Pool): readonly string[] {
   const book = bookPool(pool);
   const { family } = book.prefix;

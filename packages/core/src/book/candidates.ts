@@ -1,6 +1,6 @@
-// Which address next: round-robin inside a block, from where the last search ended, so that an address
-// that was just freed is the last to be tried again. A cursor is a hint: any cursor gives every usable
-// address exactly once.
+// The order in which addresses are tried: round-robin within a block, from where the last search ended, so that the
+// most recently allocated address is tried last. The cursor is only a hint: any cursor yields every usable address
+// once.
 
 import { compareAddress, contains, overlaps, sizeNumber } from '../address/index.ts';
 import { inSpans } from '../address/spans.ts';
@@ -8,18 +8,21 @@ import type { Address, Prefix } from '../address/types.ts';
 import { isListed, rolesIn } from './subnet.ts';
 import type { BookPool, ReservedReason } from './types.ts';
 
-/** A freed address is not given again for so long, milliseconds, unless an agent is told otherwise. */
+/** The default cooldown of a released address, in milliseconds. */
 export const defaultRestMs: number = 30_000;
 
 /**
- * True while a freed address rests. Both times are wall clock milliseconds. Where the clock was set back
- * since, it rests for less than `2 * restMs` from then on, or not at all: never for years.
+ * True while a released address is in its cooldown. Both times are wall-clock milliseconds. If the clock is set back,
+ * however far, the address is in cooldown for less than `2 * restMs` in total from then on.
  */
 export function isResting(freedMs: number, nowMs: number, restMs: number = defaultRestMs): boolean {
   return Math.abs(nowMs - freedMs) < restMs;
 }
 
-/** Why an address of this block is not allocated even on request, or undefined. A disabled pool is the caller's to check. */
+/**
+ * Why an address of this block is not allocated even on request, or undefined. A disabled pool is the caller's to
+ * check.
+ */
 export function reservedReason(
   pool: BookPool,
   block: Prefix,
@@ -45,7 +48,7 @@ export function isWithheld({ ranges, statics, isDisabled }: BookPool, address: A
   return ranges !== undefined && !inSpans(ranges, address);
 }
 
-/** What the pool and one network exclude of a block. */
+/** The exclusions of the pool and of one network (`excluded`) that overlap a block. */
 export function excludedNear(
   pool: BookPool,
   block: Prefix,
@@ -56,8 +59,8 @@ export function excludedNear(
 }
 
 /**
- * The addresses of a block that are allocated automatically, each once, starting right after `cursor` and ending with
- * it; from the block's first when the cursor lies outside. Taken and resting addresses are the caller's business.
+ * Yields once each address of a block that may be allocated automatically. Starts after `cursor` and wraps around, or
+ * starts at the block's beginning if the cursor is outside. The caller skips addresses that are in use or in cooldown.
  */
 export function* candidates(
   pool: BookPool,
@@ -97,8 +100,8 @@ export function usableCount(
 }
 
 /**
- * The blocks in the order in which to search them: the one with the cursor, or the first after it, then
- * in address order and around. Without a cursor in address order.
+ * Sorts blocks for a search: in address order, starting at the first that contains or follows the cursor, and wrapping
+ * around. Without a cursor, it starts at the lowest block.
  */
 export function searchOrder(blocks: readonly Prefix[], cursor?: Address): readonly Prefix[] {
   const sorted = [...blocks].sort(compareAddress);

@@ -1,5 +1,5 @@
-// What users say about addresses in a CNI configuration: those they exclude and those they ask for.
-// Either the whole list can be followed, or it is refused as a whole with the reason.
+// Parses and validates the excluded and requested addresses of a CNI configuration. One invalid item refuses the whole
+// list, with the reason.
 
 import {
   bitsOf,
@@ -36,8 +36,8 @@ export function parseExcluded(
 }
 
 /**
- * Reads an address as users request it, with or without prefix length. The length must be one of the
- * family; which one is of no consequence, since the pool decides how its addresses look.
+ * Parses a requested address, with or without a prefix length. The length must be valid for the family, and is then
+ * ignored, because the pool determines it.
  */
 export function parseRequested(text: string): Result<Address, Refusal<'bad-request'>> {
   if (typeof text !== 'string')
@@ -57,8 +57,8 @@ export function parseRequested(text: string): Result<Address, Refusal<'bad-reque
 }
 
 /**
- * Where each requested address belongs, in the order of the request, at most one in each pool. An address
- * that is asked for twice counts once. Whether it is free, and its block at hand, is for the caller to find out.
+ * Finds the pool and block of each requested address, in the order of the request. Duplicates count once, and two
+ * addresses in one pool are refused. The caller checks whether each is free, and whether its block is open.
  */
 export function checkRequested(
   pools: readonly BookPool[],
@@ -106,7 +106,7 @@ function placeOf(
   return refuse(code, `${text} cannot be allocated: ${explainReserved(pool, block, reason)}`);
 }
 
-/** The reason as half a sentence about an address, for messages. */
+/** Explains why an address cannot be allocated and what to do, as a clause for an error message. */
 export function explainReserved(pool: BookPool, block: Prefix, reason: ReservedReason): string {
   if (reason === 'excluded')
     return 'this network excludes it; request another, or change the exclusions';

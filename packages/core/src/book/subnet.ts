@@ -19,7 +19,7 @@ import type { BookPool, ReservedReason } from './types.ts';
 
 const bookPools = new WeakMap<Pool, BookPool>();
 
-/** The pool as the book wants it. Throws when the pool was not checked before. */
+/** Parses a pool into the form that address selection uses. The pool must be valid; a malformed address throws. */
 export function bookPool(pool: Pool): BookPool {
   if (!bookPools.has(pool)) bookPools.set(pool, parsePool(pool));
   return bookPools.get(pool) as BookPool;
@@ -68,34 +68,36 @@ function gatewayIn({ gateway }: BookPool, subnet: Prefix): Address | undefined {
 }
 
 /**
- * The gateway of this block's pods: the pool's router, or its first usable address, the same on every node, or the
- * block's own with `subnet: block`. Undefined when that subnet has a single address, or no block is given
- * where each has its own. It is kept where answers name none, too: `bridge` takes the first address by itself then.
+ * The gateway of a block's containers. With `subnet=pool`, it is the configured gateway or the pool's first usable
+ * address, on every node. With `subnet=block`, it is the block's first usable address. Undefined if the subnet has one
+ * address, or if `subnet=block` and no block is given.
+ *
+ * `gateway=none` does not change the result, because the `bridge` plugin then takes the first address anyway.
  */
 export function gatewayOf(pool: BookPool, block?: Prefix): Address | undefined {
   if (pool.subnet === 'pool') return gatewayIn(pool, pool.prefix);
   return block && gatewayIn(pool, block);
 }
 
-/** Why a subnet keeps an address. */
+/** Why a subnet reserves an address, for example as its gateway or broadcast address. */
 export type SubnetRole = Exclude<ReservedReason, 'excluded' | 'pool-excluded' | 'outside-range'>;
 
-/** Pools of fewer addresses than this are no LAN with a router of its own. */
+/** A pool with fewer addresses is assumed not to be a LAN with its own router. */
 const smallestLan = 16;
 
 /**
- * Routers of LANs have the first usable address or the last one. Where nobody named the gateway the last one is kept too: a
- * container that got it would cut off its whole LAN.
+ * The last usable address of a pool that may be a LAN and has no configured gateway. Routers usually have the first or
+ * the last usable address, so both are reserved: a container with the router's address would cut off the whole LAN.
  */
 function perhapsRouter({ subnet, gateway, prefix }: BookPool): Address | undefined {
   const isLan = subnet === 'pool' && prefix.family === 4 && sizeNumber(prefix) >= smallestLan;
   return isLan && gateway === undefined ? addressAt(prefix, sizeNumber(prefix) - 2) : undefined;
 }
 
-/** What the whole pool keeps, where it is one subnet: network, broadcast, and where routers are. */
+/** Cache of `rolesIn` for pools that are a single subnet. */
 const ofPools = new WeakMap<BookPool, ReadonlyMap<bigint, SubnetRole>>();
 
-/** The addresses that the subnet of a block keeps, at most four. Some may lie in other blocks. */
+/** The addresses that a block's subnet reserves, at most four, each with its reason. Some may lie in other blocks. */
 export function rolesIn(pool: BookPool, block: Prefix): ReadonlyMap<bigint, SubnetRole> {
   if (pool.subnet === 'block') return findRoles(pool, block);
   const known = ofPools.get(pool) ?? findRoles(pool, pool.prefix);
@@ -127,9 +129,8 @@ export interface IpEntry {
 }
 
 /**
- * How an address is answered: with the prefix length and the gateway of its subnet. `address` in the
- * result has host bits. `gateway` overrides the pool's: `none` leaves it out, an address replaces that
- * of its own family only.
+ * The CNI result entry for an address, with its subnet's prefix length and gateway. The `gateway` argument overrides
+ * the pool's: `none` omits it, and an address replaces it if the families match.
  */
 export function ipEntry(pool: BookPool, address: Address, gateway?: Address | 'none'): IpEntry {
   const block = blockOf(pool, address);

@@ -1,17 +1,17 @@
 import type { Span } from '../address/spans.ts';
 import type { Address, Prefix } from '../address/types.ts';
 
-/** What the book must know of a pool, with its prefix parsed; see `bookPool`. */
+/** A pool in the parsed form that address selection uses. `bookPool` creates it. */
 export interface BookPool {
   readonly name: string;
   readonly prefix: Prefix;
   readonly blockLength: number;
   readonly subnet: 'pool' | 'block';
-  /** The pool's router, where it is not the first usable address; `none`: answers name no gateway. */
+  /** The configured gateway, or `none` to omit it from results. Default: the first usable address. */
   readonly gateway?: Address | 'none';
-  /** What no pod may have on any network. */
+  /** Prefixes that are never allocated, on any network. */
   readonly excluded?: readonly Prefix[];
-  /** The last prefixes of `excluded`, where these are the fence of a migration. */
+  /** The prefixes at the end of `excluded` that are a migration's fence. */
   readonly fenced?: readonly Prefix[];
   /** Only these addresses are allocated automatically. Default: all. */
   readonly ranges?: readonly Span[];
@@ -22,12 +22,15 @@ export interface BookPool {
 }
 
 /**
- * Why an address is never given to a pod. `network` and `broadcast` are IPv4 (RFC 919), `router-anycast`
- * is the first address of an IPv6 subnet (RFC 4291 section 2.6.1), `last` the last address of an IPv6
- * block where every block is a subnet of its own. `perhaps-router` is the last usable address of a pool that does not name its
- * gateway. `pool-excluded` is what the pool excludes, `excluded` what
- * one network does. `fenced` is what another allocator may still use during a migration. `outside-range` is in neither a range
- * nor the static area of a pool that has ranges.
+ * Why an address is not allocated, even on request.
+ * - `network`, `broadcast`: the first and last address of an IPv4 subnet (RFC 919).
+ * - `router-anycast`: the first address of an IPv6 subnet (RFC 4291 section 2.6.1).
+ * - `last`: the last address of an IPv6 block, with `subnet=block`.
+ * - `gateway`: the subnet's gateway.
+ * - `perhaps-router`: the last usable address of a pool without a configured gateway.
+ * - `pool-excluded`, `excluded`: excluded by the pool, or by one network.
+ * - `fenced`: the old allocator may still use it during a migration.
+ * - `outside-range`: the pool has ranges, and the address is in neither a range nor the static area.
  */
 export type ReservedReason =
   | 'network'

@@ -1,8 +1,8 @@
 /**
  * Checkpoints as bytes (CBOR), and their ids.
  *
- * An id covers the ids of the base's entries, not their bytes: two nodes can hold one proof with the signatures of different
- * publishers, and must still compute the same id.
+ * An id covers the ids of the base's entries, not their bytes: two nodes can hold one proof with the signatures of
+ * different publishers, and must still compute the same id.
  */
 
 import { decode, encode } from 'cborg';
@@ -28,7 +28,7 @@ const tag = 'hedgerow/checkpoint/1';
 /** No member votes for a larger checkpoint, or downloads one. */
 export const maxCheckpointBytes: number = 128 * 1024 * 1024;
 
-/** A node needs the id and the bytes of one base several times, and a base never changes. */
+/** Caches of each base's id and encoding. A base is immutable, and both are needed several times. */
 const ids = new WeakMap<Base, string>();
 const heads = new WeakMap<Base, Uint8Array>();
 
@@ -51,7 +51,7 @@ export function checkpointOf(base: Base, round: number, votes: Checkpoint['votes
   return { id: baseId(base), generation: base.generation, base, round, votes, bytes };
 }
 
-/** What precedes the round and the votes. */
+/** Encodes the part of a checkpoint that precedes the round and the votes. */
 function headOf(base: Base): Uint8Array {
   const entries = Array.from(base.entries.values(), encodeEntry);
   return concat(fiveItems, encode(tag), encode(fieldsOf(base)), encode(entries));

@@ -13,7 +13,7 @@ export interface LogCut {
   readonly next: number;
 }
 
-/** What the entries before a cut amount to, without their history. It is a function of those entries and of the previous base. */
+/** The content of a checkpoint: the state that results from the previous base and the entries before the cut. */
 export interface Base extends ViewBase {
   readonly network: NetworkId;
   /** Counts checkpoints, from 1. */
@@ -28,7 +28,7 @@ export interface Base extends ViewBase {
   /** The living members, sorted. A quorum of them decides this checkpoint. */
   readonly voters: readonly MemberId[];
   readonly tombstones: Tombstones;
-  /** The entries that still matter, as they were signed. */
+  /** The signed entries that the summary cannot replace, such as admissions and current announcements. */
   readonly entries: ReadonlyMap<RecordId, SignedEntry>;
 }
 

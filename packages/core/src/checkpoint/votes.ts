@@ -1,4 +1,7 @@
-/** Proposals for the next checkpoint, and the support and votes for them. They travel in envelopes: see `entries/envelope.ts`. */
+/**
+ * Proposals for the next checkpoint, and the support and votes for them. They travel in envelopes: see
+ * `entries/envelope.ts`.
+ */
 
 import { encode } from 'cborg';
 import * as z from 'zod';
@@ -16,26 +19,26 @@ import { idShape } from '../entries/shapeFields.ts';
 import { once } from '../memoized.ts';
 import type { Checkpoint } from './types.ts';
 
-/** The owner that these entries name. */
+/** The placeholder `owner` that marks a register entry as a checkpoint proposal, support or vote. */
 export const voteCarrier = 'checkpoint-vote';
 
-/** A cut travels in parts of this size, which fit into one entry. Bytes. */
+/** Bytes per part of an encoded cut. Each part must fit into one entry. */
 const partBytes = 15_000;
 
-/** Enough for the longest vector. */
+/** Maximum parts of one cut: enough for the longest state vector. */
 const maxParts = 128;
 
 /** A cluster with fewer living members makes no checkpoints. */
 export const leastVoters = 3;
 
-/** One base in one round. */
+/** What members vote on: the id of a proposed base, in one round of one generation. */
 export interface Choice {
   readonly generation: number;
   readonly round: number;
   readonly id: string;
 }
 
-/** What the set has of one choice. */
+/** A proposed checkpoint, with the support, votes and cuts that the replicated set has for it. */
 export interface Proposal extends Choice {
   readonly supporters: ReadonlySet<MemberId>;
   readonly votes: ReadonlyMap<MemberId, Uint8Array>;
@@ -44,8 +47,8 @@ export interface Proposal extends Choice {
 }
 
 /**
- * The votes that decide a checkpoint. From four voters up, two quorums share two members, so one member that lies or was rolled back cannot
- * decide two.
+ * The number of votes that decide a checkpoint. From four voters up, any two quorums share two members, so one
+ * Byzantine or rolled-back member cannot cause two checkpoints to be decided.
  */
 export function checkpointQuorum(voters: number): number {
   return voters <= leastVoters ? 2 : Math.floor((voters + 1) / 2) + 1;
@@ -77,7 +80,7 @@ function entryOf(signer: Signer, network: NetworkId, choice: Choice, said: Said)
   );
 }
 
-/** The signer's support, which comes before votes. */
+/** Signs support for a proposed checkpoint. Support is the first phase of a round, and votes are the second. */
 export function signSupport(signer: Signer, network: NetworkId, choice: Choice): SignedRegister {
   return entryOf(signer, network, choice, 'support');
 }
@@ -129,7 +132,7 @@ function readStatement(certificate: Uint8Array): Envelope<Fields> | undefined {
   return readEnvelope(certificate, shape);
 }
 
-/** Each trial of a checkpoint reads the same entries again. */
+/** Cache of decoded statements. Evaluating a proposed checkpoint reads the same entries again. */
 const statements = new WeakMap<Uint8Array, ReturnType<typeof readStatement>>();
 
 interface Collected extends Choice {
@@ -171,7 +174,10 @@ export class Proposals {
     return this.#rounds.get(member) ?? 0;
   }
 
-  /** Takes an entry whose owner is `voteCarrier`. One that is malformed, forged or of another generation changes nothing. */
+  /**
+   * Takes an entry whose owner is `voteCarrier`. One that is malformed, forged or of another generation changes
+   * nothing.
+   */
   add({ body }: SignedRegister): void {
     const read = once(statements, body.certificate, readStatement);
     if (read?.fields[0] !== this.#generation) return;

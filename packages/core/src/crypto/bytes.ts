@@ -21,10 +21,12 @@ export function sha256Hex(bytes: Uint8Array): string {
 }
 
 const hexDigits = utf8ToBytes('0123456789abcdef');
-/** A call has no more arguments than this. */
+/** Bytes converted per call of `String.fromCharCode`, to stay below the limit on a call's arguments. */
 const mostAtOnce = 4_096;
 
-/** Lower-case hex, two digits a byte. Made at once: a text that is put together digit by digit keeps all its pieces in memory. */
+/**
+ * Lower-case hex, two digits per byte. Built in one call, because a concatenated string keeps all its parts in memory.
+ */
 export function toHex(bytes: Uint8Array): string {
   if (bytes.length > mostAtOnce)
     return toHex(bytes.subarray(0, mostAtOnce)) + toHex(bytes.subarray(mostAtOnce));
@@ -39,7 +41,7 @@ export function fromHex(text: string): Uint8Array | undefined {
   return hexShape.test(text) ? hexToBytes(text) : undefined;
 }
 
-/** UTF-8 of a text. */
+/** Encodes a string as UTF-8. */
 export function utf8(text: string): Uint8Array {
   return utf8ToBytes(text);
 }

@@ -38,11 +38,11 @@ function fakeSignature(member: MemberId, bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * A digest for simulations: fast, 128 bits wide, and no match for anybody who looks for collisions. Where
- * only chance is at work it tells different inputs apart as SHA-256 does.
+ * The digest below is for simulations. It is fast, and has 128 bits of state against accidental collisions. It does not
+ * resist an attacker.
  */
 
-/** A function from bytes, a multiple of four, to 32 bytes. */
+/** A hash function with a 32-byte result. The input's length must be a multiple of four. */
 export type Digest = (bytes: Uint8Array) => Uint8Array;
 
 /** Four lanes in the manner of MurmurHash3 (Austin Appleby, public domain), mixed at the end. */

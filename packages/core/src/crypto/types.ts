@@ -1,7 +1,7 @@
 /** A libp2p peer id in its text form (`12D3Koo...`): it contains the member's Ed25519 public key. */
 export type MemberId = string;
 
-/** `sha256:<64 hex digits>` of the genesis: enters every signature, topic and protocol id. */
+/** The cluster id: `sha256:<64 hex digits>` of the genesis. Every signature, topic and protocol id includes it. */
 export type NetworkId = string;
 
 /** Signs as one member. Ed25519, deterministic (RFC 8032). */

@@ -1,9 +1,10 @@
 /**
  * How feature levels, fence statements and checkpoint votes travel in the replicated set.
  *
- * Each is the certificate of a register proof whose owner is no member. An agent that does not know the kind stores it, relays it and
- * otherwise ignores it; a new type of entry would make it reject the whole update. The id of a proof leaves out its writer, so the
- * certificate has a signature of its own: it is the CBOR array `[member, ...fields, signature]`.
+ * Each is the certificate of a register proof whose owner is no member. An agent that does not know the kind stores it,
+ * relays it and otherwise ignores it; a new type of entry would make it reject the whole update. The id of a proof
+ * leaves out its writer, so the certificate has a signature of its own: it is the CBOR array
+ * `[member, ...fields, signature]`.
  */
 import { decode, encode } from 'cborg';
 import * as z from 'zod';

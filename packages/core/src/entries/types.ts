@@ -91,7 +91,10 @@ export interface AuthoritiesBody {
   readonly authorities: readonly MemberId[];
 }
 
-/** An authority's request to add or grow a pool. It takes effect once the keystone's owner has carried it out: see `keystoneOf`. */
+/**
+ * An authority's request to add or grow a pool. It takes effect once the keystone's owner has carried it out: see
+ * `keystoneOf`.
+ */
 export interface AdditionBody {
   readonly network: NetworkId;
   /** Numbers the requests for this pool name, from 1. Of the pending ones, the highest counts. */

@@ -177,9 +177,9 @@ function applyAcknowledged(estate: Estate, change: Change & { kind: 'acknowledge
 }
 
 /**
- * Adds a pool, or the new addresses of a pool that grows. One change gives the keystone's holding a record that names the pool, and
- * puts the addresses into the reserve, so no two additions follow from the same state. The proposer checks who requested the pool,
- * and that it overlaps no other.
+ * Adds a pool, or the new addresses of a pool that grows. One change gives the keystone's holding a record that names
+ * the pool, and puts the addresses into the reserve, so no two additions follow from the same state. The proposer
+ * checks who requested the pool, and that it overlaps no other.
  */
 function applyAddPool(estate: Estate, { record }: Pooling): Changed {
   const { body } = record;

@@ -76,7 +76,10 @@ export interface Pooling {
   readonly record: SignedRecord;
 }
 
-/** One record of kind `coalesce` in place of those of the holdings that fill its prefix. Guardians of 45f18412 cannot read this change. */
+/**
+ * One record of kind `coalesce` in place of those of the holdings that fill its prefix. Guardians of 45f18412 cannot
+ * read this change.
+ */
 export interface Coalescing {
   readonly kind: 'coalesce';
   readonly record: SignedRecord;

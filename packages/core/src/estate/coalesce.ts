@@ -1,8 +1,9 @@
 /**
- * Coalescing: one new record for adjacent holdings that came by different records. No address changes its owner or its use.
+ * Coalescing: one new record for adjacent holdings that came by different records. No address changes its owner or its
+ * use.
  *
- * Blocks in hold-down keep their records. Hold-down reports name them by these, and a census infers from a record of the kind
- * `reclaim` that its space may still be in hold-down.
+ * Blocks in hold-down keep their records. Hold-down reports name them by these, and a census infers from a record of
+ * the kind `reclaim` that its space may still be in hold-down.
  */
 import { covers, formatPrefix, halves, prefixOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';

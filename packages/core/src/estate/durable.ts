@@ -1,7 +1,9 @@
 /**
- * Durable addresses. The register binds each one to the key of a name, so the owner's guardians know them as well as its own disk.
+ * Durable addresses. The register binds each one to the key of a name, so the owner's guardians know them as well as
+ * its own disk.
  *
- * Guarantee: a block with a binding stays committed. A seal ends its bindings only if the operator confirmed their number.
+ * Guarantee: a block with a binding stays committed. A seal ends its bindings only if the operator confirmed their
+ * number.
  */
 import { prefixOf, sizeOf } from '../address/index.ts';
 import { sha256Hex, utf8 } from '../crypto/bytes.ts';
@@ -48,7 +50,10 @@ export function weightOf(estate: Estate): number {
   return estate.holdings.length + durableCount(estate) / 12;
 }
 
-/** Adds or removes one binding. Codes: `nothing` if that is already done, `not-committed`, and `overlap` if another name has the address. */
+/**
+ * Adds or removes one binding. Codes: `nothing` if that is already done, `not-committed`, and `overlap` if another name
+ * has the address.
+ */
 export function applyDurable(estate: Estate, change: DurableChange): Changed {
   const { kind, pool, block, key, offset } = change;
   const holding = estate.holdings.find((each) => each.prefix === block && each.pool === pool);

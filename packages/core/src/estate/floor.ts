@@ -1,11 +1,13 @@
 /**
  * The floor: how a register drops the counter of a donor without ever accepting one of its grants again.
  *
- * Each grant carries a generation, and the register notes the highest that it accepted from each donor. Dropping a counter lifts
- * the floor above that. A new counter starts with the floor of that moment and keeps it, so later drops do not affect its donor.
+ * Each grant carries a generation, and the register notes the highest that it accepted from each donor. Dropping a
+ * counter lifts the floor above that. A new counter starts with the floor of that moment and keeps it, so later drops
+ * do not affect its donor.
  *
- * Guarantee: every grant that this register ever accepted is covered by its donor's counter, or lies below that donor's floor. This
- * holds for any generations and any choice of dropped counters, so it does not depend on a checkpoint being right.
+ * Guarantee: every grant that this register ever accepted is covered by its donor's counter, or lies below that donor's
+ * floor. This holds for any generations and any choice of dropped counters, so it does not depend on a checkpoint being
+ * right.
  */
 import type { MemberId } from '../crypto/types.ts';
 import { ok, refuse } from '../result.ts';

@@ -58,7 +58,10 @@ export function normalise(holdings: readonly Holding[]): readonly Holding[] {
 /** Results of `withPart`, which are known to be sorted and merged. */
 const normalised = new WeakSet<readonly Holding[]>();
 
-/** The holdings with `part` cut out of `whole`, which is one of them. A committed part merges with nothing, so a series of commits sorts once. */
+/**
+ * The holdings with `part` cut out of `whole`, which is one of them. A committed part merges with nothing, so a series
+ * of commits sorts once.
+ */
 export function withPart(
   holdings: readonly Holding[],
   whole: Holding,

@@ -1,8 +1,8 @@
 /**
  * Addresses that are promised to the target of a VM's live migration.
  *
- * Guarantee: a promised address is never reserve, so no node opens, grants or reclaims it as free space. The promise follows the address
- * to an heir, and ends when the target accepts the address, as a committed block.
+ * Guarantee: a promised address is never reserve, so no node opens, grants or reclaims it as free space. The promise
+ * follows the address to an heir, and ends when the target accepts the address, as a committed block.
  */
 import { ok, refuse } from '../result.ts';
 import type { Changed, Promising } from './changes.ts';

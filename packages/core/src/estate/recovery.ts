@@ -60,7 +60,10 @@ function reclaimBody(network: NetworkId, owner: MemberId, holding: Holding): Rec
 /** Half of what one answer to a census can list. */
 const mostPrefixes = 1024;
 
-/** True for an estate that takes no more partial reclaims. Each leaves a fragment at every prefix length around its block. */
+/**
+ * True for an estate that takes no more partial reclaims. Each leaves a fragment at every prefix length around its
+ * block.
+ */
 export function isTooSplit(estate: Estate): boolean {
   return estate.holdings.length > mostPrefixes && heldPrefixes(estate).length > mostPrefixes;
 }

@@ -1,9 +1,9 @@
 /**
- * What one node may not allocate in one pool, derived from the statements of all members.
+ * The addresses of one pool that a node must not allocate during a migration, derived from all members' statements.
  *
- * Guarantees: the result depends on the set of entries alone, not on their order. An end counts only once this node has every
- * held address that the operator knew of. A member that is no operator can fence a range only in the first migration of a pool
- * that no member had allocations in. See docs/explanation/migration-fence.md.
+ * Guarantees: the result does not depend on the order of entries. The end of a migration takes effect only once this
+ * node knows all addresses of old containers (`held`) that the operator knew. A non-operator can fence a range only in
+ * a pool's first migration, and only if no member had allocations there. See docs/explanation/migration-fence.md.
  */
 import { mergePrefixes, type Prefix, subtract } from '../address/index.ts';
 import type { MemberId } from '../crypto/types.ts';
@@ -12,7 +12,7 @@ import { type Statement, tagOf } from './statement.ts';
 /** The latest statement of each member about one pool. */
 export type Statements = ReadonlyMap<MemberId, Statement>;
 
-/** What the rest of the set says about members. */
+/** The facts about members that a fence depends on. */
 export interface Standings {
   readonly isOperator: (member: MemberId) => boolean;
   /** Forgotten, left or revoked. */
@@ -21,7 +21,7 @@ export interface Standings {
 
 /** The migration of one pool, as one node acts on it. */
 export interface Fence {
-  /** `none`: no statement that begins or ends a migration counts. */
+  /** `none` if no valid statement has begun or ended a migration. */
   readonly state: 'none' | 'open' | 'ended';
   readonly generation: number;
   /** Any member may begin or widen this migration, not only an operator. */
@@ -34,11 +34,11 @@ export interface Fence {
   readonly own: readonly Prefix[];
   /** Ranges that other nodes have as their own. */
   readonly othersOwn: readonly Prefix[];
-  /** The held addresses that count, by member; members without any are left out. */
+  /** The fenced addresses of containers that have no claim, by member. Members without any are omitted. */
   readonly held: ReadonlyMap<MemberId, readonly Prefix[]>;
   /** Everything that this node does not allocate, merged. */
   readonly fenced: readonly Prefix[];
-  /** Tags of the members whose held addresses an operator dropped. */
+  /** The `tagOf` each departed member whose `held` addresses an operator has unfenced. */
   readonly dropped: readonly string[];
   readonly statements: Statements;
 }
@@ -53,7 +53,10 @@ export function coversAll(outer: readonly Prefix[], inner: readonly Prefix[]): b
   return minus(inner, outer).length === 0;
 }
 
-/** `isInUse`: some member has stated, at any time, that it had allocations in the pool before the first migration. */
+/**
+ * Computes a pool's fence as the node `self` must obey it. `isInUse` is true if any member ever stated that it had
+ * allocations in the pool before the first migration.
+ */
 export function fenceOf(
   self: MemberId,
   { statements, isInUse }: { readonly statements: Statements; readonly isInUse: boolean },

@@ -10,7 +10,7 @@ import { readStatement, type Statement } from './statement.ts';
 /** By the name of the pool. Pools that no member has stated anything about are left out. */
 export type FencesByPool = ReadonlyMap<string, Fence>;
 
-/** Of a set without statements. */
+/** The fences of a replicated set that has no fence statements. */
 export const noFences: FencesByPool = new Map();
 
 interface Stated {
@@ -19,13 +19,13 @@ interface Stated {
   readonly users: Set<MemberId>;
 }
 
-/** See the top of this file. */
+/** Collects the members' fence statements, and derives each pool's fence from them. */
 export class Fences {
   readonly standings: Standings;
   readonly #admissions: Pick<Admissions, 'wasAdmitted'>;
   readonly #verify: Verify;
   readonly #pools = new Map<string, Stated>();
-  /** By node: simulated nodes share one set. */
+  /** Cache of `of`, by node, because simulated nodes share one set. */
   readonly #derived = new Map<MemberId, FencesByPool>();
 
   constructor(
@@ -66,7 +66,7 @@ export class Fences {
     return [...fences.#pools.values()].flatMap(({ latest }) => [...latest.keys()]);
   }
 
-  /** Members, their roles or their departures may have changed. */
+  /** Clears the cached fences. Call it when members, their roles or their departures may have changed. */
   recheck(): void {
     this.#derived.clear();
   }

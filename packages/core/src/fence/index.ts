@@ -1,4 +1,7 @@
-/** The migration fence: addresses of a pool that another allocator may still use. See docs/explanation/migration-fence.md. */
+/**
+ * The migration fence: addresses of a pool that another allocator may still use. See
+ * docs/explanation/migration-fence.md.
+ */
 export {
   coversAll,
   type Fence,

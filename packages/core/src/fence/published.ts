@@ -1,8 +1,8 @@
 /**
  * The fence as plugins get it: appended to `exclude` in `pool.json`, which every released plugin obeys.
  *
- * Guarantee: what is published covers the whole fence, also outside this node's blocks. An ADD reads the file before it looks for
- * blocks, so it may find a block that was opened after the file was written.
+ * Guarantee: what is published covers the whole fence, also outside this node's blocks. An ADD reads the file before it
+ * looks for blocks, so it may find a block that was opened after the file was written.
  */
 import {
   covers,
@@ -19,11 +19,14 @@ import { minus } from './fence.ts';
 
 /** A pool for `pool.json`. */
 export interface FencedPool extends Pool {
-  /** So many prefixes at the end of `exclude` are the fence. */
+  /** How many prefixes at the end of `exclude` belong to the fence. */
   readonly fenced?: number;
 }
 
-/** A plugin parses every prefix at each ADD. Past this number, those outside this node's blocks are published in less detail. */
+/**
+ * A plugin parses every prefix at each ADD. Past this number, those outside this node's blocks are published in less
+ * detail.
+ */
 const maxExact = 128;
 
 /** Room in the file for the keys that the fence adds, and for a longer cooldown. Bytes. */
@@ -35,7 +38,10 @@ export function within(pool: Prefix, prefixes: readonly Prefix[]): readonly Pref
   return inside.some((each) => covers(each, pool)) ? [pool] : inside;
 }
 
-/** The pool with the fence among its exclusions. `blocks`: those that this node has committed. The same pool where nothing is fenced. */
+/**
+ * Appends the fence to the pool's exclusions. `blocks` are this node's open blocks, where the fence stays exact if it
+ * fits. Returns the same pool if nothing is fenced.
+ */
 export function withFence(
   pool: Pool,
   fenced: readonly Prefix[],

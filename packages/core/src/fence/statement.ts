@@ -10,23 +10,26 @@ import { poolShape } from '../entries/propertiesShape.ts';
 import { maxVersion } from '../entries/shapeFields.ts';
 import type { SignedEntry, SignedRegister } from '../entries/types.ts';
 
-/** How far a node is: `returned` means that its old allocator runs again after an undo. */
+/** A node's progress in a migration. `returned` means that its old allocator runs again after an undo. */
 export type Stage = 'none' | 'importing' | 'imported' | 'returned';
 
-/** A number for each of some members, by `tagOf` the member. */
+/** Pairs of a member's short id (`tagOf`) and a counter. */
 export type Marks = readonly (readonly [tag: string, count: number])[];
 
-/** The whole position of one member. Its statement with the highest sequence replaces all earlier ones. */
+/** A member's complete migration state for one pool. Its statement with the highest sequence replaces all others. */
 export interface Statement {
   readonly pool: string;
   readonly sequence: number;
   /** Counts the migrations of the pool, from 1. */
   readonly generation: number;
-  /** What the member fences on behalf of the old allocator. This is both how a member begins a migration and how it confirms one. */
+  /**
+   * What the member fences on behalf of the old allocator. This is both how a member begins a migration and how it
+   * confirms one.
+   */
   readonly range: readonly Prefix[];
-  /** The part of `range` that does not depend on the pool being unused. Other members believe it only of an operator. */
+  /** The part of `range` that stays fenced even if the pool is in use. Other members accept it only from an operator. */
   readonly ordered: readonly Prefix[];
-  /** Other members believe it only of an operator. */
+  /** True if the migration has ended. Other members accept this only from an operator. */
   readonly isEnded: boolean;
   /** The member had allocations in the pool before it learned of any migration. */
   readonly isInUse: boolean;
@@ -39,19 +42,25 @@ export interface Statement {
   readonly recipients: readonly string[];
   /** How often this node has returned to its old allocator. */
   readonly returns: number;
-  /** Of an operator: the `returns` of others that it knows of. It cannot end the migration unaware of these. */
+  /**
+   * Set by operators: the `returns` of other members that they have seen. This shows that an operator knows of an undo,
+   * and will not end the migration unaware of it.
+   */
   readonly returnsSeen: Marks;
-  /** Of an operator that ended it: the sequences of the statements with held addresses. A node lifts the range once it has them. */
+  /**
+   * Set by an operator at the end of a migration: the sequence of each statement with `held` addresses. A node lifts
+   * the fence on the range only once it has those statements.
+   */
   readonly holders: Marks;
-  /** Of an operator: departed members whose held addresses are fenced no longer. */
+  /** Set by operators: the tags of departed members whose `held` addresses are no longer fenced. */
   readonly dropped: readonly string[];
 }
 
-/** Most held addresses of one node in one pool. */
+/** Maximum number of addresses in a statement's `held`. */
 export const maxHeld = 800;
 /** Most prefixes in a range. */
 export const maxRangePrefixes = 256;
-/** Operators answer every return with a statement, so a member may cause only this many. */
+/** Maximum undos per member and pool. Each makes every operator publish a statement. */
 const maxReturns = 1000;
 
 const carrier = 'migration-fence';
@@ -155,7 +164,7 @@ export function signStatement(
   return signEnvelope(signer, { network, owner: carrier }, [body], signingBytes(network, body));
 }
 
-/** Each trial of a checkpoint reads the same entries again. */
+/** Cache of parsed statements. Evaluating a proposed checkpoint reads the same entries again. */
 const parsed = new WeakMap<Uint8Array, Statement>();
 
 /** The statement in an entry and the member that signed it. Undefined for anything malformed or forged. */

@@ -1,4 +1,7 @@
-/** The next statement of a node: its confirmation of what others stated, and the steps of a migration that it takes itself. */
+/**
+ * The next statement of a node: its confirmation of what others stated, and the steps of a migration that it takes
+ * itself.
+ */
 import { mergePrefixes, type Prefix, prefixOf } from '../address/index.ts';
 import type { MemberId, Signer } from '../crypto/types.ts';
 import type { SignedRegister } from '../entries/types.ts';
@@ -25,7 +28,7 @@ import {
   tagOf,
 } from './statement.ts';
 
-/** What a node can be told to do. */
+/** A migration step that a node can be told to take. */
 export type FenceStep =
   | {
       readonly step: 'begin';
@@ -39,9 +42,9 @@ export type FenceStep =
   | { readonly step: 'undo'; readonly range: readonly Prefix[] }
   | {
       readonly step: 'end';
-      /** Pass over members that have not begun to import. */
+      /** End the migration even if some members have not begun to import. */
       readonly force?: boolean;
-      /** Pass over all members. */
+      /** End the migration regardless of any member's progress. */
       readonly abandon?: boolean;
     };
 
@@ -69,15 +72,19 @@ export type StepRefusal = Refusal<'not-operator' | 'not-migrating' | 'not-import
 type Known = Position & { readonly fence: Fence };
 type Outcome = Result<Statement, StepRefusal>;
 
-/** A member that widens the range again and again makes all others confirm each time. Past this sequence they fence the whole pool. */
+/**
+ * Past this sequence, a node confirms a wider range by fencing the whole pool. Otherwise a member that keeps widening
+ * the range could make all others publish confirmations forever.
+ */
 const maxPatientSequence = 1000;
 
-/** So many recipients leave room in a statement for everything else. */
+/** Maximum recipients that a statement lists, so that its other fields still fit into one entry. */
 const maxRecipients = 400;
 
 /**
- * The members that a step which fences a range still waits for: those that have not confirmed, the recipients that others name, and
- * for an undo the operators that do not know of it yet. A recipient that this node has not heard of appears as the end of its id.
+ * The members that a step which fences a range still waits for: those that have not confirmed, the recipients that
+ * others name, and for an undo the operators that do not know of it yet. A recipient that this node has not heard of
+ * appears as the end of its id.
  */
 export function awaited(position: Position, isUndo: boolean): readonly MemberId[] {
   const { fence, self, members, everyMember, isOperator, hasDeparted } = withFence(position);
@@ -99,7 +106,7 @@ export function confirmation(position: Position): Statement | undefined {
   const { fence, self, hasAllocations } = known;
   const isInUse = !fence.statements.has(self) && hasAllocations;
   const next = { ...restated(known), isInUse };
-  // In use, this node rejects what no operator ordered.
+  // A node that already has allocations in the pool confirms only the range that an operator ordered.
   const statement = isInUse ? { ...next, range: next.ordered } : next;
   return fitsInEntry(statement) ? statement : undefined;
 }
@@ -114,7 +121,7 @@ export function fencesAtBirth(signer: Signer, genesis: Genesis): readonly Signed
 }
 
 function isConfirmationDue({ fence, self, prefix, isOperator }: Known): boolean {
-  // Any member can make up names of pools.
+  // Ignore an unknown pool unless an operator fenced it, because any member can invent pool names.
   if (prefix === undefined && fence.ordered.length === 0) return false;
   const last = fence.statements.get(self);
   if (fence.state === 'none') return last !== undefined && !last.isEnded && last.range.length > 0;
@@ -301,7 +308,10 @@ function rangeOf({ fence, prefix }: Known, { sequence, range }: Statement): read
   return isWhole && prefix !== undefined ? [prefix] : fence.range;
 }
 
-/** `ordered` stays: a node that sees the end before the held addresses that it names fences the range until they arrive. */
+/**
+ * The statement that ends a migration, or confirms its end. The range stays in `ordered`, so that a node keeps it
+ * fenced until it has the statements listed in `holders`.
+ */
 function ended({ fence, self, isOperator }: Known, base: Statement): Statement {
   const holders: Marks = [...fence.held.keys()]
     .filter((member) => member !== self && isOperator(self))
@@ -322,7 +332,7 @@ function returned(fence: Fence): readonly MemberId[] {
   return members.filter((member) => stageOf(fence, member) === 'returned');
 }
 
-/** Marks only rise, so a member that changes its stage back and forth causes no further statements. */
+/** Updates `returnsSeen`. The counts only rise, so a member that merely toggles its stage causes no new statements. */
 function returnsOf(fence: Fence, before: Marks): Marks {
   const seen = new Map(before);
   for (const member of returned(fence)) {
@@ -332,7 +342,7 @@ function returnsOf(fence: Fence, before: Marks): Marks {
   return [...seen];
 }
 
-/** Held addresses and counters outlast a migration; the rest does not. */
+/** Starts the statement for another migration. Only the counters, `held` and `dropped` carry over. */
 function inGeneration(last: Statement, generation: number): Statement {
   const { pool, sequence, held, returns, dropped } = last;
   return { ...firstStatement(pool), sequence, generation, held, returns, dropped };

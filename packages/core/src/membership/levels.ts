@@ -1,11 +1,12 @@
 /**
  * Feature levels: which signed entries each member's agent understands, and which level the cluster needs.
  *
- * An agent rejects every update with a field that it does not know, and so stops following the set. Agents therefore publish such a
- * field only once all members have announced a level that includes it, and sponsors then admit no agent below that level.
+ * An agent rejects every update with a field that it does not know, and so stops following the set. Agents therefore
+ * publish such a field only once all members have announced a level that includes it, and sponsors then admit no agent
+ * below that level.
  *
- * An announcement of a level travels in an envelope (`entries/envelope.ts`), which agents of level 0 relay unread. It never goes
- * stale, because the state database of an upgraded agent does not open in an earlier release.
+ * An announcement of a level travels in an envelope (`entries/envelope.ts`), which agents of level 0 relay unread. It
+ * never goes stale, because the state database of an upgraded agent does not open in an earlier release.
  */
 import { encode } from 'cborg';
 import * as z from 'zod';
@@ -15,7 +16,10 @@ import type { SignedEntry, SignedRegister } from '../entries/types.ts';
 import { poolProperties } from '../pool/table.ts';
 import type { Pool, Properties, PropertyName } from '../pool/types.ts';
 
-/** The level of this build. 0 is the release 45f18412. 1 adds migration fences, further pool properties and growing pools; 2 adds checkpoints; 3 adds handovers and the zones of pools. */
+/**
+ * The level of this build. 0 is the release 45f18412. 1 adds migration fences, further pool properties and growing
+ * pools; 2 adds checkpoints; 3 adds handovers and the zones of pools.
+ */
 export const featureLevel = 3;
 
 /** The level that can read a register with a promised address. */
@@ -51,7 +55,10 @@ const fieldLevels: ReadonlyMap<string, number> = new Map([
   ...poolProperties.map(({ field, level }) => [field, level] as const),
 ]);
 
-/** The lowest level that can read a pool, or a change of its properties. An unknown field needs a level above this build's. */
+/**
+ * The lowest level that can read a pool, or a change of its properties. An unknown field needs a level above this
+ * build's.
+ */
 export function levelOfPool(pool: Pool | Properties): number {
   const levels = Object.keys(pool).map((field) => fieldLevels.get(field) ?? featureLevel + 1);
   return Math.max(0, ...levels);

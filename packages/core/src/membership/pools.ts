@@ -85,7 +85,10 @@ export class Pools {
     return this.#wanted;
   }
 
-  /** What a current pool would be with these properties. Static, because the type of an instance is released and must not grow. */
+  /**
+   * What a current pool would be with these properties. Static, because the type of an instance is released and must
+   * not grow.
+   */
   static preview(pools: Pools, pool: Pool, properties: Properties): Pool {
     pools.#look();
     const declared = pools.#changed(pools.#born.get(pool.name) ?? pool);
@@ -226,10 +229,14 @@ function textOf(pools: PoolsByName): string {
 
 // What an addition does to the list of pools, and what a pool keeps when it grows.
 //
-// Guarantee: containers that started before a pool grew keep a working subnet. The default gateway stays where it was, and no
-// address that an earlier subnet reserved is ever allocated: those containers would take it for their network or broadcast address.
+// Guarantee: containers that started before a pool grew keep a working subnet. The default gateway stays where it was,
+// and no address that an earlier subnet reserved is ever allocated: those containers would take it for their network or
+// broadcast address.
 
-/** The pools after this addition: with one more, or with one that is wider. Refuses what would overlap, or does not fit the pool as it is. */
+/**
+ * The pools after this addition: with one more, or with one that is wider. Refuses what would overlap, or does not fit
+ * the pool as it is.
+ */
 export function afterAddition(
   pools: readonly Pool[],
   { pool, grows }: Pick<AdditionBody, 'pool' | 'grows'>,

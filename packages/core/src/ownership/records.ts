@@ -129,7 +129,10 @@ export class Records {
     }
   }
 
-  /** Checks again the certificates that proved nothing so far: those about the register of `owner`, or all. `activate` as in `add`. */
+  /**
+   * Checks again the certificates that proved nothing so far: those about the register of `owner`, or all. `activate`
+   * as in `add`.
+   */
   recheck(activate: (state: RecordState) => void, owner?: MemberId): void {
     const taken =
       owner === undefined || this.registerOf === undefined

@@ -144,8 +144,8 @@ export interface OwnershipView {
   /** True if it starts from a checkpoint. Not stable. */
   readonly hasBase?: boolean;
   /**
-   * True if the last checkpoint has this version, or a higher one, at any of these addresses. Such a record is part of the checkpoint's
-   * history or contradicts it; either way it changes nothing. Not stable.
+   * True if the last checkpoint has this version, or a higher one, at any of these addresses. Such a record is part of
+   * the checkpoint's history or contradicts it; either way it changes nothing. Not stable.
    */
   isOld?(record: Pick<RecordBody, 'pool' | 'prefix' | 'version'>): boolean;
   /** The owner that `lookup` names, for a prefix that has been validated. Not stable. */

@@ -56,7 +56,10 @@ export interface ViewOptions {
    * loading a long history checks every waiting record after every proof.
    */
   readonly registerOf?: (record: SignedRecord) => MemberId | undefined;
-  /** Keys that ever were authorities: a pool grows only at the request of one. Call `recheck` when there are more. Default: none. */
+  /**
+   * Keys that ever were authorities: a pool grows only at the request of one. Call `recheck` when there are more.
+   * Default: none.
+   */
   readonly authorities?: ReadonlySet<MemberId>;
   /** A checkpoint's ownership, to start from instead of the root records. Not stable. */
   readonly base?: ViewBase | undefined;
@@ -322,8 +325,8 @@ class View implements OwnershipView {
 }
 
 /**
- * One owner's pieces, ordered by pool and address. The search starts from its records, so it visits the pieces of others only where
- * the owner granted part of a record.
+ * One owner's pieces, ordered by pool and address. The search starts from its records, so it visits the pieces of
+ * others only where the owner granted part of a record.
  */
 function* piecesOf(owner: Owner): Generator<Ownership, void> {
   const records = [...owner.live].sort(

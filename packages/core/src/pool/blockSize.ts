@@ -10,7 +10,10 @@ const largeBlockBits = 6;
 const wantedBlocks = 64;
 /** Up to this many usable addresses, a block is one address, so that no free address is stranded on another node. */
 const mostInSingles = 256;
-/** The same for a pool with a static area, whose addresses are independent of each other only in single-address blocks. */
+/**
+ * Replaces `mostInSingles` for a pool with a static area. Static addresses can move between nodes independently only in
+ * single-address blocks.
+ */
 const mostInSinglesWithStatic = 1024;
 
 /** /26 or /122, or the whole pool if that is smaller. Earlier releases gave it to every pool. */
@@ -19,7 +22,10 @@ export function largeBlockLength(pool: Pick<Pool, 'prefix'>): number {
   return Math.max(bitsOf(family) - largeBlockBits, length);
 }
 
-/** The block length that fits the usable addresses of a checked pool. With `subnet=block`, a block is a network and is never cut. */
+/**
+ * The block length that fits the usable addresses of a checked pool. With `subnet=block`, a block is a network and is
+ * never cut.
+ */
 export function fittedBlockLength(pool: Pool): number {
   const large = largeBlockLength(pool);
   if (pool.subnet === 'block') return large;

@@ -1,4 +1,7 @@
-/** Bounds that the plugin checks too. They are apart from the property table so that the plugin does not bundle the table. */
+/**
+ * Bounds that the plugin checks too. They are apart from the property table so that the plugin does not bundle the
+ * table.
+ */
 
 /** Longest cooldown of a released address. */
 export const maxRestMs: number = 24 * 3_600_000;

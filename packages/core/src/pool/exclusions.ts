@@ -13,7 +13,7 @@ import type { Cidr } from '../address/types.ts';
 import { wrongKind } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
 
-/** The plugin reads them all at every ADD. */
+/** Maximum excluded prefixes per pool. The plugin reads them all at every ADD. */
 export const maxExcluded = 64;
 
 /** Prefixes, addresses and ranges (`FIRST-LAST`), separated by spaces or commas, as merged prefixes in order. */

@@ -1,6 +1,6 @@
 /**
- * What makes a pool sound. A pool that passed here has a canonical prefix of ordinary unicast addresses,
- * blocks of at most 256 addresses inside it, and shares no address with the others.
+ * Validates pools. A valid pool has a canonical prefix of ordinary unicast addresses, has blocks of at most 256
+ * addresses, and shares no address with another pool.
  */
 
 import {
@@ -25,7 +25,7 @@ export type PoolRefusal = Refusal<'bad-pool' | 'pools-overlap'>;
 /** A block has at most 2^8 addresses: one directory holds them all. */
 const maxBlockBits = 8;
 
-/** Checks pools that go together: each alone, names that differ, no address in two. Returns them. */
+/** Validates each pool, and that no two share a name or an address. Returns the pools. */
 export function checkPools(pools: readonly Pool[]): Result<readonly Pool[], PoolRefusal> {
   if (pools.length === 0) {
     return refuse(
@@ -53,7 +53,7 @@ function clashOf(a: Pool, b: Pool): Result<never, PoolRefusal> | undefined {
   return refuse('pools-overlap', `${both}: ${meaning}`);
 }
 
-/** Checks one pool alone, wherever it came from. */
+/** Validates one pool, which may be untrusted input. Does not compare it with other pools. */
 export function checkPool(pool: Pool): Result<Pool, PoolRefusal> {
   if (typeof pool?.name !== 'string')
     return refuse('bad-pool', wrongKind('pool.name', 'a text', pool?.name));
@@ -89,12 +89,12 @@ function blockProblem(prefix: Prefix, blockLength: number): string | undefined {
   return `${meaning}; choose a block length from ${shortest} to ${bits}`;
 }
 
-/** What is wrong with a pool of this name. */
+/** A `bad-pool` refusal whose message names the pool. */
 export function badPool(name: string, problem: string): Result<never, PoolRefusal> {
   return refuse('bad-pool', `pool ${quote(name)}: ${problem}`);
 }
 
-/** What an operator should know about pools that are sound but may not do what was meant. */
+/** Warnings about pools that are valid, but may not behave as the operator intends. */
 export function poolWarnings(pools: readonly Pool[]): readonly string[] {
   return pools.flatMap((pool) =>
     warningsOf(pool).map((warning) => `pool ${pool.name}: ${warning}`),

@@ -20,10 +20,11 @@ import type { Pool, Properties } from './types.ts';
 import { watermarksProblem } from './watermarks.ts';
 
 /**
- * Parses `NAME=CIDR`, followed by comma-separated settings, as in `lan=192.0.2.0/24,gateway=192.0.2.254`. The settings are
- * `block=LEN`, `subnet=pool|block` and the keys of `propertyKeys`; `hedgerow init --help` describes them.
- * `lan=192.0.2.200-192.0.2.250/24` is short for the /24 with that `range`. `subnet` defaults to `pool`. `block` defaults to a size
- * that fits the usable addresses: from single addresses for up to 256 of them, to /26 or /122 for a large pool.
+ * Parses `NAME=CIDR`, followed by comma-separated settings, as in `lan=192.0.2.0/24,gateway=192.0.2.254`. The settings
+ * are `block=LEN`, `subnet=pool|block` and the keys of `propertyKeys`; `hedgerow init --help` describes them.
+ * `lan=192.0.2.200-192.0.2.250/24` is short for the /24 with that `range`. `subnet` defaults to `pool`. `block`
+ * defaults to a size that fits the usable addresses: from single addresses for up to 256 of them, to /26 or /122 for a
+ * large pool.
  */
 export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
   const written = readSpec(text);
@@ -47,8 +48,9 @@ export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
 }
 
 /**
- * Parses pools that are created together, or beside `existing` ones. A sticky IPv6 pool without `block=` gets single-address blocks if a
- * sticky IPv4 pool has them, so that both addresses of a dual-stack name follow it from node to node. A `Pool` is taken as it is.
+ * Parses pools that are created together, or beside `existing` ones. A sticky IPv6 pool without `block=` gets
+ * single-address blocks if a sticky IPv4 pool has them, so that both addresses of a dual-stack name follow it from node
+ * to node. A `Pool` is taken as it is.
  */
 export function parseNewPools(
   specs: readonly (string | Pool)[],
@@ -120,7 +122,7 @@ function networkOf(text: string): Result<Prefix> {
 /** Keys of the properties that can change. `cooldown` is accepted as another name of `rest`. */
 export const propertyKeys: readonly string[] = poolProperties.map(({ key }) => key);
 
-/** Blocks that nodes own, and networks that containers see, follow from these. */
+/** Settings that cannot be changed, because the nodes' blocks and the containers' subnets depend on them. */
 export const fixedKeys: readonly string[] = ['name', 'prefix', 'block', 'subnet'];
 
 /**

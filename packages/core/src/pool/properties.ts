@@ -4,7 +4,7 @@ import { fittedBlockLength, largeBlockLength } from './blockSize.ts';
 import { poolProperties } from './table.ts';
 import type { Pool, Properties } from './types.ts';
 
-/** Each is a piece of a register. */
+/** Maximum prefixes into which exclusions may split a new pool. Each becomes a holding in a register. */
 const maxPieces = 256;
 
 /** The pool with these properties instead of its own. */
@@ -23,7 +23,7 @@ export function propertyProblem(pool: Pool, prefix: Prefix): string | undefined 
   return undefined;
 }
 
-/** What is wrong with the exclusions of a pool that is about to be made. Of a later one nothing is cut out. */
+/** Reports exclusions that split a new pool into too many prefixes. Exclusions added later do not split ownership. */
 export function piecesProblem(pool: Pool): string | undefined {
   const pieces = ownable(pool).length;
   if (pieces <= maxPieces) return undefined;
@@ -31,8 +31,9 @@ export function piecesProblem(pool: Pool): string | undefined {
 }
 
 /**
- * The pool as it is made, without the blocks that are excluded whole: no node could use them, so no node owns them. A pool with ranges
- * or `ownsExcluded` omits only exclusions as large as the default block of a large pool. Addresses outside the ranges are owned.
+ * The prefixes of a new pool that get an owner. Wholly excluded blocks get none, because no node could use them. With
+ * ranges or `ownsExcluded`, only exclusions of at least a large pool's default block are omitted. Addresses outside the
+ * ranges do get an owner.
  */
 export function ownable(pool: Pool): readonly Prefix[] {
   const { prefix, blockLength, exclude = [] } = pool;

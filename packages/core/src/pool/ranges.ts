@@ -1,6 +1,6 @@
 /**
- * The ranges and the static area of a pool: how they are typed, edited and checked. Each is a list of disjoint items that keep
- * the form and the order in which they were written: `FIRST-LAST`, a prefix or one address.
+ * The ranges and the static area of a pool: how they are typed, edited and checked. Each is a list of disjoint items
+ * that keep the form and the order in which they were written: `FIRST-LAST`, a prefix or one address.
  */
 import { formatPrefix, type Prefix, parsePrefix } from '../address/index.ts';
 import {
@@ -35,7 +35,7 @@ function canonical(text: string): Result<string> {
   return ok(text.includes('/') ? formatPrefix(must(parsePrefix(text))) : formatSpan(span.value));
 }
 
-/** True for the one string that stands for an item. */
+/** True for a range, prefix or address in canonical form. */
 export function isCanonicalRange(text: unknown): boolean {
   const item = typeof text === 'string' && text.length <= 79 ? canonical(text) : undefined;
   return item?.ok === true && item.value === text;

@@ -61,7 +61,10 @@ export function splitSettings(texts: readonly string[]): readonly Typed[] {
   return all;
 }
 
-/** The setting with this key or alias. `low-free`, `low_free` and `lowFree` are the same key, and a list may be named in the plural. */
+/**
+ * The setting with this key or alias. `low-free`, `low_free` and `lowFree` are the same key, and a list may be named in
+ * the plural.
+ */
 export function findSetting(typed: string): Setting | undefined {
   const plain = (key: string): string => key.toLowerCase().replace(/[-_]/g, '');
   return poolSettings.find(({ key, alias = key, edit }) =>

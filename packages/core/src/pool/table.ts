@@ -3,8 +3,8 @@
  * help texts, `pool ls` and the event log all derive from it.
  *
  * To add a property, add its field to `Pool` and its row here. A pool that does not set a property has no such field,
- * so its signed bytes do not change. Agents of an earlier release reject a genesis or an entry that has the new field, so its row
- * needs a feature level that no release has.
+ * so its signed bytes do not change. Agents of an earlier release reject a genesis or an entry that has the new field,
+ * so its row needs a feature level that no release has.
  */
 import * as z from 'zod';
 import {
@@ -56,7 +56,10 @@ interface Property<Value> extends Syntax<Value> {
   format(value: Value): readonly string[];
   /** True if a signed entry may carry the value, whatever its pool. Nodes of all releases must agree on this. */
   isInBounds(value: unknown): boolean;
-  /** Why this pool cannot have the value, or undefined. It must not depend on other properties, which change independently. */
+  /**
+   * Why this pool cannot have the value, or undefined. It must not depend on other properties, which change
+   * independently.
+   */
   problem(value: Value, prefix: Prefix, pool: Pool): string | undefined;
 }
 
@@ -231,12 +234,12 @@ export function invalid(text: string, example: string): Result<never> {
   return refuse('bad-pool', `${quote(text)} is not valid; write it as in ${example}`);
 }
 
-/** True for the one string that stands for a prefix. */
+/** True for a prefix in canonical form. */
 export function isCanonicalPrefix(text: unknown): boolean {
   return typeof text === 'string' && text.length <= 49 && parseCidr(text).ok;
 }
 
-/** True for the one string that stands for an address. */
+/** True for an address in canonical form. */
 export function isCanonicalAddress(text: unknown): boolean {
   if (typeof text !== 'string' || text.length > 45) return false;
   const address = parseAddress(text);

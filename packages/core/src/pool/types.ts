@@ -1,26 +1,29 @@
 /** What a pool is, as plain data. */
 import type { AddressText, Cidr } from '../address/types.ts';
 
-/** A named prefix that the cluster hands out. */
+/** A named prefix from which the cluster allocates addresses. */
 export interface Pool {
   readonly name: string;
   readonly prefix: Cidr;
   /** Length of one block's prefix: 26 means /26. A block has at most 256 addresses. */
   readonly blockLength: number;
-  /** How addresses look to pods: the pool's prefix length and gateway, or those of each block. */
+  /** Whether containers get the prefix length and gateway of the pool, or those of their block. */
   readonly subnet: 'pool' | 'block';
   /**
-   * Nodes also own the small blocks that `exclude` covers, so those exclusions can be lifted. `pool add` sets it where it fits the
-   * block size. It never changes.
+   * Nodes also own the small blocks that `exclude` covers, so those exclusions can be lifted. `pool add` sets it if the
+   * automatic block size would otherwise make an exclusion permanent. It never changes.
    */
   readonly ownsExcluded?: true;
   /** The prefixes that the pool had before it grew, the earliest first. Nodes derive this; it is never signed. */
   readonly grownFrom?: readonly Cidr[];
-  /** The router that pods get instead of the pool's first usable address, or `none`: answers name no gateway. */
+  /** The containers' gateway, or `none` to omit it from results. Default: the pool's first usable address. */
   readonly gateway?: AddressText | 'none';
-  /** Addresses of others, which no pod may have on any network: disjoint, joined, in order. */
+  /** Prefixes that are never allocated, on any network. They are disjoint, merged and sorted. */
   readonly exclude?: readonly Cidr[];
-  /** Only these addresses are allocated automatically. Each item is `FIRST-LAST`, a prefix or an address. Default: the whole pool. */
+  /**
+   * Only these addresses are allocated automatically. Each item is `FIRST-LAST`, a prefix or an address. Default: the
+   * whole pool.
+   */
   readonly range?: readonly string[];
   /** Addresses that are allocated only on request, inside or outside the ranges. Items as in `range`. */
   readonly static?: readonly string[];
@@ -28,29 +31,32 @@ export interface Pool {
   readonly disabled?: true;
   /** Only nodes of these zones allocate from the pool and keep its space. Default: all nodes. */
   readonly zone?: readonly string[];
-  /** `none`: agents write no routes into this pool. */
+  /** With `none`, agents install no routes for this pool. */
   readonly routes?: 'none';
-  /** How long a freed address is not given again. Milliseconds; default: what the agent has. */
+  /** The cooldown of a released address, in milliseconds. Default: the agent's setting. */
   readonly restMs?: number;
-  /** How long a freed address is kept for the name that had it: others take it last. Milliseconds; default: not at all. */
+  /**
+   * How long a released address is kept for its container's name, in milliseconds. Other containers get it only as a
+   * last resort. Default: it is not kept.
+   */
   readonly stickyMs?: number;
-  /** So many percent of the pool one member may come to own, 1 to 100; default: what the agent has. */
+  /** The largest share of the pool that one member may acquire, from 1 to 100 percent. Default: the agent's setting. */
   readonly quota?: number;
-  /** Nodes get a block when fewer of its addresses than this are free there. Default of this and the next two: what the agent has. */
+  /** A node opens another block when it has fewer free addresses than this. Default: the agent's setting. */
   readonly lowFree?: number;
-  /** Nodes give empty blocks back while more than this remain free without them. */
+  /** A node closes an empty block if more than this many addresses stay free without it. Default: the agent's setting. */
   readonly highFree?: number;
-  /** So many blocks each node keeps at hand in reserve. */
+  /** The number of spare blocks that each node keeps in reserve. Default: the agent's setting. */
   readonly reserveBlocks?: number;
 }
 
-/** What of a pool may change while a cluster lives. */
+/** The fields of a pool that can be changed while it is in use. */
 export type PropertyName = Exclude<
   keyof Pool,
   'name' | 'prefix' | 'blockLength' | 'subnet' | 'ownsExcluded' | 'grownFrom'
 >;
 
-/** Some properties of a pool as they are from now on, each whole. `null`: the pool says nothing of it any more. */
+/** New values for some properties of a pool. Each replaces the old value entirely, and `null` unsets it. */
 export type Properties = {
   readonly [Name in PropertyName]?: Exclude<Pool[Name], undefined> | null;
 };

@@ -1,18 +1,17 @@
-/** How much nodes keep at hand of a pool: what it may say, and what counts where it says nothing. */
+/** Defaults and limits for how many free addresses and spare blocks of a pool each node keeps. */
 import type { Prefix } from '../address/types.ts';
 import type { Pool } from './types.ts';
 
-/** What a pool may say of it. */
 type Watermarks = Pick<Pool, 'lowFree' | 'highFree' | 'reserveBlocks'>;
 
-/** Where neither the pool nor the node says anything. */
+/** The values that apply if neither the pool nor the agent sets them. */
 export const defaultWatermarks: Required<Watermarks> = {
   lowFree: 16,
   highFree: 160,
   reserveBlocks: 1,
 };
 
-/** The highest marks: a thousand containers are a very large node, and what a node keeps for itself others cannot have. */
+/** Upper limits. A thousand containers make a very large node, and space that one node keeps is unavailable to others. */
 export const highestWatermarks: Required<Watermarks> = {
   lowFree: 65_536,
   highFree: 65_536,
@@ -26,7 +25,7 @@ export function reserveProblem(spare: number, prefix: Prefix, pool: Pool): strin
   return `reserve-blocks=${spare} is more than one node can have: the pool has ${blocks} blocks; choose fewer`;
 }
 
-/** What is wrong between them, or undefined. */
+/** An error message if `lowFree` exceeds `highFree` after defaults are applied, otherwise undefined. */
 export function watermarksProblem({ lowFree, highFree }: Watermarks): string | undefined {
   const low = lowFree ?? defaultWatermarks.lowFree;
   const high = highFree ?? defaultWatermarks.highFree;

@@ -51,8 +51,8 @@ const keptStops = 2;
 const markLength = 12;
 
 /**
- * The Stops of each owner's last epochs. They prove to a guardian that missed a reconfiguration what it starts with; no guardian asks
- * about older epochs. `latest` is the owner's latest known epoch.
+ * The Stops of each owner's last epochs. They prove to a guardian that missed a reconfiguration what it starts with; no
+ * guardian asks about older epochs. `latest` is the owner's latest known epoch.
  */
 class KnownStops {
   private readonly network: NetworkId;

@@ -19,7 +19,10 @@ export interface Candidate extends Guardian {
 /** The number of zones needed for a set with two guardians in each zone. */
 export const manyZones = 3;
 
-/** The smallest set that survives a rolled-back disk or a Byzantine guardian: any two of its quorums share two guardians. */
+/**
+ * The smallest set that survives a rolled-back disk or a Byzantine guardian: any two of its quorums share two
+ * guardians.
+ */
 export const smallSet = 4;
 
 /** The size of a set that also survives two deaths at once. */
@@ -61,7 +64,10 @@ export function chooseGuardians(
   return named(spreadOver(zoned) ?? fill([], others, size));
 }
 
-/** `staying` and enough of `others` for a set of `size`, if there are enough. Zones with the fewest guardians come first, then the given order. */
+/**
+ * `staying` and enough of `others` for a set of `size`, if there are enough. Zones with the fewest guardians come
+ * first, then the given order.
+ */
 export function fillGuardians(
   staying: readonly Candidate[],
   others: readonly Candidate[],

@@ -79,8 +79,8 @@ export function refused<V, C>(
 }
 
 /**
- * Do the two signatures prove that the owner proposed two cells under one ballot? That freezes its register. A guardian that
- * contradicts itself is ignored instead (see choice.ts).
+ * Do the two signatures prove that the owner proposed two cells under one ballot? That freezes its register. A guardian
+ * that contradicts itself is ignored instead (see choice.ts).
  */
 export function isEquivocation<V, C>(
   rules: Rules<V, C>,

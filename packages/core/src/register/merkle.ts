@@ -37,7 +37,10 @@ interface Tree {
   readonly halves?: readonly [Tree, Tree];
 }
 
-/** Trees by list. An heir asks for the path of every id in a list, and hashing the list for each would take quadratic time. */
+/**
+ * Trees by list. An heir asks for the path of every id in a list, and hashing the list for each would take quadratic
+ * time.
+ */
 const trees = new WeakMap<readonly string[], Tree>();
 
 function treeOf(ids: readonly string[]): Tree {

@@ -65,7 +65,10 @@ export function strandedBy(replica: Replica, checkpoint: Checkpoint): readonly R
   return lost.map((entry) => entryId(entry)).filter((id) => late.has(id));
 }
 
-/** True if a base cuts every log at or after the replica's own checkpoint and keeps its tombstones, as each of its successors does. */
+/**
+ * True if a base cuts every log at or after the replica's own checkpoint and keeps its tombstones, as each of its
+ * successors does.
+ */
 export function continues(
   { checkpoint }: Replica,
   { logs, tombstones, generation }: Base,
@@ -78,7 +81,10 @@ export function continues(
   return checkpoint.base.logs.every(isPassed) && tombstones.includes(checkpoint.base.tombstones);
 }
 
-/** Counts current members. A sponsor can admit keys of its own, so it and the members that it admitted count once. Founders are trusted to admit. */
+/**
+ * Counts current members. A sponsor can admit keys of its own, so it and the members that it admitted count once.
+ * Founders are trusted to admit.
+ */
 export function countIndependent(admissions: Admissions, members: Iterable<MemberId>): number {
   const { authorities, roots } = admissions;
   const trusted = new Set([...authorities.current, ...roots.founders.map(({ member }) => member)]);
@@ -92,8 +98,9 @@ export function countIndependent(admissions: Admissions, members: Iterable<Membe
 }
 
 /**
- * Verifies what can be verified of a downloaded checkpoint without its history: the signatures of its entries, that a view can start
- * from it, and the votes of a quorum of admitted members. Returns those members, and how many of them are independent.
+ * Verifies what can be verified of a downloaded checkpoint without its history: the signatures of its entries, that a
+ * view can start from it, and the votes of a quorum of admitted members. Returns those members, and how many of them
+ * are independent.
  */
 export function verifiedVoters(
   replica: Replica,
@@ -116,8 +123,9 @@ export function verifiedVoters(
 }
 
 /**
- * Makes a replica continue from a checkpoint, which must be on disk. No update may be prepared and not yet received. Returns entries that
- * the replica had and the checkpoint lacks: publish them again. At a start, call it on the empty replica before loading updates.
+ * Makes a replica continue from a checkpoint, which must be on disk. No update may be prepared and not yet received.
+ * Returns entries that the replica had and the checkpoint lacks: publish them again. At a start, call it on the empty
+ * replica before loading updates.
  */
 export function adoptCheckpoint(replica: Replica, checkpoint: Checkpoint): readonly SignedEntry[] {
   return CoreReplica.adopt(replica, checkpoint);

@@ -1,6 +1,6 @@
 /**
- * Computes the base of a checkpoint from the previous base and the entries before a cut. Every node that has those entries computes the
- * same base, so a node checks a proposal by computing it.
+ * Computes the base of a checkpoint from the previous base and the entries before a cut. Every node that has those
+ * entries computes the same base, so a node checks a proposal by computing it.
  */
 
 import { type Base, type LogCut, Tombstones, voteCarrier } from '../checkpoint/index.ts';
@@ -22,7 +22,10 @@ import { isRetiredIn, type Ledger } from './ledger.ts';
 import { Log } from './log.ts';
 import { EntrySet } from './set.ts';
 
-/** A member that has ended stays listed for this many generations, so that grants to it can still be settled against its register. */
+/**
+ * A member that has ended stays listed for this many generations, so that grants to it can still be settled against its
+ * register.
+ */
 export const retentionGenerations = 4;
 
 /** Guardian sets kept per register. A record that is published late needs the set that voted for it. */
@@ -105,7 +108,10 @@ function endedIn(
   return new Map(gone.map((owner) => [owner, checkpoint?.base.ended.get(owner) ?? generation]));
 }
 
-/** Members that ended long enough ago, and on which nothing depends: no address, no register, no other member's admission and no migration fence. */
+/**
+ * Members that ended long enough ago, and on which nothing depends: no address, no register, no other member's
+ * admission and no migration fence.
+ */
 function toRetire(
   { view, admissions, fences, registers }: Ledger,
   owners: readonly MemberId[],

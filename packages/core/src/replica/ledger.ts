@@ -33,7 +33,10 @@ export interface Ledger {
   readonly network?: NetworkId | undefined;
   readonly checkpoint?: Checkpoint | undefined;
   readonly proposals?: Proposals | undefined;
-  /** A new ledger of the same cluster, which starts from a checkpoint or from the roots. The base's entries are not entered yet. */
+  /**
+   * A new ledger of the same cluster, which starts from a checkpoint or from the roots. The base's entries are not
+   * entered yet.
+   */
   readonly restart?: ((checkpoint: Checkpoint | undefined) => Ledger) | undefined;
 }
 

@@ -55,7 +55,10 @@ export class Log {
     return log;
   }
 
-  /** How many positions it holds. Static like the next two, because the type of an instance is released and must not grow. */
+  /**
+   * How many positions it holds. Static like the next two, because the type of an instance is released and must not
+   * grow.
+   */
   static sizeOf(log: Log): number {
     return log.#size;
   }

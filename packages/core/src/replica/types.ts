@@ -190,7 +190,10 @@ export interface Replica {
    */
   mark(): string;
   vector(): Vector;
-  /** What a peer with this vector lacks, at most `maxBytes` at once; undefined when nothing or when the vector is malformed. */
+  /**
+   * What a peer with this vector lacks, at most `maxBytes` at once; undefined when nothing or when the vector is
+   * malformed.
+   */
   diff(vector: Vector, maxBytes?: number): Update | undefined;
   /** As `diff`, with whether that peer will lack more once it has the update. */
   portion(vector: Vector, maxBytes?: number): Portion | undefined;
