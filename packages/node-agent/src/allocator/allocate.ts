@@ -191,7 +191,7 @@ function attempt(
       attachment: asked.attachment,
       ...asked.named,
       netns: asked.netns,
-      // A program calls the allocator directly, so no main plugin in between can undo a repeated ADD.
+      // A repeated call may get the same answer, because no runtime in between undoes an ADD with a DEL.
       repeat: 'answer',
       newAdd: () => randomBytes(16).toString('hex'),
       wallMs: host.wallMs,

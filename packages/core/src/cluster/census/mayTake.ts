@@ -21,7 +21,7 @@ import { longestPauseMs } from '../recovery/index.ts';
 import { isStuck } from '../register/index.ts';
 import { estateOf, mayBeOutdated, type NodeState, type Turn } from '../state/index.ts';
 
-/** Why these members cannot be given up now, in words. */
+/** Why these members cannot be force-forgotten now, as a message; undefined if they can. */
 export function unsafeProblem(
   turn: Turn,
   owners: readonly MemberId[],
@@ -34,7 +34,8 @@ export function unsafeProblem(
   if (owners.includes(state.member)) return notForgotten('self', {});
   if (state.quarantined) return notForgotten('quarantined', {});
   if (isOwnSealed(turn)) return notForgotten('ended', {});
-  // It would poll only the members that it knows, and inherit space that others own by now.
+  // A node with an outdated checkpoint would poll only the members that it knows, and inherit space that others own by
+  // now.
   if (mayBeOutdated(state)) return notForgotten('behind', {});
   if (!hasSynchronized(turn)) return notForgotten('never-synchronized', {});
   if (state.censuses.taken !== undefined) return notForgotten('census-running', {});
@@ -57,7 +58,7 @@ export function unsafeProblem(
   return notForgotten('census-incomplete', { members: absent });
 }
 
-/** True when no member would be left but this one: nobody could confirm its register then. */
+/** True if this node would be the only remaining member, so that no other could confirm its register. */
 export function isLast(turn: Turn, owners: readonly MemberId[]): boolean {
   return countedMembers(turn, owners).every((member) => member === turn.state.member);
 }
@@ -91,7 +92,7 @@ export function hasLeftovers({ state, env }: Knowledge, member: MemberId): boole
   return isOwed || [...view.ownedBy(member)].some(({ disputed }) => !disputed);
 }
 
-/** True if such leftovers will not move without a census. */
+/** True if a departed member has leftover space that only a census can reclaim. */
 export function isStranded(turn: Knowledge & Moment, member: MemberId): boolean {
   if (!hasLeftovers(turn, member)) return false;
   const { state, env } = turn;
@@ -119,12 +120,12 @@ function seemsToHaveQuorum(turn: Knowledge & Moment, owner: MemberId): boolean {
   return set.members.filter(({ member }) => seemsAlive(turn, member)).length >= quorumOf(set);
 }
 
-/** All that must answer, this node included. */
+/** The members that must answer a census, including this node. */
 export function countedMembers(turn: Turn, owners: readonly MemberId[]): readonly MemberId[] {
   return knownMembers(turn).filter((member) => !owners.includes(member));
 }
 
-/** True when authorities ordered that `heir` gives up all of these. */
+/** True if authorities signed orders for `heir` to force-forget all these members. */
 export function areOrdered(
   { state, env }: Turn,
   heir: MemberId,
@@ -140,23 +141,31 @@ export function areOrdered(
   );
 }
 
-/** The order to give this member up. Throws where there is none: our own bug, since a census begins with all of them. */
+/**
+ * The order to force-forget this member. Throws if it is missing, which is a bug: a census starts only with all orders.
+ */
 export function orderFor(orders: readonly GiveUpOrder[], owner: MemberId): GiveUpOrder {
   const order = orders.find(({ member }) => member === owner);
   if (order === undefined) throw new Error(`there is no order to force-forget ${owner}`);
   return order;
 }
 
-/** Milliseconds: at least, and for each member of a large cluster, which the heir has to call in each round. */
+/**
+ * The time allowed for a census, in milliseconds: the minimum, and the time per member, since the heir of a large
+ * cluster dials each in every round.
+ */
 const leastMs = 45_000;
 const eachMs = 250;
 
-/** Living members that have not answered after so many milliseconds end the census. */
+/** A census fails if a member has not answered after this many milliseconds. */
 export function patienceMs({ env }: Knowledge): number {
   return Math.max(leastMs, eachMs * env.replica.present.size);
 }
 
-/** A census of another heir is refused for so many milliseconds after one was answered, which has ended by then: two would cross. */
+/**
+ * For how many milliseconds after answering a census this node refuses that of another heir. The first has ended by
+ * then, so two never overlap.
+ */
 export function apartMs(turn: Knowledge): number {
   return (patienceMs(turn) * 4) / 3;
 }

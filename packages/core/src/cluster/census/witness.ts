@@ -1,9 +1,10 @@
 /**
- * This node answers a census that an authority ordered: it gives the owners up, and tells what it has itself.
+ * This node's side as a polled member of a census: it fences off the "owners" (the members being force-forgotten), and
+ * reports its own space.
  *
- * Guarantees: it answers only once nothing of the owners can come to it any more. Its register refuses their grants.
- * What was on its way to them counts as theirs, and is in the set. Its acceptors for them say nothing for ever. And
- * nothing that it is still doing can bring a record of theirs into the set.
+ * Guarantees: it answers only once no space of the owners can reach it any more. Its register refuses their grants. Its
+ * outstanding grants to them count as theirs, and are in the replicated set. It has permanently stopped voting on their
+ * registers. And none of its pending work can publish a record of theirs.
  */
 import { encode } from 'cborg';
 import { sha256Hex } from '../../crypto/bytes.ts';
@@ -36,12 +37,12 @@ import { apartMs, areOrdered } from './mayTake.ts';
 
 type Question = Extract<Message, { type: 'census' }>;
 
-/** Why an acceptor abstains. */
+/** The reason that an acceptor stores when a census stops its voting. */
 const reason = 'census';
 
 /**
- * An heir asks, and repeats that until it has an answer. Without the order of an authority it gets none, and nothing is
- * done. The answer comes later, from `countDue`, unless this node must refuse. What this node answers to itself is returned; others get a message.
+ * Handles an heir's poll, which is repeated until it is answered. Ignores one without an authority's order. A refusal
+ * is immediate; otherwise `countDue` answers later. An answer to this node's own census is returned instead of sent.
  */
 export function onCensus(
   turn: Turn,
@@ -51,7 +52,7 @@ export function onCensus(
   const { state, env } = turn;
   if (!areOrdered(turn, from, owners, orders) || env.replica.registers.isGone(from))
     return undefined;
-  // Without this a liar could call a healthy member stuck, and its guardians would fall silent.
+  // Without this check, a Byzantine heir could declare a healthy member stuck, and its guardians would stop voting.
   if (!stuck.every((each) => isStuckSigned(state.network, env.verify, each))) return undefined;
   if (state.quarantined || state.hasLeft) return undefined;
   const of = { owners, stuck };
@@ -82,8 +83,8 @@ export function onCensus(
 }
 
 /**
- * Does what is left to do before the answer, and answers when nothing is. Called in every step; returns the answer to
- * this node itself.
+ * Completes the preparations for answering a census, then answers. Called in every step; returns the answer if the
+ * census is this node's own.
  */
 export function countDue(turn: Turn): CensusAnswer | undefined {
   const { state } = turn;
@@ -116,7 +117,10 @@ function publishAccepted(turn: Turn, donor: MemberId): void {
   }
 }
 
-/** What this node says of itself when it is stuck; that it goes on alone, once all others have heard so. */
+/**
+ * This node's signed statement that it has lost its quorum. Adds its consent to store the register alone once the poll
+ * has told all members so.
+ */
 function ownWord(turn: Turn, stuck: CensusOf['stuck']): Pick<CensusAnswer, 'own' | 'consent'> {
   const { state, env } = turn;
   const own = ownStuck(turn);
@@ -125,8 +129,8 @@ function ownWord(turn: Turn, stuck: CensusOf['stuck']): Pick<CensusAnswer, 'own'
 }
 
 /**
- * True once all acceptors for these registers abstain, durably. A disk that refuses the write is tried again after a
- * pause, not in every step.
+ * Stops voting on the registers that the census concerns, and returns true once that is stored. A failed write is
+ * retried after a pause, not in every step.
  */
 function fenceAll(turn: Turn, counting: Counting): boolean {
   const { state, env } = turn;
@@ -147,7 +151,10 @@ function fenceAll(turn: Turn, counting: Counting): boolean {
   return areAll;
 }
 
-/** True once the owners are shut out of this node's register, and nothing that concerns them is under way. */
+/**
+ * Writes to this node's register that it refuses the owners' grants. True once that is stored and no other write is
+ * under way.
+ */
 function shutOut(turn: Turn, owners: readonly MemberId[]): boolean {
   const { state } = turn;
   const estate = estateOf(state);
@@ -185,7 +192,7 @@ function count(turn: Turn, of: CensusOf, isDone: boolean): CensusAnswer {
   return { ...of, isShut: isDone, held, leaving, additions, dealings, owned };
 }
 
-/** The grants between this node and the stuck members; between it and everybody, where it is stuck itself. */
+/** The grant counters between this node and the stuck members or, if it is stuck itself, all its partners. */
 function dealingsOf(state: NodeState, { stuck }: CensusOf): readonly Dealings[] {
   const estate = estateOf(state);
   const isAbout = (member: MemberId): boolean => stuck.some((each) => each.member === member);
@@ -201,8 +208,8 @@ function dealingsOf(state: NodeState, { stuck }: CensusOf): readonly Dealings[] 
 }
 
 /**
- * Hash of who lives, what these members own, and in which epochs the stuck are, as this node knows it. Two nodes that
- * know the same have the same hash.
+ * A hash of this node's knowledge: the members, the space of those that the census concerns, and the epochs of the
+ * stuck ones. The heir compares it to check that all answers have the same basis.
  */
 export function ownedHash(turn: Turn, { owners, stuck }: CensusOf): string {
   const { view, registers } = turn.env.replica;

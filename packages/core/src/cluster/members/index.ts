@@ -1,5 +1,5 @@
 /**
- * Owns: who lives, who was heard when, and what this node says of itself.
+ * Owns: which members are reachable, the last contact with each, and this node's announcement.
  * May call: writes.
  * Tells by: nothing.
  * Never: conclude from silence that an address is free.

@@ -1,4 +1,4 @@
-/** Opens and closes cases of recovery: work on the register of a member that is silent or gone. */
+/** Opens and closes recovery cases. A case is this node's work on the register of a silent or departed member. */
 
 import type { MemberId } from '../../crypto/types.ts';
 import type { Order } from '../../entries/order.ts';
@@ -18,7 +18,10 @@ import {
 } from '../state/index.ts';
 import { type ForgetRefusal, whyNoHeir } from './forgetProblems.ts';
 
-/** Opens a case for a register, to be worked on after `delayMs`. False when nobody but its owner ever kept it. */
+/**
+ * Opens a recovery case that starts after `delayMs`, or forwards the work to a guardian. False if neither is possible,
+ * as for a register that never had guardians.
+ */
 export function startRecovery(
   turn: Turn,
   owner: MemberId,
@@ -28,14 +31,14 @@ export function startRecovery(
     readonly delayMs?: number;
     readonly order?: Order | undefined;
     readonly releaseDurable?: number | undefined;
-    /** Also where this node cannot take yet what a forgotten member owned: nobody else can. */
+    /** Forget the member even if this node cannot accept its space yet, because no other guardian can either. */
     readonly anyway?: boolean;
   } = {},
 ): boolean {
   const { state, env } = turn;
   const own = sliceOf(state, 'recovery');
   const known = own.recoveries.get(owner);
-  // An operator who forgets it again without --now has thought better of that.
+  // Repeating the forget without --now restores the hold-down.
   if (kind === 'forget' && known?.kind === 'forget') {
     known.now &&= options.now ?? false;
     known.order ??= options.order;
@@ -71,7 +74,10 @@ export function startRecovery(
   return true;
 }
 
-/** True where this node could not take what the member owned. Not where too few guardians are in reach to end its register: then nobody can. */
+/**
+ * True if this node could not accept the member's space, so another guardian should be the heir. False if the member's
+ * guardians have no reachable quorum, since then none could seal the register.
+ */
 function isOtherHeirWanted(turn: Turn, owner: MemberId, set: GuardianSet): boolean {
   if (whyNoHeir(turn, owner) === undefined) return false;
   const reachable = set.members.filter(({ member }) => isReachable(turn.state, member)).length;
@@ -86,7 +92,7 @@ function openAmong(turn: Turn, owner: MemberId, set: GuardianSet): Proposing {
   return openProposing(turn, owner, nonce, set, 0, seen);
 }
 
-/** The work on a register begins anew, as after a crash, among the guardians that are known now. */
+/** Restarts a case with a fresh proposer, as after a crash, among the latest known guardians. */
 export function beginAnew(turn: Turn, recovery: RecoveryCase): void {
   const { owner } = recovery;
   const set = guardiansKnown(turn, owner) ?? recovery.proposing.proposer.set;
@@ -94,15 +100,12 @@ export function beginAnew(turn: Turn, recovery: RecoveryCase): void {
   recovery.nextAtMs = turn.env.nowMs + turn.state.tuning.registerMaxMs;
 }
 
-/** True for a set with this very store in it. Nobody else may propose anything there but the owner. */
+/** True if this node, with its current database, is in the set of guardians. Only they and the owner may propose. */
 export function isKeptHere({ member, store }: NodeState, set: GuardianSet): boolean {
   return isGuardian(set, { member, store });
 }
 
-/**
- * This node does not keep the register: a guardian is asked to do what is wanted. Reserve is taken over, and grants are
- * settled, by guardians alone.
- */
+/** Forwards the work to a guardian of the register. False for `reclaim` and `settle`, which only guardians start. */
 function startErrand(
   turn: Turn,
   owner: MemberId,
@@ -138,7 +141,7 @@ function startErrand(
   return true;
 }
 
-/** Closes the case of an owner that is given up; nobody is told. Default: closes all. */
+/** Drops the case of a force-forgotten owner without notifying its requesters. Without `owner`, drops all cases. */
 export function dropRecovery({ state }: Turn, owner?: MemberId): void {
   for (const cases of [sliceOf(state, 'recovery').recoveries, sliceOf(state, 'recovery').errands]) {
     if (owner === undefined) cases.clear();
@@ -153,8 +156,8 @@ export function guardiansKnown(turn: Turn, owner: MemberId): GuardianSet | undef
 }
 
 /**
- * The register of a member that left while only its own store kept it. It ended there, and that store can be asked
- * while the member still runs.
+ * The one-member guardian set of a member that left while it stored its register alone. It can be asked as long as it
+ * still runs.
  */
 function ownStore({ env }: Turn, owner: MemberId): GuardianSet | undefined {
   const store = env.replica.members.get(owner)?.store;
@@ -167,7 +170,7 @@ export type NextStep =
   | { readonly kind: 'write'; readonly changes: readonly Change[] }
   | { readonly kind: 'move'; readonly members: readonly Guardian[] }
   | { readonly kind: 'wait'; readonly reason: string }
-  /** What an operator wants is not done. */
+  /** The operator's `forget` is refused. */
   | { readonly kind: 'refused'; readonly reason: ForgetRefusal }
   | { readonly kind: 'done'; readonly heir?: MemberId };
 
@@ -175,7 +178,7 @@ export type NextStep =
 const longestPause = 8;
 
 /**
- * What a case waits for may never come, and each read costs a round of all guardians: so the pauses grow up to this.
+ * The limit of a case's backoff. What it waits for may never happen, and each read costs a round trip to all guardians.
  */
 export function longestPauseMs({ state: { tuning } }: Pick<Knowledge, 'state'>): number {
   return Math.max(tuning.registerMaxMs, longestPause * tuning.heartbeatMs);

@@ -1,14 +1,15 @@
 /**
- * Ends grants between two members that are both silent or gone. A was giving X to B, and neither can finish that. B's
- * register says how it ends:
+ * Settles grants between two members that are both silent or departed. A granted X to B, and neither can finish the
+ * transfer. B's register decides the outcome:
  *
- *  1. B had accepted X: the grant is dropped from the outbox of A.
- *  2. B's register ended without X: X is taken back. Did A's register end too, then X goes on to this node.
- *  3. Nobody knows yet how far B had accepted: a case is opened that looks it up.
- *  4. The grant lies below the floor of B's register, or B is retired and its register is deleted: the grant is dropped if the set shows
- *     it as accepted, and taken back if B is retired and the set has its take-back record already. Otherwise it stays.
+ * 1. B had accepted X: the grant is dropped from A's outbox.
+ * 2. B's register was sealed without X: X is taken back. If A's register is sealed too, X passes on to this node.
+ * 3. It is not known yet which grants B accepted: a case is opened to look that up.
+ * 4. The grant is below the floor of B's register, or B is retired and its register is deleted: the grant is dropped if
+ *   the replicated set shows it as accepted, and taken back if B is retired and the set already has its take-back
+ *   record. Otherwise it stays.
  *
- * Guarantee: nothing leaves an outbox before it is in the set.
+ * Guarantee: no record leaves an outbox before it is in the replicated set.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -23,7 +24,7 @@ import type { Turn } from '../state/index.ts';
 import { type NextStep, startRecovery } from './cases.ts';
 import { ensureInSet } from './takeIn.ts';
 
-/** Puts beside a record the votes that prove it. */
+/** Attaches to a record the guardians' votes that prove it. */
 type WithVotes = (record: SignedRecord) => SignedRecord;
 
 /** The next step that ends a grant of this estate; undefined when none can be ended. */
@@ -37,8 +38,8 @@ export function endGrants(turn: Turn, estate: Estate, withVotes: WithVotes): Nex
 }
 
 /**
- * True for a grant to a member that is gone, or that is known to have accepted it. What a sealed estate gets back goes
- * on to the node that ends the grant: a node that has left takes nothing any more, and leaves that to others.
+ * True if this node can settle the grant: its recipient has departed, or is known to have accepted it. Space that a
+ * sealed estate takes back passes to the settling node, so a node whose own register is sealed leaves that to others.
  */
 export function canEndGrant(turn: Turn, estate: Estate, entry: OutboxEntry): boolean {
   const { member, sealed } = estate;
@@ -104,8 +105,8 @@ function acceptedBy({ state }: Turn, recipient: MemberId, donor: MemberId): numb
 }
 
 /**
- * The change that ends one grant to a member that is silent or gone. Undefined while it is not known how far that
- * member had accepted, or while a record that proves it is not in the set yet.
+ * The change that settles one grant to a silent or departed member. Undefined while it is unknown whether that member
+ * accepted it, or while a required record is not in the replicated set.
  */
 export function endGrantToGone(
   turn: Turn,
@@ -119,7 +120,8 @@ export function endGrantToGone(
   if (isForgottenThere(turn, estate.member, entry))
     return isShownAccepted(turn, estate, entry) ? { kind: 'acknowledged', to, counter } : undefined;
   if (env.replica.registers.isOverridden(to)) {
-    // It was given up, and nobody knows how far it had accepted. Space that it did not have is found by the next census.
+    // The recipient was force-forgotten, so it is unknown what it accepted. Count the grant as accepted; the next
+    // census reclaims the space.
     const isInSet = ensureInSet(turn, withVotes(entry.record));
     return isInSet ? { kind: 'acknowledged', to, counter } : undefined;
   }
@@ -133,7 +135,10 @@ export function endGrantToGone(
   return takeBack(turn, estate, entry, withVotes, ended.certificate);
 }
 
-/** Case 2. The certificate proves the end of the recipient's register; a record that is in force needs none. */
+/**
+ * The change that takes back an unaccepted grant (case 2). The certificate proves the seal of the recipient's register;
+ * a record that is already in force needs none.
+ */
 function takeBack(
   turn: Turn,
   estate: Estate,
@@ -143,7 +148,7 @@ function takeBack(
 ): Change | undefined {
   const { state, env } = turn;
   const { to, counter } = entry;
-  // What comes back to a register that has ended goes on to this node, which takes nothing any more: others see to it.
+  // Space that returns to a sealed register would pass to this node, which is sealed too. Leave it to another guardian.
   if (estate.sealed && isOwnSealed(turn)) return undefined;
   if (!ensureInSet(turn, withVotes(entry.record))) return undefined;
   const { body } = entry.record;
@@ -161,7 +166,8 @@ function takeBack(
 }
 
 /**
- * Case 1: drops all that the register of the recipient says it accepted; undefined while some of it is not in the set.
+ * The change that drops the grants which the recipient's register has accepted (case 1). Undefined until all their
+ * records are in the replicated set.
  */
 export function acknowledged(
   turn: Turn,

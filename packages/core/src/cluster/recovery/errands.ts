@@ -1,9 +1,9 @@
 /**
- * What this node wants of a register that it does not keep, and asks a guardian for: to know how far its owner had
- * accepted, to have what waits there for this node, or that its owner is forgotten.
+ * Requests ("errands") that this node forwards to a guardian of a register that it does not guard: to look up which
+ * grants the owner accepted, to collect transfers to this node, or to forget the owner.
  *
- * Guarantees: what a guardian tells counts only with the votes of a quorum beside it; one that does not answer, or
- * cannot, is followed by another one.
+ * Guarantees: a value from a guardian counts only with a quorum's votes; if a guardian fails or does not answer,
+ * another is asked.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -18,10 +18,10 @@ import type { ForgetRefusal } from './forgetProblems.ts';
 import { fetchOurs, noteAccepted, noteEnd, type Read } from './ours.ts';
 import { tellForgotten } from './serving.ts';
 
-/** Rounds of all guardians in reach after which nothing is expected any more. */
+/** A request is abandoned after this many failed rounds through all reachable guardians. */
 const maxFailures = 5;
 
-/** Asks guardians that are to be asked now. */
+/** Sends the forwarded requests that are due. */
 export function errandsDue(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
@@ -62,7 +62,10 @@ function ask(turn: Turn, errand: ErrandCase): void {
   });
 }
 
-/** None of the others could take what the member owned, and this node keeps its register as well: then it is the heir, once it can. */
+/**
+ * Runs the forget on this node after no other guardian could be the heir, if it is a guardian too. It accepts the space
+ * once it can.
+ */
 function doesItself(turn: Turn, { owner, now, order, releaseDurable }: ErrandCase): boolean {
   const set = guardiansKnown(turn, owner);
   if (set === undefined || !isKeptHere(turn.state, set)) return false;
@@ -73,12 +76,12 @@ function doesItself(turn: Turn, { owner, now, order, releaseDurable }: ErrandCas
   return true;
 }
 
-/** The guardian that is at it, as long as it may need; else one that was not tried, at random. */
+/** The guardian to ask: the current one until its time is up, then a random one that has not been tried. */
 function guardianFor(turn: Turn, errand: ErrandCase): MemberId | undefined {
   const { state, env } = turn;
   const { asked, askedAtMs, kind, tried, owner } = errand;
   const { heartbeatMs, registerMaxMs } = state.tuning;
-  // It waits for guardians that hang, and these may take three heartbeats.
+  // In a forget, the guardian may wait three heartbeats for other guardians that hang.
   const needsMs = kind === 'forget' ? (silentHeartbeats + 1) * heartbeatMs : 0;
   const isAtIt = env.nowMs - askedAtMs < needsMs + registerMaxMs / 2;
   if (asked !== undefined && !tried.has(asked)) {
@@ -98,7 +101,7 @@ function nobody(turn: Turn, owner: MemberId): string {
   return `no guardian of its register answers this node: a connection to one of ${names} is required`;
 }
 
-/** A guardian answers. */
+/** Handles a guardian's answer to a forwarded request. */
 export function onErrandDone(
   turn: Turn,
   from: MemberId,
@@ -124,7 +127,9 @@ export function onErrandDone(
   }
 }
 
-/** What was read, if a quorum of the guardians that this node knows voted for it. */
+/**
+ * Verifies a value that a guardian read. Undefined unless a quorum of the guardians that this node knows voted for it.
+ */
 function believed(
   turn: Turn,
   owner: MemberId,
@@ -139,7 +144,7 @@ function believed(
   return { owner, epoch, decided };
 }
 
-/** The register was read: what concerns this node is taken; as long as something waits there, it is asked again. */
+/** Accepts what the register holds for this node, and asks again as long as transfers to it remain there. */
 function goOn(turn: Turn, errand: ErrandCase, read: Read): void {
   const { env } = turn;
   if (read.decided.cell.value.sealed) noteEnd(turn, read);
@@ -149,7 +154,8 @@ function goOn(turn: Turn, errand: ErrandCase, read: Read): void {
   errand.failures = 0;
   errand.askedAtMs = env.nowMs;
   errand.pauseMs = Math.min(errand.pauseMs * 2, longestPauseMs(turn));
-  // What was taken is struck when this node asks again. Who answers the same may be unable to: its owner in quarantine, say.
+  // The next request has the guardian remove the accepted entries. Back off if the value is unchanged: the guardian may
+  // be unable to, for example while the owner is in quarantine.
   const { digest } = read.decided;
   const isNews = step.kind !== 'wait' && errand.seen !== digest;
   errand.seen = digest;

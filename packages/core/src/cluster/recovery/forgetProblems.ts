@@ -1,4 +1,4 @@
-/** Why a member is not forgotten though an operator wants it: in words, with what it means and what to do. */
+/** The reasons for refusing a `forget`, as messages that say what they mean and what to do. */
 
 import type { MemberId } from '../../crypto/types.ts';
 import { notForgotten, type RefusalArguments } from '../../diagnostics/index.ts';
@@ -37,11 +37,11 @@ export function isObjection({ cause }: ForgetRefusal): boolean {
   return cause !== undefined && objections.has(cause);
 }
 
-/** What speaks against a forget before anybody is asked. */
+/** Why a forget must be refused before any guardian is asked; undefined if it may proceed. */
 export function forgetProblem(turn: Turn, member: MemberId): ForgetRefusal | undefined {
   const { state, env } = turn;
   if (member === state.member) return forgetRefusal('self', {});
-  // One that never said a word of itself may have been given space all the same.
+  // Admission is enough: a member that never announced itself may still have been granted space.
   if (!env.replica.admissions.wasAdmitted(member)) return forgetRefusal('unknown', { member });
   if (isOwnSealed(turn)) return forgetRefusal('ended', {});
   if (!state.booted) return forgetRefusal('starting', {});
@@ -52,7 +52,10 @@ export function forgetProblem(turn: Turn, member: MemberId): ForgetRefusal | und
   return undefined;
 }
 
-/** Why this node must not be the one that takes what a member owns. Others could not have it either, once that was sealed for this node. */
+/**
+ * Why this node must not be the heir: it has no quorum to accept the space, and once a seal names it, no other member
+ * could.
+ */
 export function whyNoHeir({ state, env }: Turn, owner: MemberId): string | undefined {
   if (canTake(state) || env.replica.registers.isGone(owner)) return undefined;
   const { quorum, members, reachable } = guardiansOf(state);
@@ -61,8 +64,8 @@ export function whyNoHeir({ state, env }: Turn, owner: MemberId): string | undef
 }
 
 /**
- * What speaks against it at the last moment, when the guardians have answered. One guardian that hears the owner is
- * enough: the owner lives.
+ * The last check before the seal, after the guardians have answered. One guardian's contact with the owner shows that
+ * it is running.
  */
 export function sealProblem(turn: Turn, recovery: RecoveryCase): ForgetRefusal | undefined {
   if (isOwnSealed(turn)) return forgetRefusal('ended', {});
@@ -73,9 +76,9 @@ export function sealProblem(turn: Turn, recovery: RecoveryCase): ForgetRefusal |
 }
 
 /**
- * Guardians in reach, or called a moment ago, that have not said within a heartbeat whether they hear the owner. A quorum may have answered
- * without them, and one that hears it is enough. What one said earlier does not count: say the owner was cut off from it,
- * and is back.
+ * The reachable or just dialled guardians that have not said within the last heartbeat whether they are in contact with
+ * the owner. A quorum's answers are not enough, because one contact blocks the forget. Older answers do not count,
+ * since the owner may have reconnected.
  */
 export function unanswered(turn: Turn, recovery: RecoveryCase): readonly MemberId[] {
   const { state, env } = turn;
@@ -88,7 +91,10 @@ export function unanswered(turn: Turn, recovery: RecoveryCase): readonly MemberI
   });
 }
 
-/** Guardians vote for the end of a member only on the word of somebody who may give it. */
+/**
+ * The refusal of a forget without a valid order. Guardians vote for a seal only on the order of an operator or an
+ * authority.
+ */
 export function unordered({ env }: Turn, owner: MemberId): ForgetRefusal {
   const { admissions, registers } = env.replica;
   const operators = admissions
@@ -99,7 +105,7 @@ export function unordered({ env }: Turn, owner: MemberId): ForgetRefusal {
   return forgetRefusal('not-operator', { operators });
 }
 
-/** True with the word of somebody whom guardians believe. */
+/** True if an operator or an authority signed the order to forget the owner. */
 export function hasValidOrder(
   { state, env }: Turn,
   { owner, order }: { readonly owner: MemberId; readonly order?: Order | undefined },
@@ -108,12 +114,12 @@ export function hasValidOrder(
   return isOrdered(state.network, { verify, admissions: replica.admissions }, owner, order);
 }
 
-/** Guardians that say that they hear the owner. */
+/** The guardians that report contact with the owner. */
 export function hearers({ hearing }: Pick<ReadOnly<RecoveryCase>, 'hearing'>): readonly MemberId[] {
   return [...hearing].flatMap(([member, { isHeard }]) => (isHeard ? [member] : [])).sort();
 }
 
-/** Says who hears the owner, and what the operator can do. */
+/** The refusal that names the guardians in contact with the owner, and says what the operator can do. */
 export function heardReason(
   recovery: Pick<ReadOnly<RecoveryCase>, 'owner' | 'hearing'>,
 ): ForgetRefusal {

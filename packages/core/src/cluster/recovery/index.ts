@@ -1,8 +1,8 @@
 /**
- * Owns: the registers of members that are silent or gone: what is left to do there.
+ * Owns: the remaining work on the registers of silent and departed members.
  * May call: exchange, guarding, members, proposing, register, replication, writes.
  * Tells by: the event `forgotten`.
- * Never: take what its guardians have not decided.
+ * Never: take space without a decision of its owner's guardians.
  */
 export { dropRecovery, dropRetired, guardiansKnown, longestPauseMs } from './cases.ts';
 export { publishedTakeBacks } from './endGrants.ts';

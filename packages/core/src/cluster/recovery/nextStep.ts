@@ -1,14 +1,14 @@
 /**
- * What is left to do for the register of a member that is silent or gone. Numbered cases, in the order in which they
- * are tried; each leads to one write or one wait, after which the register is read again:
+ * Chooses the next step for the register of a silent or departed member. The cases are tried in this order. Each leads
+ * to one write or one wait, after which the register is read again:
  *
- *  1. It was read only to learn how far its owner had accepted: done.
- *  2. An operator gives the owner up: everything comes to this node. The owner is silent: its reserve does. It is
- *     unreachable: the blocks of its reserve that containers request do.
- *  3. Records that the owner put in force are published, as it may not have got to that.
- *  4. What waits in it for this node is accepted here, and then dropped there.
- *  5. What was on its way from the owner to other silent members is delivered or taken back.
- *  6. Guardians that are gone or silent themselves are replaced.
+ * 1. It was read only to learn which grants its owner accepted: done.
+ * 2. This node takes all space of an owner that an operator forgets, the reserve of a silent one, or the requested
+ *   reserve blocks of an unreachable one.
+ * 3. Records that the owner wrote but may not have published are published.
+ * 4. Transfers to this node are accepted here, and then dropped from the outbox.
+ * 5. The owner's grants to other silent members are completed or taken back.
+ * 6. Guardians that are themselves departed or silent are replaced.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -54,15 +54,17 @@ export function nextStep(
   const others = (): NextStep | undefined => {
     const ending = endGrants(turn, value, withVotes);
     if (ending?.kind === 'write') return ending;
-    // The register could lose its quorum while a grant is waited for.
+    // Replace unreachable guardians first: the register could lose its quorum while a grant is waited for.
     const move = own === undefined ? substitute(turn, recovery, value) : undefined;
     if (move !== undefined) return move;
-    // Perhaps nobody can tell any more how far others had accepted. Guardians that want to leave do not wait for that.
+    // It may never be known whether the recipients accepted. That must not hold up the replacement of guardians that
+    // want to leave.
     const isHopeless = ending?.kind === 'wait' && recovery.pauseMs >= longestPauseMs(turn);
     return ending !== undefined && !isHopeless ? ending : (replace(turn, recovery) ?? ending);
   };
   const next = isBack(turn, recovery.owner) ? undefined : others();
-  // What this node waits for may be in the same register, on its way to somebody else: so cases 5 and 6 come first.
+  // Cases 5 and 6 come before waiting: this node may be waiting for a record in the same outbox that is addressed to
+  // another member.
   if (own !== undefined && (next === undefined || next.kind === 'wait')) return own;
   return (
     next ??
@@ -70,7 +72,10 @@ export function nextStep(
   );
 }
 
-/** What a forgotten member owned is lost until its heir has it: who forgets it again is not told that all is well. */
+/**
+ * Keeps a repeated forget waiting until the heir has accepted the space. That is unusable until then, so the forget
+ * must not report success.
+ */
 function untilTaken(turn: Turn, { kind }: RecoveryCase, { outbox }: Estate): NextStep | undefined {
   const { registers } = turn.env.replica;
   const heir = outbox.find(({ to }) => to !== turn.state.member && !registers.isGone(to))?.to;
@@ -78,7 +83,7 @@ function untilTaken(turn: Turn, { kind }: RecoveryCase, { outbox }: Estate): Nex
   return { kind: 'wait', reason: `${heir} has not yet taken over its space` };
 }
 
-/** Case 2. Seals the register of an owner that an operator gave up; takes the reserve of a silent one. */
+/** Case 2: seals the register of an owner that an operator forgets, or reclaims the reserve of a silent one. */
 function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
   const { state, env } = turn;
   if (estate.sealed) return undefined;
@@ -115,7 +120,10 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
   return { kind: 'write', changes: [change] };
 }
 
-/** Waits until every guardian in reach has said whether it hears the owner. One that cannot say for three heartbeats hangs. */
+/**
+ * Waits until every reachable guardian has said whether it is in contact with the owner. After three heartbeats, the
+ * rest count as hung.
+ */
 function askAllFirst(turn: Turn, recovery: RecoveryCase): NextStep | undefined {
   const { state, env } = turn;
   const missing = unanswered(turn, recovery);
@@ -123,13 +131,13 @@ function askAllFirst(turn: Turn, recovery: RecoveryCase): NextStep | undefined {
   const { waitsSinceMs, owner } = recovery;
   if (waitsSinceMs === undefined) return undefined;
   if (env.nowMs - waitsSinceMs >= silentHeartbeats * state.tuning.heartbeatMs) return undefined;
-  // An operator waits for this.
+  // Keep the pause short, because an operator is waiting.
   recovery.pauseMs = Math.min(recovery.pauseMs, state.tuning.registerMaxMs / 2);
   const reason = `${missing.join(', ')} must first report whether ${owner} is reachable`;
   return { kind: 'wait', reason };
 }
 
-/** Case 3. */
+/** Case 3: publishes the estate's unpublished records, then drops them from the register. */
 function publishFirst(turn: Turn, estate: Estate): NextStep | undefined {
   if (estate.unpublished === undefined) return undefined;
   const change = publishUnpublished(turn, estate);
@@ -151,13 +159,13 @@ function substitute(turn: Turn, recovery: RecoveryCase, estate: Estate): NextSte
   return members === undefined ? undefined : { kind: 'move', members };
 }
 
-/** Case 6. Possible while a quorum of the present guardians is left to decide it. */
+/** Case 6: replaces departed or long-unreachable guardians. It needs a quorum of the current ones. */
 function replace(turn: Turn, { owner, proposing }: RecoveryCase): NextStep | undefined {
   const members = replacement(turn, owner, proposing.proposer.set);
   return members === undefined ? undefined : { kind: 'move', members };
 }
 
-/** Who has now what a forgotten member had, where that is this node. */
+/** Names this node as the heir of a forget if the register shows transfers to it; otherwise empty. */
 export function heirOf(
   turn: Turn,
   { kind }: Pick<RecoveryCase, 'kind'>,

@@ -1,8 +1,8 @@
 /**
- * A guardian does for others what they want of a register that they do not keep: it reads it to them, strikes what they
- * have taken out of it, and forgets its owner on the word of an operator elsewhere.
+ * A guardian's side of forwarded requests: it reads a register for another member, removes the outbox entries that this
+ * member has accepted, and forgets the owner for an operator on another node.
  *
- * Guarantee: it takes nobody's word about anybody but the one who speaks.
+ * Guarantee: it trusts a requester's unproven claims only about the requester itself.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { ErrandResult, Message } from '../contract/index.ts';
@@ -21,7 +21,7 @@ import {
 } from './forgetProblems.ts';
 import { certified, type Read } from './ours.ts';
 
-/** A member wants something of a register that is kept here. */
+/** Handles a forwarded request about a register that this node guards. */
 export function onErrand(
   turn: Turn,
   from: MemberId,
@@ -53,13 +53,16 @@ export function onErrand(
   const { now, releaseDurable, anyway = false } = errand;
   const noHeir = anyway ? undefined : whyNoHeir(turn, owner);
   if (noHeir !== undefined) return answer({ outcome: 'failed', message: noHeir });
-  // A word that nobody believes must not stand in the way of one that counts.
+  // Drop an invalid order, or the case would keep it in place of a later valid one.
   const order = hasValidOrder(turn, { owner, order: errand.order }) ? errand.order : undefined;
   if (startRecovery(turn, owner, 'forget', { now, order, releaseDurable, anyway }))
     sliceOf(state, 'recovery').recoveries.get(owner)?.operators.add(from);
 }
 
-/** Reads a register for somebody, soon: a guardian that is asked again and again is in no hurry. */
+/**
+ * Schedules a read of the register for a member. A paused case waits up to `registerMs`, so repeated requests cannot
+ * force constant reads.
+ */
 function readFor(turn: Turn, from: MemberId, owner: MemberId, accepted: number): void {
   const { state, env } = turn;
   startRecovery(turn, owner, 'lookUp');
@@ -70,7 +73,9 @@ function readFor(turn: Turn, from: MemberId, owner: MemberId, accepted: number):
   if (recovery.nextAtMs !== undefined) recovery.nextAtMs = Math.min(recovery.nextAtMs, soonMs);
 }
 
-/** How this node's own register ended, for one that gave it something: its own store may be all that ever kept it. */
+/**
+ * This node's own sealed value with its votes, for a donor that asks. The register may never have had another guardian.
+ */
 function ownEnd({ state }: Turn): ErrandResult {
   const { proven } = state.register;
   if (proven?.decided.cell.value.sealed !== true) {
@@ -82,8 +87,8 @@ function ownEnd({ state }: Turn): ErrandResult {
 }
 
 /**
- * The register was read: tells those who asked. What one of them has taken is struck first, which is a write; then the
- * register is read again.
+ * Sends the value that was read to the members that requested it. If one has accepted outbox entries, first returns the
+ * write that removes them; the register is then read again.
  */
 export function serve(turn: Turn, recovery: RecoveryCase, read: Read): NextStep | undefined {
   const { owner, epoch, decided } = read;
@@ -101,14 +106,14 @@ export function serve(turn: Turn, recovery: RecoveryCase, read: Read): NextStep 
   return undefined;
 }
 
-/** The case is closed, and some were not told anything. */
+/** Reports a failure to the members that still wait for a read when the case closes. */
 export function tellAskers(turn: Turn, { owner, askers }: RecoveryCase, message: string): void {
   for (const to of askers.keys()) {
     send(turn, to, { type: 'errandDone', owner, result: { outcome: 'failed', message } });
   }
 }
 
-/** An operator, here or elsewhere, learns how a forget ended. `problem`: why it did not come about. */
+/** Reports the outcome of a forget to each node on which an operator requested it. `problem`: why it failed. */
 export function tellOperators(
   turn: Turn,
   { owner, operators }: RecoveryCase,
@@ -128,7 +133,10 @@ export function tellOperators(
   }
 }
 
-/** Call before a member counts as connected. If it was missed, it may be the guardian that a failed forget lacked. */
+/**
+ * Clears the list of failed forgets when an unreachable member returns, since it may be the guardian that they lacked.
+ * Call it before the member counts as connected.
+ */
 export function forgetsMayWork(turn: Turn, member: MemberId): void {
   if (!seemsAlive(turn, member)) sliceOf(turn.state, 'recovery').failedForgets.clear();
 }

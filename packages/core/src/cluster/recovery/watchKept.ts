@@ -1,7 +1,7 @@
 /**
- * Once an interval a guardian looks at the registers that it keeps. Is an owner silent or gone, and is there something
- * to take over, to deliver, or to take back? Then it opens a case. Random delays keep several guardians from starting
- * at once.
+ * Once per heartbeat, a guardian checks the registers that it guards. If an owner is silent or has departed and there
+ * is space to reclaim, deliver or take back, it opens a recovery case. Random delays keep several guardians from
+ * starting at once.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -31,10 +31,10 @@ import { canEndGrant, endGrantToGone } from './endGrants.ts';
 import { type ForgetRefusal, forgetProblem, forgetRefusal } from './forgetProblems.ts';
 import { tellForgotten } from './serving.ts';
 
-/** The longest time between two looks, in heartbeats. */
+/** The longest time between two runs of `watchKept`, in heartbeats. */
 const slack = 1.2;
 
-/** Looks at every register that is kept here, and at what this node itself gives to members that do not take it. */
+/** Checks every register that this node guards, and its own grants to silent or departed members. */
 export function watchKept(turn: Turn): void {
   const { state } = turn;
   if (!state.booted || state.quarantined) return;
@@ -42,7 +42,8 @@ export function watchKept(turn: Turn): void {
     const record = keptNow(turn, owner)?.record;
     const estate = record?.accepted?.cell.value;
     if (owner === state.member || estate === undefined) continue;
-    // An acceptor that abstains has an old copy of the register: what it shows may be done long since.
+    // An acceptor that has stopped voting has a stale copy, whose work may be long done. Check it only once per reclaim
+    // delay.
     if (record?.abstains === undefined || isDueAgain(turn, owner)) watch(turn, owner, estate);
   }
   endOwnGrants(turn);
@@ -52,8 +53,8 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   const { state, env } = turn;
   const { registers } = env.replica;
   if (registers.isOverridden(owner) || isRetired(env.replica, owner)) return;
-  // Sealed, and the proof is not in the set yet: the heir may have died before it published that. The owner may run all the
-  // same, in quarantine, and say something now and then.
+  // A seal counts even without a published proof, since the heir may have died first. Silence cannot be relied on here:
+  // the owner may still run in quarantine, and send occasional messages.
   const isGone = registers.isGone(owner) || estate.sealed === true;
   const isLost = isGone || isSilent(turn, owner) || isLongDead(turn, owner);
   const isQuiet = silentMs(turn, owner) >= silentHeartbeats * state.tuning.heartbeatMs;
@@ -63,7 +64,7 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   for (const to of new Set(estate.outbox.map((entry) => entry.to))) {
     if (to === state.member && !isOwnSealed(turn)) startRecovery(turn, owner, 'collect');
     else if (isInReach(turn, to)) send(turn, to, { type: 'collect', owner });
-    // Looked up while the guardians of `to` are still there: they may leave as soon as nothing is on its way from it.
+    // Look it up while the guardians of `to` are still there: they may leave as soon as its outbox is empty.
     if (registers.isGone(to) && !state.endedRegisters.has(to)) startRecovery(turn, to, 'lookUp');
   }
   substituteSoon(turn, owner);
@@ -71,8 +72,8 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   const delayMs = env.random() * state.tuning.heartbeatMs;
   const hasReserve = estate.holdings.some(({ use }) => use === 'reserve');
   for (const { to } of estate.outbox) askSilent(turn, to);
-  // Example: one of four guardians did not hear of the seal, two that did are in quarantine, one is dead. What the seal
-  // left on its way to somebody is known to nobody who would offer it, until the first looks.
+  // A guardian that missed the seal must read the register. Example: of the other three, two are in quarantine and one
+  // is dead, so no other would deliver the transfers that the seal left in the outbox.
   const isBehind = isGone && estate.sealed !== true && isDueAgain(turn, owner);
   const hasGrantsToEnd =
     isBehind || estate.outbox.some((entry) => canEndGrant(turn, estate, entry));
@@ -85,8 +86,8 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
 }
 
 /**
- * In a large cluster the guardians of one owner are not connected to each other. Whether one of them is lost shows only when it is
- * called.
+ * Dials the owner's other guardians. In a large cluster they are not connected to each other, so only a dial shows
+ * whether one is lost.
  */
 function callGuardians(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
@@ -127,7 +128,7 @@ function setInUse(turn: Turn, owner: MemberId): GuardianSet | undefined {
   return isGone && kept?.accepted?.cell.value.outbox.length === 0 ? undefined : kept?.set;
 }
 
-/** What this node was giving to members that are silent or gone. */
+/** Settles this node's own outstanding grants to silent or departed members. */
 function endOwnGrants(turn: Turn): void {
   const { state, env } = turn;
   const estate = estateOf(state);
@@ -143,8 +144,8 @@ function endOwnGrants(turn: Turn): void {
 }
 
 /**
- * Puts the votes of this node's own guardians beside what somebody took over from it. They are asked for where they are
- * not known yet.
+ * Attaches the votes of this node's guardians to a record that reclaimed its space. Starts a read if it does not have
+ * them yet.
  */
 function withOwnVotes(turn: Turn, record: SignedRecord): SignedRecord {
   if (isWhole(record)) return record;
@@ -183,16 +184,15 @@ function mayBeDead({ state }: Turn, silenceMs: number): boolean {
 }
 
 /**
- * The same, once in each reclaim delay, even when this node hears too few others to take reserve over. What the owner
- * was giving can be ended all the same, and its guardians replaced: that takes nothing from it, and needs a quorum.
+ * True once per reclaim delay for an owner that has been silent that long, even if this node reaches too few peers to
+ * reclaim. Settling its grants and replacing its guardians is still safe: that takes no space from it, and needs a
+ * quorum.
  */
 function isLongDead(turn: Turn, owner: MemberId): boolean {
   return mayBeDead(turn, silentMs(turn, owner)) && isDueAgain(turn, owner);
 }
 
-/**
- * True once in each reclaim delay of silence. A dead member accepts nothing any more, so one look is enough for long.
- */
+/** True once per reclaim delay of silence. A dead member accepts nothing more, so rare checks suffice. */
 function isDueAgain(turn: Turn, member: MemberId): boolean {
   return isOnceMore(turn, silentMs(turn, member));
 }
@@ -206,11 +206,11 @@ function isOnceMore({ state }: Turn, silenceMs: number): boolean {
 export function onCollect(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined || owner === state.member || isOwnSealed(turn)) return;
-  // Anybody can prove who keeps the register of a name that it made up.
+  // For a made-up id, any member could prove a set of guardians.
   if (env.replica.admissions.wasAdmitted(owner)) startRecovery(turn, owner, 'collect');
 }
 
-/** An operator says that a member is off for good: everything that it had comes to this node. */
+/** An operator forgets a permanently stopped member: starts the recovery case, or reports the refusal. */
 export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>): void {
   const { member, now, releaseDurable } = input;
   const problem = forgetProblem(turn, member);
@@ -233,7 +233,7 @@ function unguardedReason(turn: Turn, member: MemberId): ForgetRefusal {
   return forgetRefusal(cause, { member });
 }
 
-/** This node's own word, where guardians take that. */
+/** Signs the order to forget a member, if this node is an operator. */
 function ownOrder({ state, env }: Turn, member: MemberId): Order | undefined {
   if (!env.replica.admissions.mayOrder(state.member)) return undefined;
   return signOrder(state.network, env.signer, member);

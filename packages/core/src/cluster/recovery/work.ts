@@ -1,9 +1,9 @@
 /**
- * Work on the register of a member that is silent or gone, in rounds. Each round reads what is decided, with the votes
- * of the guardians, and takes the next step (see nextStep.ts). The case is closed when nothing is left to do.
+ * Runs recovery cases in rounds. Each round reads the register of a silent or departed member, with its guardians'
+ * votes, and takes the next step (see nextStep.ts). The case closes when nothing is left to do.
  *
- * Guarantees: what comes to this node is accepted in its own register before it leaves the other one; a round that was
- * interrupted at any point is simply done again, here or by another guardian.
+ * Guarantees: space for this node is accepted in its own register before it leaves the other one; a round that was
+ * interrupted at any point can simply be repeated, here or by another guardian.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -34,16 +34,15 @@ import { serve, tellAskers, tellOperators } from './serving.ts';
 /** Rounds without success after which a case is closed. When a guardian looks again, it opens a new one. */
 const maxFailures = 5;
 
-/**
- * The same where the register is only read, to learn how far its owner had accepted: many members may want to know
- * that.
- */
+/** The limit on failed rounds of a `lookUp` case. It is lower because many members may look up the same register. */
 const maxFailedLooks = 1;
 
-/** Registers of which this node remembers what it saw: more than one guardian has to do with at a time. */
+/**
+ * For how many registers this node caches the last value that it saw. It exceeds what one guardian works on at a time.
+ */
 const mostSeen = 1000;
 
-/** A guardian answers about the register of somebody else. */
+/** Handles a guardian's answer about another member's register. */
 export function onRecoveryAnswer(turn: Turn, from: MemberId, answer: Answer<Estate>): void {
   const recovery = sliceOf(turn.state, 'recovery').recoveries.get(answer.owner);
   if (recovery === undefined) return;
@@ -83,15 +82,15 @@ export function recoveriesDue(turn: Turn): void {
 }
 
 /**
- * True for a change of guardians that the others do not vote for: the one that was lost is back, or the owner has replaced
- * them all meanwhile. Nobody answers such a proposal, and while it stands nothing else is done for that register.
+ * True for a stalled reconfiguration that the other guardians ignore, because the lost one is back or the owner has
+ * replaced them all. It would block all other work on that register.
  */
 function isInVain({ proposing: { proposer } }: RecoveryCase): boolean {
   const { goal, phase, tries } = proposer;
   return goal?.kind === 'move' && phase.kind === 'accepting' && tries > patience;
 }
 
-/** Others keep this register by now: what is still wanted of it is for them to do. */
+/** Closes a case because this node is no longer a guardian, and redirects its open requests to the new ones. */
 function handOn(turn: Turn, recovery: RecoveryCase): void {
   const { owner, kind, now, order, operators } = recovery;
   const { member } = turn.state;
@@ -122,12 +121,12 @@ function remember(
 function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: Ended): void {
   if (outcome === undefined) return;
   const { seed, seen, set } = recovery.proposing.proposer;
-  // Also of a round that came to nothing: it may have left a cell in this store alone.
+  // Also after a failed round, which may have left a value that only this node's acceptor has.
   if (seen !== undefined) remember(turn, recovery.owner, { epoch: set.epoch, seen });
   if (seed !== undefined) publishSeed(turn, recovery.owner, seed);
   const isMoved = !isKeptHere(turn.state, recovery.proposing.proposer.set);
   if (isMoved && (recovery.kind !== 'forget' || isEndRead(recovery))) {
-    // Others keep it from here on, and see to what is left.
+    // The register has moved to other guardians, which do the remaining work.
     const { heir } = recovery.lastRead ? heirOf(turn, recovery, recovery.lastRead) : {};
     return closeCase(turn, recovery, undefined, heir);
   }
@@ -156,7 +155,7 @@ function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: Ended): void {
   }
 }
 
-/** True once the register was read as sealed: the owner has ended, and it does not matter any more who hears it. */
+/** True once the register was read as sealed. Contact with the owner no longer matters then. */
 function isEndRead({ lastRead }: Pick<RecoveryCase, 'lastRead'>): boolean {
   return lastRead?.cell.value.sealed === true;
 }
@@ -192,7 +191,10 @@ function goOn(turn: Turn, recovery: RecoveryCase, decided: DecidedCell<Estate>):
   }
 }
 
-/** Another round later, unless too many have failed. `pauseMs`: the round did not fail, something is waited for. */
+/**
+ * Schedules another round, or closes the case after too many failures. With `pauseMs`, the round only waited and counts
+ * as no failure.
+ */
 function tryLater(turn: Turn, recovery: RecoveryCase, reason: string, pauseMs?: number): void {
   const { state, env } = turn;
   if (pauseMs === undefined) {

@@ -156,7 +156,7 @@ function isContradicted({ state, env }: Node): boolean {
   return isOverdue && awaitsConfirmation(state) && state.register.doubtedBy.size > 0;
 }
 
-/** Running members that an unfinished census has shut out, or whose register it cannot give back. */
+/** Running members that an unfinished census has fenced off, or whose register it cannot return to them. */
 function fencedMembers(node: Node): readonly MemberId[] {
   const { registers } = node.env.replica;
   const { shut = [] } = estateOf(node.state);
