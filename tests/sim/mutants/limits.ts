@@ -5,6 +5,16 @@ const take = 'cluster/checkpoints/take.ts';
 
 export const limits: readonly Mutant[] = [
   shownIn(
+    'probeAnswered',
+    mutant(
+      'answerIgnored',
+      'an heir releases a block that answered its probe',
+      'cluster/blocks/rests.ts',
+      'subtract(prefixOf(prefix), live)',
+      'subtract(prefixOf(prefix), [])',
+    ),
+  ),
+  shownIn(
     'holdDownRunsOut',
     mutant(
       'holdDownShort',

@@ -23,6 +23,7 @@ import { nearLimits } from './nearLimits.ts';
 import { outdated } from './outdated.ts';
 import { owedToRetired } from './owedToRetired.ts';
 import { grownApart, restricted, wantedApart } from './pooling.ts';
+import { probeAnswered } from './probing.ts';
 import { replacing } from './replacing.ts';
 import { requesting } from './requesting.ts';
 import { endedStart, openedUnnoted, selfKeptWentBack, unknownStart } from './returning.ts';
@@ -198,6 +199,7 @@ export const situations = {
   censusBeforeDrop,
   ...edgeSites,
   ...holdDowns,
+  probeAnswered,
   ...following,
   ...handingOver,
   ...replacing,

@@ -5,6 +5,8 @@ import { featureLevel } from '@hedgerow/core/internal/levels';
 import type { Pool } from '@hedgerow/core/pool';
 import { createYjsReplica, yjsEncoding } from '@hedgerow/core/replica';
 import {
+  type Action,
+  action,
   allCheckers,
   type ClusterOptions,
   type FaultEvent,
@@ -19,6 +21,7 @@ import {
 import { claimsRunDir } from './claimsRunDir.ts';
 import { durableKept, durableNames } from './durable.ts';
 import { forgetAfter } from './forgetAfter.ts';
+import { answeredStaysHeld, forgetRunningNode, probedHoldDownMs } from './probes.ts';
 import { hasZonedPools, zoneActions, zoneEvents } from './zones.ts';
 
 /** The share of seeds that have each feature. */
@@ -40,7 +43,10 @@ const shares = {
   filledIfSmall: 0.4,
 };
 
-type Feature = keyof typeof shares | 'zonedPools';
+/** The same for features that add scripted actions. They have their own random streams. */
+const scriptedShares = { smallStart: 0.2, forgottenWhileRunning: 0.2 };
+
+type Feature = keyof typeof shares | keyof typeof scriptedShares | 'zonedPools';
 
 /** The share of seeds that have these events, which are ordinary use or need another fault first. */
 const frequent: Faults = {
@@ -72,10 +78,12 @@ const faultEvents: readonly FaultEvent[] = [
 
 /** The features of a seed. */
 export function featuresOf(seed: number): readonly string[] {
-  const random = new Random(seed, 31);
-  const drawn = Object.entries(shares).flatMap(([name, share]) =>
-    random.chance(share) ? [name] : [],
-  );
+  const draw = (table: Record<string, number>, random: Random): string[] =>
+    Object.entries(table).flatMap(([name, share]) => (random.chance(share) ? [name] : []));
+  const drawn = [
+    ...draw(shares, new Random(seed, 31)),
+    ...draw(scriptedShares, new Random(seed, 61)),
+  ];
   return hasZonedPools(seed) ? [...drawn, 'zonedPools'] : drawn;
 }
 
@@ -87,7 +95,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
   const features = featuresOf(seed);
   const has = (feature: Feature): boolean => features.includes(feature);
   const random = new Random(seed, 32);
-  const nodes = has('partialMesh') ? 10 + random.below(3) : 3 + random.below(6);
+  const size = has('partialMesh') ? 10 + random.below(3) : 3 + random.below(6);
   const afterMs = Math.round(random.scaled(has('defaultTimers') ? 180_000 : 30_000, 300_000));
   const actions = has('forgetAfter') ? [{ atMs: 0, name: forgetAfter.name, args: [afterMs] }] : [];
   // A stream of its own keeps the other draws of a seed as they are.
@@ -104,7 +112,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
     tuning: tuningOf(has, random),
     faultEvents,
     runDir: claimsRunDir,
-    checkers: () => [...allCheckers(), durableKept()],
+    checkers: () => [...allCheckers(), durableKept(), answeredStaysHeld()],
     checkpoints: { entries: 20, everyMs: Math.round(random.scaled(5_000, 120_000)) },
     featureLevels: has('olderAgents') ? [older, featureLevel, older] : [featureLevel],
     countsWaiters: true,
@@ -118,8 +126,27 @@ export function mainMix(seed: number): ReturnType<Preset> {
   };
   const lastsMs = 600_000;
   const zoning = has('zonedPools') ? zoneActions(seed, lastsMs) : [];
-  const events = { faults: faultsOf(new Random(seed, 33)), actions: [...actions, ...zoning] };
+  const { nodes, joins } = startOf(has, new Random(seed, 62), size);
+  const forgetting = has('forgottenWhileRunning')
+    ? forgetRunningNode(new Random(seed, 63), size)
+    : [];
+  const events = {
+    faults: faultsOf(new Random(seed, 33)),
+    actions: [...actions, ...zoning, ...joins, ...forgetting],
+  };
   return { script: { seed, nodes, lastsMs, events }, options };
+}
+
+/** A small start has one or two nodes. Two thirds of those clusters grow to `size` while faults strike. */
+function startOf(
+  has: (feature: Feature) => boolean,
+  random: Random,
+  size: number,
+): { readonly nodes: number; readonly joins: readonly Action[] } {
+  if (!has('smallStart')) return { nodes: size, joins: [] };
+  const nodes = 1 + random.below(2);
+  const length = random.chance(2 / 3) ? size - nodes : 0;
+  return { nodes, joins: Array.from({ length }, () => action(random.below(400_000), 'join')) };
 }
 
 /** Few faults in most seeds, so that each takes effect, at rates at which it strikes within the run. */
@@ -166,6 +193,8 @@ function tuningOf(has: (feature: Feature) => boolean, random: Random): Partial<T
   const watermarks = { lowFree, highFree: 2 * lowFree, reserveBlocks: random.below(3) };
   return {
     ...(!has('defaultTimers') && timers),
+    ...(!has('defaultTimers') &&
+      has('forgottenWhileRunning') && { forgetRestMs: probedHoldDownMs }),
     ...(!has('defaultWatermarks') && watermarks),
     ...(has('partialMesh') && { meshUpTo: 4 }),
   };

@@ -38,7 +38,7 @@ import { isArmedAfterSend, killsAmong } from './writing.ts';
 /** How often an heir probes addresses before a hold-down ends. */
 const everyMs = 4_000;
 
-/** Probes until this agent ends. While faults last, containers answer the nodes with an even index; the others have no route to them. */
+/** Probes until this agent ends. While faults last, containers answer three nodes in four; the fourth has no route to them. */
 function probeHoldDowns(node: Machine, clock: Clock): void {
   const { cluster, life } = node;
   const { space } = cluster;
@@ -47,7 +47,7 @@ function probeHoldDowns(node: Machine, clock: Clock): void {
     if (state === undefined || life !== node.life) return;
     probeHoldDowns(node, clock);
     if (state.rests.size === 0 || node.pausedUntilMs > cluster.nowMs) return;
-    const reached = node.index % 2 === 0 && cluster.healedAtMs === undefined ? cluster.nodes : [];
+    const reached = node.index % 4 !== 3 && cluster.healedAtMs === undefined ? cluster.nodes : [];
     for (const { pool, prefix } of dueForProbe(state, clock.localMs(cluster.nowMs))) {
       const { from, to } = space.numbersOf(pool, prefix);
       const answered = reached

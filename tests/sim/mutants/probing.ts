@@ -1,0 +1,34 @@
+// A forgotten node whose containers answer the heir's probes, as the main mix stages it.
+import {
+  answeredStaysHeld,
+  forgetRunningNode,
+  probedHoldDownMs,
+} from '../../../packages/node-agent/src/testing/probes.ts';
+import { notStaged } from './grantStage.ts';
+import { minute, type Testing, tuning } from './stage.ts';
+
+/** Returns what is wrong, or nothing. */
+export function probeAnswered({ simulate, Random }: Testing): string | undefined {
+  let answers = 0;
+  const events = { faults: {}, workload: {}, actions: forgetRunningNode(new Random(1), 4) };
+  const { violation } = simulate(
+    { seed: 1, nodes: 4, lastsMs: 10 * minute, events },
+    {
+      tuning: { ...tuning, forgetRestMs: probedHoldDownMs },
+      probesHoldDowns: true,
+      untilMs: 6 * minute,
+      checkers: () => [
+        answeredStaysHeld(),
+        {
+          invariant: 'answers',
+          says: 'counts the answers to probes',
+          stepped(_, input) {
+            if (input.type === 'probed') answers += input.answered.length;
+            return undefined;
+          },
+        },
+      ],
+    },
+  );
+  return answers === 0 ? `${notStaged}: no probe is answered` : violation?.message;
+}
