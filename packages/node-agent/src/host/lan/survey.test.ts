@@ -258,3 +258,11 @@ it('withholds the address of a cached entry that it may not reconfirm', async ()
   lan.table.set('192.0.2.3', { mac: printer, state: 'cached' });
   expect(await after(1_000)).toEqual(['192.0.2.3']);
 });
+
+it('does not take a machine for a proxy while one control address is silent', async () => {
+  const { after, talkTo, findings } = host();
+  const controls = [16, 48, 80, 112, 144, 176, 208].map((last) => `192.0.2.${last}`);
+  for (const text of controls) talkTo(text, printer);
+  expect(await after(5_000)).toEqual(controls);
+  expect(findings().proxies).toEqual([]);
+});

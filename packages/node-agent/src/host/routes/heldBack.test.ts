@@ -71,3 +71,19 @@ test('an address that the host got a moment ago counts', () => {
   const found = { eth0: [info('192.0.2.7'), info('fe80::1', 2)] };
   expect(withNewest(alone, found).addresses).toEqual([address('192.0.2.7')]);
 });
+
+test('an address that the host has just lost still counts', () => {
+  const addresses = [address('192.0.2.7')];
+  expect(withNewest({ ...alone, addresses }, {}).addresses).toEqual(addresses);
+});
+
+test("of too many foreign machines, those in this node's blocks are excluded first", () => {
+  const wide = must(parsePoolSpec('lan=10.0.0.0/16'));
+  const far = Array.from({ length: 600 }, (_, at) =>
+    address(`10.0.${at >> 6}.${2 * (at & 63) + 3}`),
+  );
+  const inBlock = address('10.0.200.9');
+  const blocks = [enclosingPrefix(inBlock, 26)];
+  const [pool] = withoutHosts([wide], alone, new Map(), blocks, [...far, inBlock]);
+  expect(pool?.exclude).toContain('10.0.200.9/32');
+});
