@@ -1,6 +1,6 @@
 // A user outside the checkout: this machine's own Node and npm, a copy of the repository, and the main job.
 
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { cache, root } from '../../scripts/setup/paths.mjs';
@@ -70,8 +70,10 @@ export async function withCachedTools<T>(
   work: (variables: Record<string, string>) => Promise<T>,
 ): Promise<T> {
   const copy = mkdtempSync(join(home, 'cache-'));
-  const kept = ['tools', 'quickjs', 'package'].map((name) => join(cache, name)).filter(existsSync);
-  await mustRun('cp', ['-a', '--reflink=auto', ...kept, copy]);
+  const kept = globSync(['tools/{node,pnpm}-*', 'quickjs', 'package/*'], { cwd: cache });
+  // Another test may be filling the cache. An unfinished folder has a suffix after a dot, which it loses when it is complete.
+  const complete = kept.filter((path) => !/\.\w+$/.test(path));
+  await mustRun('env', ['-C', cache, 'cp', '-a', '--reflink=auto', '--parents', ...complete, copy]);
   try {
     return await work({ HEDGE_TOOL_CACHE: copy });
   } finally {
