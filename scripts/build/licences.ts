@@ -14,6 +14,8 @@ export interface Part {
   readonly licence?: string;
   /** Package URL, by which scanners know it. */
   readonly purl: string;
+  /** The source package of a binary that Debian built. */
+  readonly source?: { readonly name: string; readonly version: string };
   /** Files with the texts of its licence. */
   readonly licences: readonly string[];
 }

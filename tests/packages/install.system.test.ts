@@ -1,7 +1,7 @@
 // The packages on machines that have a C library, a shell, `rm` and nothing else: there the lines of docs/how-to/install.md and
 // docs/how-to/upgrade.md are typed. With WHOLE_DEBIAN=1 the first of them is a Debian 12 as debootstrap makes it, with its apt.
 
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -86,5 +86,22 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
       readFileSync(join(documents, 'third-party-licences.gz')),
     ).toString();
     expect(licences).toMatch(/^libp2p \d/m);
+    expect(licences).toMatch(/GNU GENERAL PUBLIC LICENSE\s+Version 3/);
+    expectDebianLicences(root);
   });
 });
+
+/** The image names the source of each Debian package, and has every GNU licence to which a copyright file refers. */
+function expectDebianLicences(root: string): void {
+  const read = (path: string): string => readFileSync(join(root, 'usr/share', path), 'utf8');
+  const sources = read('doc/hedgerow/third-party-sources');
+  expect(sources).toMatch(/^libc6 +glibc +2\.\S+$/m);
+  expect(sources).toMatch(/^libstdc\+\+6 +gcc-12 +12\.\S+$/m);
+  const notices = globSync('doc/*/copyright', { cwd: join(root, 'usr/share') });
+  for (const notice of notices) expect(sources).toContain(`\n${notice.split('/')[1]} `);
+  const texts = notices.flatMap(
+    (notice) => read(notice).match(/common-licenses\/L?GPL(-\d(\.\d)?)?/g) ?? [],
+  );
+  expect(texts).toContain('common-licenses/GPL-2');
+  for (const text of texts) expect(read(text)).toContain('GENERAL PUBLIC LICENSE');
+}

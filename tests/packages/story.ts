@@ -39,6 +39,8 @@ export async function upgradeAndRemove(debian: Machine): Promise<void> {
   writeFileSync(options, `${readFileSync(options, 'utf8')}name: alder\n`);
   await typeAll(debian, typed.upgrade);
   expect(readFileSync(options, 'utf8')).toContain('\nname: alder\n');
+  // A leaving node waits for the cooldown of its last address.
+  await debian.type('hedgerow pool set default cooldown=1s');
   expect((await call(debian, '/opt/cni/bin/hedgerow-ipam', 'DEL')).ok).toBe(true);
   const [leave = '', purge = ''] = typed.remove;
   expect((await debian.type(leave)).stdout).toContain('This node has left');

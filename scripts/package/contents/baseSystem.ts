@@ -2,12 +2,12 @@
 // that writes routes, and `nft` for --preserve-source.
 
 import { execFileSync } from 'node:child_process';
-import { chmodSync, copyFileSync, existsSync, mkdirSync, symlinkSync } from 'node:fs';
+import { chmodSync, copyFileSync, existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Failure } from '../../setup/progress.mjs';
 import { fetchNode } from '../../setup/tools.mjs';
 import type { Target } from '../targets.ts';
-import { type DebianFiles, debianFiles, runtimePackages } from './debianFiles.ts';
+import { commonLicences, type DebianFiles, debianFiles, runtimePackages } from './debianFiles.ts';
 import type { Part } from './parts.ts';
 
 /** Programs: where Debian has them, and where they are here. */
@@ -46,6 +46,9 @@ export async function layBaseSystem(root: string, target: Target): Promise<reado
   const parts = debian.parts.filter(({ name }) => !runtimePackages.includes(name));
   for (const { name, licences } of parts)
     for (const text of licences) put(text, `usr/share/doc/${name}/copyright`, 0o644);
+  const texts = await commonLicences(target);
+  for (const name of readdirSync(texts))
+    put(join(texts, name), `usr/share/common-licenses/${name}`, 0o644);
   return parts;
 }
 

@@ -54,10 +54,14 @@ const shelves = {
   },
   // The first release whose plugins know CNI 1.1.0. They run on hosts, with a C library of 2.34 or later.
   plugins: { suite: 'forky', packages: ['containernetworking-plugins'] },
+  texts: { suite: 'bookworm', packages: ['base-files'] },
 } as const satisfies Readonly<Record<string, Shelf>>;
 
 /** A part as the cache stores it: without paths, so that the cache can be moved. */
 type Listed = Omit<Part, 'licences'>;
+
+/** Part of a cached folder's name. Raise it when `Listed` changes. */
+const cacheFormat = 2;
 
 /** Unpacked packages. */
 export interface DebianFiles {
@@ -73,7 +77,7 @@ export async function debianFiles(
 ): Promise<DebianFiles> {
   const shelf: Shelf = shelves[name];
   const print = createHash('sha256').update(shelf.packages.join()).digest('hex').slice(0, 8);
-  const folder = join(cache, 'package', `${shelf.suite}-${debian}-${print}`);
+  const folder = join(cache, 'package', `${shelf.suite}-${debian}-${print}-${cacheFormat}`);
   if (!existsSync(folder)) {
     const [first] = shelf.packages;
     await step(`fetching ${first} and related packages for ${debian} from Debian`, () =>
@@ -84,6 +88,11 @@ export async function debianFiles(
   const listed: readonly Listed[] = JSON.parse(readFileSync(join(folder, 'parts.json'), 'utf8'));
   const licenceOf = ({ name }: Listed): string => join(root, 'usr/share/doc', name, 'copyright');
   return { root, parts: listed.map((part) => ({ ...part, licences: [licenceOf(part)] })) };
+}
+
+/** The folder with the full texts of the GPL and other licences, to which Debian's copyright files only refer. */
+export async function commonLicences(target: Target): Promise<string> {
+  return join((await debianFiles(target, 'texts')).root, 'usr/share/common-licenses');
 }
 
 async function fetchFiles(
@@ -115,11 +124,14 @@ async function fetchFiles(
 
 function describe(archive: string, arch: string): Listed {
   const fieldOf = (field: string): string =>
-    execFileSync('dpkg-deb', ['--field', archive, field], { encoding: 'utf8' }).trim();
+    execFileSync('dpkg-deb', ['--show', `--showformat=\${${field}}`, archive], {
+      encoding: 'utf8',
+    }).trim();
   const [name, version] = [fieldOf('Package'), fieldOf('Version')];
   return {
     name,
     version,
+    source: { name: fieldOf('source:Package'), version: fieldOf('source:Version') },
     purl: `pkg:deb/debian/${encodeURIComponent(name)}@${encodeURIComponent(version)}?arch=${arch}`,
   };
 }

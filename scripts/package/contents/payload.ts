@@ -18,10 +18,11 @@ import { exampleConfiguration } from '../commands/configuration.ts';
 import { manualPages } from '../commands/manual.ts';
 import { readCommands } from '../commands/tree.ts';
 import type { Target } from '../targets.ts';
-import { debianFiles, runtimePackages } from './debianFiles.ts';
+import { commonLicences, debianFiles, runtimePackages } from './debianFiles.ts';
 import { layDocs } from './docs.ts';
 import { bundledPackages, licenceTexts, nodePart, type Part, pluginParts } from './parts.ts';
 import { billOfMaterials, type Subject } from './sbom.ts';
+import { sourcesFile, sourcesNotice } from './sources.ts';
 
 /** Which build is packed. */
 export type Edition = Omit<Subject, 'arch'>;
@@ -37,7 +38,10 @@ export async function layPayload(
 ): Promise<readonly Part[]> {
   const node = await fetchNode('linux', target.arch, 'Check the network with `npm ping`.');
   const debian = await debianFiles(target);
-  const runtime = debian.parts.filter(({ name }) => runtimePackages.includes(name));
+  const gpl = join(await commonLicences(target), 'GPL-3');
+  const runtime = debian.parts
+    .filter(({ name }) => runtimePackages.includes(name))
+    .map((part) => ({ ...part, licences: [...part.licences, gpl] }));
   const parts = [nodePart(node), ...(await pluginParts()), ...runtime, ...bundledPackages()];
   const write = (path: string, text: string | Uint8Array, mode = 0o644): void => {
     mkdirSync(dirname(join(top, path)), { recursive: true });
@@ -65,6 +69,7 @@ export async function layPayload(
   layDocs(join(top, documents));
   write(`${documents}/sbom.cdx.json`, billOfMaterials({ ...edition, arch: target.arch }, parts));
   write(`${documents}/third-party-licences.gz`, packed(licenceTexts(parts)));
+  write(`${documents}/${sourcesFile}`, sourcesNotice(parts));
   return parts;
 }
 

@@ -8,6 +8,7 @@ import { quiet } from '../../setup/progress.mjs';
 import { layBaseSystem, layPlugins } from '../contents/baseSystem.ts';
 import { documents } from '../contents/payload.ts';
 import { billOfMaterials } from '../contents/sbom.ts';
+import { sourcesFile, sourcesNotice } from '../contents/sources.ts';
 import { type Sums, writeArchive } from './archive.ts';
 import type { Build } from './build.ts';
 
@@ -17,11 +18,15 @@ export async function writeImage(file: string, build: Build): Promise<void> {
   mkdirSync(root);
   await quiet('cp', ['-al', build.tree, join(root, 'usr')]);
   const base = await layBaseSystem(root, build.target);
-  const bill = join(root, 'usr', documents, 'sbom.cdx.json');
-  // The file is shared with other packages, so it is not written to.
-  rmSync(bill);
   const all = [...build.parts, ...base, ...(await layPlugins(root, build.target))];
-  writeFileSync(bill, billOfMaterials({ ...build, arch: build.target.arch }, all));
+  const replace = (name: string, text: string): void => {
+    const path = join(root, 'usr', documents, name);
+    // The file is a hard link that other packages share, so it must not be written in place.
+    rmSync(path);
+    writeFileSync(path, text);
+  };
+  replace('sbom.cdx.json', billOfMaterials({ ...build, arch: build.target.arch }, all));
+  replace(sourcesFile, sourcesNotice(all));
   const layout = join(build.work, 'layout');
   const blobs = join(layout, 'blobs', 'sha256');
   mkdirSync(blobs, { recursive: true });
