@@ -1,6 +1,6 @@
 /**
- * One live node: the reducer in its shell, the database, the network, the run directory and the
- * routes. What was stored before something was sent or used stays true over crashes at any point.
+ * Starts and stops one node: the reducer in its shell, the database, the network, the run directory and the routes. A
+ * change is stored before it is sent or used, so the node may crash at any point.
  */
 
 import { ok, type Result } from '@hedgerow/core';
@@ -135,7 +135,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
 /** `why`: the reason that plugins report from then on when no address is free. */
 async function stopParts(parts: Parts, why?: string): Promise<void> {
   const { shell, transport, routes, runDirectory, lateStore, votes, state } = parts;
-  // Guardians that are told need not wait until they believe the next start.
+  // Tell the guardians, so that they accept this member's next start without waiting for this one to time out.
   shell.dispatch({ type: 'stopping' });
   shell.stop();
   parts.tasks.kernel.stop?.();

@@ -9,7 +9,10 @@ import type { Transport } from '../../transport/index.ts';
 
 /** How long a peer with another checkpoint has to prove its membership. Milliseconds. */
 const proofMs = 5_000;
-/** The transport has refused the gossip and the notices of a peer that was not a member for longer. Milliseconds. */
+/**
+ * A guest that was connected for longer must reconnect once it is a member, because the transport has refused its
+ * gossip and notices meanwhile. Milliseconds.
+ */
 const briefMs = 2_000;
 
 /**
@@ -36,7 +39,7 @@ export class Guests {
     return nowMs - sinceMs < proofMs || this.#state.checkpoints?.reports.has(peer) === true;
   }
 
-  /** Takes any message. */
+  /** Call it for every message. A non-member becomes a guest when its `hello` names another checkpoint. */
   hear(from: MemberId, message: Message): void {
     if (message.type !== 'hello' || message.checkpoint === undefined) return;
     const { replica, nowMs } = this.#env;

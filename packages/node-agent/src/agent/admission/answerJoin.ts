@@ -1,8 +1,8 @@
 /**
- * What this node says to somebody who asks to come in, or whether it is known here.
+ * Answers a node that asks to join, or asks whether it is a member.
  *
- * Guarantees: nobody is let in before the use of the token is on this disk; a member that asks again, since it did not
- * hear the answer, is let in again and counts once.
+ * Guarantees: a token's use is stored before the node is admitted. A node that asks again because it missed the answer
+ * is welcomed again, and counts as one use.
  */
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -19,7 +19,7 @@ import type { State } from '../../store/index.ts';
 import type { JoinAnswer, JoinQuestion } from '../../transport/index.ts';
 import { checkJoinerLevel } from './levels.ts';
 
-/** What of a running agent lets others in. */
+/** The parts of a running agent that answering a join needs. */
 export interface Entrance {
   readonly state: State;
   readonly env: Env;
@@ -33,13 +33,13 @@ export interface Entrance {
  */
 const mostByOne = 1024;
 
-/** Members that a refusal names. */
+/** A refusal names at most this many members. */
 const maxNamed = 8;
 
-/** Most addresses of sponsors that a newcomer is sent to. */
+/** A joining node is redirected to at most this many addresses of sponsors. */
 const maxTold = 32;
 
-/** The answer to one question. `seenAt`: the IP address that the asker is connected from. */
+/** Admits, redirects or refuses `peer`. `seenAt` is the IP address that it connected from. */
 export function answerJoin(
   entrance: Entrance,
   peer: MemberId,
@@ -72,7 +72,7 @@ export function answerJoin(
   return welcome(entrance, admit(entrance, peer, invitation, seenAt));
 }
 
-/** Notes, durably, that this member joins by the token. Codes: `token-revoked`, `token-used`, and those of the store. */
+/** Stores that this member has used the token. Codes: `token-revoked`, `token-used`, and those of the store. */
 function use(
   { state }: Entrance,
   member: MemberId,
@@ -96,7 +96,7 @@ function use(
   );
 }
 
-/** Signs the admission, and publishes it. What is returned proves it to everybody. */
+/** Signs and publishes the admission. Returns the new member's proof of membership. */
 function admit(
   { state, env, shell, log }: Entrance,
   member: MemberId,
@@ -122,7 +122,7 @@ function welcome({ state }: Entrance, proof: readonly MembershipEntry[]): JoinAn
   return { kind: 'welcome', genesis, proof: proof.map((entry) => encodeEntry(entry)) };
 }
 
-/** Where members are that may let the asker in. */
+/** Redirects the joining node to the members that may accept its invitation. */
 function elsewhere({ env }: Entrance, { role, uses }: Invitation): JoinAnswer {
   const { members, admissions, registers } = env.replica;
   const able = [...members.values()].filter(
@@ -141,7 +141,7 @@ function refused({ code, message }: Refusal): JoinAnswer {
   return { kind: 'refused', code, message };
 }
 
-/** Why somebody is no member, in words for it. */
+/** The message that tells `peer` why it is not a member. */
 export function whyNot({ env }: Pick<Entrance, 'env'>, peer: MemberId): string {
   const isRevoked = env.replica.admissions.isRevoked(peer);
   if (!isRevoked && isRetired(env.replica, peer)) {

@@ -1,4 +1,7 @@
-/** Keeps what older agents cannot read out of a cluster that has one, and older agents out of a cluster that has it. */
+/**
+ * Checks feature levels. Refuses a change that some member's agent could not read, and refuses a joining agent that
+ * could not read what the cluster already uses.
+ */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env, NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -11,15 +14,15 @@ interface Known {
   readonly shell: { readonly state: Pick<NodeState, 'member' | 'peers'> };
 }
 
-/** Other members that have not announced a level. */
+/** Other members that have not announced the required feature level. */
 export interface Outdated {
   /** Connected. An upgraded agent announces its level as soon as it has read its register. */
   readonly old: readonly MemberId[];
-  /** Not connected: they may have been upgraded since they were last heard of. */
+  /** Not connected, so they may have been upgraded since the last contact. */
   readonly unknown: readonly MemberId[];
 }
 
-/** Members that a refusal names in one list. */
+/** A refusal names at most this many members in each list. */
 const maxNamed = 20;
 
 /** The members below `level`, including those that were admitted and never started. */
@@ -39,7 +42,7 @@ export function outdatedMembers({ env, shell }: Known, level: number): Outdated 
  */
 export function checkLevel(known: Known, level: number, change: string): Result<void> {
   const { members, levels } = known.env.replica;
-  // Then every member that follows the set has that level, announced or not.
+  // The replicated set already needs this level, so every member that can read it has the level, announced or not.
   if (level <= (levels?.needed ?? 0)) return ok(undefined);
   const { old, unknown } = outdatedMembers(known, level);
   if (old.length + unknown.length === 0) return ok(undefined);

@@ -1,6 +1,6 @@
 /**
- * The pre-shared keys that this node accepts, and how they change: an operator adds a new one, all members hear of it from
- * each other, and then the old one ends. What is in use is on the disk before anybody else hears of it.
+ * The pre-shared keys that this node accepts, and their rotation: an operator adds a new key, members pass it on, and
+ * the operator then retires the old one. A node stores keys before it sends them to others.
  */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -20,34 +20,37 @@ import type { Entrance } from './answerJoin.ts';
 
 const ringNote = 'pre-shared keys';
 const renewedNote = 'pre-shared key of a token';
-/** Changes that a member may have missed. An operator that lies could use up the numbers otherwise, and nobody could change the key again. */
+/**
+ * The most key changes that a member may have missed. Without this bound, a Byzantine operator could use up the
+ * generation numbers and so prevent any further rotation.
+ */
 const mostMissed = 1024;
 
 type Parts = Pick<Entrance, 'state' | 'env' | 'log'>;
 
-/** Keys as somebody signed them, and the bytes that members tell each other. */
+/** A list of keys with its signer. `told` is the signed encoding that members exchange. */
 interface Signed {
   readonly ring: KeyRing;
   readonly by: MemberId;
   readonly told: Uint8Array;
 }
 
-/** What the disk has. */
+/** The keys in the database. */
 interface Stored {
   readonly signed: Signed | undefined;
-  /** The key of a token, which nobody has confirmed yet. */
+  /** The key that `renewKey` took from a token. It is kept until another member confirms this node's keys. */
   readonly renewed: Uint8Array | undefined;
 }
 
-/** See the head of this file. */
+/** This node's pre-shared keys, and the members that have confirmed them. */
 export class PreSharedKeys {
   readonly #parts: Parts;
   /** Undefined before the first change. */
   #signed: Signed | undefined;
   #renewed: Uint8Array | undefined;
-  /** The highest generation that somebody told, whether or not its signer may still change keys. */
+  /** The highest generation of keys received, whether or not its signer may still rotate keys. */
   #heard = 0;
-  /** Members that have the keys of now. */
+  /** Members that have confirmed the current keys. */
   #having = new Set<MemberId>();
 
   private constructor(parts: Parts, { signed, renewed }: Stored) {
@@ -56,30 +59,30 @@ export class PreSharedKeys {
     this.#renewed = renewed;
   }
 
-  /** As the disk has it. */
+  /** Loads the keys from the database. */
   static open(parts: Parts): Result<PreSharedKeys> {
     const stored = storedKeys(parts.state);
     return stored.ok ? ok(new PreSharedKeys(parts, stored.value)) : stored;
   }
 
-  /** Those that are accepted, the one to use first. */
+  /** The keys that this node accepts, with the preferred one first. */
   get keys(): readonly Uint8Array[] {
     return keysOf(this.#parts.state, { signed: this.#signed, renewed: this.#renewed });
   }
 
-  /** What members are told; undefined before the first change. */
+  /** The signed keys to send to other members. Undefined before the first rotation. */
   get told(): Uint8Array | undefined {
     return this.#signed?.told;
   }
 
-  /** True while a change is open that somebody began who may change keys no more, and who knows the new one. */
+  /** True during a rotation that was begun by a member which is no longer an operator, and knows the new key. */
   get isOrphaned(): boolean {
     const { admissions } = this.#parts.env.replica;
     const { ring, by } = this.#signed ?? {};
     return by !== undefined && (ring?.keys.length ?? 0) > 1 && !admissions.mayOrder(by);
   }
 
-  /** A member tells what it has. True when that is new here: others are to hear it. */
+  /** Handles the signed keys that a member sent. True if this node adopted them; the caller then forwards them. */
   hear(from: MemberId, told: Uint8Array): boolean {
     const { state, env, log } = this.#parts;
     const read = readKeyRing(told, state.store.identity.network, verify);
@@ -88,7 +91,7 @@ export class PreSharedKeys {
     const generation = this.#signed?.ring.generation ?? 0;
     if (ring.generation < generation + mostMissed)
       this.#heard = Math.max(this.#heard, ring.generation);
-    // Whoever has the same has it, also where its signer was taken out since.
+    // Identical keys count as a confirmation, even if their signer has since been revoked.
     if (this.told !== undefined && compareBytes(told, this.told) === 0) {
       this.#having.add(from);
       this.#confirmed();
@@ -115,7 +118,7 @@ export class PreSharedKeys {
     const keys = this.#signed?.ring.keys ?? this.keys.slice(0, 1);
     const why = this.#whyNot(signer.member, isEnd, keys.length);
     if (why !== undefined) return why;
-    // Who was off when a change began that is begun anew has none but the key before it.
+    // A restarted rotation keeps both earlier keys: a member that was off during the first attempt has only the oldest.
     const next = isEnd ? keys.slice(0, 1) : [new Uint8Array(randomBytes(32)), ...keys.slice(0, 2)];
     const generation = Math.max(this.#signed?.ring.generation ?? 0, this.#heard) + 1;
     const ring = { generation, keys: next };
@@ -123,12 +126,12 @@ export class PreSharedKeys {
     return this.#keep({ ring, by: signer.member, told });
   }
 
-  /** True for a member that said that it has the keys of now. */
+  /** True if the member has confirmed the current keys. */
   isKnownTo(member: MemberId): boolean {
     return this.#having.has(member);
   }
 
-  /** Drops what is noted about members that will not return. */
+  /** Drops the confirmations of retired members. */
   prune(isRetired: (member: MemberId) => boolean): void {
     for (const member of this.#having) if (isRetired(member)) this.#having.delete(member);
   }
@@ -160,14 +163,14 @@ export class PreSharedKeys {
     );
   }
 
-  /** Two operators that change it at once: the same one wins everywhere. */
+  /** True if these keys supersede this node's. Their bytes break a tie, so all nodes choose the same rotation. */
   #isLater({ generation }: KeyRing, told: Uint8Array): boolean {
     const missed = generation - (this.#signed?.ring.generation ?? 0);
     if (missed !== 0) return missed > 0 && missed <= mostMissed;
     return this.told !== undefined && compareBytes(told, this.told) > 0;
   }
 
-  /** Others have the keys that this node has: what a token said is not needed besides. */
+  /** Drops the key that came from a token, now that another member has confirmed this node's signed keys. */
   #confirmed(): void {
     if (this.#renewed === undefined) return;
     const { state, log } = this.#parts;
@@ -198,17 +201,17 @@ function storedKeys({ store }: State): Result<Stored> {
   return ok({ signed: read && { ...read, told }, renewed: decodeNote(renewed.value) });
 }
 
-/** Those that a node accepts with what its disk has. */
+/** The keys that a node accepts, given what it has stored. */
 function keysOf({ store }: State, { signed, renewed }: Stored): readonly Uint8Array[] {
   const known = signed?.ring.keys ?? [store.identity.psk];
   if (renewed === undefined) return known;
-  // Last: nobody says whether it is newer or older.
+  // The token's key goes last, because it may be older than the others.
   return [...known.filter((key) => compareBytes(key, renewed) !== 0), renewed];
 }
 
 /**
- * Gives a member that was away while the key changed the one of a new token. Its agent does not run. False where it had that key. Those that it
- * had stay beside it until others confirm one: the token may be older than they are.
+ * Adds a token's key to a stopped member that missed a rotation. Returns false if the member already had it. The
+ * earlier keys stay until other members confirm which are current, because the token may be the older one.
  */
 export function renewKey(state: State, psk: Uint8Array): Result<boolean> {
   const stored = storedKeys(state);
@@ -223,16 +226,16 @@ function decodeNote(base64: string | undefined): Uint8Array | undefined {
   return base64 === undefined ? undefined : Uint8Array.from(Buffer.from(base64, 'base64'));
 }
 
-// A new key spreads from neighbour to neighbour, but only a member's own word shows that it has come, and members say that when they
-// connect. So in a large cluster the operator's node calls all that have not said it, some at a time.
+// A new key spreads from peer to peer, but each member must confirm it directly, which it does when it connects. In a
+// large cluster, the operator's node therefore dials the unconfirmed members in turn.
 
-/** Members that are called in a second: each takes a handshake. */
+/** Members dialed per second. Each costs a handshake. */
 export const calledEachSecond = 16;
 
-/** Calls them all, unless it is at that already. */
+/** Dials these members in turn. Does nothing while an earlier call is still running. */
 export type RollCall = (members: readonly MemberId[]) => Promise<void>;
 
-/** Any message connects two members: this one has them compare their sets. */
+/** Dials by sending `syncHash`. Any message opens a connection, and this one only starts a comparison of sets. */
 export function createRollCall(
   transport: Pick<Transport, 'send'>,
   replica: Pick<Replica, 'mark'>,

@@ -8,7 +8,10 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { PeerStatus, Status } from '../../contract/status.ts';
 
-/** What outlives the caller. It holds no clock time: time is added up between observations, so a clock jump forgets no member. */
+/**
+ * The state that the caller stores between observations. It holds elapsed times and no timestamps, so a clock jump
+ * cannot cause a member to be forgotten.
+ */
 export interface Memory {
   /** Tracked members, by the end of their ids: for how many seconds they have been both absent and unreachable. */
   readonly gone: Readonly<Record<string, number>>;
@@ -28,7 +31,7 @@ export interface Observation {
   readonly afterMs: number;
   /** Members that joined within the last hour. Each raises the hourly limit by one, up to a quarter of the members. Default: 0. */
   readonly joined?: number;
-  /** True if other callers act at the same time. Each then orders few members at once, and all choose the same ones. */
+  /** The state that the caller keeps between observations. */
   readonly isConcurrent?: boolean;
 }
 
@@ -40,16 +43,16 @@ interface Verdict {
   readonly problems: readonly string[];
 }
 
-/** Three heartbeats at the default interval. */
+/** A member counts as in contact for this long: three heartbeats at the default interval. */
 const silentMs = 180_000;
 export const hourSeconds = 3_600;
 /** The share of members that may be forgotten in an hour; at least one. */
 const mostPercent = 10;
-/** The same while new members replace them. */
+/** The upper limit of that share while new members are joining. */
 const mostPercentReplaced = 25;
 /** The share that one of several callers orders at once; at least one. */
 const concurrentPercent = 1;
-/** Two ids do not end alike in this many characters. */
+/** The last this many characters of a member's id are enough to identify it. */
 const keyLength = 10;
 
 /** The members to forget now, longest absent first. One that was ordered before is returned until it is gone. */

@@ -48,7 +48,7 @@ export interface Orders {
   readonly isCutOff: boolean;
 }
 
-/** Dials per observation: so many in turn, and so many again of the members that did not answer. */
+/** Each observation dials at most this many members in rotation, and as many again that have not answered. */
 const mostDials = 16;
 
 /** The interval between observations: 15 s, or less for a short duration. */
@@ -80,7 +80,7 @@ export function unattendedOrders(before: Watch, seen: Contacts): Orders {
     { status, passedMs, afterMs, joined: joined.length, isConcurrent: true },
     ({ member }) => (absent.has(member) ? 'absent' : 'untracked'),
   );
-  // While this node is cut off, the time of recent losses starts again, and that of older ones stands still.
+  // While this node is cut off, the timers of recently lost members are reset, and those of the others are paused.
   const held = missing.map(({ member }) => [
     keyOf(member),
     isRecent(member) ? 0 : secondsOf(member),

@@ -1,4 +1,4 @@
-/** What is different between two looks at a node, and what records say of who has what. Pure functions. */
+/** Pure functions that derive journal entries from changes of the status, of ownership and of pools. */
 
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { SignedRecord } from '@hedgerow/core/entries';
@@ -8,10 +8,10 @@ import type { News } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
 
-/** Names of members, for people. */
+/** Returns a member's display name. */
 export type NameOf = (member: MemberId) => string;
 
-/** News of a node: its state, its blocks, its guardians, who belongs to its cluster. */
+/** Journal entries for changes in this node's state, blocks and guardians, and in the membership. */
 export function changesBetween(before: Status | undefined, after: Status): readonly News[] {
   return [
     ...stateNews(before, after),
@@ -85,7 +85,7 @@ function memberEntry(member: MemberId, message: string): News {
 /** The id of a peer. */
 export const memberOf = ({ member }: { readonly member: MemberId }): MemberId => member;
 
-/** Who was told to go is a member no more, though its agent may still be heard. */
+/** The names of the current members. Omits those that left or were forgotten, even if they are still connected. */
 function membersOf({ peers }: Status): ReadonlyMap<MemberId, string> {
   return new Map(
     peers.flatMap(({ member, name, gone }) => (gone === true ? [] : [[member, name] as const])),
@@ -100,7 +100,7 @@ function guardianNews(before: Status | undefined, { guardians }: Status): readon
   return [{ level: 'info', code: 'guardians', message: `guardians of this node: ${who}` }];
 }
 
-/** News of a record: who has which space now. Undefined where nothing changed hands. */
+/** The journal entry for a grant or a reclaim. Undefined for other kinds of record. */
 export function spaceNews({ body, writer }: SignedRecord, nameOf: NameOf): News | undefined {
   const { pool, prefix, owner, kind } = body;
   if (kind !== 'grant' && kind !== 'reclaim') return undefined;
@@ -112,7 +112,7 @@ export function spaceNews({ body, writer }: SignedRecord, nameOf: NameOf): News 
   return { level: 'info', code: 'space', message, member: owner, pool, prefix };
 }
 
-/** News of a pool that an authority changed: all that it says now, as it is written on a command line. */
+/** The journal entry for a changed pool. It lists all the properties that are set, in command-line syntax. */
 export function poolNews(pool: Pool): News {
   const { name } = pool;
   const said = poolProperties.flatMap(({ key, field, format }) =>

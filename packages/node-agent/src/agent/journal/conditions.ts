@@ -1,27 +1,27 @@
-/** What lasts: somebody is not heard, something is waited for, an alarm stands. It has a beginning and an end. */
+/** Conditions whose beginning and end the journal reports: unreachable members, waiting codes and alarms. */
 
 import { identityOf } from '@hedgerow/core/internal/diagnostics';
 import type { News } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
 import { shortId } from '../../support/text.ts';
 
-/** Something that lasts, while it does. */
+/** A condition that currently holds. */
 export interface Condition {
   readonly begins: News;
-  /** What is said when it is over. */
+  /** The message to log when the condition ends. */
   readonly ends: string;
-  /** Whether it is over as `ends` says; by default it is. A member that is forgotten is no more missed, and not heard. */
+  /** Returns false if `ends` would be untrue, as for an unreachable member that was forgotten. Default: true. */
   readonly isEnded?: (status: Status) => boolean;
-  /** Shorter ones are nobody's concern. Milliseconds. */
+  /** The condition is logged only once it has lasted this long. Milliseconds. */
   readonly patienceMs: number;
 }
 
-/** An agent that restarts is back before that. */
+/** Long enough that a peer's restart is not logged. */
 const peerPatienceMs = 10_000;
-/** Nodes wait for blocks, answers and votes all the time. */
+/** Shorter waits for blocks, answers and votes are normal, and are not logged. */
 const waitingPatienceMs = 30_000;
 
-/** All that lasts now, each by a name that stays while it does. */
+/** The current conditions, each under a key that stays the same while it lasts. */
 export function conditionsOf(status: Status): ReadonlyMap<string, Condition> {
   const found = new Map<string, Condition>();
   for (const alarm of status.alarms) {

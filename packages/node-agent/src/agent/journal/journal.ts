@@ -1,4 +1,4 @@
-/** Writes down what happened, once, in few lines, and keeps the last ones for whoever asks later. */
+/** The agent's event log. It reports each event once, and keeps the latest entries in memory. */
 
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { SignedRecord } from '@hedgerow/core/entries';
@@ -9,7 +9,7 @@ import type { PeerStatus, Status } from '../../contract/status.ts';
 import { changesBetween, memberOf, type NameOf, poolNews, spaceNews } from './changes.ts';
 import { type Condition, conditionsOf } from './conditions.ts';
 
-/** How long a member may be without a name before it is told by its id. */
+/** How long the journal waits for a member's name before it uses the id instead. */
 const patienceMs = 10_000;
 
 /**
@@ -20,7 +20,7 @@ class Introductions {
   /** Members without a name, and since when. */
   readonly #nameless = new Map<MemberId, number>();
 
-  /** The status without members that may still say their names; `nowMs` is of a clock that never goes back. */
+  /** The status without the members whose names are still awaited. `nowMs` is monotonic. */
   introduced(status: Status, nowMs: number): Status {
     const unnamed = new Set(status.peers.filter(({ name }) => name === '').map(memberOf));
     for (const member of this.#nameless.keys())
@@ -39,7 +39,10 @@ class Introductions {
 
 /** Entries that are kept. */
 const maxEntries = 1000;
-/** Entries of one code in a minute: a join brings the history of the cluster, and half of it may be lost at once. */
+/**
+ * The most entries of one code per minute. Bursts are common: a joining node receives the cluster's history, and half
+ * of the members may become unreachable at once.
+ */
 const maxOfCode = 30;
 const seconds = 60;
 
@@ -51,10 +54,10 @@ export class Journal {
   readonly #tell: (entry: JournalEntry) => void;
   readonly #entries: JournalEntry[] = [];
   readonly #pace = new RateLimiter({ points: maxOfCode, duration: seconds });
-  /** What lasts, since when, and whether that was said. */
+  /** The current conditions, when each began, and whether it has been logged. */
   readonly #lasting = new Map<string, { is: Condition; sinceMs: number; isTold: boolean }>();
   readonly #introductions = new Introductions();
-  /** To be told at the next look that knows their owner by name. */
+  /** Records that are not logged yet. Each waits for a `look` at which its owner's name is known. */
   #untold: readonly { readonly record: SignedRecord; readonly nameOf: NameOf }[] = [];
   readonly #peers = new Map<MemberId, PeerStatus>();
   #number = 0;
@@ -70,7 +73,10 @@ export class Journal {
     return this.#entries.filter((entry) => entry.number > number);
   }
 
-  /** Looks at the node; `nowMs` is of a clock that never goes back. `among`: `status` tells of these peers only, and others are as they were. */
+  /**
+   * Logs what has changed since the last status. `nowMs` is monotonic. If `among` is given, `status` lists only those
+   * peers, and the others count as unchanged.
+   */
   look(status: Status, nowMs: number, among?: ReadonlySet<MemberId>): void {
     const introduced = this.#introductions.introduced(status, nowMs);
     const peers = this.#swapPeers(introduced, among);
@@ -94,17 +100,17 @@ export class Journal {
     }
   }
 
-  /** Records that are new in the set: the next look tells them. */
+  /** Queues new ownership records for the next `look` to log. */
   records(records: readonly SignedRecord[], nameOf: NameOf): void {
     this.#untold = [...this.#untold, ...records.map((record) => ({ record, nameOf }))];
   }
 
-  /** Pools that an authority changed, as they are now. */
+  /** Logs the new properties of these changed pools. */
   pools(pools: readonly Pool[]): void {
     for (const pool of pools) this.write(poolNews(pool));
   }
 
-  /** Notes peers as they are, and returns them as they were. */
+  /** Stores the peers' new statuses, and returns their previous ones. */
   #swapPeers({ peers }: Status, among?: ReadonlySet<MemberId>): Status['peers'] {
     const were = [...(among ?? this.#peers.keys())].flatMap((each) => this.#peers.get(each) ?? []);
     for (const { member } of were) this.#peers.delete(member);
@@ -113,7 +119,7 @@ export class Journal {
   }
 
   #tellRecords({ peers }: Status): void {
-    // A look is taken after each step that changed something, and most bring no record.
+    // This runs after every change of the status, and few changes bring a record.
     if (this.#untold.length === 0) return;
     const introduced = new Set(this.#before?.peers.map(({ member }) => member));
     const awaited = new Set(peers.map(({ member }) => member).filter((id) => !introduced.has(id)));
@@ -137,7 +143,10 @@ export class Journal {
     this.#tell(entry);
   }
 
-  /** What to add to an entry of this code; undefined when there were too many. Alarms are few, and all are told. */
+  /**
+   * Counts an entry against its code's rate limit. Returns a suffix for its message, or undefined if it must be
+   * dropped. Alarms are rare, and have no limit.
+   */
   #allowance(code: EntryCode): string | undefined {
     if (code === 'alarm') return '';
     const { consumedPoints } = this.#pace.penalty(code);

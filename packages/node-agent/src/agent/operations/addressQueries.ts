@@ -138,7 +138,7 @@ async function localPage(parts: Parts, name: string, after?: string): Promise<Re
   const read: Address[] = [];
   const found = await parts.runDirectory.listAddresses((_, prefix) => {
     const last = read.at(-1);
-    // A block of one address is offered twice.
+    // The filter sees a single-address block twice: as a block, and as an address.
     if (last && compareAddress(last, prefix) === 0) return true;
     if (read.length === pageRows || (start && compareAddress(lastAddress(prefix), start) <= 0))
       return false;

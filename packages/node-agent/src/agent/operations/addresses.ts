@@ -72,7 +72,7 @@ export function addressMethods({ parts, ending, guard }: Binding): AddressMethod
       const given = await allocate(parts, wish, ending);
       return ending.aborted && !given.ok ? stopped() : given;
     },
-    // Works without an agent, so also when this one was stopped.
+    // This needs only the run directory, so it also works after the agent has stopped.
     release: (held) => release(parts, held),
   };
 }
@@ -117,7 +117,7 @@ export function showAddress(parts: Parts, text: string): Result<AddressDetail> {
   });
 }
 
-/** Separates the causes that a plugin sees as one exclusion. */
+/** Why the address cannot be allocated, if so. Distinguishes causes that a plugin sees only as an exclusion. */
 function whyReserved(
   parts: Parts,
   pool: Pool,
@@ -137,7 +137,10 @@ function whyReserved(
   return isOfHost ? "a member's host or a router uses it" : undefined;
 }
 
-/** An address that follows its name is kept on whichever node owns it. */
+/**
+ * For how much longer a sticky address is kept. If the pool's addresses follow their names across nodes, the reducer's
+ * table of names has the answer; otherwise the run directory does.
+ */
 export function keptLeftOf(parts: Parts, pool: Pool, address: Address): number {
   if (!isFollowing(pool)) return keptLeft(nodeFiles, placeOf(parts), pool, address, Date.now());
   const block = formatPrefix(placeIn(pool, address).block);
@@ -145,14 +148,14 @@ export function keptLeftOf(parts: Parts, pool: Pool, address: Address): number {
   return releasedAtMs === undefined ? 0 : releasedAtMs + (pool.stickyMs ?? 0) - Date.now();
 }
 
-/** Frees what holds an address here. Refusals: `address`, `unknown`, and those of `releaseHeld`. */
+/** Releases an address on this node. Refusals: `address`, `unknown`, and those of `releaseHeld`. */
 function releaseAddress(parts: Parts, text: string, isForced = false): Result<ReleaseReport> {
   const located = locate(parts, text);
   if (!located.ok) return located;
   const { address, pool } = located.value;
   if (pool !== undefined) {
     const released = parts.runDirectory.release(placeIn(pool, address), isForced);
-    // If its container runs after all, the address is held.
+    // Its container may still be running. If so, this look withholds the address again.
     if (released.ok) void parts.tasks.kernel.look();
     if (released.ok || released.error.code !== 'free') return released;
     const held = heldOf(parts, address);
@@ -183,7 +186,7 @@ function locate({ pools }: Parts, text: string): Result<Located> {
   return ok({ address, pool });
 }
 
-/** Who owns it by the view: information, also about this node itself. */
+/** The owner according to the ownership view. This is only for display, even if it names this node. */
 function ownerIn({ env, state }: Parts, pool: Pool, address: Address): AddressDetail['owner'] {
   const { view, members } = env.replica;
   const piece = view.lookup(pool.name, `${formatAddress(address)}/${bitsOf(address.family)}`);
@@ -201,7 +204,7 @@ function heldOf({ env, tasks }: Parts, address: Address): Held | undefined {
   return heldInForce(env, tasks.kernel.held()).find(({ text }) => text === formatAddress(address));
 }
 
-/** Ends the hold of an address that is gone unseen, or belongs to an unrelated network. */
+/** Releases an address that is live without a claim, if the operator confirms that it is gone or unrelated. */
 function releaseUnclaimed(
   { tasks }: Parts,
   { pool, text, where }: Held,
@@ -316,7 +319,7 @@ function dropName({ pools, shell }: Parts, text: string): Result<DroppedName> {
   return ok({ address, pool: kept.pool, wasInUse: kept.releasedAtMs === undefined });
 }
 
-// Addresses for programs that embed the agent: by the same claims as the plugin's, so both may be used on one node at once.
+// Allocation for programs that embed the agent. It uses the same claims as the plugin, so both can share a node.
 
 /** The network of attachments that have only a name. */
 const library = 'library';

@@ -61,10 +61,10 @@ export function departureMethods({ parts, guard }: Binding): DepartureMethods {
   };
 }
 
-/** Note of a node that was told to leave: a start goes on with it. */
+/** The note that marks a `leave` in progress, so that the next start resumes it. */
 const leavingNote = 'leaving';
 
-/** A `forget` ended. */
+/** Records and reports the outcome of a `forget`. */
 export function onForgotten(parts: Parts, event: Forgotten): void {
   parts.departures.forgets.set(event.member, event);
   const { member, state } = forgetReport(parts, event.member);
@@ -109,7 +109,7 @@ export function forget(
   return ok(forgetReport(parts, member));
 }
 
-/** By whom an operator's word may be given, as this node knows it. */
+/** What is needed to verify an order's signature, and its signer's right to give it. */
 function trustOf({ env }: Parts): Parameters<typeof isOrdered>[1] {
   return { admissions: env.replica.admissions, verify: env.verify };
 }
@@ -145,7 +145,7 @@ function forgetReport(parts: Parts, member: MemberId): ForgetReport {
   };
 }
 
-/** When a member that was revoked came to this node's door last. */
+/** For a revoked member: how long ago it last tried to connect to this node. */
 function triedOf(
   { shell, env }: Parts,
   member: MemberId,
@@ -170,7 +170,7 @@ export function leave(parts: Parts, options: LeaveOptions = {}): Result<LeaveRep
     (id) => pending.get(id)?.kind !== 'unbindDurable',
   ).length;
   if (!isReleaseConfirmed(count, options.releaseDurable)) return keepsDurable('This node', count);
-  // After the confirmation: `hedgerow down` ends the cluster when it gets `alone`.
+  // This check follows that of durable addresses, because `hedgerow down` ends the cluster when it gets `alone`.
   if (others.length === 0) return refusal('alone', 'leave', {});
   if (shell.state.quarantined) return refuse('quarantined', whyNotLeaving(parts));
   if (count > 0 && (pending.size > 0 || !knowsDurable(shell.state)))
@@ -196,7 +196,7 @@ function keepsDurable(who: string, count: number, where = ''): Result<never> {
   );
 }
 
-/** In quarantine nothing is handed over: what belongs to others already, or may do so, is nobody's to give. */
+/** The refusal for a quarantined node. It may hand over nothing, because others may already own its space. */
 function whyNotLeaving(parts: Parts): string {
   const standing = alarmsOf(parts.shell.state);
   const alarms = standing.map(({ message }) => withNames(parts, message));
@@ -204,7 +204,7 @@ function whyNotLeaving(parts: Parts): string {
   return refusal('quarantined', 'leave', { detail: alarms.join('; '), isForgotten }).error.message;
 }
 
-/** True for a `leave` that a stop or a crash of the agent interrupted: the start goes on with it. */
+/** Resumes a `leave` that a stop or a crash interrupted. Returns true if there is one. */
 export function resumeLeave({ state, log, departures }: Parts): boolean {
   const noted = state.store.note(leavingNote);
   if (!noted.ok || noted.value === undefined) return false;
@@ -213,7 +213,7 @@ export function resumeLeave({ state, log, departures }: Parts): boolean {
   return true;
 }
 
-/** Codes of what a node that leaves may wait for; the rest of its wants are over. */
+/** The waiting codes that can delay a `leave`. The others no longer matter to a leaving node. */
 const holdsUp: ReadonlySet<string> = new Set([
   'leaving',
   'acknowledgement',
@@ -233,8 +233,8 @@ export function leaveReport(parts: Parts): LeaveReport {
 }
 
 /**
- * Has the reducer begin, with `member` and all that were lost together with it. Codes: `not-authority`, and those of
- * `findMember`.
+ * Starts the force-forget of `member` and of the other members that the orders name. Codes: `not-authority`, and those
+ * of `findMember`.
  */
 function giveUp(
   parts: Parts,
@@ -256,7 +256,10 @@ function giveUp(
   return ok(undefined);
 }
 
-/** Views believe whoever ever was an authority; a new order must come from one of now. */
+/**
+ * True if the order names this node as heir and a current authority signed it. The ownership view also accepts the
+ * orders of former authorities, but a new force-forget must not.
+ */
 function isForUs({ env, state }: Parts, order: GiveUpOrder): boolean {
   const authorities = new Set(env.replica.admissions.authorities.current);
   const trust = { authorities, verify: env.verify };
@@ -302,7 +305,7 @@ async function orderLeave(parts: Parts, text: string, said?: Order): Promise<Res
   );
 }
 
-/** Somebody passed on the order that this node leaves. What nobody may order, or was signed for another node, does nothing. */
+/** Handles an order to leave. Ignores one that has an unauthorized signer, or names another node. */
 export function obeyLeave(parts: Parts, bytes: Uint8Array): void {
   const { state, log } = parts;
   const signature = bytes.subarray(0, signatureBytes);

@@ -25,7 +25,7 @@ export function disputeMethods({ parts, guard }: Binding): DisputeMethods {
   };
 }
 
-/** A member that lies can sign any number. */
+/** Limits the report, because a Byzantine member can create any number of disputes. */
 const maxReported = 1000;
 
 /** See `Agent.disputes`. */

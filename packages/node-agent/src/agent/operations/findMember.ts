@@ -19,8 +19,8 @@ interface Known {
 }
 
 /**
- * Ids that may be meant. Whoever was let in and never said a word of itself is a member all the same; once it was taken
- * out only its whole id finds it. The same holds for a retired member.
+ * The ids that `text` may refer to, including members that never announced themselves. If such a member was revoked,
+ * only its whole id finds it. The same holds for a retired member.
  */
 function idsOf(
   { members, admissions, registers }: Known['env']['replica'],

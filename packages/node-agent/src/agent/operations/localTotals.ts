@@ -59,7 +59,7 @@ function* countPool(parts: Parts, pool: Pool, claimed: readonly string[]): Steps
     yield;
   }
   const seen = new Set<bigint>();
-  /** Moves an address from the state of its holding to its own. */
+  /** Recounts an address under `to`, instead of under the state of the holding that contains it. */
   function move(address: Address, to: 'inUse' | 'kept' | 'cooldown'): void {
     let from = (['free', 'withheld', 'heldDown'] as const).find((each) =>
       inSpans(owned[each], address),

@@ -83,28 +83,28 @@ function planRevocation(parts: Parts, text: string): Result<RevocationPlan> {
   return ok({
     ...namedIn(parts.env, member),
     admitted: admitted.map((body) => namedIn(parts.env, body.member)),
-    // What it signed ends with it: those that it let in stay by the word of the authority.
+    // The revocation voids the admissions that this member signed, so the authority signs them again.
     admissions: admitted.map((body) => ({ ...body, sequence: 1 })),
     revocation: { network, member, sequence: 1 },
   });
 }
 
 /**
- * Somebody tells this node something about itself. True where that is that an authority took it out: it stops. Who may say so is
- * told before, as that may have changed while this node was off.
+ * Handles this node's revocation, which stops it, or one of the votes for authorities that precede it: the authorities
+ * may have changed while this node was off. Returns false if the bytes are neither.
  */
 export function hearRevocation(parts: Parts, told: Uint8Array): boolean {
   const entry = readClusterEntry(told, verify);
   const isAboutUs = entry?.type === 'revocation' && entry.body.member === parts.state.key.member;
   if (entry === undefined || !(isAboutUs || entry.type === 'authorities')) return false;
   const heard = publish(parts, [told]);
-  // A vote of somebody who may not vote any more is known here already.
+  // A refused vote needs no warning: if its signer is no longer an authority, this node already has the vote.
   if (!heard.ok && isAboutUs)
     parts.log.warn({ by: entry.writer }, `this node keeps running: ${heard.error.message}`);
   return true;
 }
 
-/** Why nothing that is said on this node reaches the others: it was taken out. */
+/** The refusal message if this node is revoked, so that members would ignore what it publishes. */
 export function whyUnheard({ env, state }: Parts): string | undefined {
   if (!env.replica.admissions.isRevoked(state.key.member)) return undefined;
   return 'This node was revoked, and members ignore it: run this command on a member. Nothing was changed.';
@@ -189,7 +189,7 @@ function planAuthorities(
   if (authorities.join() === [...current].sort().join()) {
     return refuse('same', 'These are already the authorities. Nothing was changed.');
   }
-  // What an authority said ends with it, so one that stays says it too, in a word that comes later.
+  // A removed authority's entries become void, so a remaining one signs them again with a higher sequence number.
   const ending = current.filter((key) => !authorities.includes(key));
   const said = ending.flatMap((key) => admissions.signedBy(key));
   const ofPools = ending.flatMap((key) => pools.saidBy(key));
@@ -217,7 +217,7 @@ function planAuthorities(
       type === 'revocation' ? [{ ...body, sequence: body.sequence + 1 }] : [],
     ),
     properties: ofPools.map((body) => ({ ...body, sequence: body.sequence + 1 })),
-    // Whoever gave way signed these very rulings.
+    // Dispute resolutions must stay unchanged, because the members that yielded have signed them too.
     rulings: ruled,
   });
 }
@@ -242,7 +242,7 @@ export function changeKey(parts: Parts, isEnd = false, isForced = false): Result
   return ok(isEnd ? { ...report, lacking } : report);
 }
 
-/** In a large cluster they must be called to say it. Returns what an operator is told of that. */
+/** In a large cluster, dials the members that have not confirmed the key. Returns a sentence for the operator. */
 function callLacking({ shell, rollCall }: Parts, lacking: KeyChangeReport['lacking']): string {
   if (!isLargeCluster(shell.state)) return '';
   void rollCall(lacking.map(({ member }) => member));
@@ -250,7 +250,7 @@ function callLacking({ shell, rollCall }: Parts, lacking: KeyChangeReport['lacki
   return ` This node is contacting them in turn, so first try again in ${seconds} s.`;
 }
 
-/** Who would be shut out, and what to do about it. */
+/** Names the members that retiring the old key would lock out, and says what to do. */
 function lackingText(lacking: KeyChangeReport['lacking']): string {
   const started = lacking.map(({ name }) => name).filter(Boolean);
   const never = lacking.filter(({ name }) => name === '').map(({ member }) => member);

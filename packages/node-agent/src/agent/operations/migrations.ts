@@ -55,7 +55,7 @@ export function migrationMethods({ parts, ending }: Binding): MigrationMethods {
   };
 }
 
-/** Commands wait 10 s for an answer of the local API, and the last check may take one more. Milliseconds. */
+/** The time limit of a step. It leaves room for a last check of 1 s within the 10 s that commands wait for the API. */
 const patienceMs = 8_000;
 const lookAgainMs = 20;
 const spreadMs = 3_000;

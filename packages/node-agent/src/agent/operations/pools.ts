@@ -111,7 +111,7 @@ function planPool(
         : '';
     return unchanged('same', `Pool ${name} already has these properties.${kept}${zones}`);
   }
-  // What a grown pool keeps counts against the limit on exclusions.
+  // The reserved addresses that a grown pool retains count against the limit on exclusions.
   const sound = parseProperties(next, []);
   if (!sound.ok) return refuseUnchanged(sound.error);
   const [lost] = ownerless(parts, pool, next);
@@ -159,7 +159,7 @@ function unknownPool({ pools }: Parts, name: string): Result<never> {
   );
 }
 
-/** Which keys there are is said before anything about their values. `parseProperties` knows what cannot change. */
+/** Refuses unknown keys before any value is checked. Keys that cannot change are left to `parseProperties`. */
 function checkKeys(changes: readonly string[]): Result<void> {
   const settings = splitSettings(changes);
   if (settings.length === 0) return unchanged('bad-pool', `Specify a change. ${keysText}`);
@@ -184,7 +184,7 @@ function reportOf(parts: Parts, pool: Pool): PoolReport {
   const { name, prefix, blockLength, subnet } = pool;
   const { state } = parts.shell;
   const router = pool.gateway === 'none' ? undefined : gatewayOf(bookPool(pool));
-  // Values in which this node has a say.
+  // The effective values, with defaults and this node's own options filled in.
   const local: Partial<Record<PropertyName, unknown>> = {
     gateway: router === undefined ? undefined : formatAddress(router),
     restMs: restMsOf(parts.options, pool),
@@ -206,7 +206,7 @@ function reportOf(parts: Parts, pool: Pool): PoolReport {
   };
 }
 
-/** Held addresses that the pool would not allocate now. Blocks that have no such address are not read. */
+/** Allocated addresses that the pool would no longer allocate. Blocks that cannot have one are not read. */
 function keptIn({ runDirectory, options }: Parts, pool: Pool): readonly AddressReport[] {
   const book = bookPool(pool);
   return runDirectory.addresses((name, prefix) => {
@@ -217,7 +217,7 @@ function keptIn({ runDirectory, options }: Parts, pool: Pool): readonly AddressR
   });
 }
 
-/** What would not be excluded any more, and is nobody's: the pool was made without it. */
+/** The prefixes that the change stops excluding, but that no member owns because the pool was created without them. */
 function ownerless(parts: Parts, before: Pool, after: Pool): readonly Prefix[] {
   const { genesis, env } = parts;
   const born = genesis.founders
@@ -264,7 +264,7 @@ function droppedWarnings(before: Pool, after: Pool, changes: readonly string[]):
   });
 }
 
-/** Containers that run use the gateway that they were told, whatever the pool says later. */
+/** Warns if the former gateway becomes allocatable, because running containers still use it. */
 function warningsOf({ name, gateway = 'none' }: PoolReport, next: Pool): readonly string[] {
   const address = parseAddress(gateway);
   if (!address.ok || !isGiven(next, address.value)) return [];
@@ -304,26 +304,29 @@ function isWider(outer: Cidr, inner: Cidr): boolean {
   return outer !== inner && covers(prefixOf(outer), prefixOf(inner));
 }
 
-/** Fitted blocks must not make exclusions permanent. While a member cannot read the field that prevents it, the blocks are not fitted. */
+/**
+ * Keeps a new pool's exclusions removable although its block size was fitted to the pool. That takes a newer field; if
+ * some member cannot read it, the pool gets large blocks instead.
+ */
 function withExclusionsKept(parts: Parts, pool: Pool): Pool {
   const marked = withLiftableExclusions(pool);
   if (marked === pool || checkSettings(parts, marked).ok) return marked;
   return { ...pool, blockLength: largeBlockLength(pool) };
 }
 
-/** What nodes and containers go by: the rest may have changed since. Without `block=`, any block size matches. */
+/** Compares only name, prefix, subnet and, if `isSized`, block size. Other properties may have been changed since. */
 function isSame(one: Pool, other: Pool, isSized: boolean): boolean {
   const { name, prefix, blockLength, subnet } = one;
   const isThere = name === other.name && prefix === other.prefix;
   return isThere && (!isSized || blockLength === other.blockLength) && subnet === other.subnet;
 }
 
-/** A refusal of core, as a sentence that says that nothing happened. */
+/** Appends "Nothing was changed." to a refusal from core. */
 function refuseUnchanged({ code, message }: Refusal): Result<never> {
   return refuse(code, `${message}. Nothing was changed.`);
 }
 
-/** Whose turn it is to add pools, in words that go after "it waits". */
+/** Describes the keystone's owner, which adds pools, in words that complete "it waits ...". */
 function waitsFor({ genesis, env, shell, state }: Parts): string {
   const keystone = keystoneOf(genesis);
   const { view, members } = env.replica;
@@ -362,7 +365,7 @@ function planGrowth(
   const next = Pools.previewAddition(pools, request);
   if (!next.ok) return refuseUnchanged(next.error);
   const grown = next.value;
-  // What it keeps counts against the limit on exclusions.
+  // The reserved addresses that the pool retains count against the limit on exclusions.
   const sound = parseProperties(grown, []);
   if (!sound.ok) return refuseUnchanged(sound.error);
   const readable = checkLevel(parts, growthLevel, 'Growing a pool');

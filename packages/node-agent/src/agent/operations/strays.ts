@@ -11,7 +11,7 @@ import { single } from '../../support/addresses.ts';
 import { placeIn } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 
-/** How soon this node notices the end, and looks for the last time. Milliseconds. */
+/** How often this node checks whether the migration has ended. Milliseconds. */
 export const tickMs = 200;
 /** A container that is being removed loses its allocation a moment before its interface. Milliseconds. */
 const lookAgainMs = 1_500;
@@ -20,7 +20,7 @@ const patienceMs = 2_000;
 
 const lastLooks = new WeakMap<Parts, Promise<unknown>>();
 
-/** Looks once, if this node has imported in an open migration of the pool. True if it found one. */
+/** Finds and holds stray addresses, if this node has imported in the pool's open migration. True if it found any. */
 export function holdStrays(parts: Parts, pool: string): Promise<boolean> {
   // An overlapping look would skip the addresses that the other has just held, while the node still counts as imported.
   const next = (): Promise<boolean> => lookForStrays(parts, pool);
@@ -71,7 +71,7 @@ export function isImporting({ shell: { state } }: Parts, pool: string): boolean 
   return fence?.state === 'open' && stageOf(fence, state.member) === 'importing';
 }
 
-/** Those that can be seen. */
+/** The stray addresses within `range`, in the network namespaces that this agent can inspect. */
 async function straysIn(
   parts: Parts,
   name: string,
@@ -91,7 +91,7 @@ async function straysIn(
   });
 }
 
-/** Waits until no other statement is being stored, and only then asks for the step. */
+/** Takes a migration step. Calls `stepOf` only after waiting for any earlier fence statement to be stored. */
 async function take(
   parts: Parts,
   pool: string,

@@ -50,15 +50,15 @@ export function createToken(
   const [psk = state.store.identity.psk] = preSharedKeys.keys;
   const made = prepared ?? invitation(state, wish, nowMs);
   const { role, uses } = decodeInvitation(made.signed)?.invitation ?? {};
-  // Only this node lets in by a token that counts.
+  // A token with a use limit works only on this node, which counts the uses.
   const others = uses === undefined ? placesOfOthers(parts, role) : [];
   return makeToken(state, [...dialOf(parts), ...others], made, psk);
 }
 
-/** Other members that a token names. */
+/** A token names at most this many other sponsors. */
 const mostOthers = 3;
 
-/** Where some others are that may let in somebody too: the token works while this node is off. */
+/** The addresses of some other connected sponsors, so that the token works while this node is off. */
 function placesOfOthers(parts: Parts, role: Role | undefined): readonly string[] {
   const { state, env, shell } = parts;
   const able = sponsorsOf(parts, role).filter(
@@ -71,14 +71,14 @@ function placesOfOthers(parts: Parts, role: Role | undefined): readonly string[]
   return places.slice(0, mostOthers);
 }
 
-/** Members that may let in others as this, and did not leave. */
+/** The current members that may admit a node in this role. */
 function sponsorsOf({ env }: Parts, role: Role = 'member'): readonly MemberId[] {
   const { admissions, registers } = env.replica;
   const members = admissions.members().filter((member) => !registers.isGone(member));
   return members.filter((member) => admissions.mayAdmit(member, role));
 }
 
-/** Why nobody could join by a token for this member. */
+/** The refusal message if the token is for a revoked or retired member, which can never join again. */
 function takenOut({ env }: Parts, member: MemberId | undefined): string | undefined {
   if (member === undefined) return undefined;
   const isRevoked = env.replica.admissions.isRevoked(member);
@@ -91,7 +91,7 @@ function takenOut({ env }: Parts, member: MemberId | undefined): string | undefi
 
 const ranks = ['member', 'sponsor', 'operator'] satisfies readonly Role[];
 
-/** Why a member does not get a lower role: whoever it let in would be shut out with it. */
+/** The refusal message if the token would lower a member's role, which would lock out the nodes that it admitted. */
 function demoted(
   { env }: Parts,
   { member, role = 'member' }: Pick<TokenWish, 'member' | 'role'>,
@@ -107,7 +107,7 @@ function demoted(
   );
 }
 
-/** Why this node itself may not invite. */
+/** The refusal message if this node may not admit a node in this role. */
 function notAllowed(parts: Parts, role: Role = 'member'): string | undefined {
   const able = sponsorsOf(parts, role);
   if (able.includes(parts.state.key.member)) return undefined;
@@ -124,7 +124,10 @@ const newcomer =
   'the new node with `member` and the id that "hedgerow key" prints there. To let this node admit others, give its own id ' +
   '(from the JSON output of "hedgerow status") and the role operator';
 
-/** Why nobody could join by what an authority signed. Whom it names it has let in itself. */
+/**
+ * The refusal message if no member could accept this invitation of an authority. One that names its member needs no
+ * sponsor, because the authority has admitted that member itself.
+ */
 function takenByNobody(parts: Parts, { signed }: Prepared): string | undefined {
   const read = decodeInvitation(signed);
   const { member, role, uses } = read?.invitation ?? {};
@@ -143,7 +146,7 @@ function takenByNobody(parts: Parts, { signed }: Prepared): string | undefined {
   return `This token would not work: ${why}${or} ${newcomer}. Nothing was changed.`;
 }
 
-/** An invitation that the member of this state signs, for a bearer that is new. */
+/** Signs an invitation with this node's key, for a newly generated bearer key. */
 export function invitation({ key, store }: State, wish: TokenWish, nowMs: number): Prepared {
   const { network } = store.identity;
   const bearer = createKey();
@@ -152,7 +155,7 @@ export function invitation({ key, store }: State, wish: TokenWish, nowMs: number
   return wish.member === undefined ? { signed, bearer: seedOf(bearer) } : { signed };
 }
 
-/** The token of an invitation, noted in the store. */
+/** Encodes an invitation as a token, and records it in the store. */
 export function makeToken(
   { store }: State,
   dial: readonly string[],

@@ -48,7 +48,7 @@ export async function assemble(
   const node = opened.value;
   const { log, env, shell, bootId, register } = node;
   const currentPools = (): readonly Pool[] => [...env.replica.pools.current.values()];
-  // Before any plugin may ask: a pool that is the LAN would give away this host's own address.
+  // Do this before plugins can allocate, or a pool on the LAN could allocate this host's own address.
   const initial = await loadFindings(state, log, bootId);
   const pools = poolsHere(
     { pools: currentPools(), ...initial, env },
@@ -134,7 +134,7 @@ function importedName({ store }: State): string | undefined {
   return note.ok ? note.value : undefined;
 }
 
-/** Each entry is a line of the log and an event, too. */
+/** Creates the journal. Each of its entries is also logged, and emitted as an event. */
 function openJournal(log: Log): Pick<Parts, 'events' | 'journal'> {
   const events = new EventEmitter<AgentEvents>();
   const journal = new Journal((entry) => {
@@ -201,20 +201,20 @@ function inOrder(shell: Shell, look: Look): (event: Input) => void {
   };
 }
 
-/** Whoever starts containers sees it as an error of the plugin; this says since when. */
+/** Logs when a problem with the run directory begins or ends. Runtimes see it only as errors of the plugin. */
 function logTrouble(log: Log, problem: string): void {
   if (problem === '') log.info({}, 'the run directory is writable again');
   else log.error({}, problem);
 }
 
-/** The place of this boot in the run directory. */
+/** The paths of this boot's part of the run directory. */
 export function placeOf({ options, bootId }: Pick<Parts, 'options' | 'bootId'>): RunPlace {
   const place = runPlace(options.runDir ?? defaultRunDir, bootId);
   if (place === undefined) throw new Error('the agent runs without a boot id');
   return place;
 }
 
-/** How long a freed address rests: what its pool says, or this agent. Milliseconds. */
+/** The cooldown: the pool's if it sets one, otherwise the agent's. Milliseconds. */
 export function restMsOf(options: AgentOptions, pool?: Pool): number {
   return pool?.restMs ?? options.restMs ?? defaultRestMs;
 }

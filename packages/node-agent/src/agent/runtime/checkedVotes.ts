@@ -1,27 +1,28 @@
 /**
- * Votes under proofs of the set that this store found true before: neither a start nor a checkpoint, which both rebuild the
- * ledger, checks them again. In a cluster of a thousand that would take seconds.
+ * A persistent cache of the verified votes in the replicated set's proofs. Each start and each checkpoint rebuilds the
+ * ledger, and verifying all votes again would take seconds in a cluster of a thousand.
  *
- * Guarantee: only what was checked, every byte of it, is taken for checked. What a crash forgets is checked once more.
+ * Guarantee: a vote counts as verified only if its signer, content and signature all match. Votes that a crash loses
+ * from the cache are verified again.
  */
 import { hash } from 'node:crypto';
 import type { MemberId, Verify } from '@hedgerow/core/crypto';
 import type { Log } from '../../contract/log.ts';
 import type { Store } from '../../store/index.ts';
 
-/** Notes with this name and a number have the sums of some votes, one after the other. */
+/** The prefix of the numbered notes that store the cache. Each holds the concatenated hashes of some votes. */
 const noteName = 'votes ';
-/** Characters of a sum in base64: 132 bits. */
+/** The length of one hash in base64 characters: 132 bits. */
 const sumLength = 22;
-/** So many are noted together. */
+/** New hashes are stored in batches of this size. */
 const atOnce = 1024;
 
-/** See the head of this file. */
+/** Verifies the signatures of votes, and remembers the valid ones across restarts. */
 export class CheckedVotes {
   readonly #verify: Verify;
   readonly #store: Pick<Store, 'notes' | 'putNotes'>;
   readonly #log: Log;
-  /** Checked votes that were asked for since the start or the last checkpoint, and the others. */
+  /** The hashes of verified votes that were used since the start or the last checkpoint. `#before` has the rest. */
   #wanted = new Set<string>();
   #before = new Set<string>();
   /** Not stored yet. */
@@ -33,7 +34,7 @@ export class CheckedVotes {
     this.#store = store;
     this.#log = log;
     const notes = store.notes(noteName);
-    // Whoever cannot read them checks everything, as the first start does.
+    // Without the cache, every vote is verified, as at the first start.
     if (!notes.ok) return;
     for (const [name, sums] of notes.value) {
       this.#notes = Math.max(this.#notes, Number(name.slice(noteName.length)) || 0);
@@ -42,7 +43,7 @@ export class CheckedVotes {
     }
   }
 
-  /** For who judges proofs. */
+  /** Verifies a signature, unless the cache already has it. */
   readonly verify: Verify = (member, bytes, signature) => {
     const sum = sumOf(member, bytes, signature);
     if (this.#wanted.has(sum)) return true;
@@ -63,7 +64,7 @@ export class CheckedVotes {
     this.#write(Object.fromEntries([...stored.value.keys()].map((name) => [name, undefined])));
   }
 
-  /** Notes what was checked since the last time. */
+  /** Stores the hashes of newly verified votes. */
   save(): void {
     if (this.#fresh.length > 0) this.#write({});
   }

@@ -42,7 +42,7 @@ export async function loadFindings(state: State, log: Log, bootId: string): Prom
 export interface Held {
   readonly pool: string;
   readonly address: Address;
-  /** Canonical. */
+  /** The address in canonical notation. */
   readonly text: string;
   /** The network namespace that had it, in words. */
   readonly where: string;
@@ -69,7 +69,7 @@ function loadHeld({ store }: State, log: Log, bootId: string): readonly Held[] {
   }
 }
 
-/** Replaces the note. */
+/** Stores the held addresses, replacing the previous list. */
 export function storeHeld({ store }: State, log: Log, bootId: string, all: readonly Held[]): void {
   const held = all.map(({ pool, text, where }) => ({ pool, text, where }));
   const text = held.length === 0 ? undefined : JSON.stringify({ bootId, held });
@@ -77,7 +77,10 @@ export function storeHeld({ store }: State, log: Log, bootId: string, all: reado
   if (!stored.ok) log.warn({}, `cannot store the held addresses: ${stored.error.message}`);
 }
 
-/** Those that no migration covers. An import must be able to claim the others, and the fence protects them until then. */
+/**
+ * The held addresses outside any migration. An import must be able to claim the others, and the fence protects them
+ * until then.
+ */
 export function heldInForce({ replica, signer }: Env, held: readonly Held[]): readonly Held[] {
   const fences = held.length === 0 ? undefined : replica.fences?.of(signer.member);
   return held.filter(({ pool, address }) => {
@@ -90,7 +93,7 @@ export function heldInForce({ replica, signer }: Env, held: readonly Held[]): re
 
 const foreignNote = 'foreign-machines';
 
-/** Replaced after each look at the neighbour table. */
+/** The foreign machines that this node knows of. Replaced after each look at the neighbour table. */
 export interface Foreign {
   readonly machines: readonly Machine[];
   readonly reports: readonly ForeignStatus[];
@@ -106,7 +109,7 @@ function loadForeign({ store }: State, log: Log): Foreign {
   return { machines: machines ?? [], reports: [], warnings: [] };
 }
 
-/** Static entries are not stored: they count only while the table has them. */
+/** Stores the foreign machines, except static neighbour entries, which count only while the kernel has them. */
 export function storeForeign({ store }: State, log: Log, machines: readonly Machine[]): void {
   const kept = machines.filter(({ seenAtMs }) => seenAtMs > 0);
   const stored = store.putNotes({

@@ -5,22 +5,22 @@ import { refusal } from '@hedgerow/core/internal/diagnostics';
 import type { State } from '../../store/index.ts';
 import type { Parts } from './parts.ts';
 
-/** Note of a node that has left: its state is spent. */
+/** The note that marks a member that has left. Its state directory cannot be started again. */
 const leftNote = 'left';
 
-/** Note of a node whose member ended by the word of others. */
+/** The note that marks a member that was forgotten or revoked. */
 const endNote = 'ended';
 
 const leftText = refusal('left', 'start', {}).error.message;
 
-/** What a stopping agent leaves to say for whoever asks later, if its member ended; see `checkNotLeft`. */
+/** The reason that plugins report after the agent has stopped, if this member has left. See `checkNotLeft`. */
 export function lastWords({ departures }: Pick<Parts, 'departures'>): string | undefined {
   return departures.own === 'left' ? leftText : undefined;
 }
 
 /**
- * Refuses a state whose member has left: nothing is left to run. What lies in the run directory all the same is closed,
- * and plugins are told why. Code: `left`.
+ * Refuses to start a member that has left. Closes any blocks that remain in the run directory, and tells plugins why.
+ * Code: `left`.
  */
 export function checkNotLeft(parts: Pick<Parts, 'state' | 'runDirectory' | 'pools'>): Result<void> {
   const { state, runDirectory } = parts;
@@ -39,10 +39,10 @@ export function checkNotLeft(parts: Pick<Parts, 'state' | 'runDirectory' | 'pool
   return refuse('left', message);
 }
 
-/** How a member came to its end. */
+/** How a membership ended. */
 export type MemberEnd = 'left' | 'forgotten' | 'revoked';
 
-/** Notes what is true for ever, for whoever looks into the state directory while no agent runs. */
+/** Stores that this member was forgotten or revoked, for commands that read the state directory without an agent. */
 export function noteEnd({ state, log }: Parts, { code }: Alarm): void {
   if (code !== 'forgotten' && code !== 'revoked') return;
   const noted = state.store.putNotes({ [endNote]: code });
@@ -50,7 +50,7 @@ export function noteEnd({ state, log }: Parts, { code }: Alarm): void {
     log.warn({ problem: noted.error.message }, `cannot record that this node is ${code}`);
 }
 
-/** How the member of this state ended, as far as its agent knew; undefined for one that lives. */
+/** How this membership ended, as far as its agent knew. Undefined if it has not ended. */
 export function endOf({ store }: Pick<State, 'store'>): Result<MemberEnd | undefined> {
   const ended = store.note(endNote);
   if (!ended.ok) return ended;
@@ -59,7 +59,7 @@ export function endOf({ store }: Pick<State, 'store'>): Result<MemberEnd | undef
   return left.ok ? ok(left.value === undefined ? undefined : 'left') : left;
 }
 
-/** This node has left. */
+/** Records that this node has left, removes its routes, and emits `left`. */
 export function onLeft({ departures, events, state, log, routes }: Parts): void {
   const noted = state.store.putNotes({ [leftNote]: 'yes' });
   if (!noted.ok) log.warn({ problem: noted.error.message }, 'cannot record that this node left');

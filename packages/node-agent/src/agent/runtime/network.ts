@@ -1,4 +1,4 @@
-/** What an agent has of the network: its transport. */
+/** Connects the transport to the rest of the agent. */
 
 import { isLargeCluster, type Message } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -11,7 +11,7 @@ import { answerJoin, whyNot } from '../admission/answerJoin.ts';
 import type { Parts, StoredNode } from './parts.ts';
 import type { RequestHandlers } from './tasks.ts';
 
-/** Where the agent listens, as the operator wants it. */
+/** The configured listen addresses, or the default ones. */
 export function listenOf({ listen }: Pick<AgentOptions, 'listen'>): readonly string[] {
   return listen ?? defaultListen;
 }
@@ -37,7 +37,7 @@ export async function openTransport(
     isGuest: (peer) => guests.has(peer),
     placesOf: (member) => {
       if (!isLargeCluster(shell.state) || env.replica.registers.isGone(member)) return undefined;
-      // Who was taken out is told when it comes, and called by nobody.
+      // Never dial a revoked member. It learns of its revocation when it connects.
       if (env.replica.admissions.isRevoked(member)) return undefined;
       return env.replica.members.get(member)?.dial;
     },
@@ -63,7 +63,7 @@ export async function openTransport(
       onJoin: (peer, question, seenAt) => answerJoin(node, peer, question, seenAt),
       onMessage: (from, message) => {
         guests.hear(from, message);
-        // Of a grant this node publishes the record.
+        // Grants are subject to the sender's publishing limit too, because this node would publish their records.
         if (('update' in message || message.type === 'grant') && !mayPublish(from)) return;
         const input = { type: 'message', from, message } as const;
         const dispatch = (): void => {
@@ -105,12 +105,12 @@ function blocksAskedBy(
   return isRequested && message.block ? stock(message.pool, [], message.block) : undefined;
 }
 
-/** How long somebody who was taken out stays connected, to hear of that. */
+/** How long a revoked member stays connected, so that it can receive its revocation. */
 const partingMs = 1000;
 
 /**
- * The members as the set has them are those to stay connected with, in a large cluster only some; those who left, were forgotten
- * or taken out are not. The last are cut off soon.
+ * Tells the transport which members to stay connected to: all current ones or, in a large cluster, those that the
+ * reducer chose. Disconnects revoked members after `partingMs`.
  */
 export function learnPeers({ env, transport, state, shell, options }: Parts): void {
   const { members, registers, admissions } = env.replica;

@@ -1,6 +1,6 @@
 /**
- * What programs hear of an agent: all that its parts tell, but nothing before whoever awaits `createAgent` had the chance to
- * listen. Example: a node finds at its start that its machine is another one. Its alarm waits for the program's listener.
+ * Forwards the agent's events to the embedding program, but buffers them until the caller of `createAgent` has had the
+ * chance to add listeners. Otherwise it would miss an alarm raised during the start, such as for a changed machine id.
  */
 import { EventEmitter } from 'node:events';
 import type { Agent, AgentEvents } from '../../contract/agent.ts';
@@ -21,11 +21,11 @@ const names: Readonly<Record<keyof AgentEvents, true>> = {
 
 /** The events of an agent, for its handle. */
 export interface Outlet extends Pick<Agent, 'on' | 'off'> {
-  /** Tells what has waited, soon, and everything else at once from then on. */
+  /** Emits the buffered events in the next turn of the event loop, and stops buffering. */
   open(): void;
 }
 
-/** Listens from now on. */
+/** Buffers events from now until `open` is called. */
 export function createOutlet(events: EventEmitter<AgentEvents>): Outlet {
   const outlet = new EventEmitter();
   let waiting: (() => void)[] | undefined = [];

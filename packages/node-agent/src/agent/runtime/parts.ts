@@ -28,10 +28,10 @@ export interface StoredNode {
   readonly options: AgentOptions;
   readonly log: Log;
   readonly name: string;
-  /** Its pools are as they were made: see `pools`. */
+  /** Without its pools, which may be outdated. Use `Parts.pools`. */
   readonly genesis: Omit<Genesis, 'pools'>;
   readonly state: State;
-  /** As the database had it. */
+  /** The register as it was loaded from the database at the start. */
   readonly register: Versioned;
   readonly env: Env;
   readonly shell: Shell;
@@ -44,10 +44,9 @@ export interface StoredNode {
 
 /** All parts of an agent. */
 export interface Parts extends StoredNode {
-  /** As they are now: an authority may change them at any time. */
+  /** The current pools. An authority may change them at any time. */
   readonly pools: readonly Pool[];
   readonly transport: Transport;
-  /** The pre-shared keys of now. */
   readonly preSharedKeys: PreSharedKeys;
   readonly guests: Guests;
   readonly rollCall: RollCall;
@@ -56,7 +55,7 @@ export interface Parts extends StoredNode {
   readonly tunnel?: Tunnel;
   readonly events: EventEmitter<AgentEvents>;
   readonly journal: Journal;
-  /** By the clock of this process. */
+  /** When the agent started, by `performance.now()`. */
   readonly startedMs: number;
   readonly departures: Departures;
   readonly tasks: Tasks;
@@ -83,9 +82,9 @@ export interface PoolFiles {
 /** How a `forget` ended. */
 export type Forgotten = Extract<ClusterEvent, { type: 'forgotten' }>;
 
-/** What became of them since the start of the agent. */
+/** The progress of each `forget`, and of this node's `leave`, since the agent started. */
 interface Departures {
-  /** By member; undefined while it runs. */
+  /** The outcome of each member's `forget`; undefined while it is running. */
   readonly forgets: Map<MemberId, Forgotten | undefined>;
   own: LeaveReport['state'];
 }

@@ -18,7 +18,10 @@ export function createPoolFiles(parts: () => Parts): PoolFiles {
   let [isComplete, isFencePublished] = [false, true];
   /** What the reducer was last told, by pool. */
   const withheld = new Map<string, string>();
-  /** The reducer must not count as free what plugins may not allocate. That follows the pool's own exclusions, and precedes the fence. */
+  /**
+   * Tells the reducer which addresses plugins may not allocate, so that it does not count them as free. In `exclude`,
+   * they come after the pool's own exclusions and before the fence.
+   */
   function tellWithheld({ name, exclude = [], fenced = 0 }: FencedPool): void {
     const { env, shell, tasks } = parts();
     const own = env.replica.pools.current.get(name)?.exclude?.length ?? 0;
@@ -47,7 +50,7 @@ export function createPoolFiles(parts: () => Parts): PoolFiles {
   return { write, isComplete: () => isComplete, isFencePublished: () => isFencePublished };
 }
 
-/** As they are now, without fenced and held addresses, and those of hosts, routers and foreign machines that this node knows of. */
+/** The current pools, excluding fenced and held addresses and those of known hosts, routers and foreign machines. */
 export function poolsHere(
   known: Known & Partial<HostFindings>,
   holdings: readonly Pick<Holding, 'prefix' | 'use'>[],
@@ -82,7 +85,10 @@ export function withoutHostsHere(
   return withoutKnownHosts({ env, pools, near: tasks.host.near() }, blocks, []);
 }
 
-/** Hosts that left the cluster may still be on their LAN; what a revoked member says of its own counts no more. */
+/**
+ * Excludes the addresses of hosts, routers and foreign machines. Departed members count, because their hosts may still
+ * be on the LAN. The announcements of revoked members are not trusted.
+ */
 function withoutKnownHosts(
   { pools, near, env }: Known,
   blocks: readonly Prefix[],

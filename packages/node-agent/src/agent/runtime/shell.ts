@@ -1,8 +1,8 @@
 /**
- * The shell around the reducer: feeds it inputs one at a time and carries its effects out in order.
+ * The shell around the reducer: feeds it inputs one at a time, and performs its effects in order.
  *
- * Guarantees: an input that arrives while another is worked on waits for its turn; what was to be made
- * durable is answered before anything else happens; a broken invariant stops the node for good.
+ * Guarantees: an input that arrives during a step is queued. The result of a durable write reaches the reducer before
+ * any other input. A broken invariant stops the shell permanently.
  */
 import type { Result } from '@hedgerow/core';
 import type {
@@ -21,34 +21,34 @@ import type { AcceptorRecord, Versioned } from '@hedgerow/core/register';
 import type { Update } from '@hedgerow/core/replica';
 import type { Verdict } from '../../transport/index.ts';
 
-/** The database as effects need it. */
+/** The database operations that effects need. */
 export interface StoragePorts {
   /** One durable transaction, now. A refusal changed nothing. */
   persist(write: { readonly register?: Versioned; readonly update?: Update }): Result<void>;
-  /** One register that is kept for its owner, durable when this returns. A refusal changed nothing. */
+  /** Stores this guardian's record of a register, durably. A refusal changed nothing. */
   persistAcceptor(record: AcceptorRecord<Estate>): Result<void>;
   /** The record of the offline blocks, durable when this returns. A refusal changed nothing. */
   persistOffline(marks: OfflineMarks): Result<void>;
   /** Replaces the stored checkpoint, durable when this returns. A refusal changed nothing. */
   persistCheckpoint(bytes: Uint8Array): Result<void>;
-  /** A register that is kept here no more, once all that was to be stored later is durable. */
+  /** Deletes this guardian's record of an epoch, but only once all updates given to `storeLater` are durable. */
   dropAcceptor(owner: MemberId, epoch: number): void;
-  /** Store when convenient. */
+  /** Queues an update for a later, batched write. */
   storeLater(update: Update): void;
 }
 
-/** The world as effects need it. */
+/** All the I/O that effects need. */
 export interface ShellPorts extends StoragePorts {
   send(to: MemberId, message: Message): void;
   gossip(update: Update, since: number): void;
   /** Stay connected to these members; undefined: to all. */
   peers(stayConnectedTo: readonly MemberId[] | undefined): void;
-  /** Blocks of the run directory. */
+  /** Opens, withdraws or closes a block in the run directory. */
   block(effect: Extract<Effect, { pool: string }>): void;
   event(event: ClusterEvent): void;
-  /** Everything that had arrived was worked on. */
+  /** Called when the queue of inputs is empty. */
   idle(): void;
-  /** Our own code is wrong: the node must stop. */
+  /** Called when the reducer or an effect throws. That is a bug, and the node must stop. */
   fail(error: Error): void;
 }
 
@@ -58,7 +58,7 @@ export class Shell {
   readonly #env: Env;
   #ports: ShellPorts | undefined;
   readonly #inputs: Input[] = [];
-  /** What the effects of this step answer: goes before everything that arrived meanwhile. */
+  /** The results of this step's durable writes. They go ahead of all queued inputs. */
   readonly #answers: Input[] = [];
   #isRunning = false;
   #isStopped = false;
@@ -69,7 +69,7 @@ export class Shell {
     this.#env = env;
   }
 
-  /** Connects the world. Inputs that came before have waited for it. */
+  /** Sets the ports, and processes the inputs that were queued until now. */
   connect(ports: ShellPorts): void {
     this.#ports = ports;
     this.#work();
@@ -81,8 +81,8 @@ export class Shell {
   }
 
   /**
-   * Gives gossip to the reducer and says what is to become of it: `reject` when it was hostile. `ignore`: it is
-   * from or of no member, or nobody has checked it, because this shell is not connected yet or has stopped.
+   * Passes gossip to the reducer, and returns the verdict for the transport. `reject`: the update is hostile. `ignore`:
+   * a non-member sent or published it, or it was not validated because the shell is unconnected, busy or stopped.
    */
   offer(update: Update, from: MemberId): Verdict {
     const gossip: Input = { type: 'gossip', update, from };
@@ -99,7 +99,7 @@ export class Shell {
     clearTimeout(this.#timer);
   }
 
-  /** Works on all that waits. Returns the effects of `awaited`; undefined when its turn did not come. */
+  /** Processes all queued inputs. Returns the effects of `awaited`, or undefined if it was not processed. */
   #work(awaited?: Input): readonly Effect[] | undefined {
     const ports = this.#ports;
     if (ports === undefined || this.#isRunning || this.#isStopped) return undefined;
@@ -149,7 +149,7 @@ export class Shell {
         return ports.peers(effect.stayConnectedTo);
       case 'reject':
       case 'ignore':
-        // Whoever offered the gossip hears it from `offer`.
+        // `offer` returns these verdicts to its caller.
         return;
       case 'wake':
         return this.#wake(effect.atMs);

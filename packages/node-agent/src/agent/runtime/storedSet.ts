@@ -1,4 +1,4 @@
-/** The replicated set of this node. Its store has all entries: their bytes are most of the set, and stay there. */
+/** Loads and stores this node's replicated set. The encoded entries, most of its size, stay on disk until needed. */
 /// <reference lib="es2024.arraybuffer" />
 import { must, ok, type Result } from '@hedgerow/core';
 import type { NetworkId } from '@hedgerow/core/crypto';
@@ -18,17 +18,19 @@ import type { CheckedVotes } from './checkedVotes.ts';
 /** A set and its store. */
 export interface StoredSet {
   readonly replica: YjsReplica;
-  /** This update of the set was stored: its bytes leave memory. */
+  /** Call it once an update is stored, to drop its bytes from memory. */
   readonly shelve: (update: Uint8Array) => void;
-  /** Replaces the stored updates with the entries above the checkpoint. No update may be stored and not yet in the set. */
+  /**
+   * Replaces the stored updates with the entries after the checkpoint. Every stored update must already be in the set.
+   */
   readonly compact: () => void;
 }
 
-/** Who wants one entry reads the whole update that it is stored in. */
+/** The size of a compacted update. It is small, because reading one entry means reading its whole update. */
 const storedBytes = 32_768;
 const readAtOnce = 32;
 
-/** The set as the store has it. */
+/** Loads the replicated set from the store. */
 export function openSet(
   { store, key }: State,
   genesis: Genesis,
@@ -43,7 +45,7 @@ export function openSet(
     const update = store.readUpdate(number);
     if (update.ok && update.value !== undefined) return update.value;
     const problem = update.ok ? `update ${number} is missing` : update.error.message;
-    // Once: it is read again and again.
+    // Log only the first failure, because the read is retried often.
     if (!hasFailed)
       log.warn({ problem }, 'cannot read entries of the replicated set from the database');
     hasFailed = true;
@@ -77,7 +79,7 @@ function loadCheckpoint(
   return ok({ isCompacted: stored.value.isCompacted });
 }
 
-/** Reads some updates at a time, whose bytes leave memory before the next ones come. */
+/** Loads the updates in batches, and frees each batch before it reads the next. */
 function load(store: Store, replica: YjsReplica, log: Log): Result<unknown> {
   let read = store.loadUpdates(0, readAtOnce);
   function* updates(): Generator<Uint8Array> {
@@ -88,7 +90,8 @@ function load(store: Store, replica: YjsReplica, log: Log): Result<unknown> {
   }
   const { problems } = replica.load(updates(), {
     numberOf: (update) => store.numberOf(update) as number,
-    // At once: left to the collector they pile up, and what is made between them keeps the C library from giving that memory back.
+    // Free the buffer now. If buffers wait for the garbage collector, they fragment the heap, and the C library cannot
+    // return that memory.
     release: ({ buffer }) => void (buffer as ArrayBuffer).transfer(0),
   });
   for (const problem of problems) {
@@ -109,22 +112,22 @@ function compact(store: Store, replica: YjsReplica, log: Log): void {
   for (const update of whole) replica.shelve(update, store.numberOf(update) as number, true);
 }
 
-// Stores what others published, a little later and several at once: losing the last second of it costs
-// one round of anti-entropy, and one write a second is kinder to the disk than one per update.
+// Other members' updates are stored in batches after this delay, which saves disk writes. Losing a batch in a crash
+// costs only one round of anti-entropy.
 
 const delayMs = 200;
-/** Waiting updates are written at once above this. */
+/** The queue is written immediately when it has this many updates. */
 const maxWaiting = 256;
 
 export interface LateStore {
   storeLater(update: Uint8Array): void;
-  /** Does a write with what waits in it. What was refused goes on waiting. */
+  /** Passes the queued updates to `write`, to store in its transaction. If that fails, they stay queued. */
   storeWith(write: (waiting: readonly Uint8Array[]) => Result<void>): Result<void>;
-  /** Writes what waits. True when all that ever came is stored. */
+  /** Writes the queued updates. True if every update that was ever queued has been stored. */
   flush(): boolean;
 }
 
-/** Nothing waits at first. `onStored` hears of each update that was stored. */
+/** Creates an empty queue of updates. Calls `onStored` for each update once it is stored. */
 export function createLateStore(
   store: Pick<Store, 'appendUpdates'>,
   log: Log,
@@ -138,7 +141,7 @@ export function createLateStore(
     timer = undefined;
     if (waiting.length === 0) return isWhole;
     const stored = store.appendUpdates(waiting);
-    // Kept in memory they would only grow: anti-entropy brings them again after a restart.
+    // Drop them even after a failure, or the queue would keep growing. Anti-entropy restores them after a restart.
     if (!stored.ok)
       log.warn({ problem: stored.error.message }, 'cannot store updates from other members');
     isWhole &&= stored.ok;

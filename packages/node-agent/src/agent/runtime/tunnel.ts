@@ -43,7 +43,7 @@ export function createTunnel(node: StoredNode, parts: () => Parts, repairMs: num
       retry = setTimeout(() => parts().routes?.update(), Math.min(repairMs, 250 * tries)).unref();
     const settings = { ...underlayOf(parts()), network, port, addresses: own.addresses };
     const hosts = sendersOf(node, routes).filter((host) => isIP(host) === settings.family);
-    // A host without IPv6 refuses that address, and still needs its entries for IPv4.
+    // A host without IPv6 refuses the device's IPv6 address. Its IPv4 peers must be configured even then.
     await device([settings, hosts], async () => {
       await syncDevice(settings, () => protect(hosts));
       addresses = own.addresses;

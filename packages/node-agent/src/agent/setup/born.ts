@@ -1,6 +1,4 @@
-/**
- * What makes a member, be it by `init` or by a first `join`: key, register and database together, once.
- */
+/** Creates a member's key, register and database together, for `init` and for a first `join`. */
 import { ok, type Result } from '@hedgerow/core';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { SignedEntry } from '@hedgerow/core/entries';
@@ -40,7 +38,7 @@ interface Birthright {
   readonly proof: readonly SignedEntry[];
 }
 
-/** Makes the state of a member. Nothing is left behind when it fails. @internal */
+/** Creates the state of a new member. A failure leaves nothing behind. @internal */
 export function beBorn(
   stateDir: string,
   key: AgentKey,
@@ -81,7 +79,7 @@ export function bornIn(stateDir: string): Result<Born | undefined> {
   return ok({ member: key.member, network });
 }
 
-/** What a member publishes before all else: others believe nothing of somebody who is none. */
+/** The first update of a member's log. It carries the proof of membership, without which others reject the rest. */
 function firstWords(
   genesis: Genesis,
   key: AgentKey,

@@ -1,4 +1,4 @@
-/** How a cluster comes into being, with its first member and the key of its authority. Nothing is left behind when it fails. */
+/** Creates a cluster, with its first member and its authority key. A failure leaves nothing behind. */
 import { randomBytes } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -74,7 +74,7 @@ export function initCluster(options: InitOptions): Result<Founded> {
   return initWithKey(options);
 }
 
-/** The same. With `authorityKey`, no key file is read or written. @internal */
+/** Like `initCluster`. With `authorityKey`, no key file is read or written. @internal */
 export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Result<Founded> {
   const given = checkOptions(options, optionKinds);
   if (!given.ok) return given;
@@ -118,13 +118,13 @@ function readPools(pools: InitOptions['pools']): Result<readonly Pool[]> {
   return read.ok ? checkPools(read.value) : read;
 }
 
-/** Before the cluster is there: without its authority it could never take anybody out. */
+/** Writes the authority key. Do this before creating the cluster, which could never revoke a member without it. */
 function keep(stateDir: string, path: string, authority: AgentKey): Result<void> {
   const prepared = prepareStateDirectory(stateDir);
   return prepared.ok ? writeKey(path, authority) : prepared;
 }
 
-/** The founders, with `member` for all that none of them owns. Malformed lists are the genesis' to refuse. */
+/** Adds `member` as the founder that owns all remaining space. Malformed lists are left to `checkGenesis`. */
 function withFounder(
   founders: readonly Founder[],
   pools: readonly Pool[],
@@ -153,12 +153,12 @@ function withFounder(
 // Several machines may found a cluster at once, and each may be killed at any moment. Each keeps its cluster inactive in a
 // subfolder of the state directory until it knows that the other machines receive its token.
 
-/** Where the state of such a cluster is. */
+/** The subfolder that holds a cluster which is founded but not active yet. */
 export function foundingPath(stateDir: string): string {
   return join(stateDir, 'founding');
 }
 
-/** Makes one, in place of an earlier one that came to nothing. Codes: those of `initCluster`. */
+/** Founds an inactive cluster in `foundingPath`, replacing any earlier attempt. Codes: those of `initCluster`. */
 export function foundAside(options: InitOptions): Result<Founded> {
   const { stateDir } = options;
   const prepared = prepareStateDirectory(stateDir);
@@ -171,14 +171,14 @@ export function foundAside(options: InitOptions): Result<Founded> {
 }
 
 /**
- * The cluster of this network is the one that all others join. Where it was founded here this node is its first member from now
- * on; any other one is dropped, and undefined returned.
+ * Call it with the id of the cluster that all machines join. If that is the inactive cluster founded here, activates it
+ * and returns its first member. Otherwise deletes the inactive cluster and returns undefined.
  */
 export function settleFounding(stateDir: string, network: NetworkId): Result<Born | undefined> {
   const aside = foundingPath(stateDir);
   if (!existsSync(aside)) return ok(undefined);
   const founded = bornIn(aside);
-  // Another process may be at it in this moment: nothing is dropped that may be the one.
+  // Another process may have it open. Delete nothing, because it may be the chosen cluster.
   if (!founded.ok) return founded;
   const isTheOne = founded.value?.network === network;
   const moved = isTheOne ? moveState(aside, stateDir) : ok(undefined);

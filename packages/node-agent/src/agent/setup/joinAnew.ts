@@ -1,4 +1,4 @@
-/** A new member in the place of one that has ended, where nothing uses its addresses any more. */
+/** Replaces an ended member with a new one, once no container uses its addresses. */
 
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,21 +21,21 @@ type End = MemberEnd | 'damaged';
 interface PlaceOptions extends RunPlaceOptions {
   /** Absolute path. */
   readonly stateDir: string;
-  /** Members that ended so make room for a new one; all others stay. */
+  /** A member is replaced only if it ended in one of these ways. */
   readonly ends: readonly End[];
 }
 
-/** The member of a state directory; with `end`, where it is none any more. */
+/** The member of a state directory. `end` is set if its membership has ended. */
 interface Ended extends Born {
   readonly end?: MemberEnd;
 }
 
-/** Containers that a refusal names. */
+/** A refusal names at most this many containers. */
 const mostNamed = 8;
 
 /**
- * The member that stays, or undefined where `joinAnew` may make another one. Codes: those of `openState`, and `in-use` while containers hold
- * addresses here.
+ * The member of the state directory, or undefined if there is none or `joinAnew` may replace it. Codes: those of
+ * `openState`, and `in-use` if it could be replaced but containers still have its addresses.
  */
 export function memberIn(options: PlaceOptions): Result<Ended | undefined> {
   const { stateDir, ends } = options;
@@ -64,8 +64,9 @@ function checkNotInUse(options: PlaceOptions, end: End): Result<undefined> {
 }
 
 /**
- * Makes this node a new member. Where one that has ended is in the way the new one is let in first, in a folder beside it: whoever is refused has
- * changed nothing. Then the old one lies in the folder `former`, until the next one goes; a damaged one is kept in a folder of its own. Codes: those of `joinCluster`.
+ * Joins as a new member. If the state directory has an ended member, the new one joins in a subfolder first, so a
+ * refusal changes nothing. The old state then moves to `former`, replacing what was there; a damaged state gets a
+ * folder of its own. Codes: those of `joinCluster`.
  */
 export async function joinAnew(options: JoinOptions): Promise<Result<Born>> {
   const { stateDir, token } = options;
@@ -75,7 +76,7 @@ export async function joinAnew(options: JoinOptions): Promise<Result<Born>> {
   if (!before.ok) return before;
   const read = decodeToken(token);
   if (!read.ok) return read;
-  // A try before this one was let in, and killed before it could move.
+  // An earlier attempt may have been admitted, and killed before it moved its state into place.
   const isReady = before.value?.network === read.value.invitation.network;
   if (before.value !== undefined && !isReady) rmSync(aside, { recursive: true, force: true });
   const born = isReady ? ok(before.value) : await joinCluster({ ...options, stateDir: aside });
@@ -97,7 +98,7 @@ function asideIn(stateDir: string): string {
   return join(stateDir, 'next');
 }
 
-/** Where the old member has gone aside, and the new one is not in its place yet: somebody was killed between the two. */
+/** Completes a replacement that was interrupted after the old state was archived, by moving the new one into place. */
 export function finishReplacing(stateDir: string): Result<void> {
   const aside = asideIn(stateDir);
   if (!existsSync(aside) || !checkUnused(stateDir).ok) return ok(undefined);
@@ -117,7 +118,6 @@ function inUseText(end: End, living: readonly string[]): string {
   return `${why}: ${listed(living, mostNamed)}. Stop them, then repeat this command. Nothing was changed.`;
 }
 
-// Which containers of this boot hold addresses and may live: read from the run directory, without an agent.
 
 /** Where the run directory is. */
 interface RunPlaceOptions {
@@ -127,7 +127,10 @@ interface RunPlaceOptions {
   readonly bootId?: string;
 }
 
-/** By the name of the pod where the runtime told it. One whose network namespace is gone has ended, whoever did not say so. */
+/**
+ * The containers of this boot that have addresses and may still run, by pod name if known. Needs no agent. A container
+ * whose network namespace is gone has ended, even without a DEL.
+ */
 export function livingHere({
   runDir = defaultRunDir,
   bootId = readBootId(),

@@ -1,4 +1,4 @@
-/** How a node becomes a member of a cluster that is there: a sponsor lets it in. Nothing is left behind when none does. */
+/** Joins an existing cluster through a sponsor. */
 import { existsSync, rmdirSync } from 'node:fs';
 import {
   checkOptions,
@@ -79,7 +79,7 @@ export async function joinCluster(options: JoinOptions): Promise<Result<Born>> {
     key: key.value,
     question: { ...questionOf(token.value, member), level: featureLevel },
     ...(signal === undefined ? {} : { signal }),
-    // A member that lets this node in counts it. Asked again after a crash it must be the same one.
+    // Store the key first. The sponsor counts one use for each key, so a retry after a crash must use the same one.
     beforeAsking: () => {
       const kept = prepareKey(stateDir, key.value);
       return kept.ok ? ok(undefined) : kept;
@@ -110,7 +110,7 @@ function questionOf(
   return { network, invitation, proof: signBearing(signerOf(keyFromSeed(bearer)), member) };
 }
 
-/** What takes back that the state directory was touched: a key that was there before stays. */
+/** Returns a function that removes the prepared key and the state directory, unless they exist already. */
 function remember(stateDir: string): () => void {
   const [wasThere, hadKey] = [existsSync(stateDir), hasPreparedKey(stateDir)];
   return () => {
@@ -119,7 +119,7 @@ function remember(stateDir: string): () => void {
   };
 }
 
-/** Where nobody answered, the token may simply be old. Only a sponsor's clock counts, so this is a hint. */
+/** If no sponsor answered and the token looks expired, says so. It is a hint, because only a sponsor's clock counts. */
 function withClock(
   { code, message, isUnheard }: Refusal & { readonly isUnheard: boolean },
   expiresAtMs: number,

@@ -1,4 +1,4 @@
-/** What the run directory of a stopped agent has lost, read from its state directory. */
+/** Inspects the losses of a wiped run directory while the agent is stopped, using its state directory. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRestMs, defaultRunDir, openPlace, runPlace } from '@hedgerow/core/claims';
 import type { AgentOptions } from '../../contract/agent.ts';
@@ -13,7 +13,7 @@ import {
 } from '../../rundir/index.ts';
 import { openState, type State } from '../../store/index.ts';
 
-/** To be closed: until then no agent can start. */
+/** Locks the state directory: no agent can start until `close` is called. */
 export interface OpenedLoss {
   readonly loss: Loss;
   readonly close: () => void;
@@ -63,7 +63,7 @@ function lossOver(
       namespaces: machineNamespaces,
       inUse: addressesSeen,
       known: () => holdings.filter(({ use }) => use === 'committed'),
-      // The next start finds it in the notes.
+      // There is no agent to notify. The next start reads the acceptance from the notes.
       onAccepted: () => undefined,
     }),
   );

@@ -13,7 +13,9 @@ import type { Parts } from '../runtime/parts.ts';
 /** The input that starts the reducer. */
 export type Start = Extract<Input, { type: 'start' }>;
 
-/** What the reducer starts from. From now on this start's boot nonce may be found in the register. */
+/**
+ * Builds the reducer's first input. Stores the new boot nonce first, because the register may contain it from now on.
+ */
 export function startOf(parts: Parts): Result<Start> {
   const { options, register, state } = parts;
   const { adopt = false, alone = false, machine = readMachine() } = options;
@@ -56,31 +58,30 @@ function loadNames(notes: Notes): readonly NameBinding[] {
   }
 }
 
-// What one start of the agent leaves for the next: the boot nonces of this store, and the machine that it
-// ran on. Durable before the start begins, so that a later one can tell its own traces from those of
-// a copy of this store.
+// Each start stores its boot nonce and the machine's ids before it does anything else. A later start can then
+// distinguish this store's earlier starts from those of a clone.
 
 /** The part of a store that this needs. */
 export type Notes = Pick<Store, 'note' | 'putNotes'>;
 
-/** What the notes say at a start. */
+/** What the store knows about earlier starts. */
 export interface LastStart {
   /** Boot nonces of the starts before, `registered` first: guardians may still remember each of them. */
   readonly nonces: readonly string[];
-  /** What speaks for a copy of this store, or for one that went back in time. */
+  /** Evidence that this store was copied or rolled back. */
   readonly suspicion?: string;
 }
 
 const noncesNote = 'boot nonces';
 const machineNotes = { machine: 'machine id', generation: 'vm generation id' } as const;
 
-/** Starts whose nonces are remembered. */
+/** The nonces of this many starts are kept. */
 const maxNonces = 1000;
 
 /**
- * Reads the notes and writes those of this start. `registered` is the nonce in the register as the database
- * has it, `next` the one that this start is about to write. With `adopt` the operator says that this is the
- * rightful store on the rightful machine: its ids are noted, and nothing is suspected.
+ * Reads the notes of earlier starts, and writes those of this one. `registered` is the nonce in the stored register,
+ * and `next` is this start's. With `adopt`, the operator confirms that the store belongs on this machine, so changed
+ * machine ids are stored and raise no suspicion.
  */
 export function noteStart(
   notes: Notes,

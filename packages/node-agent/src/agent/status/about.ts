@@ -1,7 +1,8 @@
 /**
- * How a node is, for other members: bytes that any version can read that knows the protocol, and that cannot be made to
- * mean anything else. CBOR `[version, up, clock, [[pool, used, free, [[prefix, use, used, usable], ...]], ...]]`; times
- * are milliseconds, a use is its place in `uses`.
+ * The report of its usage that a node sends to other members on request. All releases share this format:
+ *
+ * CBOR `[version, up, clock, [[pool, used, free, [[prefix, use, used, usable], ...]], ...]]`. Times are milliseconds,
+ * and `use` is an index into `uses`.
  */
 import { parseCidr, prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
@@ -14,7 +15,7 @@ import { version } from '../../support/version.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { statusOf } from './reports.ts';
 
-/** A frame has room for them. */
+/** The most blocks in a report, so that it fits into one frame. */
 const maxBlocks = 1024;
 const uses = ['reserve', 'committed', 'resting', 'closed'] as const;
 
@@ -37,15 +38,15 @@ const shape = z.tuple([
     .max(256),
 ]);
 
-/** What a member said, and what its clock said then. */
+/** A member's report, with the time of its wall clock when it answered. */
 export type Heard = Omit<NodeTold, 'clockAheadMs'> & { readonly wallMs: number };
 
-/** What this node tells. */
+/** This node's report, encoded. */
 export function aboutOf(parts: Parts, wallMs: number = Date.now()): Uint8Array {
   return encodeAbout({ ...toldOf(parts), wallMs });
 }
 
-/** Where there is no room for all blocks, those in reserve are left out first. */
+/** Encodes a report. If there are too many blocks, those in reserve are omitted first. */
 export function encodeAbout({ version: own, upMs, wallMs, pools }: Heard): Uint8Array {
   const all = pools.flatMap(({ blocks }) => blocks);
   const isReserve = ({ use }: BlockUse): boolean => use === 'reserve';
@@ -62,7 +63,7 @@ export function encodeAbout({ version: own, upMs, wallMs, pools }: Heard): Uint8
   return encode([own, upMs, wallMs, encoded]);
 }
 
-/** The same of this node itself. */
+/** This node's report. */
 export function toldOf(parts: Parts): Omit<NodeTold, 'clockAheadMs'> {
   const { upMs, pools } = statusOf(parts, new Set());
   return {
@@ -88,7 +89,7 @@ function usableIn(pool: Pool | undefined, prefix: string, size: number): number 
   return Math.min(size, Number(countSpans(automaticIn(bookPool(pool), prefixOf(prefix)))));
 }
 
-/** Reads what a member told; undefined when it is anything else. */
+/** Decodes a member's report. Undefined if it is malformed. */
 export function readAbout(bytes: Uint8Array): Heard | undefined {
   const answer = decodeAnswer(shape, bytes);
   if (answer === undefined) return undefined;

@@ -30,7 +30,7 @@ export function migrationsOf(parts: Known): readonly MigrationReport[] {
   );
 }
 
-/** Those that still fence addresses, as a field of the status. */
+/** The migrations that still fence addresses, as a field of the status. */
 export function migrationsInForce(parts: Known): { migrations?: readonly MigrationReport[] } {
   const migrations = [...(parts.shell.state.fences ?? [])].flatMap(([pool, fence]) =>
     isInForce(fence) ? (migrationOf(parts, pool) ?? []) : [],

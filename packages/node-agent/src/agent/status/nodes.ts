@@ -1,4 +1,4 @@
-/** All members, as this node knows them, with what the connected ones say of themselves when they are asked. */
+/** Lists all known members, with the reports that the connected ones send on request. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { encode } from 'cborg';
 import * as z from 'zod';
@@ -18,7 +18,7 @@ export function knownMembers({ env, shell, pools }: Parts): readonly MemberId[] 
   return [...new Set([shell.state.member, ...living, ...owners])];
 }
 
-/** Asks all at once, for a second at most. This node comes first, then the others by name. */
+/** Asks all connected members in parallel, waiting up to a second. Lists this node first, then the others by name. */
 export async function nodesOf(parts: Parts): Promise<readonly NodeReport[]> {
   const self = parts.shell.state.member;
   const reports = await Promise.all(knownMembers(parts).map((member) => reportOf(parts, member)));
@@ -51,7 +51,7 @@ function stateOf(parts: Parts, member: MemberId): NodeReport['state'] {
   return isApart(parts, member) ? 'apart' : 'silent';
 }
 
-/** What a member says of itself: it speaks for what it owns as far as this node knows, and for no block of others. */
+/** Asks a connected member for its report. Drops the blocks that it does not own according to this node's view. */
 export async function askNode(
   { transport, shell, env }: Pick<Parts, 'transport' | 'shell' | 'env'>,
   member: MemberId,
@@ -67,7 +67,7 @@ export async function askNode(
     ...use,
     blocks: blocks.filter(({ prefix }) => view.lookup(use.pool, prefix)?.owner === member),
   }));
-  // Its clock was read half-way through, as far as anybody can tell.
+  // Assume that the member read its clock halfway through the round trip.
   return { ...told, pools: own, clockAheadMs: Math.round(wallMs - (askedMs + Date.now()) / 2) };
 }
 
@@ -78,7 +78,7 @@ const [maxAlarms, maxMessage] = [24, 800];
 
 const shape = z.array(z.tuple([z.string().max(32), z.string().max(maxMessage)])).max(maxAlarms);
 
-/** What this node answers. */
+/** This node's alarms, encoded for another member. */
 export function alarmsToTell(parts: Parts): Uint8Array {
   return encodeAlarms(statusOf(parts, new Set()).alarms);
 }

@@ -14,7 +14,7 @@ export function isApart(
   return isLetGo && seemsAlive({ state, env }, member);
 }
 
-/** Milliseconds since it said something, or since its connection ended; `null` where this node never met it. */
+/** Milliseconds since the member's last message or disconnection, whichever is later. `null` if never in contact. */
 export function silentFor(
   { shell, env }: Pick<Parts, 'shell' | 'env'>,
   member: MemberId,

@@ -7,7 +7,7 @@ import type { Status } from '../../contract/status.ts';
 import type { Readiness } from '../../rundir/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 
-/** True where a node in this state gives out addresses: one that reaches nobody gives out what it has. */
+/** True if a node in this state allocates addresses. An `isolated` node does, from its open blocks. */
 export function givesAddresses(state: Status['state'] | undefined): boolean {
   return state === 'ready' || state === 'isolated';
 }
@@ -35,7 +35,7 @@ export function readinessOf({ pools: all, shell, tasks }: Parts, status: Status)
     .map((each) => each.message);
   const pools: Record<string, Readiness['pools'][string]> = {};
   const alarms = status.alarms.map(({ message }) => message);
-  // A node in quarantine gets no more space: why it is there is what whoever starts a container must know.
+  // A quarantined node gets no more space, so the plugin's error must name the alarms.
   const stop = shell.state.quarantined ? alarms.join('; ') : '';
   for (const { name } of all) {
     const space = status.waiting.find((each) => each.code === 'space' && each.pool === name);

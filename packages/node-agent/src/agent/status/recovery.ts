@@ -24,7 +24,7 @@ export function recoveryOf(
     nameOf: (member: MemberId): string => commandLineName(members, member),
     isOperator: admissions.mayOrder(state.member),
     holdDownMs: state.tuning.forgetRestMs,
-    // One of each kind, which the words before the colon name.
+    // Keep one reason of each kind. The text before the colon identifies the kind.
     reasons: [...new Map(reasons.map((each) => [each.split(':')[0], each])).values()].slice(
       0,
       maxReasons,

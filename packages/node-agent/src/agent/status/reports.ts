@@ -50,7 +50,7 @@ import { dialsOf, whileDialling, withCounts } from './waiting.ts';
 import { membershipWarnings } from './warnings.ts';
 import { outsideZoneOf, unservedWarnings } from './zones.ts';
 
-/** What `hedgerow status` shows. `among`: of its peers only these are wanted. */
+/** What `hedgerow status` shows. If `among` is given, it lists only those peers. */
 export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
   const { shell, env, genesis, pools, state, name, routeProblems } = parts;
   const { present } = env.replica;
@@ -104,7 +104,7 @@ function withExpiry({ runDirectory }: Parts, entry: Waiting): Waiting {
   return waiting('quorum', 'unreachable', { ...args, allocation: 'expired' });
 }
 
-/** Those about membership take a pass over all members, so only a whole status has them. */
+/** The warnings of the status. Those about membership need a pass over all members, so they require `isWhole`. */
 function warningsOf(
   parts: Parts,
   isWhole: boolean,
@@ -125,7 +125,7 @@ function warningsOf(
   };
 }
 
-/** With names in its message, and with the advice of the catalogue. */
+/** Replaces the member ids in the message with names, and adds the advice from the catalogue of diagnostics. */
 function described<Told extends Waiting>(
   parts: Parts,
   kind: 'alarm' | 'waiting',
@@ -158,7 +158,7 @@ export function poolStatus({ shell, env }: Parts, pool: Pool): PoolStatus {
     .map(({ prefix, version, use }) => {
       const { used = 0, usable, phase } = blocks.get(`${name} ${prefix}`) ?? {};
       const size = reportedSize(prefix);
-      // Of a block that was only found it is not known yet.
+      // `usable` is not known yet for a block that was found in the run directory and has not been reopened.
       const some =
         use === 'reserve' || !(usable || phase === 'open') ? {} : { usable: usable ?? 0 };
       const isClosed =
@@ -189,7 +189,7 @@ function guardianStatus({ shell, env }: Parts): GuardianStatus {
   return { epoch, members, quorum, reachable, connections };
 }
 
-/** Those who left or were forgotten are there only while they are heard: then somebody must stop them. */
+/** The other members. Departed ones are listed only while they are in contact, because an operator must stop them. */
 function peersOf(parts: Parts, among?: ReadonlySet<MemberId>): readonly PeerStatus[] {
   const { shell, env } = parts;
   const { members, present, registers, admissions } = env.replica;
@@ -202,7 +202,7 @@ function peersOf(parts: Parts, among?: ReadonlySet<MemberId>): readonly PeerStat
   return known.sort().flatMap((member) => {
     const { connected = false } = peers.get(member) ?? {};
     const gone = registers.isGone(member);
-    // One that was taken out, and then forgotten, is turned away, and runs.
+    // A member that was revoked and then forgotten cannot connect, but its attempts show that it still runs.
     if (gone && !connected && !knocking.has(member)) return [];
     const name = members.get(member)?.name ?? '';
     const lastHeardMs = silentFor(parts, member);
@@ -242,12 +242,12 @@ function forwarding({ options, pools }: Parts): Status['waiting'] {
   return forwardingProblems(routed);
 }
 
-/** A member id, whoever has it. */
+/** Matches any member id, known or not. */
 const idShape = /^12D3KooW\w{44}$/;
 
 /**
- * The text with names in place of ids: people know nodes by name. Of one without a name the start of its id is left, and
- * of one whose name is unsafe in a command the whole id. Options are named as whoever runs the agent calls them.
+ * Replaces the member ids in a message with names. An id without a name is shortened, and one whose name is unsafe in a
+ * command stays whole. Also applies `reword`, which spells options as the agent's user knows them.
  */
 export function withNames({ env, options }: Parts, message: string): string {
   const worded = options.reword?.(message) ?? message;
@@ -258,7 +258,7 @@ export function withNames({ env, options }: Parts, message: string): string {
   });
 }
 
-/** What this node has done and said. */
+/** This node's counters of register writes, messages and bytes. */
 export function countsOf({ tasks, transport }: Parts): Counts {
   const stats = transport.stats();
   return {
@@ -268,7 +268,7 @@ export function countsOf({ tasks, transport }: Parts): Counts {
   };
 }
 
-/** True for the member that is left of a cluster which had others. */
+/** True if this node is the last member of a cluster that once had others. */
 function isLast({ env: { replica }, shell }: Parts): boolean {
   const { members, present, admissions } = replica;
   const self = shell.state.member;
@@ -277,7 +277,7 @@ function isLast({ env: { replica }, shell }: Parts): boolean {
   return replica.checkpoint !== undefined || members.size > (members.has(self) ? 1 : 0);
 }
 
-/** Empty on a node without the option. */
+/** The status of the offline blocks. Empty without `offlineBlocks`. */
 function offlineStatus({ shell: { state }, env }: Parts): Pick<Status, 'offline'> {
   const wanted = state.offline?.count ?? 0;
   if (wanted === 0) return {};

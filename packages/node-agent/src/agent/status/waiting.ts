@@ -7,12 +7,12 @@ import type { Parts } from '../runtime/parts.ts';
 
 type Dials = ReturnType<Parts['transport']['dials']>;
 
-/** Nobody is there, or no way leads there. A host whose agent is down says so. */
+/** Dial failures that suggest that no host is at the address. A host whose agent is down refuses the connection. */
 const isNowhere: ReadonlySet<string> = new Set(['unreachable', 'no-answer']);
 
 /**
- * One line a member, and one more when all may have moved. `isLast`: all others have left or were forgotten, and nobody is waited for at the
- * places that this node once joined by.
+ * One entry for each member that cannot be dialed, and one more if all may have changed their addresses. With `isLast`,
+ * all other members have departed, so failures to dial the addresses from the join are not reported.
  */
 export function dialsOf(dials: Dials, isLast: boolean = false): Status['waiting'] {
   if (isLast) return [];
@@ -74,10 +74,10 @@ export function answeringMembers({
 // Combines waiting entries that have the same cause. When a node leaves, its space can move in over a hundred prefixes,
 // each with its own route.
 
-/** So many of a kind are told one by one. */
+/** Up to this many entries of one kind are listed separately. */
 const maxTold = 3;
 
-/** The same, with a count in place of the many. */
+/** Replaces the entries of each kind that has more than `maxTold` with one summary. */
 export function withCounts(all: readonly Waiting[]): readonly Omit<Waiting, 'many'>[] {
   const kinds = all.map(kindOf);
   const counts = new Map<string | undefined, number>();
@@ -93,7 +93,7 @@ export function withCounts(all: readonly Waiting[]): readonly Omit<Waiting, 'man
   });
 }
 
-/** The same for grants to one member, and for routes that fail for one reason. Undefined for what is never summed up. */
+/** The key by which entries are grouped: grants by recipient, and routes by failure. Undefined for other entries. */
 function kindOf({ code, cause, member, args }: Waiting): string | undefined {
   if (code === 'acknowledgement') return `${code} ${member}`;
   const isRoute = code === 'route' || code === 'route-refused';

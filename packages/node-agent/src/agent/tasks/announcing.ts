@@ -1,6 +1,6 @@
 /**
- * Tells the others how this node is reached, now and whenever that changes: networks come up after the agent, leases
- * end, and routes of others lead to what is told here.
+ * Announces this node's addresses, and again when they change, because other members route to them. Networks can come
+ * up after the agent, and DHCP leases can end.
  */
 
 import type { Cidr } from '@hedgerow/core/address';
@@ -14,7 +14,7 @@ import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { every } from './schedule.ts';
 
-/** Between two looks at the addresses of this host. */
+/** How often the addresses of this host are checked. */
 const lookMs = 30_000;
 
 type Body = Extract<Input, { type: 'announce' }>['body'];
@@ -29,7 +29,7 @@ export function announceAddresses(
   let told = '';
   let hadInPools: readonly Cidr[] = [];
   const mayTell = createAllowance();
-  /** An address of a pool is on this host now: until others know, one of their containers may get it. */
+  /** A new host address inside a pool skips the rate limit: until others know of it, they could allocate it. */
   const isUrgent = ({ inPools = [] }: Body): boolean =>
     inPools.some((prefix) => !hadInPools.includes(prefix));
   const tell = (): void => {
@@ -61,12 +61,12 @@ export function announceAddresses(
   };
 }
 
-/** So many changes are told at once, and then one in this time. Milliseconds. */
+/** The rate limit of announcements: the size of a burst, and the interval after it in milliseconds. */
 const [mostAtOnce, oneInMs] = [30, 1_800_000];
 
 /**
- * Each announcement is kept by all members for ever. An address that comes and goes twice a minute would use up all that this node may
- * publish within weeks.
+ * Limits the rate of announcements, which every member stores until a checkpoint. Without checkpoints, an address that
+ * flaps twice a minute would exhaust this node's publishing limit within weeks.
  */
 function createAllowance(): () => boolean {
   let left = mostAtOnce;
@@ -81,7 +81,7 @@ function createAllowance(): () => boolean {
   };
 }
 
-/** What this node says of itself. A host without addresses has lost its network: what was told last stays. */
+/** This node's announcement. A host without addresses has lost its network, so it repeats the last ones announced. */
 function bodyOf(parts: Parts, hosts: readonly string[], here: readonly Cidr[]): Body {
   const { options, state, transport, name, env } = parts;
   const { advertise = [], nodeAddresses = [], zone = '' } = options;
@@ -97,7 +97,7 @@ function bodyOf(parts: Parts, hosts: readonly string[], here: readonly Cidr[]): 
     store: state.store.storeId,
     nodeAddresses: reached.length > 0 ? reached : (last?.nodeAddresses ?? []),
     dial: dial.length > 0 ? dial : (last?.dial ?? []),
-    // Whatever the operator says of how this host is reached: nobody may give what it has to a container.
+    // Announced whatever addresses are configured, because no node may allocate an address that this host has.
     ...(inPools.length === 0 ? {} : { inPools }),
   };
 }

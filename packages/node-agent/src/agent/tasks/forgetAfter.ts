@@ -22,7 +22,7 @@ import { every } from './schedule.ts';
 
 const limitNote = 'forgotten within the hour';
 const limitShape = z.record(z.string(), z.number());
-/** A longer pause between two observations counts as so many intervals: a suspended agent observed nothing. */
+/** A pause between observations counts as at most this many intervals, because a suspended agent observed nothing. */
 const mostIntervals = 3;
 
 const notOperator =
@@ -37,7 +37,7 @@ interface Run {
   readonly ordered: Set<MemberId>;
   readonly refused: MemberId[];
   watch: Watch;
-  /** The members in the stored limit. */
+  /** The keys of `watch.forgotten` as last stored, to detect a change. */
   stored: string;
   /** `status` shows it while it lasts; the log has it once. */
   warning?: string | undefined;
@@ -106,7 +106,7 @@ function observe(run: Run, passedMs: number): string | undefined {
   const refused = run.refused.splice(0);
   const orders = unattendedOrders(run.watch, { peers, passedMs, afterMs, refused });
   run.watch = orders.watch;
-  // Any message connects two members.
+  // Sending any message opens a connection.
   for (const to of orders.dial) transport.send(to, { type: 'syncHash', hash: env.replica.mark() });
   const stored = storeLimit(run);
   if (!stored.ok) return `\`forgetAfterMs\` is paused. ${stored.error.message}`;

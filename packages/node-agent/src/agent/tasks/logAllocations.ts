@@ -6,7 +6,7 @@ import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { every, unlessRunning } from './schedule.ts';
 
-/** Less than the default cooldown, whose markers the audit reads. */
+/** The interval between audits. It is shorter than the default cooldown, whose markers the audit reads. */
 const auditSeconds = 20;
 
 /** Does nothing in an embedded agent without a logger. */

@@ -1,6 +1,6 @@
 /**
- * Tells plugins which node has which addresses, for their messages: large pieces first, rewritten soon after
- * the map changed, and never more often than its cost allows.
+ * Writes the owner hints, from which plugins name an address's owner in their messages. They are rewritten soon after
+ * ownership changes, at a rate that their cost limits.
  */
 
 import { prefixOf } from '@hedgerow/core/address';
@@ -13,12 +13,15 @@ import type { Ownership, OwnershipView } from '@hedgerow/core/ownership';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 
-/** Most lines of a file. */
+/** The most owner hints in one pool's file. */
 const maxHints = 4096;
 const minPauseMs = 1000;
 /** A file that took long to write is written less often: at most this share of the time goes into it. */
 const costShare = 0.02;
-/** The larger a cluster, the longer its file and the more often something changes: what that costs in a minute must not grow with both. */
+/**
+ * The pause between writes grows by this much per member. A larger cluster has both a longer file and more changes, and
+ * the cost must not grow with their product.
+ */
 const pauseMsAMember = 10;
 
 /** Writes nothing before the first change. */
@@ -55,7 +58,7 @@ export function createOwnerHints(parts: Parts): Tasks['hints'] {
   };
 }
 
-/** The pieces of others, largest first. */
+/** Hints for the pieces that other members own, largest first. */
 export function ownerHints(
   view: Pick<OwnershipView, 'pieces'>,
   pool: string,
@@ -82,10 +85,10 @@ export function ownerHints(
 
 // Tells plugins why the blocks of requested addresses have not arrived, as the reducer has it. It decides nothing.
 
-/** Most blocks arrive sooner, and cost no write. Milliseconds. */
+/** The delay before an obstacle is written. Most blocks arrive sooner, and so cost no write. Milliseconds. */
 const lookMs = 100;
 
-/** The obstacles of the containers that wait. */
+/** Tracks why the blocks that waiting containers have requested have not arrived. */
 interface Obstacles {
   /** Call after each step of the reducer. */
   look(): void;

@@ -327,7 +327,7 @@ function record(round: Round, probed: readonly ProbeTarget[], answered: readonly
 
 const note = 'hosts of blocks in hold-down';
 const shape = z.record(z.string(), z.array(z.array(z.string())));
-/** A block in hold-down passes on when its heir is forgotten too. */
+/** The most former owners to probe. A block has several if its heir was forgotten during the hold-down. */
 const mostOwners = 4;
 
 /** For each record in hold-down, the node addresses and then the id of each former owner, latest first. For the prefix of a handover, those of its target. */

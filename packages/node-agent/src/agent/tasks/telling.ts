@@ -1,4 +1,4 @@
-/** What the agent tells of itself, to plugins, to programs and to the journal, whenever something may have changed. */
+/** Reports the agent's status to plugins, event listeners and the journal whenever it may have changed. */
 
 import type { EventEmitter } from 'node:events';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -11,7 +11,7 @@ import { statusOf } from '../status/reports.ts';
 
 /** Plugins learn of a change in what the agent waits for within this time. Milliseconds. */
 const tellDelayMs = 50;
-/** Where that takes long it is done less often: at most this share of the time goes into it. */
+/** Reporting takes at most this share of the time. If it is slow, it runs less often. */
 const tellingShare = 0.05;
 
 /** Sends one status to programs as events, to the journal, and to agent.json, where plugins read why nothing is free. */
@@ -38,7 +38,7 @@ export function createTelling(parts: Parts): Tasks['telling'] {
       if (!isStopped) timer ??= setTimeout(tell, delayMs);
     },
     stop: () => {
-      // The last inputs come after this, and what plugins are told in the end stays.
+      // The shell still gets inputs after this. They must not schedule a report that overwrites the final one.
       isStopped = true;
       clearTimeout(timer);
     },
@@ -67,13 +67,13 @@ export function createStatusEvents(
   };
 }
 
-// Of which members something may be new since the last look at this node. An agent looks after each step, and in a large cluster
-// nearly all members are as they were: not connected, not missed, and called by the same name.
+// The status is computed after each step, and in a large cluster few members change between steps. So it covers only
+// the members that may have changed.
 
-/** To be called once for each look. Undefined: look at all. */
+/** Returns a function to call once per status. It gives the members that may have changed, or undefined for all. */
 function watchedMembers({ shell, env, events }: Parts): () => ReadonlySet<MemberId> | undefined {
   let due = new Set<MemberId>();
-  /** The authorities at the last look, where the cluster was large: with others anybody may stand differently. */
+  /** The authorities at the last call, if the cluster was large. A change of authorities can affect any member. */
   let before: readonly MemberId[] | undefined;
   events.on('members', (members) => {
     for (const { member } of members) due.add(member);

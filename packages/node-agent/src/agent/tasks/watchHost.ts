@@ -25,10 +25,10 @@ import type { Tasks } from '../runtime/tasks.ts';
 import { sharedWithHosts, vmWarnings } from '../status/warnings.ts';
 import { every } from './schedule.ts';
 
-/** Networks come and go while an agent runs, and so do agents of other clusters. */
+/** The interval between looks. Networks, and agents of other clusters, can appear while this agent runs. */
 const lookEveryMs = 60_000;
 
-/** After members changed, what they tell of their hosts is looked at once for all that changes within this time. */
+/** Changes of members within this time are handled together. */
 const soonMs = 100;
 
 /** The state of the task. */
@@ -39,8 +39,8 @@ interface Watch {
 }
 
 /**
- * Looks at once, when pools or networks change, and now and then. What members tell of their hosts is compared with the last look:
- * a look starts several programs, and in a large cluster somebody comes or goes all the time.
+ * Inspects the host at the start, when pools or networks change, and periodically. New announcements are compared with
+ * the last result, because an inspection starts several programs and a large cluster's members change constantly.
  */
 export function watchHost(parts: Parts, near: Neighbourhood): Tasks['host'] {
   const watch: Watch = { near, warnings: [], isRunning: false };
@@ -65,7 +65,7 @@ export function watchHost(parts: Parts, near: Neighbourhood): Tasks['host'] {
     parts.tasks.lan.refresh();
     tellMembers();
   };
-  // Many join at once, and one that lies could announce itself all the time.
+  // Batch the changes: many nodes can join at once, and a Byzantine member could announce itself constantly.
   const tellSoon = (members: readonly MemberBody[]): void => {
     if (mayKeepBack(parts, members)) soon ??= setTimeout(tellMembers, soonMs).unref();
   };
@@ -94,15 +94,15 @@ export function watchHost(parts: Parts, near: Neighbourhood): Tasks['host'] {
 }
 
 /**
- * True where news of these members may keep addresses from containers. In a large cluster other news are no reason to go through all
- * members: what a host has no more is given again after the next look.
+ * True if these announcements may withhold addresses from containers. In a large cluster, other announcements do not
+ * justify a pass over all members: an address that a host has dropped becomes usable at the next periodic look.
  */
 function mayKeepBack({ shell, pools }: Parts, members: readonly MemberBody[]): boolean {
   if (!isLargeCluster(shell.state)) return true;
   return members.some((body) => pools.some((pool) => toldIn(pool, body).length > 0));
 }
 
-/** An open database works on without its name, and the next start finds nothing. */
+/** Warns if the database file was deleted. The open database keeps working, but the next start would find nothing. */
 function lostState({ options: { stateDir } }: Parts): readonly string[] {
   const path = databasePath(stateDir);
   if (existsSync(path)) return [];
@@ -121,7 +121,7 @@ async function removeLeft(parts: Parts): Promise<void> {
   }
 }
 
-/** What is wrong between the pools and the networks of this host; undefined where it cannot be looked at. */
+/** Inspects this host's networks, and returns warnings of conflicts with the pools. Undefined if that fails. */
 async function look(parts: Parts, watch: Watch): Promise<readonly string[] | undefined> {
   try {
     const near = await neighbourhood(watch.near.tunnel);
@@ -147,7 +147,7 @@ async function look(parts: Parts, watch: Watch): Promise<readonly string[] | und
   }
 }
 
-/** `status` has them from now on; the log has each once. */
+/** Replaces the warnings that `status` shows, and logs the new ones. */
 function warn(parts: Parts, watch: Watch, found: readonly string[]): void {
   const before = new Set(watch.warnings);
   for (const warning of found) if (!before.has(warning)) parts.log.warn({}, warning);

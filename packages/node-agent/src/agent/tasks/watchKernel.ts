@@ -122,7 +122,10 @@ async function check(parts: Parts, watch: Watch, read: Read, isFresh: boolean): 
   if (hasGrown) await sleep(settleMs);
 }
 
-/** Tells plugins and the reducer first, also of new addresses of the host itself. True if an address is newly held. */
+/**
+ * Replaces the held addresses, and tells plugins and the reducer before it stores them. That also publishes new
+ * addresses of the host itself. True if an address is newly held.
+ */
 function publish(parts: Parts, watch: Watch, held: readonly Held[]): boolean {
   const { log } = parts;
   const before = watch.held;
