@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { sectionAt } from './anchors.ts';
 
-/** The links of release 0.1.2 below `docs/`, each with phrases of the steps that it must lead to. */
+/** The links of the releases from 0.1.2 to cab37533 below `docs/`, each with phrases of the steps that it must lead to. */
 const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/cni-runtimes.md': ['.conflist', 'hedgerow install --bin-dir'],
   'how-to/install.md': ['npm install -g', 'apt install'],
@@ -53,6 +53,14 @@ const released: Readonly<Record<string, readonly string[]>> = {
     'Open the port',
   ],
   'how-to/upgrade-from-623671a.md': ['hedgerow import 623671a --export'],
+  'how-to/cni-runtimes.md#podman': ['containers.conf'],
+  'how-to/docker.md': ['hedgerow docker'],
+  'how-to/edge-sites.md': ['--offline-blocks'],
+  'reference/import-files.md': ['hedgerow import'],
+  'runbooks/clone.md#steps': ['hedgerow join'],
+  'runbooks/full-pool.md#addresses-in-hold-down': ['`hold-down`', 'hedgerow addr release'],
+  'runbooks/held-addresses.md': ['`held`', 'hedgerow addr release'],
+  'runbooks/held-addresses.md#the-agent-is-blind': ['`blind`', '--ignore-blind'],
 };
 
 it.each(Object.entries(released))('docs/%s leads to its steps', (link, phrases) => {
