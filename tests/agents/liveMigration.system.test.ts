@@ -151,8 +151,8 @@ it('hands both addresses of a VM over, across restarts of both agents, and cance
 
   // A VM that requests its address migrates in the same way.
   for (const [node, pod] of [
-    [cedar, first],
-    [alder, second],
+    [cedar, 'virt-launcher-mail-x7k2p'],
+    [alder, 'virt-launcher-mail-9wz4q'],
   ] as const)
     expect(addressesOf(await addRequested(node, pod, '10.78.0.13', 30_000))).toEqual([
       '10.78.0.13',
@@ -168,6 +168,39 @@ it('hands both addresses of a VM over, across restarts of both agents, and cance
   await until('status warns', remedy);
   await alder.json(...((await remedy()) ?? '').split(' '));
   await until('the warning is gone', async () => (await remedy()) === undefined);
+});
+
+it('gives a VM no second address on a target that was off, or on a renamed network', {
+  timeout: 300_000,
+}, async () => {
+  const home = createHome(cleanup);
+  const alder = await createNode(cleanup, home, 'alder');
+  const birch = await createNode(cleanup, home, 'birch');
+  const hosts = new Hosts(['four']);
+  const token = await alder.init(four);
+  await hosts.start(alder);
+  await birch.join(token);
+  await hosts.start(birch);
+  const addOn = (name: string, node: TestNode, pod: string): Promise<CniAnswer> => {
+    const args = `K8S_POD_NAMESPACE=lab;K8S_POD_NAME=${pod}`;
+    const config = { ...networkOf(node.place.runDir, { pool: 'four', waitMs: 30_000 }), name };
+    return callCni({ plugin: thisBuild.hedgerowIpam, verb: 'ADD', containerId: pod, args, config });
+  };
+  addressesOf(await hosts.add(birch, 'web-0'));
+  await hosts.del(birch, 'web-0');
+  await hosts.agents.get(birch)?.kill();
+
+  const front = addressesOf(await addOn('front', alder, first));
+  const back = addressesOf(await addOn('back', alder, first));
+  expect((await addOn('front', birch, second)).answer?.msg).toContain('stopped or still starting');
+  birch.start();
+  await until('the second pod starts', async () => {
+    const added = await addOn('front', birch, second);
+    if (added.ok) expect(addressesOf(added)).toEqual(front);
+    return added.ok;
+  });
+  expect((await addOn('renamed', birch, second)).answer?.msg).toContain('of network back');
+  expect(addressesOf(await addOn('back', birch, second))).toEqual(back);
 });
 
 it.skipIf(requires({ release: '43d9bbca' }))(

@@ -349,6 +349,73 @@ function staleRelease(all: Testing): string | undefined {
   return made.problem ?? cluster.violation?.message;
 }
 
+const lateVm = 'virt-launcher-late';
+
+/** A VM starts while the target is away. `meanwhile` runs just before the ADD of its second pod. */
+function unknownToTarget(
+  meanwhile: (made: Stage) => void,
+  outcome: 'migrates' | 'refused',
+): (all: Testing) => string | undefined {
+  return (all) => {
+    const made = stage(all, {
+      pools: [{ ...lan, prefix: '10.32.0.0/26' }],
+      tuning: { ...tuning, forgetRestMs: 60 * minute },
+    });
+    const { cluster, holder, target } = made;
+    // The target keeps a free address in an open block.
+    start(target);
+    target.containers.del(0);
+    target.crash('crash', true);
+    const guest = start(holder, lateVm, 35_000);
+    if (guest === '') return 'a VM cannot start while one member is off';
+    meanwhile(made);
+    const got = start(target, lateVm) || start(target, lateVm);
+    const isRight = got === (outcome === 'migrates' ? guest : '');
+    return (
+      cluster.violation?.message ??
+      (isRight ? undefined : `the second pod has [${got}], and its guest [${guest}]`)
+    );
+  };
+}
+
+function startAmongBusyPeers({ cluster, target }: Stage): void {
+  for (const node of cluster.nodes) if (node !== target) node.pausedUntilMs = cluster.nowMs + 1_000;
+  target.start();
+}
+
+function startCutOff({ target }: Stage): void {
+  target.start();
+  wait(target.cluster, 15_000);
+  isolate(target);
+  loseNames(target);
+}
+
+/** As if every message with a binding had been lost. */
+function loseNames(node: SimNode): void {
+  const names = privateState(node)?.names;
+  if (names === undefined) return;
+  names.bindings.clear();
+  names.kept = new Map();
+  lookAtNames(node);
+}
+
+/** Only the other members can tell the target of the VM. */
+function startWithoutHolder({ cluster, holder, target }: Stage): void {
+  holder.crash('crash', true);
+  target.start();
+  wait(cluster, 15_000);
+  loseNames(target);
+}
+
+/** No table has the name, and the holder is the last to answer. */
+function startWithoutName({ cluster, holder, target }: Stage): void {
+  target.start();
+  wait(cluster, 15_000);
+  holder.pausedUntilMs = cluster.nowMs + 800;
+  for (const { pool, prefix } of target.state?.names?.kept.values() ?? [])
+    target.take({ type: 'dropName', pool, prefix });
+}
+
 /** The steps of a handover that succeeds, then those of one that is cancelled. */
 const steps = {
   requested: ({ target }) => privateState(target)?.handovers?.requests.size === 1,
@@ -439,4 +506,9 @@ export const handingOver = {
   targetCrashesMidway: interrupted(['bothRun', 'crash', 'target']),
   targetCrashesAccepted: interrupted(['accepted', 'crash', 'target']),
   targetNeverAccepts,
+  targetStarting: unknownToTarget(startAmongBusyPeers, 'migrates'),
+  targetStopped: unknownToTarget(() => undefined, 'refused'),
+  targetCutOff: unknownToTarget(startCutOff, 'refused'),
+  targetMissedName: unknownToTarget(startWithoutHolder, 'refused'),
+  guestNameDropped: unknownToTarget(startWithoutName, 'migrates'),
 };

@@ -4,11 +4,52 @@ import { type Mutant, mutant, shownIn } from './types.ts';
 
 const [holder, target] = ['cluster/handover/holder.ts', 'cluster/handover/target.ts'];
 const [promises, recovery] = ['estate/promises.ts', 'estate/recovery.ts'];
+const lookup = 'cluster/names/vmLookup.ts';
 
 const one = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
   shownIn(situation, mutant(...parts));
 
 export const handover: readonly Mutant[] = [
+  one(
+    'targetCutOff',
+    'vmLookupInMinority',
+    'a node that reaches no member gives a VM a new address',
+    lookup,
+    '2 * inContact.length >= peers.length',
+    'true',
+  ),
+  one(
+    'targetMissedName',
+    'vmBindingsIgnored',
+    'a node ignores what its peers know of the name of a VM',
+    lookup,
+    "onNames(turn, from, { type: 'names', bindings });",
+    '',
+  ),
+  one(
+    'guestNameDropped',
+    'vmPodsNotReported',
+    "a node does not report the VM's running pod",
+    lookup,
+    'launcher?.vm === vm',
+    'false',
+  ),
+  one(
+    'guestNameDropped',
+    'vmHolderNotAwaited',
+    'a lookup ends before every connected peer has answered',
+    lookup,
+    'silent.length === 0',
+    'true',
+  ),
+  one(
+    'targetStarting',
+    'vmPeersNotAsked',
+    'a starting agent lets a VM start before it has asked its peers',
+    lookup,
+    'answers: new Map()',
+    'answers: new Map(), report: { addresses: [] }',
+  ),
   one(
     'vmStays',
     'promiseNotWritten',

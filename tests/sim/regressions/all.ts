@@ -2,6 +2,7 @@ import { census } from './census.ts';
 import { checkpoints } from './checkpoints.ts';
 import { grants } from './grants.ts';
 import { leaving } from './leaving.ts';
+import { names } from './names.ts';
 import { recovery } from './recovery.ts';
 import { registers } from './registers.ts';
 import type { Regression } from './regression.ts';
@@ -14,4 +15,5 @@ export const regressions: readonly Regression[] = [
   ...leaving,
   ...census,
   ...checkpoints,
+  ...names,
 ];

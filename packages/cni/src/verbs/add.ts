@@ -33,6 +33,7 @@ import { type Link, outsideSubnets } from '../contract/subnets.ts';
 import type { Port } from '../port.ts';
 import { inCni } from '../runDirectory.ts';
 import { type Entered, enterServed } from './enter.ts';
+import { findGuest } from './findGuest.ts';
 import { readPools } from './pools.ts';
 import { orHeld, refusalOf } from './refusal.ts';
 import type { Request, Verb } from './request.ts';
@@ -109,7 +110,8 @@ export const add: Verb = (request) => {
     },
     ...names.value,
   };
-  const held = attach(context, chains.map(withFallbacks));
+  const guest = findGuest(port, context, agent, [...now.values()], skipped);
+  const held = attach({ ...context, guest }, chains.map(withFallbacks));
   waiting.patience?.asker.end();
   noteAdd(request, place, held.ok);
   if (!held.ok) return refused(waiting, held.error, chains);

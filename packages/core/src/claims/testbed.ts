@@ -2,6 +2,7 @@
  * A node's run directory in memory, with the verbs that work on it, for tests: each verb may be given a
  * hook that kills it or lets others run before any of its file operations.
  */
+
 import { formatAddress, prefixOf } from '../address/index.ts';
 import type { Address, Cidr, Prefix } from '../address/types.ts';
 import { bookPool } from '../book/index.ts';
@@ -9,6 +10,7 @@ import type { Pool } from '../pool/types.ts';
 import { must, type Result } from '../result.ts';
 import { openPlace, publishBlock, publishPool } from './agent/publish.ts';
 import { type AttachContext, attach } from './allocation/attach.ts';
+import type { Guest } from './allocation/guest.ts';
 import type { AttachRefusal } from './allocation/refused.ts';
 import { sweep } from './allocation/sweep.ts';
 import { detach } from './allocation/undo.ts';
@@ -48,6 +50,7 @@ interface AddOptions {
   /** As `AttachContext` has it. */
   readonly stickyName?: string;
   readonly isVm?: boolean;
+  readonly guest?: Guest;
 }
 
 export type AddResult = Result<readonly HeldAddress[], AttachRefusal>;
@@ -123,6 +126,7 @@ export function createTestbed(options: TestbedOptions): Testbed {
         wallMs: () => nowMs,
         waitForSpace: (wish) => add.wait?.(wish.pool.name) ?? false,
         repeat: add.repeat ?? 'refuse',
+        guest: add.guest,
         isVm: add.isVm ?? false,
         takesResting: add.takesResting ?? true,
         ...(add.pod === undefined ? {} : { pod: add.pod }),

@@ -50,6 +50,18 @@ const censusOf = {
 const piece = { pool, prefix: fc.constantFrom('10.0.0.0/16', '10.1.2.0/26', 'fd00::/64') };
 
 const messages: Record<Others, fc.Arbitrary<Message>> = {
+  findVm: fc.record({
+    type: fc.constant('findVm'),
+    id: hash,
+    key: fc.constant('1f'),
+    vm: fc.string(),
+  }),
+  vmFound: fc.record({
+    type: fc.constant('vmFound'),
+    id: hash,
+    addresses: fc.array(fc.record({ ...piece, network: fc.string(), ifname: fc.string() })),
+    bindings: fc.constant([]),
+  }),
   handover: fc.record({
     type: fc.constant('handover'),
     ...piece,

@@ -4,6 +4,7 @@
 import * as z from 'zod';
 import { handoverRefusals, maxVmChars } from '../claims/allocation/handover.ts';
 import { maxNames } from '../claims/messages/namesFile.ts';
+import { maxVmAddresses } from '../claims/messages/vmLookups.ts';
 import type {
   Errand,
   ErrandResult,
@@ -110,13 +111,17 @@ const result: z.ZodType<ErrandResult> = z.union([
   z.strictObject({ outcome: z.literal('failed'), message: words }),
 ]);
 
+const nameKey = z.string().regex(/^[0-9a-f]{0,8}$/, 'up to 8 hex digits');
+const vmText = z.string().max(maxVmChars);
+const vmAddress = z.strictObject({ ...piece, network: vmText, ifname: vmText });
+
 /** A table of names, or a part of one. */
 export const bindingsShape: z.ZodType<readonly NameBinding[]> = z
   .array(
     z.strictObject({
       ...piece,
       version: z.int().min(1),
-      key: z.string().regex(/^[0-9a-f]{0,8}$/, 'up to 8 hex digits'),
+      key: nameKey,
       sinceMs: counter,
       releasedAtMs: z.exactOptional(counter),
       isHeldDown: z.exactOptional(z.literal(true)),
@@ -275,6 +280,13 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     type: z.literal('names'),
     bindings: bindingsShape,
     hash: z.exactOptional(hash),
+  }),
+  z.strictObject({ type: z.literal('findVm'), id: slice, key: nameKey, vm: vmText }),
+  z.strictObject({
+    type: z.literal('vmFound'),
+    id: slice,
+    addresses: z.array(vmAddress).max(maxVmAddresses),
+    bindings: bindingsShape,
   }),
   z.strictObject({
     type: z.literal('handover'),

@@ -2,6 +2,7 @@
 
 export { type SeenName, seenNames } from '../claims/agent/seenNames.ts';
 export { announceName, listNameMs, namesChangedPath } from '../claims/allocation/follow.ts';
+export type { Guest } from '../claims/allocation/guest.ts';
 export {
   type HandoverRole,
   offeredTo,
@@ -10,4 +11,12 @@ export {
   vmOf,
 } from '../claims/allocation/handover.ts';
 export { nameKey } from '../claims/allocation/kept.ts';
-export { writeNames } from '../claims/messages/namesFile.ts';
+export { followsNames, readNames, writeNames } from '../claims/messages/namesFile.ts';
+export {
+  askAboutVm,
+  endVmQuestion,
+  readVmReport,
+  type VmReport,
+  vmQuestions,
+  writeVmReport,
+} from '../claims/messages/vmLookups.ts';

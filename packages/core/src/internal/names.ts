@@ -1,4 +1,10 @@
 /** The reducer's table of names, for the agent and for tests. */
 export type { NameBinding } from '../cluster/contract/index.ts';
-export { bindingsOf, isFollowing, keptAt, nameListsOf } from '../cluster/names/index.ts';
+export {
+  bindingsOf,
+  isFollowing,
+  keptAt,
+  nameListsOf,
+  vmReportsOf,
+} from '../cluster/names/index.ts';
 export { bindingsShape } from '../codec/shapes.ts';

@@ -50,7 +50,7 @@ export interface Heartbeat {
 /** What stays the same in every heartbeat. */
 export type HeartbeatIdentity = Pick<
   AgentFile,
-  'member' | 'name' | 'cluster' | 'bootId' | 'forgetRestMs' | 'wakesWaiters'
+  'member' | 'name' | 'cluster' | 'bootId' | 'forgetRestMs' | 'wakesWaiters' | 'findsVms'
 >;
 
 /** What plugins are told after an ordinary stop. */

@@ -202,7 +202,7 @@ function heartbeatOf(options: RunDirectoryOptions, bootId: string): Heartbeat {
   const { files, member, name, cluster, runDir, uptimeSeconds = readUptimeSeconds } = options;
   const { forgetRestMs = 24 * 3_600_000, onStoodStill } = options;
   const named = { member, name, bootId, ...(cluster && { cluster }) };
-  const identity = { ...named, forgetRestMs, wakesWaiters: true };
+  const identity = { ...named, forgetRestMs, wakesWaiters: true, findsVms: true };
   return createHeartbeat(files, runDir, identity, uptimeSeconds, onStoodStill);
 }
 

@@ -31,7 +31,17 @@ import {
 import type { BlockUsage } from '@hedgerow/core/cluster';
 import { type DurableBinding, hasEnded } from '@hedgerow/core/internal/durable';
 import { bindingAt, durableId, durableNetwork } from '@hedgerow/core/internal/durableClaims';
-import { seenNames, writeNames } from '@hedgerow/core/internal/nameFiles';
+import {
+  askAboutVm,
+  endVmQuestion,
+  nameKey,
+  readVmReport,
+  seenNames,
+  type VmReport,
+  vmQuestions,
+  writeNames,
+  writeVmReport,
+} from '@hedgerow/core/internal/nameFiles';
 import { isFollowing } from '@hedgerow/core/internal/names';
 import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
 import type { PoolsByName } from '@hedgerow/core/membership';
@@ -173,11 +183,48 @@ export class ClaimsRunDir implements RunDir {
     for (const [pool, list] of lists) writeNames(this.files, this.place, pool, list);
   }
 
+  /** @internal */
+  vmQuestions(): ReturnType<typeof vmQuestions> {
+    return vmQuestions(this.files, this.place, this.parts.wallMs());
+  }
+
+  /** @internal */
+  setVmReport(id: string, report: VmReport): void {
+    writeVmReport(this.files, this.place, id, report);
+  }
+
   add(
     container: string,
     pools: readonly string[],
     _nowMs?: number,
     more?: Parameters<RunDir['add']>[3],
+  ): readonly number[] | undefined {
+    const { files, place } = this;
+    const isFollowed = pools.some((name) => isFollowing(this.pools.get(name)));
+    if (!more?.name?.startsWith('virt-launcher-') || !isFollowed)
+      return this.allocate(container, pools, more);
+    const attachment = attachmentOf(container);
+    const id = nameKey(attachment, container);
+    askAboutVm(files, place, { id, key: nameKey(attachment, more.name), vm: `lab/${more.name}-` });
+    const report = readVmReport(files, place, id);
+    more.isAsking = report === undefined;
+    if (more.isAsking && !more.isLast) return undefined;
+    const addresses = this.allocate(
+      container,
+      pools,
+      more,
+      report ?? { doubt: 'no-agent', addresses: [] },
+    );
+    if (addresses !== undefined || more.isLast) endVmQuestion(files, place, id);
+    more.isAsking = more.awaited.length === 0 && !more.lacking;
+    return addresses;
+  }
+
+  private allocate(
+    container: string,
+    pools: readonly string[],
+    more: Parameters<RunDir['add']>[3],
+    report?: VmReport,
   ): readonly number[] | undefined {
     this.isDirty = true;
     const wishes = [...this.pools.values()]
@@ -195,6 +242,7 @@ export class ClaimsRunDir implements RunDir {
           wallMs: this.parts.wallMs,
           ...(more?.name === undefined ? {} : { stickyName: more.name, isVm: true }),
           ...(more?.name?.startsWith('virt-launcher-') && { pod: `lab/${more.name}-bbbbb` }),
+          guest: report && { ...report, skipped: [] },
           takesFollowed: more?.isLast ?? true,
           waitForSpace: ({ pool, requested }) => {
             const prefix = requested && `${formatAddress(requested)}/${bitsOf(requested.family)}`;

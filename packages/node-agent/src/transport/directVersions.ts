@@ -134,10 +134,14 @@ export const version10: DirectVersion = {
   decode: decodeReleased,
 };
 
-/** Released with 0.2.0. It lacks only the cause of a refused `forget`. */
+/** Fixed by the release cab37533. */
+const typesOfVersion11: ReadonlySet<string> = new Set([...typesOfVersion10, 'handover', 'handOut']);
+
+/** Released with 0.2.0. It also lacks the cause of a refused `forget`. */
 export const version11: DirectVersion = {
   version: 11,
-  encode: (message) => encodeMessage(withoutCause(message)),
+  encode: (message) =>
+    typesOfVersion11.has(message.type) ? encodeMessage(withoutCause(message)) : undefined,
   decode: decodeReleased,
 };
 

@@ -1,7 +1,9 @@
 /** The agent's look at the names on its own node. Changes nothing. */
 import { formatPrefix } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
+import { isLauncher, lastingName } from '../allocation/lastingNames.ts';
 import { namesIn } from '../layout/access.ts';
+import type { Attachment } from '../layout/attachment.ts';
 import { addOf, endingPath } from '../layout/ending.ts';
 import { areas } from '../layout/entry.ts';
 import { holderAt } from '../layout/list.ts';
@@ -13,6 +15,7 @@ import {
   type RunPlace,
   restingPath,
 } from '../layout/paths.ts';
+import { podOf } from '../layout/podName.ts';
 import type { Files } from '../types.ts';
 
 /** A single-address block that a container uses, or that a name has released. Times are wall-clock milliseconds. */
@@ -25,6 +28,8 @@ export interface SeenName {
   readonly sinceMs: number;
   /** Absent while the container uses it. */
   readonly releasedAtMs?: number;
+  /** Set while the pod of a VM uses it. */
+  readonly launcher?: { readonly vm: string; readonly network: string; readonly ifname: string };
 }
 
 /** For a pool of single-address blocks. An ADD that has not been answered does not count. */
@@ -45,13 +50,22 @@ function seenIn(files: Files, place: RunPlace, pool: string, block: Prefix): See
   const isUsed = typeof ending === 'object' && ending.target === 'answered';
   const path = keptPath(place, pool, addressName(address));
   const [link, made] = [files.readlink(path), files.lstat(path)];
-  const at = { pool, prefix: formatPrefix(block) };
+  const launcher = holder && isUsed && launcherOf(files, place, holder.attachment);
+  const at = { pool, prefix: formatPrefix(block), ...(launcher && { launcher }) };
   if (typeof link === 'string' || typeof made === 'string' || !/^[0-9a-f]{1,8}$/.test(link.target))
     return isUsed ? { ...at, key: '', sinceMs: 0 } : undefined;
   const named = { ...at, key: link.target, sinceMs: wholeMs(made.mtimeMs) };
   if (isUsed) return named;
   const mark = files.lstat(restingPath(place, pool, address));
   return typeof mark === 'string' ? undefined : { ...named, releasedAtMs: wholeMs(mark.mtimeMs) };
+}
+
+function launcherOf(files: Files, place: RunPlace, attachment: Attachment): SeenName['launcher'] {
+  const pod = podOf(files, place, attachment) ?? '';
+  const vm = isLauncher(pod) ? lastingName(pod) : undefined;
+  return vm === undefined
+    ? undefined
+    : { vm, network: attachment.network, ifname: attachment.ifname };
 }
 
 function wholeMs(ms: number): number {

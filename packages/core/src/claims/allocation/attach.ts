@@ -21,6 +21,7 @@ import type { FileErrorCode } from '../types.ts';
 import { type Chosen, chainOf, choose } from './choose.ts';
 import { type ClaimContext, stillHolds } from './claim.ts';
 import type { WishContext } from './claimWish.ts';
+import { type Guest, missingAddress, requiredAddresses } from './guest.ts';
 import { keepFor, nameKey } from './kept.ts';
 import { type AttachRefusal, cancelled, heldAlready, ioRefused, type Refused } from './refused.ts';
 import { undoAll, undoUnused } from './undo.ts';
@@ -38,6 +39,8 @@ export interface AttachContext extends Omit<WishContext, 'newClaim' | 'nameKey' 
   readonly pod?: string;
   /** A name in its network that gets its former addresses again, where pools keep such: of one interface at a time, and of many in turn. */
   readonly stickyName?: string;
+  /** @internal Where the pod's VM runs. */
+  readonly guest?: Guest | undefined;
 }
 
 /** An ADD with its id. */
@@ -101,6 +104,8 @@ function claimAll(
   context: Claiming,
   wishes: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> | undefined {
+  const required = requiredAddresses(context, context.guest, wishes);
+  if (!required.ok) return required;
   const held: HeldAddress[] = [];
   const chosen: Chosen[] = [];
   for (const wish of wishes) {
@@ -109,6 +114,8 @@ function claimAll(
     chosen.push(outcome.value);
     held.push(outcome.value.held);
   }
+  const missing = missingAddress(required.value, held);
+  if (missing !== undefined) return giveBack(context, held, missing);
   // An entry of somebody else may have been removed before ours was made.
   const lost = held.find(({ pool, block }) => !isMarked(context.files, context.place, pool, block));
   if (lost !== undefined) {

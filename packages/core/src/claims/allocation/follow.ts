@@ -63,6 +63,11 @@ export function claimOwn(
   }
 }
 
+/** The address that `claimOwn` would claim or wait for. */
+export function ownAddress(context: WishContext, chain: readonly PoolWish[]): Address | undefined {
+  return latestOwn(context, chain)?.line.address;
+}
+
 /** True if a running container of the name has another address than this one. */
 export function runsWithAnother(
   context: WishContext,

@@ -54,6 +54,8 @@ export interface AgentFile {
   readonly quorumDeadline?: 'ahead' | 'passed';
   /** True if the agent wakes waiting ADDs through their tickets. */
   readonly wakesWaiters?: boolean;
+  /** True if the agent tells the ADD of a VM's pod where that VM runs. */
+  readonly findsVms?: boolean;
   /** By pool name. `reason`: why there is no free block now, such as who was asked and has how much. */
   readonly pools: Readonly<Record<string, PoolNote>>;
 }
@@ -186,6 +188,7 @@ export function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
     ...(object.value.isOffline === true ? { isOffline: true } : {}),
     ...(quorumDeadline === 'ahead' || quorumDeadline === 'passed' ? { quorumDeadline } : {}),
     ...(object.value.wakesWaiters === true ? { wakesWaiters: true } : {}),
+    ...(object.value.findsVms === true ? { findsVms: true } : {}),
     pools: poolsOf(pools),
   });
 }

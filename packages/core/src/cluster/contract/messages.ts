@@ -2,6 +2,7 @@
 
 import type { Cidr } from '../../address/types.ts';
 import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
+import type { VmAddress, VmQuestion } from '../../claims/messages/vmLookups.ts';
 import type { MemberId, NetworkId } from '../../crypto/types.ts';
 import type { MembershipEntry } from '../../entries/index.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
@@ -228,6 +229,15 @@ export type Message =
   | ({ readonly type: 'censusAnswer' } & CensusAnswer)
   /** Bindings that may be new to the receiver. With `hash`, that of the sender's table, a receiver whose table differs sends all of it. */
   | { readonly type: 'names'; readonly bindings: readonly NameBinding[]; readonly hash?: string }
+  /** A pod of this VM is about to start on the sender. Safe to repeat. */
+  | ({ readonly type: 'findVm' } & VmQuestion)
+  /** The addresses of that VM's pods on the sender, and the bindings of the name. */
+  | {
+      readonly type: 'vmFound';
+      readonly id: string;
+      readonly addresses: readonly VmAddress[];
+      readonly bindings: readonly NameBinding[];
+    }
   /** Between the holder of a VM's address and the node that the VM migrates to. The target draws `id`, once for each request. */
   | ({ readonly type: 'handover'; readonly id: string; readonly step: HandoverStep } & Piece);
 

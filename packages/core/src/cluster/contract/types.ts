@@ -4,6 +4,7 @@ import type { Cidr } from '../../address/types.ts';
 import type { SeenName } from '../../claims/agent/seenNames.ts';
 import type { HandoverRole } from '../../claims/allocation/handover.ts';
 import type { BlockStock } from '../../claims/allocation/stock.ts';
+import type { VmQuestion } from '../../claims/messages/vmLookups.ts';
 import type { SpaceWish } from '../../claims/messages/wanted.ts';
 import type { MemberId, Signer, Verify } from '../../crypto/types.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
@@ -95,7 +96,12 @@ export type Input =
   /** This node has had no quorum for `afterMs`, so the others may have forgotten it. Not stable. */
   | { readonly type: 'isolated'; readonly afterMs: number }
   /** The used and released addresses of all pools that follow names, at the wall-clock time `atMs`. Sent when they changed. Not stable. */
-  | { readonly type: 'namesSeen'; readonly addresses: readonly SeenName[]; readonly atMs: number }
+  | {
+      readonly type: 'namesSeen';
+      readonly addresses: readonly SeenName[];
+      readonly atMs: number;
+      readonly questions?: readonly VmQuestion[];
+    }
   /** An operator frees this address of the name that it is kept for. Not stable: programs call `Agent.dropName`. */
   | { readonly type: 'dropName'; readonly pool: string; readonly prefix: Cidr }
   /** A `persistOffline` effect has ended. With a `failure`, it left the database as it was. */

@@ -15,6 +15,7 @@ import {
 import { awaitedDue, onNameWanted, onSpaceArrived } from './awaited.ts';
 import { compareNames, publish } from './spread.ts';
 import { isFollowing, keyOf, merge, refresh, wallOf } from './table.ts';
+import { onVmQuestions, vmLookupsDue } from './vmLookup.ts';
 
 /** Creates, prunes or removes the table after the pools have changed. */
 function followPools(turn: Turn): void {
@@ -68,6 +69,7 @@ function onNamesSeen(turn: Turn, input: Extract<Input, { type: 'namesSeen' }>): 
   if (names === undefined) return;
   const addresses = input.addresses.filter(({ pool }) => isFollowing(turn.state.pools.get(pool)));
   names.seen = { addresses, atMs: input.atMs };
+  onVmQuestions(turn, names, input.questions ?? []);
   names.dueAtMs = turn.env.nowMs;
 }
 
@@ -95,6 +97,7 @@ export function namesDue(turn: Turn, input: Input): void {
   const isCompared = env.nowMs >= names.compareAtMs;
   if (isOwnedChanged || isCompared || env.nowMs >= names.dueAtMs) correct(turn, names);
   awaitedDue(turn, names);
+  vmLookupsDue(turn, names);
   if (!isCompared) return;
   names.compareAtMs = env.nowMs + state.tuning.syncMs;
   names.sentAtMs.clear();
@@ -121,6 +124,7 @@ export function namesWakeMs({ names }: NodeState): number {
   let atMs = Math.min(names.dueAtMs, names.compareAtMs);
   for (const { askAtMs, untilMs } of names.awaited.values())
     atMs = Math.min(atMs, askAtMs, untilMs);
+  for (const { askAtMs } of names.lookups?.values() ?? []) atMs = Math.min(atMs, askAtMs);
   return atMs;
 }
 

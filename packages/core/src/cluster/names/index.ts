@@ -9,3 +9,4 @@ export { namesDue, namesWakeMs } from './due.ts';
 export { nameListsOf } from './lists.ts';
 export { compareNames, onNames } from './spread.ts';
 export { bindingsOf, isFollowing, keptAt } from './table.ts';
+export { onFindVm, onVmFound, vmReportsOf } from './vmLookup.ts';

@@ -43,7 +43,7 @@ import {
 import { onHandover } from '../handover/index.ts';
 import { beginLeaving } from '../leaving/index.ts';
 import { heard, onAnnounce, onMembership } from '../members/index.ts';
-import { onKeptRefused, onNames } from '../names/index.ts';
+import { onFindVm, onKeptRefused, onNames, onVmFound } from '../names/index.ts';
 import {
   onCollect,
   onErrand,
@@ -260,10 +260,23 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
       return answerOwn(turn, onCensus(turn, from, message));
     case 'censusAnswer':
       return onCensusAnswer(turn, from, message);
+    default:
+      return onNameMessage(turn, from, message);
+  }
+}
+
+type NameMessage = Extract<Message, { type: 'handover' | 'names' | 'findVm' | 'vmFound' }>;
+
+function onNameMessage(turn: Turn, from: MemberId, message: NameMessage): void {
+  switch (message.type) {
     case 'handover':
       return onHandover(turn, from, message);
     case 'names':
       return onNames(turn, from, message);
+    case 'findVm':
+      return onFindVm(turn, from, message);
+    case 'vmFound':
+      return onVmFound(turn, from, message);
   }
 }
 

@@ -24,7 +24,7 @@ export {
   type Report,
 } from './checkpoints.ts';
 export type { Handovers, Standing } from './handovers.ts';
-export { isAwaitedHere, isKept, type Names } from './names.ts';
+export { isAwaitedHere, isKept, type Names, type VmLookup } from './names.ts';
 export {
   type Applied,
   type BlockPhase,

@@ -1,6 +1,8 @@
 /** The state of names whose addresses follow them, and what other modules ask of it. */
+
 import type { Cidr } from '../../address/types.ts';
 import type { SeenName } from '../../claims/agent/seenNames.ts';
+import type { VmAddress, VmQuestion, VmReport } from '../../claims/messages/vmLookups.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { NameBinding, Piece } from '../contract/index.ts';
@@ -17,6 +19,18 @@ interface Awaited extends Piece {
   readonly excluded?: readonly Cidr[] | undefined;
 }
 
+/** The search for the running pods of a VM. Times are monotonic milliseconds. */
+export interface VmLookup {
+  readonly question: VmQuestion;
+  readonly sinceMs: number;
+  askAtMs: number;
+  /** How often the question has been sent. */
+  rounds: number;
+  answers: ReadonlyMap<MemberId, readonly VmAddress[]>;
+  /** Set at the end. */
+  report?: VmReport;
+}
+
 /** Maps of addresses are keyed by `blockKey`. */
 export interface Names {
   /** The latest binding of every address that has had a name. */
@@ -28,6 +42,8 @@ export interface Names {
   /** The wall-clock time of the last look that `bindings` cover. */
   seenAtMs: number;
   readonly awaited: Map<string, Awaited>;
+  /** @internal By the id of the question. */
+  lookups?: ReadonlyMap<string, VmLookup>;
   /** When an owner last refused each last resort for a lasting reason. */
   readonly refusedAtMs?: Map<string, number>;
   /** Since when no block has arrived for containers that wait for any address, the first request since then, and the last request. By pool. */

@@ -8,6 +8,7 @@ import { convergence, sameViews } from './convergence.ts';
 import { givenByOwner } from './givenByOwner.ts';
 import { grownSafely } from './grownSafely.ts';
 import { guarded } from './guarded.ts';
+import { guestAddress } from './guestAddress.ts';
 import { handedOver } from './handedOver.ts';
 import { keptAnswers } from './keptAnswers.ts';
 import { liveCommitted } from './liveCommitted.ts';
@@ -37,6 +38,7 @@ export function allCheckers(): readonly Checker[] {
     givenByOwner(),
     liveCommitted(),
     handedOver(),
+    guestAddress(),
     offlineKept(),
     offlineBounded(),
     keptAnswers(),

@@ -3,6 +3,7 @@ import type { Cidr } from '../../address/types.ts';
 import type { SeenName } from '../../claims/agent/seenNames.ts';
 import type { HandoverRole } from '../../claims/allocation/handover.ts';
 import type { NameList } from '../../claims/messages/namesFile.ts';
+import type { VmQuestion, VmReport } from '../../claims/messages/vmLookups.ts';
 import type { SpaceWish } from '../../claims/messages/wanted.ts';
 import type { BlockStock, BlockUsage } from '../../cluster/contract/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
@@ -100,12 +101,18 @@ export interface RunDir {
       readonly awaited: SpaceWish[];
       /** The run directory may name the pool that had no address. The container then requests nothing of later pools. */
       lacking?: string;
+      /** @internal The run directory sets this while a VM's pod needs the agent's report, and no space. */
+      isAsking?: boolean;
     },
   ): readonly number[] | undefined;
   /** @internal Agent: the used and released addresses of pools that follow names. The built-in model knows no names. */
   seenNames?(): readonly SeenName[];
   /** @internal Agent: sets the addresses that each of those pools keeps for names. */
   setNames?(lists: ReadonlyMap<string, NameList>): void;
+  /** @internal Agent: what the ADDs of VMs ask. */
+  vmQuestions?(): readonly VmQuestion[];
+  /** @internal Agent: answers one of them. */
+  setVmReport?(id: string, report: VmReport): void;
   /** Plugin: releases an attachment's addresses and returns them. */
   del(attachment: string, nowMs: number): readonly number[];
   /** What an attachment holds. */

@@ -34,6 +34,8 @@ function aboutRegister({ member: owner, disk }: Machine): Readonly<Record<Kept, 
 
 const aboutNames = {
   names: { type: 'names', bindings: [], hash: zeros },
+  findVm: { type: 'findVm', id: zeros, key: '0', vm: 'lab/virt-launcher-vm0-' },
+  vmFound: { type: 'vmFound', id: zeros, addresses: [], bindings: [] },
   handover: {
     type: 'handover',
     pool: 'default',

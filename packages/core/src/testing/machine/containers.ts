@@ -96,7 +96,7 @@ export class SimContainers implements Containers {
     const mayGet = !isTakenOff && this.confirmation.isFresh(node);
     const pools = this.networkOf(id);
     const awaited: SpaceWish[] = [];
-    const more = { name, isLast: cluster.nowMs >= untilMs, awaited, lacking: '' };
+    const more = { name, isLast: cluster.nowMs >= untilMs, awaited, lacking: '', isAsking: false };
     const addresses = mayGet ? node.run.add(id, pools, cluster.nowMs, more) : undefined;
     this.waiting?.delete(id);
     if (addresses !== undefined) return this.got(id, addresses, name);
@@ -104,13 +104,14 @@ export class SimContainers implements Containers {
     const counted = this.waiting === undefined ? {} : { count: this.waiting.size + 1 };
     const tried = pools.slice(0, pools.indexOf(more.lacking) + 1 || undefined);
     const wishes = awaited.length > 0 ? awaited : tried.map((pool) => ({ pool, ...counted }));
-    for (const wish of wishes) node.take({ type: 'wanted', ...wish });
+    if (more.isAsking) lookAtNames(node);
+    else for (const wish of wishes) node.take({ type: 'wanted', ...wish });
     if (cluster.nowMs >= untilMs || isTakenOff) {
       this.failures += 1;
       this.stop(id);
       return;
     }
-    if (awaited.length === 0) this.waiting?.add(id);
+    if (awaited.length === 0 && !more.isAsking) this.waiting?.add(id);
     const { boots } = this;
     cluster.after(lookAgainMs, () => {
       if (boots === this.boots) this.attempt(id, untilMs, name);

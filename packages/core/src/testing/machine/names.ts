@@ -1,5 +1,5 @@
 /** What a simulated agent does for sticky names, as the real one does in `agent/tasks/names.ts`. */
-import { bindingsOf, nameListsOf } from '../../cluster/names/index.ts';
+import { bindingsOf, nameListsOf, vmReportsOf } from '../../cluster/names/index.ts';
 import type { Machine } from '../contract/index.ts';
 import { wallMsOf } from './confirmation.ts';
 
@@ -8,8 +8,16 @@ export function lookAtNames(node: Machine): void {
   const names = node.state?.names;
   if (names === undefined) return;
   const addresses = node.run.seenNames?.() ?? [];
-  if (JSON.stringify(addresses) !== JSON.stringify(names.seen?.addresses))
-    node.take({ type: 'namesSeen', addresses, atMs: wallMsOf(node) });
+  const questions = node.run.vmQuestions?.() ?? [];
+  const isAsked =
+    questions.map(({ id }) => id).join() !== [...(names.lookups?.keys() ?? [])].join();
+  if (isAsked || JSON.stringify(addresses) !== JSON.stringify(names.seen?.addresses))
+    node.take({
+      type: 'namesSeen',
+      addresses,
+      atMs: wallMsOf(node),
+      ...(questions.length > 0 && { questions }),
+    });
   tellNames(node);
 }
 
@@ -18,6 +26,7 @@ export function tellNames({ state, replica, disk, run, clock, cluster }: Machine
   if (state === undefined || replica === undefined) return;
   if (!disk.isFull) disk.names = bindingsOf(state);
   run.setNames?.(nameListsOf(state, { nowMs: clock?.localMs(cluster.nowMs) ?? 0, replica }));
+  for (const [id, report] of vmReportsOf(state)) run.setVmReport?.(id, report);
 }
 
 interface HasClock {

@@ -7,8 +7,8 @@ const single: Pool = { name: 'lan', prefix: '10.0.0.0/24', blockLength: 32, subn
 const sticky = { ...single, stickyMs: 60_000 };
 const launcher = 'lab/virt-launcher-db-x7k2p';
 
-function claim(pod: string, ifname = 'pod16477688c0e'): NamedClaim {
-  const attachment = { network: 'lan', containerId: 'c1', ifname };
+function claim(pod: string, ifname = 'pod16477688c0e', network = 'lan'): NamedClaim {
+  const attachment = { network, containerId: 'c1', ifname };
   return { attachment, claim: '', netns: '', pool: 'lan', madeMs: 0, pod };
 }
 
@@ -27,5 +27,11 @@ it.each([
 
 it('is silent for a handover, the pod network and other pods', () => {
   expect(vmWarnings([sticky], [claim(launcher)])).toEqual([]);
-  expect(vmWarnings([single], [claim(launcher, 'eth0'), claim('lab/web-x7k2p')])).toEqual([]);
+  expect(vmWarnings([single], [claim(launcher, 'eth0', 'pods'), claim('lab/web-x7k2p')])).toEqual(
+    [],
+  );
+});
+
+it('warns of a VM on a default Multus network', () => {
+  expect(vmWarnings([single], [claim(launcher, 'eth0')])).toHaveLength(1);
 });

@@ -158,11 +158,13 @@ function sharedText({ address, pod, container }: AddressReport, { name }: HostHe
   );
 }
 
-// Warns of KubeVirt VMs whose address would be duplicated by a live migration. On a secondary network the guest keeps the address of its
+// Warns of KubeVirt VMs whose address would be duplicated by a live migration. On a Multus network the guest keeps the address of its
 // first pod, and without a handover the end of that pod releases it.
 
-/** KubeVirt's name for the interface on the pod network, where a guest that can migrate has no address of the pod. */
-const primaryInterface = 'eth0';
+/** On the pod network of our manifests, a guest that can migrate has no address of the pod. A default Multus network is `eth0` too. */
+function isPodNetwork({ network, ifname }: NamedClaim['attachment']): boolean {
+  return network === 'pods' && ifname === 'eth0';
+}
 
 /** One warning for each pool with such VMs. */
 export function vmWarnings(
@@ -170,7 +172,7 @@ export function vmWarnings(
   claims: readonly NamedClaim[],
 ): readonly string[] {
   const launchers = claims.filter(
-    ({ pod = '', attachment }) => attachment.ifname !== primaryInterface && isLauncher(pod),
+    ({ pod = '', attachment }) => !isPodNetwork(attachment) && isLauncher(pod),
   );
   return pools.flatMap((pool) => {
     const pods = launchers
@@ -185,7 +187,7 @@ export function vmWarnings(
     const risk =
       'a live migration would release it while the guest still uses it, and another pod could get it';
     return [
-      `the KubeVirt pod ${who} of pool ${pool.name} on a secondary interface: ${risk}. ${remedyFor(pool)}`,
+      `the KubeVirt pod ${who} of pool ${pool.name}: unless the VM uses masquerade, ${risk}. ${remedyFor(pool)}`,
     ];
   });
 }

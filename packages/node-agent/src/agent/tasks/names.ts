@@ -1,8 +1,13 @@
 /** Connects the reducer's table of names with the run directory and the database. Does nothing while no pool follows names. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { seenNames, writeNames } from '@hedgerow/core/internal/nameFiles';
-import { bindingsOf, isFollowing, nameListsOf } from '@hedgerow/core/internal/names';
+import {
+  seenNames,
+  vmQuestions,
+  writeNames,
+  writeVmReport,
+} from '@hedgerow/core/internal/nameFiles';
+import { bindingsOf, isFollowing, nameListsOf, vmReportsOf } from '@hedgerow/core/internal/names';
 import { nodeFiles, watchReleases } from '../../rundir/index.ts';
 import { oncePerTurn } from '../../support/turns.ts';
 import { placeOf } from '../runtime/assemble.ts';
@@ -24,18 +29,27 @@ export function watchNames(parts: Parts): Tasks['names'] {
   const watch = watchReleases(place, oncePerTurn(look));
   function tell(): void {
     const lists = nameListsOf(shell.state, env);
-    for (const { name } of parts.pools) writeNames(nodeFiles, place, name, lists.get(name));
+    let isListed = true;
+    for (const { name } of parts.pools) {
+      const error = writeNames(nodeFiles, place, name, lists.get(name));
+      if (error !== undefined && lists.has(name)) isListed = false;
+    }
+    // A report tells the plugin that the lists are current.
+    if (!isListed) return;
+    for (const [id, report] of vmReportsOf(shell.state))
+      writeVmReport(nodeFiles, place, id, report);
   }
   function look(): void {
     if (isStopped || shell.state.names === undefined) return watch([]);
     const atMs = Date.now();
     const pools = parts.pools.filter(isFollowing);
     const addresses = pools.flatMap(({ name }) => seenNames(nodeFiles, place, name));
-    if (shell.state.names.seen === undefined || !isDeepStrictEqual(addresses, last)) {
+    const seen = { addresses, questions: vmQuestions(nodeFiles, place, atMs) };
+    if (shell.state.names.seen === undefined || !isDeepStrictEqual(seen, last)) {
       watch(addresses);
-      shell.dispatch({ type: 'namesSeen', addresses, atMs });
+      shell.dispatch({ type: 'namesSeen', ...seen, atMs });
     }
-    last = addresses;
+    last = seen;
     tell();
   }
   function store(): void {

@@ -1,0 +1,47 @@
+// The ADD of a VM's pod, with the test in the agent's place.
+import { must } from '@hedgerow/core';
+import { publishPool } from '@hedgerow/core/claims';
+import { vmQuestions, writeNames, writeVmReport } from '@hedgerow/core/internal/nameFiles';
+import { parsePoolSpec } from '@hedgerow/core/pool';
+import { expect, test } from 'vitest';
+import { createTestNode, envOf } from '../testPort.ts';
+import { config } from './testVerbs.ts';
+
+function stickyNode(findsVms: boolean) {
+  const node = createTestNode('10.244.0.4/32');
+  const pool = must(parsePoolSpec('default=10.244.0.0/24,block=32,sticky=1d'));
+  publishPool(node.files, node.place, pool, 0);
+  node.writeAgent({ findsVms });
+  const add = (pod = 'virt-launcher-db-x7k2p') =>
+    node.call(
+      envOf('ADD', 'c1', { CNI_ARGS: `K8S_POD_NAMESPACE=lab;K8S_POD_NAME=${pod}` }),
+      config(),
+    );
+  return { node, add, files: node.files, place: node.place };
+}
+
+const refused = { code: 11, msg: expect.stringContaining('stopped or still starting') };
+
+test('an agent that died after its last heartbeat stops new VMs, and no other pod', () => {
+  const { add } = stickyNode(true);
+  expect(add().answer).toMatchObject(refused);
+  expect(add('web-0').status).toBe(0);
+});
+
+test('a VM starts after the report, and leaves no files behind', () => {
+  const { node, add, files, place } = stickyNode(true);
+  node.onSleep = () => {
+    for (const { id } of vmQuestions(files, place, node.clock.passedMs))
+      writeVmReport(files, place, id, { addresses: [] });
+  };
+  expect(add().status).toBe(0);
+  expect(files.readdir(`${place.boot}/vms`)).toEqual([]);
+});
+
+test('an agent of 0.2.0 must have listed its names', () => {
+  const { add, files, place } = stickyNode(false);
+  writeNames(files, place, 'default', { seenAtMs: 0, lines: [] });
+  expect(add().answer).toMatchObject(refused);
+  writeNames(files, place, 'default', { seenAtMs: 1, lines: [] });
+  expect(add().status).toBe(0);
+});

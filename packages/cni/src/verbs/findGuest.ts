@@ -1,0 +1,65 @@
+/** Asks the agent where the VM of a launcher pod runs. Other containers, and pools whose addresses do not follow names, cost nothing. */
+import {
+  type AgentFile,
+  type AttachContext,
+  isRunning,
+  type OpenPool,
+} from '@hedgerow/core/claims';
+import {
+  askAboutVm,
+  endVmQuestion,
+  followsNames,
+  type Guest,
+  nameKey,
+  namesChangedPath,
+  readNames,
+  readVmReport,
+  type VmReport,
+} from '@hedgerow/core/internal/nameFiles';
+import { agentSocketPath } from '@hedgerow/core/internal/noSpace';
+import type { Port } from '../port.ts';
+
+/** The agent usually answers within 2 s. Milliseconds, as are the next two. */
+const answerMs = 3_000;
+/** The wait for an agent that still listens on its socket. It may be connecting to its peers, or short of CPU. */
+const busyAgentMs = 15_000;
+const longestPauseMs = 100;
+
+/** Undefined if the ADD needs no report. `served` and `skipped` are the network's pools. */
+export function findGuest(
+  port: Port,
+  { place, attachment, isVm, pod, stickyName }: AttachContext,
+  agent: AgentFile | undefined,
+  served: readonly OpenPool[],
+  skipped: readonly OpenPool[],
+): Guest | undefined {
+  const pools = [...served, ...skipped];
+  if (!isVm || !pod || !stickyName || !pools.some(followsNames)) return undefined;
+  const { files } = port;
+  const id = port.randomId();
+  const question = { id, key: nameKey(attachment, stickyName), vm: pod.slice(0, -5) };
+  const look = (): VmReport | undefined => {
+    if (agent?.findsVms) {
+      askAboutVm(files, place, question);
+      files.mkdir(namesChangedPath(place));
+      return readVmReport(files, place, id);
+    }
+    // An agent of 0.2.0 takes no questions. It dates its lists once it has reached its guardians.
+    const isListed = pools.some((pool) => readNames(files, place, pool)?.seenAtMs);
+    return isListed ? { addresses: [] } : undefined;
+  };
+  const isListening = port.isListening?.(agentSocketPath(place.root)) === true;
+  const limitMs = isListening ? busyAgentMs : answerMs;
+  const report = isListening || isRunning(port, agent) ? poll(port, look, limitMs) : undefined;
+  endVmQuestion(files, place, id);
+  return { ...(report ?? { doubt: 'no-agent', addresses: [] }), skipped };
+}
+
+function poll<T>(port: Port, look: () => T | undefined, limitMs: number): T | undefined {
+  const untilMs = port.nowMs() + limitMs;
+  for (let pauseMs = 2; ; pauseMs = Math.min(longestPauseMs, pauseMs * 1.5)) {
+    const found = look();
+    if (found !== undefined || port.nowMs() >= untilMs) return found;
+    port.sleepMs(pauseMs);
+  }
+}

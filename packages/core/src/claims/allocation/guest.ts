@@ -1,0 +1,141 @@
+/**
+ * The rule for the pod of a VM. A migrating guest keeps its addresses, and the end of its first pod releases them.
+ *
+ * Guarantee: the pod gets a new address only if a running agent has asked its peers, and the VM has no running pod whose address this
+ * one should take over. Otherwise it gets that address, or a refusal.
+ */
+import { formatAddress, prefixOf } from '../../address/index.ts';
+import type { Address } from '../../address/types.ts';
+import { ok, type Result } from '../../result.ts';
+import { holderAt } from '../layout/list.ts';
+import type { OpenPool } from '../layout/poolFile.ts';
+import { followsNames, readNames } from '../messages/namesFile.ts';
+import type { VmAddress, VmReport } from '../messages/vmLookups.ts';
+import type { PoolWish } from '../messages/wanted.ts';
+import { chainOf } from './choose.ts';
+import type { WishContext } from './claimWish.ts';
+import { ownAddress } from './follow.ts';
+import type { AttachRefusal, Refused } from './refused.ts';
+import { outsideZoneText } from './zones.ts';
+
+/** What an ADD knows about its VM. */
+export interface Guest extends VmReport {
+  /** The network's pools that do not serve this node. */
+  readonly skipped: readonly OpenPool[];
+}
+
+type Used = VmReport['addresses'][number];
+
+const doubts = {
+  'no-agent': {
+    why: 'the agent is stopped or still starting',
+    advice: 'start the agent, or wait until `hedgerow status` shows it as ready',
+  },
+  'no-majority': {
+    why: 'this node reaches too few members',
+    advice:
+      'check `hedgerow status`: reconnect the unreachable members, or forget those that are permanently off',
+  },
+};
+
+/** The addresses that the ADD must return, or why it may allocate nothing. Claims nothing. */
+export function requiredAddresses(
+  context: WishContext,
+  guest: Guest | undefined,
+  wishes: readonly PoolWish[],
+): Result<readonly Address[], AttachRefusal> {
+  if (guest === undefined) return ok([]);
+  const chains = wishes.map(chainOf);
+  const planned = chains
+    .filter(
+      (chain) => guest.skipped.some(followsNames) || chain.some(({ pool }) => followsNames(pool)),
+    )
+    .map((chain) => chain.find((wish) => wish.requested)?.requested ?? ownAddress(context, chain));
+  const known = planned.filter((address) => address !== undefined);
+  const pools = [...chains.flat().map(({ pool }) => pool), ...guest.skipped];
+  const inherited = toTakeOver(context, [...guest.addresses, ...listed(context, guest)], pools);
+  const lost = inherited.find(
+    (used) => !isSameInterface(context, used) || !includesAddress(known, prefixOf(used.prefix)),
+  );
+  if (lost !== undefined) return cannotTakeOver(context, lost, pools);
+  if (guest.doubt === undefined) return ok(inherited.map(({ prefix }) => prefixOf(prefix)));
+  if (known.length === planned.length) return ok(known);
+  const { why, advice } = doubts[guest.doubt] ?? doubts['no-agent'];
+  return refused(`cannot tell whether this VM already runs on another node: ${why}`, advice);
+}
+
+/** Refuses if the name has lost a required address while the ADD waited. */
+export function missingAddress(
+  required: readonly Address[],
+  held: readonly { readonly address: Address }[],
+): Refused | undefined {
+  const claimed = held.map(({ address }) => address);
+  const missing = required.find((address) => !includesAddress(claimed, address));
+  return (
+    missing &&
+    refused(`the name of this VM lost ${formatAddress(missing)} during the ADD`, 'repeat the ADD')
+  );
+}
+
+function includesAddress(all: readonly Address[], { family, value }: Address): boolean {
+  return all.some((each) => each.family === family && each.value === value);
+}
+
+function isSameInterface({ attachment }: WishContext, { network, ifname }: VmAddress): boolean {
+  return network === attachment.network && ifname === attachment.ifname;
+}
+
+/** The name's addresses in skipped pools. The lists also have those of unreachable nodes. */
+function listed(context: WishContext, { skipped }: Guest): readonly Used[] {
+  const { files, place, attachment, nameKey = '' } = context;
+  return skipped.flatMap((pool) => {
+    const line = readNames(files, place, pool)?.ofKey(nameKey);
+    if (line?.untilMs !== 0) return [];
+    const prefix = `${formatAddress(line.address)}/${pool.blockLength}`;
+    return [{ ...attachment, pool: pool.name, prefix, node: line.node }];
+  });
+}
+
+/** The addresses of this interface in the VM's other pods. If they lack it, those of any interface that it may have been renamed from. */
+function toTakeOver(
+  context: WishContext,
+  all: readonly Used[],
+  pools: readonly OpenPool[],
+): readonly Used[] {
+  const others = all.filter((used) => !isInThisPod(context, used));
+  const same = others.filter((used) => isSameInterface(context, used));
+  if (same.length > 0) return same;
+  return others.filter(
+    ({ pool, ifname }) =>
+      ifname === context.attachment.ifname || pools.some(({ name }) => name === pool),
+  );
+}
+
+/** True if an earlier ADD has given the address to another interface of this pod. */
+function isInThisPod({ files, place, attachment }: WishContext, { pool, prefix }: Used): boolean {
+  const block = prefixOf(prefix);
+  const holder = holderAt(files, place, { pool, block, address: block });
+  return holder?.attachment.containerId === attachment.containerId;
+}
+
+function cannotTakeOver(context: WishContext, used: Used, pools: readonly OpenPool[]): Refused {
+  const address = formatAddress(prefixOf(used.prefix));
+  const because = (why: string, advice: string): Refused =>
+    refused(
+      `this VM runs on node ${used.node} with ${address} of pool ${used.pool}, which its guest would keep, but ${why}`,
+      `${advice}, or stop the VM and start it again`,
+    );
+  const pool = pools.find(({ name }) => name === used.pool);
+  if (!isSameInterface(context, used))
+    return because(
+      `that address belongs to interface ${used.ifname} of network ${used.network}`,
+      'keep the names of the network and the interface in a live migration',
+    );
+  if (pool === undefined) return because('the network no longer uses that pool', 'add it again');
+  if (pool.outsideZone) return because(outsideZoneText([pool]), 'migrate it within its zone');
+  return because('this pod would get another', 'repeat the ADD without requesting another address');
+}
+
+function refused(message: string, advice: string): Refused {
+  return { ok: false, error: { code: 'not-here', message, advice } };
+}

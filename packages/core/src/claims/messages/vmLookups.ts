@@ -1,0 +1,87 @@
+/**
+ * `vms/`: before the ADD of a VM's pod allocates, it asks the agent where that VM runs. The question is a link `<id>`, and the report
+ * a file `<id>.json`. Each ADD has its own id, so a report also proves that the agent ran after the ADD began.
+ */
+import type { Cidr } from '../../address/types.ts';
+import { namesIn, targetOf } from '../layout/access.ts';
+import type { RunPlace } from '../layout/paths.ts';
+import type { FileError, Files } from '../types.ts';
+
+/** What an ADD asks. */
+export interface VmQuestion {
+  /** Up to 32 hex digits. */
+  readonly id: string;
+  /** The `nameKey` of the pod's interface. */
+  readonly key: string;
+  /** `namespace/pod` without the generated suffix. */
+  readonly vm: string;
+}
+
+/** An address that a running pod of the VM has. */
+export interface VmAddress {
+  readonly pool: string;
+  readonly prefix: Cidr;
+  readonly network: string;
+  readonly ifname: string;
+}
+
+/** What the agent has found. */
+export interface VmReport {
+  /** Why the VM may have a pod that is not listed: the agent did not answer, or reached too few members. */
+  readonly doubt?: 'no-agent' | 'no-majority';
+  readonly addresses: readonly (VmAddress & { readonly node: string })[];
+}
+
+/** The most addresses in one report. */
+export const maxVmAddresses = 64;
+const maxReportBytes = 1024 * maxVmAddresses;
+/** Files of this age were left by a killed ADD. Milliseconds. */
+const abandonedMs = 60_000;
+
+function directoryOf(place: RunPlace): string {
+  return `${place.boot}/vms`;
+}
+
+/** The plugin asks. Safe to repeat. */
+export function askAboutVm(files: Files, place: RunPlace, { id, key, vm }: VmQuestion): void {
+  files.mkdir(directoryOf(place));
+  files.symlink(`${key} ${vm}`, `${directoryOf(place)}/${id}`);
+}
+
+/** Undefined until the agent has answered. */
+export function readVmReport(files: Files, place: RunPlace, id: string): VmReport | undefined {
+  const read = files.readText(`${directoryOf(place)}/${id}.json`, maxReportBytes);
+  try {
+    return typeof read === 'string' ? undefined : JSON.parse(read.text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** The plugin removes its question and the report. */
+export function endVmQuestion(files: Files, place: RunPlace, id: string): void {
+  for (const name of [id, `${id}.json`]) files.unlink(`${directoryOf(place)}/${name}`);
+}
+
+/** The agent reads the open questions, and removes abandoned files. */
+export function vmQuestions(files: Files, place: RunPlace, wallMs: number): readonly VmQuestion[] {
+  return [...namesIn(files, directoryOf(place))].sort().flatMap((id) => {
+    const path = `${directoryOf(place)}/${id}`;
+    const stat = files.lstat(path);
+    if (typeof stat !== 'string' && wallMs - stat.mtimeMs > abandonedMs) files.unlink(path);
+    const [, key, vm] = /^([0-9a-f]{1,8}) (\S{1,512})$/.exec(targetOf(files, path) ?? '') ?? [];
+    return key && vm && /^[0-9a-f]{1,32}$/.test(id) ? [{ id, key, vm }] : [];
+  });
+}
+
+/** The agent answers an open question, once. It must have written its lists of names first. */
+export function writeVmReport(
+  files: Files,
+  place: RunPlace,
+  id: string,
+  report: VmReport,
+): FileError {
+  const path = `${directoryOf(place)}/${id}`;
+  if (files.lstat(path) === 'ENOENT' || files.lstat(`${path}.json`) !== 'ENOENT') return undefined;
+  return files.writeText(`${path}.json`, JSON.stringify(report));
+}

@@ -1,0 +1,162 @@
+/**
+ * Finds the running pods of a VM for an ADD. Each peer answers with the VM's addresses in its run directory, and with the bindings of
+ * the name, which also cover nodes that do not answer.
+ *
+ * Guarantee: a report is without doubt only if a majority was in contact after the ADD began. An unreachable minority blocks no VM.
+ */
+import {
+  maxVmAddresses,
+  type VmAddress,
+  type VmQuestion,
+  type VmReport,
+} from '../../claims/messages/vmLookups.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { memberWord } from '../../diagnostics/index.ts';
+import type { Message } from '../contract/index.ts';
+import { contactWith, isReachable, livingMembers, seemsAlive } from '../members/index.ts';
+import {
+  type Names,
+  type NodeState,
+  send,
+  sliceOf,
+  type Turn,
+  type VmLookup,
+} from '../state/index.ts';
+import { compareNames, onNames } from './spread.ts';
+
+/** A silent peer is asked this often. A time limit could pass while this agent is too busy to read the answers. */
+const maxRounds = 8;
+/** Milliseconds, as is the next. */
+const askAgainMs = 250;
+/** For this long after its start, an agent also waits for members that are not connected yet. */
+const connectingMs = 10_000;
+/** In a large cluster, a lookup connects to at most this many further nodes. */
+const maxDialled = 32;
+
+/** Begins a lookup for each new question, and drops those whose ADD has ended. */
+export function onVmQuestions(turn: Turn, names: Names, questions: readonly VmQuestion[]): void {
+  const { nowMs } = turn.env;
+  const lookups = questions.map((question): [string, VmLookup] => {
+    const fresh = { question, sinceMs: nowMs, askAtMs: nowMs, rounds: 0, answers: new Map() };
+    return [question.id, names.lookups?.get(question.id) ?? fresh];
+  });
+  names.lookups = new Map(lookups);
+}
+
+/** The reports of finished lookups, by the id of their question. */
+export function vmReportsOf({ names }: NodeState): readonly (readonly [string, VmReport])[] {
+  return [...(names?.lookups ?? [])].flatMap(([id, { report }]) =>
+    report ? [[id, report] as const] : [],
+  );
+}
+
+function addressesHere(names: Names | undefined, vm: string): readonly VmAddress[] {
+  const all = (names?.seen?.addresses ?? []).flatMap(({ pool, prefix, launcher }) =>
+    launcher?.vm === vm
+      ? [{ pool, prefix, network: launcher.network, ifname: launcher.ifname }]
+      : [],
+  );
+  return all.slice(0, maxVmAddresses);
+}
+
+/** A peer asks. An agent that has not read its run directory yet waits for the question to be repeated. */
+export function onFindVm(turn: Turn, from: MemberId, { id, key, vm }: VmQuestion): void {
+  const { names } = sliceOf(turn.state, 'names');
+  if (names !== undefined && names.seen === undefined) return;
+  const bindings = [...(names?.kept.values() ?? [])].filter((binding) => binding.key === key);
+  send(turn, from, { type: 'vmFound', id, addresses: addressesHere(names, vm), bindings });
+}
+
+/** A peer answers. */
+export function onVmFound(
+  turn: Turn,
+  from: MemberId,
+  { id, addresses, bindings }: Extract<Message, { type: 'vmFound' }>,
+): void {
+  const lookup = sliceOf(turn.state, 'names').names?.lookups?.get(id);
+  if (lookup === undefined || lookup.report !== undefined) return;
+  onNames(turn, from, { type: 'names', bindings });
+  lookup.answers = new Map(lookup.answers).set(from, addresses);
+}
+
+/** Asks the peers that have not answered, and ends each lookup that is complete or out of time. */
+export function vmLookupsDue(turn: Turn, names: Names): void {
+  const { nowMs } = turn.env;
+  for (const lookup of names.lookups?.values() ?? []) {
+    if (lookup.report !== undefined) continue;
+    const silent = peersToAsk(turn, names).filter((member) => !lookup.answers.has(member));
+    const isDue = nowMs >= lookup.askAtMs;
+    const isLate = isDue && lookup.rounds >= maxRounds;
+    const isOver = hasMajority(turn, lookup)
+      ? isLate || silent.length === 0
+      : isLate && !isConnecting(turn);
+    if (isOver) finish(turn, names, lookup);
+    else if (isDue) ask(turn, lookup, silent);
+  }
+}
+
+function ask(turn: Turn, lookup: VmLookup, members: readonly MemberId[]): void {
+  lookup.askAtMs = turn.env.nowMs + askAgainMs;
+  lookup.rounds += 1;
+  for (const member of members.filter((each) => seemsAlive(turn, each))) {
+    send(turn, member, { type: 'findVm', ...lookup.question });
+    if (lookup.rounds === 1) continue;
+    // An agent of 0.2.0 never gets the question. It sends its table if that differs, and answers a probe.
+    compareNames(turn, member);
+    contactWith(turn, member);
+  }
+}
+
+/** The other members. In a large cluster, those that this node stays connected to. */
+function regularPeers(turn: Turn): readonly MemberId[] {
+  const { member, stayConnectedTo } = turn.state;
+  return livingMembers(turn).filter(
+    (each) => each !== member && (stayConnectedTo?.has(each) ?? true),
+  );
+}
+
+function isConnecting({ state, env }: Turn): boolean {
+  return env.nowMs - state.startedAtMs < connectingMs;
+}
+
+/** The regular peers, and the nodes on which named containers run. */
+function peersToAsk(turn: Turn, names: Names): readonly MemberId[] {
+  const { state, env } = turn;
+  const regular = regularPeers(turn).filter(
+    (each) => isConnecting(turn) || isReachable(state, each),
+  );
+  if (state.stayConnectedTo === undefined) return regular;
+  const owners = [...names.kept.values()]
+    .filter(({ releasedAtMs }) => releasedAtMs === undefined)
+    .flatMap(({ pool, prefix }) => env.replica.view.lookup(pool, prefix)?.owner ?? []);
+  const further = [...new Set(owners)].filter(
+    (each) => each !== state.member && !state.stayConnectedTo?.has(each) && seemsAlive(turn, each),
+  );
+  return [...regular, ...further.slice(0, maxDialled)];
+}
+
+function hasMajority(turn: Turn, { sinceMs }: VmLookup): boolean {
+  const peers = regularPeers(turn);
+  // Of two members, each must be able to start VMs while the other is off.
+  if (livingMembers(turn).length === 2 && !isConnecting(turn)) return true;
+  const inContact = peers.filter(
+    (each) => (turn.state.peers.get(each)?.lastHeardMs ?? Number.NEGATIVE_INFINITY) >= sinceMs,
+  );
+  // A joining node may know no other member yet.
+  if (peers.length === 0) return turn.state.booted && livingMembers(turn).length === 1;
+  return 2 * inContact.length >= peers.length;
+}
+
+function finish(turn: Turn, names: Names, lookup: VmLookup): void {
+  const { state, env } = turn;
+  const here = addressesHere(names, lookup.question.vm);
+  lookup.answers = new Map(lookup.answers).set(state.member, here);
+  const all = [...lookup.answers].flatMap(([member, found]) => {
+    const node = memberWord(env.replica.members.get(member)?.name, member);
+    return found.map((address) => ({ ...address, node }));
+  });
+  const addresses = all.slice(0, maxVmAddresses);
+  lookup.report = hasMajority(turn, lookup) ? { addresses } : { addresses, doubt: 'no-majority' };
+  lookup.askAtMs = Number.POSITIVE_INFINITY;
+  turn.effects.push({ type: 'event', event: { type: 'names' } });
+}

@@ -1,0 +1,112 @@
+/** S22: the second pod of a VM has the guest's address. */
+import { isReachable, livingMembers } from '../../cluster/members/index.ts';
+import { isFollowing } from '../../cluster/names/index.ts';
+import type { VmLookup } from '../../cluster/state/index.ts';
+import type { Checker, Machine } from '../contract/index.ts';
+import { isVm } from './handedOver.ts';
+
+/** Longer than an ADD lasts. Milliseconds. */
+const addMs = 6_000;
+/** A connected member has at least this long to answer. Milliseconds. */
+const patienceMs = 1_000;
+
+interface Pod {
+  readonly node: Machine;
+  readonly name: string;
+  readonly pool: string;
+  readonly address: number;
+  readonly sinceMs: number;
+}
+
+/** What a node could know when it looked for a VM. */
+interface Search {
+  readonly node: Machine;
+  readonly sinceMs: number;
+  /** It has been one of three or more members throughout, and has received no message. */
+  isCutOff: boolean;
+  /** Set at the end of the search: the members whose silence is no excuse. */
+  expected?: readonly string[];
+}
+
+/** Compares each new pod of a VM with its running ones. It excuses only the limits that the page on names states. */
+export function guestAddress(): Checker {
+  let pods: readonly Pod[] = [];
+  const searches = new Map<VmLookup, Search>();
+  /** Each address that each VM has had. */
+  const former = new Set<string>();
+  return {
+    invariant: 'S22',
+    says: "the second pod of a VM has the guest's address",
+    stepped(node, { type }) {
+      const { nowMs } = node.cluster;
+      for (const lookup of node.state?.names?.lookups?.values() ?? []) {
+        const search = searches.get(lookup) ?? { node, sinceMs: nowMs, isCutOff: true };
+        search.isCutOff &&= type !== 'message' && needsContact(node, lookup);
+        if (lookup.report)
+          search.expected ??= nowMs - search.sinceMs < patienceMs ? connectedMembers(node) : [];
+        searches.set(lookup, search);
+      }
+      return undefined;
+    },
+    claimed(node, address, name = '') {
+      if (!isVm(name)) return undefined;
+      const { nowMs, space } = node.cluster;
+      const pool = space.all.find((each) => each.name === space.poolOf(address >> 8));
+      if (pool === undefined || !isFollowing(pool) || !node.run.seenNames) return undefined;
+      const others = pods.filter((pod) => pod.name === name && pod.pool === pool.name);
+      const isFormer = former.has(`${name} ${address}`);
+      former.add(`${name} ${address}`);
+      pods = [...pods, { node, name, pool: pool.name, address, sinceMs: nowMs }];
+      if (others.some((pod) => pod.address === address) || isUnreliable(node)) return undefined;
+      const recent = [...searches].filter(
+        ([{ question }, search]) =>
+          search.node === node &&
+          nowMs - search.sinceMs < addMs &&
+          question.vm.endsWith(`/${name}-`),
+      );
+      const guest = others.find((pod) => !isExcused(pod, recent, isFormer));
+      return (
+        guest &&
+        `${name} got ${space.textOf(address)} on ${node.name}, but its guest on ${guest.node.name} has ${space.textOf(guest.address)}`
+      );
+    },
+    freed(node, address) {
+      pods = pods.filter((pod) => pod.node !== node || pod.address !== address);
+    },
+  };
+}
+
+function needsContact({ state, replica }: Machine, { sinceMs }: VmLookup): boolean {
+  if (state === undefined || replica === undefined) return false;
+  const hasContact = [...state.peers.values()].some(
+    ({ lastHeardMs }) => lastHeardMs !== undefined && lastHeardMs >= sinceMs,
+  );
+  return !hasContact && livingMembers({ state, env: { replica } }).length > 2;
+}
+
+/** None in a large cluster, where a node does not ask every member. */
+function connectedMembers({ state, replica }: Machine): readonly string[] {
+  if (state === undefined || replica === undefined || state.stayConnectedTo) return [];
+  return livingMembers({ state, env: { replica } }).filter((each) => isReachable(state, each));
+}
+
+function isUnreliable({ cluster, member, containers }: Machine): boolean {
+  return containers.isWiped || cluster.liars.has(member) || cluster.nodesOf(member).length > 1;
+}
+
+function isExcused(
+  { node, sinceMs }: Pod,
+  searches: readonly (readonly [VmLookup, Search])[],
+  isFormer: boolean,
+): boolean {
+  const isConcurrent = node.cluster.nowMs - sinceMs < addMs;
+  if (isConcurrent || isUnreliable(node)) return true;
+  // Without an agent or a majority, a VM may only start again with an address that it has had.
+  if (searches.length === 0) return isFormer;
+  return searches.some(
+    ([{ answers, report }, { isCutOff, expected = [] }]) =>
+      !(report && answers.has(node.member)) &&
+      !expected.includes(node.member) &&
+      (isFormer || !isCutOff),
+  );
+}

@@ -1,0 +1,21 @@
+// Fixed bugs in addresses that follow names.
+import { existing, type Regression } from './regression.ts';
+
+export const names: readonly Regression[] = [
+  existing('vmPeersNotAsked'),
+  {
+    name: 'secondAddressForGuest',
+    says: "a VM's second pod gets a new address from a list of names that is out of date",
+    patches: [
+      {
+        file: 'claims/allocation/guest.ts',
+        search: 'if (guest === undefined) return ok([]);',
+        replace: 'return ok([]);',
+      },
+    ],
+    test: [
+      'claims/allocation/guest.test.ts',
+      'a VM gets no new address while it may run elsewhere',
+    ],
+  },
+];
