@@ -31,7 +31,7 @@ export interface Observation {
   readonly afterMs: number;
   /** Members that joined within the last hour. Each raises the hourly limit by one, up to a quarter of the members. Default: 0. */
   readonly joined?: number;
-  /** The state that the caller keeps between observations. */
+  /** True if other callers act at the same time. Each then orders few members at once, and all choose the same ones. */
   readonly isConcurrent?: boolean;
 }
 
