@@ -1,6 +1,6 @@
 /**
- * How a command answers: text for people, and with `--json` one JSON document on standard output, be it the answer or
- * what went wrong: `{ "code", "message" }`. The exit code says which of the two it is.
+ * The output of commands: text or, with `--json`, one JSON document on standard output. That document is either the
+ * result or the error `{ "code", "message" }`; the exit code tells which.
  */
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { printable } from '../support/text.ts';
@@ -9,7 +9,7 @@ import { truthOf } from './config/index.ts';
 import { exitCodeOf } from './exitCodes.ts';
 import type { Io } from './io.ts';
 
-/** Prints what came of a command. */
+/** Prints a command's result, as text or as JSON. */
 export function say<T>(
   { config, io }: Pick<CommandContext, 'config' | 'io'>,
   answer: T,
@@ -19,7 +19,7 @@ export function say<T>(
   return ok(undefined);
 }
 
-/** What is so already was no mistake to ask for: whoever says a command twice is told so, and has what was wanted. */
+/** Turns the refusal `same` (already in the requested state) into a success, so that commands can be repeated. */
 export function orUnchanged(
   context: Pick<CommandContext, 'config' | 'io'>,
   refused: { readonly ok: false; readonly error: Refusal },
@@ -29,10 +29,10 @@ export function orUnchanged(
   return say(context, { changed: false, message }, (told) => told.message);
 }
 
-/** Code of a refusal whose answer is out already, and says all that there is to say. */
+/** The code of a failure that the command has already printed. It only sets the exit code. */
 export const alreadySaid = 'already-said';
 
-/** Prints what went wrong, and gives the exit code for it. */
+/** Prints a refusal, and returns its exit code. */
 export function complain(refusal: Refusal, io: Io, isJson: boolean): number {
   const { code } = refusal;
   const message = withoutTokens(refusal.message);
@@ -42,16 +42,16 @@ export function complain(refusal: Refusal, io: Io, isJson: boolean): number {
   return exitCodeOf(refusal);
 }
 
-/** Whether JSON is wanted, as far as that can be told of a command line that makes no sense. */
+/** Whether JSON output is requested. Works on the raw arguments, so also for a command line that does not parse. */
 export function wantsJson(args: readonly string[], env: Io['env']): boolean {
   const end = args.indexOf('--');
   const options = end < 0 ? args : args.slice(0, end);
   return options.includes('--json') || truthOf(env?.['HEDGEROW_JSON']) === true;
 }
 
-/** The body of a token has capital letters; a host that is named like the start of one has none. */
+/** Matches a join token. It requires a capital letter, so that a host name such as `hedgerow1-...` does not match. */
 const token = /hedgerow\d+-(?=[\w-]*[A-Z])[\w-]{16,}/;
-/** Also the further lines of a wrapped token, as they are or escaped as in JSON. */
+/** Matches a token together with its continuation lines, whether the line breaks are literal or escaped as in JSON. */
 const wholeToken = new RegExp(
   `${token.source}(?:(?:\\s|\\\\[nr])+(?=[\\w-]*[A-Z])[\\w-]{16,})*`,
   'g',

@@ -32,7 +32,7 @@ export async function askWithNodes<Name extends 'GET /v1/status' | 'GET /v1/map'
 
 const pauseMs = 250;
 
-/** The first answer for which `isEnd` holds, or the last one when time is up. A refusal ends it too. */
+/** Polls until `isEnd` holds, `ask` refuses, or the time is up. Returns the last answer. */
 export async function waitFor<T>(
   ask: () => Promise<Result<T>>,
   isEnd: (answer: T) => boolean,
@@ -46,7 +46,7 @@ export async function waitFor<T>(
   }
 }
 
-/** The refusal of a time to wait that is none. */
+/** The refusal of a `--timeout` that is not a duration. */
 export function badTimeout(text: string): Result<never> {
   return refuse('usage', `--timeout must be a duration, such as 5m, not "${text}".`);
 }

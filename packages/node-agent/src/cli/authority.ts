@@ -1,6 +1,4 @@
-/**
- * What commands sign for an authority. Its key is read here and nowhere else: the agent, which talks to others, never has it.
- */
+/** Signing as an authority. Only commands read the authority key; the agent, which faces the network, never has it. */
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Signer } from '@hedgerow/core/crypto';
@@ -14,7 +12,7 @@ import type { CommandContext } from './commands/types.ts';
 import type { Config } from './config/index.ts';
 import type { Io } from './io.ts';
 
-/** Adds the flags that name the key of an authority, and what opens it. */
+/** Adds `--authority-key` and `--passphrase-file`. */
 export function withAuthorityKey(
   command: Command,
   help = 'authority key (default: authority.key in the state directory)',
@@ -27,8 +25,8 @@ export function withAuthorityKey(
 }
 
 /**
- * Signs as the authority whose key the flag names, or else the state directory has. Codes: those of a key file, of which
- * `key-missing` says that no key was named and none is there; and `usage`.
+ * Loads the authority key that `--authority-key` names, or else the one in the state directory. Codes: `usage`, and
+ * those of a key file. `key-missing` means that the flag is absent and the state directory has no key.
  */
 export async function authorityOf(context: CommandContext): Promise<Result<Signer>> {
   const { authorityKey } = context.command.opts<{ authorityKey?: string }>();
@@ -52,8 +50,8 @@ export async function authorityOf(context: CommandContext): Promise<Result<Signe
 }
 
 /**
- * The same for a key that counts in the cluster of this node: else something would be half done when that shows. `key-missing` as above, also where
- * the state directory has a key that counts no more.
+ * Like `authorityOf`, but also checks that the key is a current authority, so that a command does not fail halfway. An
+ * outdated key in the state directory gives `key-missing`.
  */
 export async function countingAuthority(context: CommandContext): Promise<Result<Signer>> {
   const signer = await authorityOf(context);
@@ -75,7 +73,7 @@ export async function countingAuthority(context: CommandContext): Promise<Result
   return refuse('key-missing', message);
 }
 
-/** Most bytes of entries in one request, in base64: the agent takes no longer ones. */
+/** The most base64 bytes of entries in one request, to stay within the API's size limit. */
 const maxPortion = 60_000;
 
 /** Has the agent of this node publish these entries, in their order. */
@@ -97,7 +95,7 @@ export async function publish(
   return ok(undefined);
 }
 
-// Passphrases of keys: out of a file, or typed without being shown. Never a word of a command, which others can read.
+// Passphrases come from a file or a hidden prompt, and never from an argument, which other users can read.
 
 type Asking = Pick<CommandContext, 'command' | 'io'>;
 
@@ -109,7 +107,10 @@ export function passphraseOption(command: Command): void {
   );
 }
 
-/** What opens this key of an authority; undefined for one that needs none, or where nobody says. `open` reads a key that is in no file. Codes: `passphrase-file`. */
+/**
+ * Gets the passphrase of an authority key. Undefined if the key is not encrypted, or there is neither a passphrase file
+ * nor a terminal. `open` loads a key that is not in a file. Code: `passphrase-file`.
+ */
 export async function passphraseOf(
   { command, io }: Asking,
   path: string,
@@ -124,7 +125,7 @@ export async function passphraseOf(
   return ok(await io.askSecret?.(`Passphrase of ${path}: `));
 }
 
-/** A passphrase for a key that gets one. Codes: `passphrase-file`, `passphrase`, and `usage` where nobody can be asked. */
+/** Gets a new passphrase. Codes: `passphrase-file`, `passphrase`, and `usage` without a file or a terminal. */
 export async function newPassphrase({ command, io }: Asking): Promise<Result<string>> {
   const { newPassphraseFile } = command.opts<{ newPassphraseFile?: string }>();
   if (newPassphraseFile !== undefined) return passphraseIn(newPassphraseFile);
@@ -224,12 +225,12 @@ export async function admission(
   return signAdmission(signer, { ...body, sequence, salt: randomBytes(16).toString('hex') });
 }
 
-// Orders about other members: an operator's node needs none, elsewhere an authority signs them.
+// Orders to forget a member or make it leave. An operator's agent signs its own; other nodes need an authority's.
 
 /** An order as the API takes it, or nothing. */
 type Said = Result<{ readonly order?: Encoded<Order> }>;
 
-/** The order of the authority whose key the flag names; nothing where it names none. */
+/** Signs the order with the key that `--authority-key` names. Without that flag, the result has no order. */
 export async function orderOf(
   context: CommandContext,
   member: string,
@@ -255,7 +256,7 @@ export async function orderBy(
   return ok({ order: inText(sign(status.value.network, signer, member)) });
 }
 
-/** As the API takes it. */
+/** Encodes an order's signature as base64, for the API. */
 export function inText<T extends Order>(order: T): Encoded<T> {
   return { ...order, signature: Buffer.from(order.signature).toString('base64') };
 }

@@ -206,17 +206,17 @@ function byAge(one: string, other: string): number {
   return one.localeCompare(other, 'en', { numeric: true });
 }
 
-// Which networks of this host need a program of ours: without it their containers could not even end.
+// The Hedgerow programs that a network can depend on. Without them, its containers cannot even be removed.
 
 type Program = 'hedgerow-ipam' | 'hedgerow';
 
-/** How a network names a program of ours, and where runtimes look for networks unless somebody says otherwise. */
+/** For each program: how a network file refers to it, and the default directory of such files. */
 const users: Readonly<Record<Program, { readonly names: RegExp; readonly folder: string }>> = {
   'hedgerow-ipam': { names: /"type"\s*:\s*"hedgerow-ipam"/, folder: '/etc/cni/net.d' },
   hedgerow: { names: /"driver"\s*:\s*"hedgerow"/, folder: '/etc/containers/networks' },
 };
 
-/** Files that name it, without `but`, which goes away. What cannot be read counts as one that does not. */
+/** The network files that refer to the program, except `but`, which is being removed. Skips unreadable files. */
 export function networksNeeding(
   program: Program,
   confDir: string | undefined,

@@ -1,6 +1,6 @@
 /**
- * The agent's log on stderr, written at once so that a crash loses none: JSON, one object a line; at a terminal lines for
- * people.
+ * The agent's log on stderr: one JSON object per line, or plain text on a terminal. Writes are synchronous, so a crash
+ * loses no line.
  */
 import { isatty } from 'node:tty';
 import pino from 'pino';
@@ -12,10 +12,10 @@ import { entryText } from './text/terminal.ts';
 
 const stderr = 2;
 
-/** So much waits while nothing can be written; the rest is lost. Bytes. */
+/** The most bytes to buffer while stderr is not writable. Further lines are dropped. */
 const mostKept = 256 * 1024;
 
-/** A log that says everything from this level up. */
+/** Creates a log of the messages at this level and above. */
 export function createLog(level: LogLevel): Log {
   const options = { level, base: null };
   if (isatty(stderr)) return pino(options, { write: (line) => sayOn(stderr, lineText(line)) });
@@ -24,7 +24,7 @@ export function createLog(level: LogLevel): Log {
   return pino(options, destination);
 }
 
-/** A line of the JSON log for people: message first, then what else was said of it. */
+/** Formats a line of the JSON log as text: time, level and message, then the other fields. */
 export function lineText(line: string): string {
   const { level, time, msg, ...about } = JSON.parse(line);
   const fields = Object.entries(about).map(([name, value]) => `${name}=${textOf(value)}`);

@@ -1,6 +1,6 @@
 /**
- * The executable behind `hedgerow docker`: the driver alone, bundled beside the one that has everything. It hands over to that
- * one when it was told more than it understands.
+ * The executable behind `hedgerow docker`: a small bundle with only the driver. If any option may apply, it loads the
+ * full command line instead.
  */
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { defaultEngine, defaultLookMs, runDriver } from '../integrations/docker/index.ts';
@@ -10,7 +10,7 @@ import { isPlainStart } from './plainStart.ts';
 
 const stderr = 2;
 
-/** A line as the agent logs it: JSON, with the numbers that pino has for levels. */
+/** Returns a log method that writes JSON lines like the agent's. `level` is pino's number for the level. */
 function lineOf(level: number): (fields: object, msg: string) => void {
   return (fields, msg) => {
     sayOn(stderr, JSON.stringify({ level, time: Date.now(), ...fields, msg }));
@@ -30,6 +30,6 @@ if (isPlainStart(process.argv.slice(2), process.env)) {
     process.exitCode = 1;
   }
 } else {
-  // Not a name that the bundler could follow: it would take all of that in.
+  // The path is computed, so that the bundler does not include the full program in this bundle.
   await import(new URL('hedgerow.mjs', import.meta.url).href);
 }

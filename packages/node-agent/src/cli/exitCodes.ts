@@ -1,4 +1,4 @@
-/** What a command ends with. docs/reference/cli.md shows this table. */
+/** The exit codes of commands. docs/reference/cli.md shows this table. */
 import type { Refusal } from '@hedgerow/core';
 
 /** By name, with what each means. */
@@ -16,7 +16,7 @@ export const exitCodes = {
   },
 } as const;
 
-/** Refusals that are about what was typed, not about the state of things. */
+/** The refusals that are caused by the user's input, and not by the state of the node or cluster. */
 const usageRefusals: ReadonlySet<string> = new Set([
   'usage',
   'config',

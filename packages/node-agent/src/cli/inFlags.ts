@@ -39,7 +39,7 @@ export function agentOptions(config: Config, log: Log): AgentOptions {
   return { ...toAgentOptions(config), log: flagged(log), reword: inFlags };
 }
 
-/** The same log, in which options are flags. */
+/** Wraps a log so that its messages name flags instead of options. */
 function flagged(log: Log): Log {
   return {
     debug: (fields, message) => log.debug(fields, inFlags(message)),

@@ -1,34 +1,34 @@
-/** What a command may touch of the process, so that tests run commands without one. */
+/** The interface between commands and the process, which tests replace. */
 
 import { writeSync } from 'node:fs';
 import { createInterface, type ReadLineOptions } from 'node:readline/promises';
 import { Writable } from 'node:stream';
 import { readInputStream, readStreamBytes } from '../support/inputFile.ts';
 
-/** See the head of this file. */
+/** The environment, standard streams, prompts and signals of a command. */
 export interface Io {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Standard output takes colours. */
   readonly colour: boolean;
-  /** Columns of the terminal that standard output is; absent where it is none. */
+  /** The terminal's width in columns. Absent if standard output is not a terminal. */
   readonly width?: number;
   out(line: string): void;
   err(line: string): void;
-  /** Shows a text in place of the one before; absent where standard output is no terminal. */
+  /** Replaces the text on the screen. Absent if standard output is not a terminal. */
   readonly redraw?: (text: string) => void;
-  /** All of standard input; at a terminal one line, which is asked for. */
+  /** Reads a token: all of standard input or, on a terminal, one line after a prompt. */
   input(): Promise<string>;
   /** The authority key that is piped to standard input; absent where that is a terminal. */
   readonly pipedKey?: () => Promise<Buffer>;
-  /** Asks whoever sits at the terminal, and gives the line; absent where nobody does. */
+  /** Prompts for one line. Absent if standard input is not a terminal. */
   readonly ask?: (question: string) => Promise<string>;
-  /** The same, and what is typed is not shown. */
+  /** Like `ask`, but hides the input. */
   readonly askSecret?: (question: string) => Promise<string>;
-  /** Resolves when somebody asks the process to end. */
+  /** Resolves with the signal's name on SIGTERM or SIGINT. */
   untilStopped(): Promise<string>;
 }
 
-/** The line that somebody types; an empty one when the input ends instead, as by Ctrl+C or Ctrl+D. */
+/** Prompts for one line. Returns an empty string if the input ends first, as with Ctrl+C or Ctrl+D. */
 export async function lineFrom(where: ReadLineOptions, question: string): Promise<string> {
   const terminal = createInterface(where);
   const ended = new Promise<undefined>((resolve) =>
@@ -43,7 +43,7 @@ export async function lineFrom(where: ReadLineOptions, question: string): Promis
   }
 }
 
-/** On stderr, so that stdout has the answer alone. */
+/** Prompts on stderr, so that stdout contains only the command's result. */
 function ask(question: string): Promise<string> {
   return lineFrom({ input: process.stdin, output: process.stderr }, question);
 }
@@ -56,7 +56,7 @@ async function askSecret(question: string): Promise<string> {
   return typed;
 }
 
-/** Line by line over what is there, so that nothing flickers; then what is left below goes. */
+/** Overwrites the screen line by line to avoid flicker, then clears what remains below. */
 function redraw(text: string): void {
   const lines = text.split('\n').map((line) => `${line}\u001b[K\n`);
   process.stdout.write(`\u001b[H${lines.join('')}\u001b[J`);
@@ -88,11 +88,11 @@ export function processIo(): Io {
   };
 }
 
-/** A line for whoever reads there. The disk may be full or the terminal closed: nobody loses addresses by that. */
+/** Writes a line and ignores errors: a full disk or a closed terminal must not stop allocation. */
 export function sayOn(descriptor: number, line: string): void {
   try {
     writeSync(descriptor, `${line}\n`);
   } catch {
-    // There is nobody to tell.
+    // There is nowhere left to report the error.
   }
 }

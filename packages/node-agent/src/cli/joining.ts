@@ -9,7 +9,7 @@ import { readInputText } from '../support/inputFile.ts';
 import { type Config, parseDuration } from './config/index.ts';
 import type { Io } from './io.ts';
 
-/** What passes by itself: a network that comes up, a member that starts, a file that somebody writes later. */
+/** Refusals that may clear without action, as when the network comes up, a sponsor starts or the token file appears. */
 const passing: ReadonlySet<string> = new Set([
   'failed',
   'no-answer',
@@ -20,7 +20,7 @@ const passing: ReadonlySet<string> = new Set([
   'token-file',
   'unreachable',
 ]);
-/** What ends when somebody puts another token into the file. */
+/** Refusals that clear when the token file gets a new token. */
 const renewed: ReadonlySet<string> = new Set([
   'token-expired',
   'token-revoked',
@@ -28,25 +28,25 @@ const renewed: ReadonlySet<string> = new Set([
   'wrong-key',
 ]);
 
-/** A member that is busy answers too late or never, as when many join at once: that is tried again in any case. */
+/** Refusals that a busy sponsor causes when many nodes join. They are retried for `busyMs` even without `--wait`. */
 const busy: ReadonlySet<string> = new Set(['failed', 'no-answer', 'not-hedgerow']);
 const busyMs = 15_000;
 
-/** How long to try, and with what. */
+/** Options of `untilJoined`. */
 interface Trying<T> {
-  /** Called anew for each try where the token is in a file. */
+  /** Reads the token. With `isFile`, it is called again before each retry. */
   readonly token: () => Promise<Result<string>>;
   readonly isFile: boolean;
   readonly join: (token: string) => Promise<Result<T>>;
-  /** Looked at before each further try: somebody else may have made this node a member meanwhile. */
+  /** Called before each retry, because another process may have made this node a member meanwhile. */
   readonly known?: () => Promise<Result<T | undefined>>;
-  /** Told of the first refusal that is waited out. */
+  /** Called with the message of the first refusal that is retried. */
   readonly tell: (why: string) => void;
   readonly waitMs: number;
   readonly pauseMs?: number;
 }
 
-/** The first answer that is none that passes by itself, or the last one when time is up. */
+/** Tries to join until that succeeds, fails permanently, or the time is up. Returns the last result. */
 export async function untilJoined<T>(trying: Trying<T>): Promise<Result<T>> {
   const { isFile, join, known, tell, waitMs, pauseMs = 2_000 } = trying;
   const startedMs = performance.now();
@@ -75,7 +75,7 @@ export function waitOption(command: Command): void {
   );
 }
 
-/** Milliseconds that it says. Code: `usage`. */
+/** The value of `--wait` in milliseconds. Code: `usage`. */
 export function waitMsOf(command: Command): Result<number> {
   const { wait } = command.opts<{ wait: string }>();
   const waitMs = parseDuration(wait);
@@ -83,8 +83,8 @@ export function waitMsOf(command: Command): Result<number> {
   return refuse('usage', `--wait must be a duration, such as 10m, not "${wait}".`);
 }
 
-// The token that `join` is given: as a word, on standard input, or in a file. Words of a command stand in the process
-// list, where every user of the machine reads them.
+// A token can come from standard input or a file as well as from an argument, because every user of the machine can
+// read arguments in the process list.
 
 /** Where a token may come from: exactly one of them. */
 interface Given {
@@ -104,7 +104,7 @@ export function givenToken(command: Command, io: Io): Promise<Result<string>> {
   return tokenFrom({ word: command.args[0], file }, io);
 }
 
-/** The same, out of its parts. */
+/** Reads the token from the given source. Refusals: `usage`, `token-file`. */
 export async function tokenFrom(given: Given, io: Io): Promise<Result<string>> {
   const text = await textFrom(given, io);
   if (!text.ok) return text;
@@ -146,15 +146,18 @@ function tokenIn(file: string, io: Io): Result<string> {
   }
 }
 
-// An agent that brings its node back: `--rejoin FILE`. Once the cluster has forgotten the node and no container here has an address
-// of it any more, the agent ends, and its next start joins as a new member. The service manager only has to restart it.
+// `agent --rejoin FILE`: once this node is forgotten and no container uses its addresses, the agent exits, and its next
+// start joins as a new member. The service manager only has to restart it.
 
-/** Between two looks at the containers of a node that was forgotten. */
+/** How often a forgotten node checks whether its containers have ended. */
 const lookMs = 2_000;
-/** Whoever starts agents tries again after that. */
+/** How long one start tries to join. After that it fails, and the service manager restarts it. */
 const waitMs = 600_000;
 
-/** Before a start: joins where there is no member that lives. One whose containers live goes on as it is, and says so. */
+/**
+ * Runs before the agent starts. With `--rejoin`, joins if there is no member or a forgotten one. A forgotten member
+ * whose containers still run is kept, so that its agent starts and raises the alarm.
+ */
 export async function joinAgain({ rejoin, state, run }: Config, io: Io): Promise<Result<unknown>> {
   const { finishReplacing, joinAnew, memberIn } = await import('../agent/index.ts');
   if (rejoin === undefined) return finishReplacing(state);
@@ -174,7 +177,7 @@ export async function joinAgain({ rejoin, state, run }: Config, io: Io): Promise
   });
 }
 
-/** Resolves when the node was forgotten and its last container has ended; never where nobody wants it back. */
+/** Resolves once the node is forgotten and its last container has ended. Without `--rejoin`, it never resolves. */
 export function untilFree(running: Agent, { rejoin, run }: Config): Promise<'forgotten'> {
   return new Promise((resolve) => {
     if (rejoin === undefined) return;
@@ -192,7 +195,7 @@ export function untilFree(running: Agent, { rejoin, run }: Config): Promise<'for
   });
 }
 
-/** What an agent ends with then: supervisors start again what failed. */
+/** The agent's result after `untilFree`. It is a failure, so that the service manager restarts the agent. */
 export const forgottenEnd: Result<never> = refuse(
   'forgotten',
   'The cluster has forgotten this node, and no container uses its addresses any more. The next start makes it a new member.',

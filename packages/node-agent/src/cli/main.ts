@@ -5,7 +5,7 @@ import { processIo } from './io.ts';
 import { runCli } from './runCli.ts';
 
 let isUnwritten = false;
-// A reader that went away (`hedgerow map | head`) is no failure, a full disk is one.
+// A closed pipe, as in `hedgerow map | head`, is not a failure. Other write errors, such as a full disk, are.
 process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
   if (code === 'EPIPE' || isUnwritten) return;
   isUnwritten = true;
@@ -15,7 +15,7 @@ process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
   );
 });
 
-// What a package manager installed may meet any Node.
+// An installed package may be run with any version of Node.
 const problem = unsupportedNode(process.versions.node);
 if (problem === undefined) {
   const status = await runCli(process.argv.slice(2), processIo());

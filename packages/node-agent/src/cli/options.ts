@@ -27,7 +27,7 @@ function flagOf(spec: OptionSpec): Option {
   const { key, kind, value, help } = spec;
   const standard = defaultOf(spec);
   const text = standard === undefined ? help : `${help} (default: ${standard})`;
-  // The parser gets no default: then the environment and the file would never count.
+  // Give the parser no default, because it would override the environment and the file.
   const option = new Option(kind === 'switch' ? `--${key}` : `--${key} <${value}>`, text);
   if (kind === 'list') option.argParser(collect);
   return option;
@@ -39,7 +39,7 @@ export function valuesOf(command: Command): Readonly<Record<string, unknown>> {
   return { ...before, ...command.opts() };
 }
 
-/** The configuration of a command that takes these options, with its warnings told. Refusals: `config`. */
+/** Loads the configuration of a command that takes these options, and prints its warnings. Refusals: `config`. */
 export function configOf(command: Command, options: readonly OptionSpec[], io: Io): Result<Config> {
   const values = valuesOf(command);
   const flags: Record<string, unknown> = {};

@@ -1,6 +1,5 @@
 /**
- * Puts a file into a directory where others look at any time: they find the old one or the new one, whole, and a program that runs
- * the old one is not disturbed.
+ * Replaces files atomically. Readers see the whole old or the whole new file, and a running program is not disturbed.
  */
 import {
   closeSync,
@@ -16,7 +15,7 @@ import { basename, dirname, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { fileErrorText } from '../support/fileErrorText.ts';
 
-/** Refuses where it cannot, and leaves everything as it was. Code: `install`. */
+/** Writes a temporary file and renames it to `target`. A refusal changes nothing. Code: `install`. */
 export function placeFile(target: string, contents: Uint8Array, mode: number): Result<void> {
   // The global loads Node's crypto when it is used; an import would load it for every command.
   const unique = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).toString('hex');
@@ -25,7 +24,7 @@ export function placeFile(target: string, contents: Uint8Array, mode: number): R
     const file = openSync(beside, 'wx', mode);
     try {
       writeFileSync(file, contents);
-      // Whatever the mask of this process is.
+      // Set the mode again, because the umask applied to `openSync`.
       fchmodSync(file, mode);
       fsyncSync(file);
     } finally {
@@ -42,7 +41,7 @@ export function placeFile(target: string, contents: Uint8Array, mode: number): R
   }
 }
 
-/** Not made here: in a directory with a wrong name no runtime would look. Code: `install`. */
+/** Refuses a missing directory instead of creating it, because no runtime reads a mistyped one. Code: `install`. */
 export function checkDirectory(directory: string): Result<void> {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return ok(undefined);
   return refuse(

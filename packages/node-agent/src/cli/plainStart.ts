@@ -1,15 +1,17 @@
 /**
- * Whether `hedgerow docker` was started with nothing to say to it, as its unit does. Then it needs none of the command line,
- * whose parsers take more memory than the driver. In doubt it does: that costs memory, no more.
+ * Detects that `hedgerow docker` was started without options, as its systemd unit does. It can then skip the command
+ * line's parsers, which take more memory than the driver. When in doubt it loads them, which costs only memory.
  */
 
 import { readInputText } from '../support/inputFile.ts';
 import { defaultConfigFile } from './config/places.ts';
 
-/** Options that matter to the driver, as words that stand outside comments. */
+/** Matches the name of an option that affects the driver, outside YAML comments. */
 const mattering = /^[^#\n]*\b(run|state|log[-_]*level|json)\b/im;
 
-/** True when all counts that is built in. `args`: without node and script. */
+/**
+ * True if no argument, variable or line of `file` overrides the driver's defaults. `args` omits node and the script.
+ */
 export function isPlainStart(
   args: readonly string[],
   env: Readonly<Record<string, string | undefined>>,

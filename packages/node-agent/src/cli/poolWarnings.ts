@@ -5,9 +5,9 @@ import { automaticIn, countSpans, usableBlocks } from '@hedgerow/core/internal/p
 import type { Pool } from '@hedgerow/core/pool';
 import { smallPool } from './text/scattered.ts';
 
-/** So many addresses are more than the containers of most nodes: what lies about in open blocks is not missed. */
+/** With this many addresses per node, more than most nodes use, those stranded in open blocks do not matter. */
 const plenty = 256;
-/** With so many blocks for each node little is left over in those that are half full. */
+/** With this many blocks per node, few addresses are stranded in partly used blocks. */
 const fineBlocks = 32;
 const coarseBlocks = 16;
 

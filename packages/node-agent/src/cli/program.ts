@@ -1,4 +1,4 @@
-/** The command line as the parser has it, made out of the table of commands. */
+/** Builds commander's parser from the table of commands. */
 
 import type { Refusal } from '@hedgerow/core';
 import { Command, type CommanderError } from 'commander';
@@ -41,12 +41,12 @@ export function createProgram(
     .description('IP address management for containers on many hosts, with no central store')
     .version(version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'show this help')
-    // `key` takes the options that `key rotate` takes: each counts where it stands.
+    // `key` and `key rotate` take the same options, so each must apply to the command that it follows.
     .enablePositionalOptions()
     .configureOutput({
       writeOut: (text) => io.out(text.trimEnd()),
       writeErr: (text) => io.err(text.trimEnd()),
-      // What is wrong is said in our words, see `explain`.
+      // Suppress commander's error messages. `explain` replaces them.
       outputError: () => undefined,
       getOutHelpWidth: width,
       getErrHelpWidth: width,
@@ -78,21 +78,21 @@ function reachableFrom(firstWord: string | undefined): readonly CommandSpec[] {
   return named.length > 0 ? named : commands;
 }
 
-/** Help that was asked for ends the parser as it ever did; all else is told in our words. */
+/** Makes the command throw `WrongUsage` for a parse error. Requested help still throws commander's own error. */
 function speaking(command: Command): Command {
   return command.allowExcessArguments(false).exitOverride((error) => {
     throw error.exitCode === 0 ? error : new WrongUsage(command, explain(command, error));
   });
 }
 
-/** A group may be a command as well: `key` prints one. */
+/** Finds or creates a group of commands. A group may also be a command itself, as `key` is. */
 function groupOf(program: Command, name: string): Command {
   const found = program.commands.find((command) => command.name() === name);
   if (found !== undefined) return found;
   return asGroup(addCommonOptions(program.command(name).description(groups[name] ?? '')));
 }
 
-/** What to do where no command follows, or one that is not there: the parser looks at options first. */
+/** Makes a group report a missing or unknown command. By default, commander would complain about the options first. */
 function asGroup(group: Command): Command {
   return speaking(group)
     .usage('[options] <command>')
@@ -111,7 +111,7 @@ function asGroup(group: Command): Command {
     });
 }
 
-/** Refuses a word that is no command of the group. Options are not looked at. */
+/** Throws `WrongUsage` if the word is neither a command of the group nor an option. */
 function checkCommand(group: Command, typed = '-'): void {
   const isKnown = group.commands.some((command) => command.name() === typed);
   if (isKnown || typed.startsWith('-')) return;
@@ -127,9 +127,9 @@ function helpOf(program: Command, words: readonly string[]): never {
   return found.help();
 }
 
-// What is wrong with a command line, in our words and with what may have been meant. The parser's own stay unsaid.
+// Usage errors, with suggestions. They replace commander's messages.
 
-/** Thrown out of the parser, which knows no other way. */
+/** A usage error. It is an exception, because commander offers no other way to abort parsing. */
 export class WrongUsage extends Error {
   readonly refusal: Refusal;
 
@@ -140,13 +140,13 @@ export class WrongUsage extends Error {
   }
 }
 
-/** `hedgerow token create` */
+/** The full name of a command, such as `hedgerow token create`. */
 export function nameOf(command: Command): string {
   const { parent } = command;
   return parent === null ? command.name() : `${nameOf(parent)} ${command.name()}`;
 }
 
-/** The words for an error of the parser about this command. */
+/** The message for one of commander's errors. */
 function explain(command: Command, { code, message }: CommanderError): string {
   const [, named = ''] = /'([^']*)'/.exec(message) ?? [];
   switch (code) {
@@ -163,7 +163,7 @@ function explain(command: Command, { code, message }: CommanderError): string {
   }
 }
 
-/** An option that the command does not have. */
+/** The message for an unknown option. */
 function unknownOption(command: Command, typed: string): string {
   const [flag = typed] = typed.split('=');
   const flags = command.options.flatMap(({ long }) => long ?? []);
@@ -176,7 +176,7 @@ function unknownOption(command: Command, typed: string): string {
   return `There is no option ${flag}.${didYouMean(flag.replace(/^-+/, ''), flags, '--')}`;
 }
 
-/** A command that is not there. */
+/** The message for an unknown command. */
 function unknownCommand(group: Command, typed: string): string {
   const names = group.commands.map((command) => command.name());
   const guess = didYouMean(typed, names);

@@ -1,4 +1,4 @@
-/** The command line: finds the command, runs it, and turns what came of it into an exit code: see `exitCodes`. */
+/** Finds and runs a command, and turns its result into one of `exitCodes`. */
 import { type Command, CommanderError } from 'commander';
 import { checkAgentVersion } from '../api/index.ts';
 import { printableText } from '../support/text.ts';
@@ -24,7 +24,7 @@ export async function runCli(args: readonly string[], process: Io): Promise<numb
     return exitCode;
   } catch (error) {
     if (error instanceof WrongUsage) return complain(error.refusal, io, isJson);
-    // Help or the version, which was asked for, is out.
+    // Commander has printed the requested help or version.
     if (error instanceof CommanderError) return exitCodes.done.code;
     throw error;
   }
@@ -47,7 +47,7 @@ async function runCommand(
   return result.ok ? exitCodes.done.code : complain(result.error, io, config.value.json);
 }
 
-/** Whatever a text is made of, it cannot steer the terminal. Options have the names that they have here. */
+/** Wraps the output so that it cannot send control sequences to the terminal, and names options by their flags. */
 function cleaned(io: Io): Io {
   const { redraw } = io;
   return {

@@ -1,4 +1,4 @@
-/** Everything through which a running agent answers, each loaded only when it is wanted. */
+/** Starts the servers of a running agent. Each module is loaded only if it is configured. */
 
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -8,7 +8,7 @@ import { nextTurn } from '../support/turns.ts';
 import { version } from '../support/version.ts';
 import type { Config } from './config/index.ts';
 
-/** What must end before the agent does. */
+/** A service that must be closed before the agent stops. */
 interface Closable {
   close(): Promise<void>;
 }
@@ -96,30 +96,30 @@ async function serveMap(
   return ui;
 }
 
-// Gives memory back that a busy time has left behind. V8 looks for garbage among old objects when it needs room, and an agent that has nothing to
-// do needs none: what a crowd of newcomers or a flood of messages left would stay for hours.
+// Returns memory to the system after a busy period. V8 collects old objects only when it needs room, which an idle
+// agent never does, so the garbage from many joins or messages would otherwise stay for hours.
 
-/** Milliseconds. */
+/** The interval between checks of the heap. Milliseconds. */
 const lookMs = 20_000;
-/** Since the last time so much must have come: an agent at rest makes nothing that lasts. */
+/** Collect only if the heap has grown by this factor since the last collection. */
 const growth = 1.2;
 /** Replaces `growth` for ten minutes after a collection, unless the agent gets busy. Otherwise idle garbage would cause one every minute or two. */
 const idleGrowth = 2;
-/** An agent that used more of a processor since the last look is still busy: it would compile anew what it needs, and fill memory again. */
+/** An agent that used more than this share of a CPU is busy. A collection would only make it compile and grow again. */
 const busyShare = 0.01;
-/** One that is always busy is tidied at one of so many looks. */
+/** An agent that stays busy may still collect once in this many checks. */
 const mostLooks = 30;
 
-/** An ordinary collection keeps the pages that it has emptied. */
+/** The kind of collection that also releases emptied pages, which an ordinary one keeps. */
 const thoroughly = { type: 'major', execution: 'sync', flavor: 'last-resort' } as const;
 
-/** Looks three times a minute, until it is closed. `cpuMs`: what this process has used so far. */
+/** Checks the heap periodically, and collects garbage if due. `cpuMs` returns the process's CPU time so far. */
 export function tidyMemory(
   cpuMs: () => number = usedCpuMs,
   usedBytes: () => number = usedHeapBytes,
 ): { close(): Promise<void> } {
   let collect: Collect | undefined;
-  // A start leaves garbage as well, the more the larger the set is.
+  // Starts at 0, so that the first idle check collects the garbage from loading the replicated set.
   let leftBytes = 0;
   let [lastMs, busyLooks, waitLooks] = [cpuMs(), 0, 0];
   const timer = setInterval(() => {

@@ -25,8 +25,8 @@ export function isContained(surroundings: Surroundings): boolean {
   return surroundings === 'pod' || surroundings === 'container';
 }
 
-// The command that starts the node which `init` or `join` just made: with the flags that they were given,
-// since the agent keeps none of them and others dial what these said.
+// The start command that `init` and `join` print repeats their flags. The agent stores none of them, and other members
+// dial the addresses that they named.
 
 /** Where the packages put the unit of the agent. */
 const units = ['/usr/lib/systemd/system', '/lib/systemd/system'];

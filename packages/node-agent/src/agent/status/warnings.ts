@@ -20,13 +20,16 @@ import { listed, shortId } from '../../support/text.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { hostsInPools } from '../runtime/poolsHere.ts';
 
-// Warns while the loss of one node or one key would leave the cluster unable to admit or forget members.
+// The warning for a cluster with a single authority key.
 
 const oneKey =
   'the cluster has only one authority key. If it is lost, pools cannot be changed and members cannot be revoked or promoted. Create two ' +
   'more with "hedgerow authority create FILE", add them with "hedgerow authority set KEY KEY KEY", and keep the three in different places';
 
-/** A cluster of one operator gets none: it ends with that member anyway. */
+/**
+ * Warns if the loss of one node or key would leave the cluster unable to manage its members. A cluster whose only
+ * member is an operator gets no warning, because it ends with that member anyway.
+ */
 export function membershipWarnings({ env }: Pick<Parts, 'env'>): readonly string[] {
   const { admissions, present } = env.replica;
   const members = [...present.keys()].filter((member) => admissions.isAdmitted(member));
@@ -45,7 +48,7 @@ export function membershipWarnings({ env }: Pick<Parts, 'env'>): readonly string
   ];
 }
 
-/** Every operator is also a sponsor. */
+/** Describes the risk of having at most one operator. `sponsors` includes the operator. */
 function riskOf([operator]: readonly string[], sponsors: readonly string[]): string {
   if (operator !== undefined) {
     return sponsors.length === 1
@@ -108,7 +111,7 @@ function proxyText({ pool, device, mac }: ArpProxy): string {
 // Lists this node's containers that have the address of a member's host. They started before the agent knew of that host,
 // and only an operator can stop them.
 
-/** Of a host in a block of this node. */
+/** An address of another member's host that lies in a block of this node. */
 interface HostHere {
   readonly name: string;
   readonly pool: string;

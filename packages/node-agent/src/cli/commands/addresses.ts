@@ -185,7 +185,7 @@ export function addressesText(
     row.address,
     row.node ? `${nameOrId(row.node)}${row.unowned ? ' (not the owner)' : ''}` : '',
     row.pod ?? '',
-    // Of a container with a name the start of its id is enough to find it.
+    // Shorten the id of a container that also has a name.
     row.durable ? '(durable)' : row.container.slice(0, row.pod ? 12 : undefined),
     row.interface,
     row.network,

@@ -9,10 +9,10 @@ import { forgottenEnd, joinAgain, untilFree } from '../joining.ts';
 import { serve } from '../serve.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
-/** How long the API of a node that has left still answers. */
+/** How long the API keeps answering after the node has left. */
 const tellLeftMs = 2000;
 
-/** What an operator vouches for at one start; no configuration can say it for all starts. */
+/** Confirmations for a single start. They are only flags, so that no configuration can make them permanent. */
 interface Words {
   readonly adopt?: boolean;
   readonly alone?: boolean;
@@ -61,7 +61,7 @@ async function runUntilEnd(
   log: Log,
 ): Promise<Result<unknown>> {
   const failed = new Promise<Error>((resolve) => running.on('failed', resolve));
-  // Whoever waits for it is told first.
+  // Delay the exit, so that a waiting `hedgerow leave` can read the result.
   const left = new Promise<string>((resolve) =>
     running.on('left', () => setTimeout(resolve, tellLeftMs, 'left the cluster')),
   );

@@ -13,7 +13,7 @@ import { type Config, parseDuration } from '../config/index.ts';
 import { leaveWarning } from '../sponsors.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
-/** Pieces that are listed one by one. */
+/** The plan lists at most this many prefixes. */
 const maxRows = 8;
 
 const offlineRisk =
@@ -40,7 +40,7 @@ export function forgetPlanText(report: ForgetReport, now: boolean): string {
   ].join('\n');
 }
 
-/** How sure it is that it is off. */
+/** Describes the evidence on whether the member still runs. */
 function heardText({ lastHeardMs, triedMs, isRevoked, answers }: ForgetReport): string {
   if (triedMs !== undefined)
     return `IT IS STILL RUNNING: it tried to connect ${timeText(triedMs)} ago, and was rejected because it is revoked.`;
@@ -51,7 +51,7 @@ function heardText({ lastHeardMs, triedMs, isRevoked, answers }: ForgetReport): 
   return `Its last contact with this node was ${timeText(lastHeardMs)} ago.`;
 }
 
-/** What will happen when these members are given up by a census. */
+/** Describes what a force-forget of these members will do. */
 export function unsafePlanText(reports: readonly ForgetReport[], now: boolean): string {
   const [first] = reports;
   const who = reports.map(whoText).join(', ');
@@ -86,7 +86,7 @@ export function lateNowText(report: ForgetReport): string | undefined {
   return `warning: --now has no effect on ${whoText(report)}, which was already removed. A hold-down that has begun continues: "hedgerow status" on the heir shows when it ends, and docs/runbooks/full-pool.md says how to shorten it.`;
 }
 
-/** How a `forget` ended that was carried out. */
+/** The message for a completed `forget`. */
 export function forgottenText(report: ForgetReport): string {
   const { heir, message } = report;
   const who = heir === undefined ? '' : ` Heir: ${whoText(heir)}.`;
@@ -120,7 +120,7 @@ function durableOption({ command }: CommandContext): Result<{ readonly releaseDu
 
 type Reports = readonly [ForgetReport, ...(readonly ForgetReport[])];
 
-/** Says what will happen, asks, and waits for the end. */
+/** `hedgerow forget`: prints the plan, asks for confirmation, and waits for the result. */
 const forget: CommandSpec = {
   usage: 'forget <member...>',
   help: 'remove a permanently stopped member (name, id or id prefix) and reclaim its address space',
@@ -155,7 +155,7 @@ const forget: CommandSpec = {
     const runs = plans.value.find(({ isConnected, isGone }) => isConnected && !(unsafe && isGone));
     if (runs !== undefined) return refusal('connected', 'forget', { member: nameOrId(runs) });
     const { member } = first;
-    // Before anybody is asked, since a key that is not there ends it.
+    // Sign before asking for confirmation, so that a missing key fails first.
     const orders = unsafe
       ? await ordersOf(context, plans.value)
       : await orderOf(context, member, 'forget');
@@ -206,7 +206,7 @@ async function checkOperator({ config }: CommandContext, lost: string): Promise<
   return refuse('refused', `The member was not forgotten: ${why}. Nothing was changed.`);
 }
 
-/** An authority's orders to give these up, with this node as the heir. */
+/** Signs an authority's orders to force-forget these members, with this node as the heir. */
 async function ordersOf(
   context: CommandContext,
   lost: Reports,
@@ -268,7 +268,7 @@ const endingMs = 15_000;
 const leftText =
   'This node has left: other members own its address space, and its agent has stopped. You can remove its state directory';
 
-/** The key of an authority, where one lies in the state directory: whoever leaves removes that next. */
+/** The path of the authority key, if it is in the state directory, which users tend to delete after a `leave`. */
 async function keyLeftIn({ config }: CommandContext): Promise<string | undefined> {
   const { authorityKeyPath } = await import('../../agent/index.ts');
   const path = authorityKeyPath(config.state);
@@ -278,7 +278,7 @@ async function keyLeftIn({ config }: CommandContext): Promise<string | undefined
 const withoutKey =
   'No node keeps another copy, and you may need it to admit members, add pools or resolve disputes';
 
-/** Starts it, tells what it waits for, and ends when the node has left and its agent has ended. */
+/** `hedgerow leave`: starts the leave, prints what it waits for, and returns once the agent has exited. */
 export const leave: CommandSpec = {
   usage: 'leave [member]',
   help: 'hand over all address space of this node and stop its agent, or order another member to do so',
@@ -338,7 +338,7 @@ export const leave: CommandSpec = {
   },
 };
 
-/** Passes the word on, and does not wait: that node may go on for hours, until its containers have ended. */
+/** Orders another member to leave. Does not wait, because its containers may run for hours. */
 async function leaveThere(context: CommandContext, text: string): Promise<Result<unknown>> {
   const { run } = context.config;
   const found = await callAgent(run, 'GET /v1/forget', { member: text });
@@ -368,7 +368,7 @@ async function confirmLeave(
     return ok(undefined);
   const status = await callAgent(config.run, 'GET /v1/status');
   if (!status.ok) return status;
-  // The command then only waits, or is refused.
+  // Do not ask if the command will only wait for a leave in progress, or will be refused.
   const isSettled = ['leaving', 'quarantined'].includes(status.value.state);
   if (member === undefined && (isSettled || status.value.peers.length === 0)) return ok(undefined);
   const nodes = await callAgent(config.run, 'GET /v1/nodes');
@@ -399,7 +399,7 @@ function hasEnded({ state }: LeaveReport): boolean {
   return state === 'left' || state === 'quarantined';
 }
 
-/** Asks how far it is, and tells each thing that is waited for once, however its counts change. */
+/** Returns a function that polls the leave. It prints each reason for waiting once, even if its numbers change. */
 function progress({ config, io }: CommandContext): () => Promise<Result<LeaveReport>> {
   const told = new Set<string>();
   return async () => {
@@ -413,9 +413,8 @@ function progress({ config, io }: CommandContext): () => Promise<Result<LeaveRep
   };
 }
 
-// Waits until the agent has exited, so that the caller can start another one at once.
 
-/** True once nothing answers in the run directory and nobody has the state directory open; false when time is up. */
+/** Waits until the agent has closed its API and its database, so that another can start. False after the timeout. */
 async function untilEnded(
   { run, state }: Pick<Config, 'run' | 'state'>,
   timeoutMs: number,
@@ -424,7 +423,7 @@ async function untilEnded(
   const hasEnded = async (): Promise<Result<boolean>> => {
     const answer = await callAgent(run, 'GET /v1/leave');
     if (answer.ok || answer.error.code !== 'agent-down') return ok(false);
-    // The last thing that an agent lets go of.
+    // The database lock is the last thing that an agent releases.
     const opened = openState(state);
     if (opened.ok) opened.value.store.close();
     return ok(opened.ok || opened.error.code !== 'storage-busy');

@@ -1,4 +1,4 @@
-/** `hedgerow dispute`: addresses that a member gave away more than once. */
+/** `hedgerow dispute`: addresses that a member granted more than once. */
 import { callAgent } from '../../api/index.ts';
 import type { DisputesReport, RulingPlan } from '../../contract/disputes.ts';
 import type { NamedMember } from '../../contract/members.ts';
@@ -9,7 +9,7 @@ import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { titled } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 
-/** Members that one line names. */
+/** A line names at most this many members. */
 const maxNamed = 4;
 
 /** Text of `dispute ls`. */

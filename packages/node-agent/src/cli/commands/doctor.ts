@@ -6,7 +6,9 @@ import { collect } from '../options.ts';
 import { isContained, surroundingsOf } from '../surroundings.ts';
 import type { CommandSpec } from './types.ts';
 
-/** Where runtimes look unless they are told: theirs, Debian's, Podman's; then Nomad's configurations. */
+/**
+ * The default directories: the standard one first, then Debian's and Podman's for plugins, and Nomad's for networks.
+ */
 export const binDirs: readonly string[] = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni'];
 export const confDirs: readonly string[] = ['/etc/cni/net.d', '/opt/cni/config'];
 

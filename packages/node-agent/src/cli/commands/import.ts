@@ -209,7 +209,7 @@ async function exclude(context: CommandContext, { exclusions }: Plan): Promise<R
   return ok(undefined);
 }
 
-/** What holds now, and what the operator does next. */
+/** Describes the state after the import, and the operator's next step. */
 function nextText(source: Source, outcome: Outcome): string {
   const { isComplete, manualStep, objections, fenced, ended } = outcome;
   if (!isComplete && objections.length === 0 && manualStep === undefined) {

@@ -38,7 +38,7 @@ export const init: CommandSpec = {
     if (!pools.ok) return pools;
     const founders = readFounders(said.founders);
     if (!founders.ok) return founders;
-    // Loaded late, so that commands that only ask start fast.
+    // Imported on demand, so that commands which only query the agent start fast.
     const { initWithKey } = await import('../../agent/index.ts');
     const { tokenWarnings } = await import('../../identity/token/index.ts');
     const { firstToken } = await import('../firstToken.ts');
@@ -139,7 +139,7 @@ function readFounders(file: string | undefined): Result<readonly Founder[]> {
   }
 }
 
-/** It may be no file that can be read, or no YAML. */
+/** Describes a failure to read the file, or to parse it as YAML. */
 function whyUnread(error: unknown): string {
   return error instanceof YAMLParseError
     ? `it is not YAML: ${error.message}`

@@ -12,7 +12,7 @@ import { checkDirectory, placeFile } from '../placeFile.ts';
 import { isContained, surroundingsOf } from '../surroundings.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
-/** Programs by the name that runtimes know them by, and where they lie beside this one: in a checkout, and in packages. */
+/** Each program's installed name, with its paths relative to this bundle: in a checkout, and in the packages. */
 const programs = {
   'hedgerow-ipam': ['../bin/hedgerow-ipam', '../cni/hedgerow-ipam'],
   hedgerow: ['../bin/hedgerow-netavark', '../netavark/hedgerow'],
@@ -27,15 +27,15 @@ interface Flags {
   readonly hostRoot?: string;
 }
 
-/** A file that goes somewhere. */
+/** A file to install. */
 interface Place {
   readonly to: string;
-  /** Undefined for what describes a network: the programs that it names are there before it. */
+  /** Undefined for a network file, which is installed after the programs that it names. */
   readonly program?: keyof typeof programs;
   read(): Result<Uint8Array>;
 }
 
-/** The file of the network comes last: from then on the runtime calls the plugin. */
+/** Installs the network file last, because the runtime calls the plugin as soon as that file exists. */
 const install: CommandSpec = {
   usage: 'install',
   help: 'install the CNI plugin, the Podman driver and a network configuration for a container runtime',
@@ -78,8 +78,8 @@ const install: CommandSpec = {
 };
 
 /**
- * The file of the network goes first: no runtime calls a plugin that is not there. A program that other networks need stays:
- * without it their containers could not give back what they have.
+ * Removes the network file first, so that no runtime calls a missing plugin. Keeps a program that other networks use,
+ * because their containers need it to release their addresses.
  */
 const uninstall: CommandSpec = {
   usage: 'uninstall',
@@ -134,7 +134,7 @@ function installStandard(
   return ok(placed.value.files);
 }
 
-/** What a build leaves that found no C compiler: it calls Node and a bundle by their paths. */
+/** True for the script that a build without a C compiler produces. It runs Node and a bundle by their paths. */
 function isScript(content: Uint8Array): boolean {
   return content[0] === 0x23 && content[1] === 0x21;
 }
@@ -160,7 +160,7 @@ function flags(command: Command, conf: string): void {
     .option('--conf <file>', conf);
 }
 
-/** In the order in which they are put there. `needsPlugin`: a network alone is not enough. */
+/** The files that the flags name, in the order of installation. With `needsPlugin`, `--bin-dir` is required. */
 function placesOf({ command }: CommandContext, needsPlugin: boolean): Result<readonly Place[]> {
   const { binDir, netavarkDir, confDir, conf } = command.opts<Flags>();
   const lacksPlugin = binDir === undefined && (needsPlugin || conf === undefined);
@@ -205,7 +205,7 @@ function readProgram(name: keyof typeof programs): Result<Uint8Array> {
   );
 }
 
-/** A file that a runtime cannot read stops all networks on some of them. */
+/** Reads and checks a network file. On some runtimes, one malformed file breaks all networks. */
 function readConf(path: string): Result<Uint8Array> {
   if (!/\.(conflist|conf|json)$/.test(path)) {
     return refuse('usage', `${path} must end in .conflist: runtimes read no other files.`);

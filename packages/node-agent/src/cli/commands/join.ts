@@ -73,8 +73,8 @@ Start it:  ${start}
 }
 
 /**
- * By the word of the agent, or of the state directory while that is stopped. One that has left is none: whoever says `join` once
- * more wants it back.
+ * This node's membership, according to its agent or, if that is stopped, its state directory. A member that has left
+ * counts as none, so that `join` can replace it.
  */
 export async function memberHere({ config }: CommandContext): Promise<Result<Born | undefined>> {
   const status = await callAgent(config.run, 'GET /v1/status');
@@ -87,12 +87,12 @@ export async function memberHere({ config }: CommandContext): Promise<Result<Bor
   return there.ok && there.value?.end === 'revoked' ? refuse('revoked', revokedText) : there;
 }
 
-/** To somebody who wants to bring back what an authority took out. */
+/** The refusal message for a revoked node that tries to join again. */
 const revokedText: string =
   'An authority revoked this node, so it cannot rejoin with its old key. To admit it again, move its state directory away ' +
   'and run "hedgerow join" with a new token. Nothing was changed.';
 
-/** A token that is at hand must be of the same cluster: else somebody thinks that this node is elsewhere. */
+/** Reports that this node is already a member. Refuses if the token is readable and belongs to another cluster. */
 async function sayKnown(context: CommandContext, known: Born): Promise<Result<unknown>> {
   const { command, io } = context;
   const { member, network } = known;
@@ -119,9 +119,9 @@ async function otherCluster(
   );
 }
 
-// `hedgerow rejoin TOKEN`: the way back of a machine that was forgotten, has left, or has a damaged database.
+// `hedgerow rejoin TOKEN`: readmits a machine that was forgotten, has left, or has a damaged database.
 
-/** May be said at each start of a machine: a member that lives is left alone. */
+/** Safe to run at every boot, because it does nothing on a current member. */
 export const rejoin: CommandSpec = {
   usage: 'rejoin [token]',
   help: 'join as a new member after forget, leave or damage to the database, and archive the old state; pass - to read the token from standard input',
@@ -176,14 +176,14 @@ function damagedText({ member, folder }: DamagedState): string {
   return `the damaged state is kept in ${folder}. The old member owns its address space until you run "hedgerow forget ${member}" on an operator node.`;
 }
 
-/** Before anything is moved: who mistyped it has changed nothing. One that is not there yet may come. */
+/** Refuses a malformed token before any state is moved. With `mayCome`, a missing token file is accepted for now. */
 async function checkToken(token: Result<string>, mayCome: boolean): Promise<Result<unknown>> {
   if (!token.ok) return mayCome && token.error.code === 'token-file' ? ok(undefined) : token;
   const { decodeToken } = await import('../../identity/token/index.ts');
   return decodeToken(token.value);
 }
 
-/** What can be done beside an agent: nothing, which is right where its node is well. */
+/** The result of `rejoin` while the agent runs. It changes nothing, and succeeds only if no rejoin is needed. */
 function sayRunning(context: CommandContext, { member, network, alarms }: Status): Result<unknown> {
   const end = alarms.find(({ code }) => code === 'forgotten' || code === 'revoked');
   if (end?.code === 'revoked') return refuse('revoked', revokedText);

@@ -26,7 +26,7 @@ interface Flags {
   readonly migrating?: boolean;
 }
 
-/** Publishes the wish of the authority, and waits until the pool is there. */
+/** Publishes the authority's request, and waits until the pool exists. */
 export const poolAdd: CommandSpec = {
   group: 'pool',
   usage: 'add <pool>',
@@ -62,7 +62,7 @@ export const poolAdd: CommandSpec = {
     const { pool } = addition;
     const warnings = [...poolWarnings([pool]), ...(await hostWarnings([pool], migrating))];
     const { liveWarnings } = await import('../earlierCluster.ts');
-    // These ask for no confirmation, which would stop scripts.
+    // These warnings need no confirmation, because that would stop scripts.
     const live = migrating ? [] : await liveWarnings([pool]);
     for (const note of strandingNotes([pool])) io.err(`note: ${note}`);
     for (const warning of [...rangeWarnings(pool), ...warnings, ...live])
@@ -87,7 +87,7 @@ export const poolAdd: CommandSpec = {
           'The request stays active. Run the same command again to keep waiting.',
       );
     }
-    // It is there, or another pool has its name or addresses.
+    // `same` means that the pool now exists. Otherwise another pool may have taken its name or addresses.
     if (last.error.code !== 'same') return last;
     return showPool(context, pool.name, 'Added the pool.');
   },

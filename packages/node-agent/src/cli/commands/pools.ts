@@ -1,4 +1,4 @@
-/** `hedgerow pool`: what pools are like, and how that changes while containers run. */
+/** `hedgerow pool`: list pools, and change their properties while containers run. */
 
 import { ok, type Result } from '@hedgerow/core';
 import {
@@ -96,7 +96,7 @@ export async function changePool(
   changes: readonly string[],
 ): Promise<Result<PoolPlan>> {
   const { config } = context;
-  // Such a list would not even fit into a request.
+  // Check lengths here, because an overlong list would not fit into the request to the agent.
   const short = checkLengths(splitSettings(changes));
   if (!short.ok) return short;
   const signer = await authorityOf(context);

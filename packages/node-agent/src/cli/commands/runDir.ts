@@ -8,14 +8,14 @@ import type { CommandContext, CommandSpec } from './types.ts';
 
 const word = 'accept-loss';
 
-/** Who answers: the agent, or its state directory while it is stopped. */
+/** Access to the loss report: through the agent or, while that is stopped, through its state directory. */
 interface Source {
   report(): Promise<Result<LossReport>>;
   accept(ignoreBlind: boolean): Promise<Result<LossReport>>;
   close(): void;
 }
 
-/** Says what was lost, asks, and has it used again. */
+/** Prints what was lost, asks for confirmation, and makes those blocks usable again. */
 export const acceptLoss: CommandSpec = {
   group: 'run-dir',
   usage: 'accept-loss',
@@ -73,10 +73,10 @@ async function sourceOf({ config }: CommandContext): Promise<Result<Source>> {
   return ok({ report: async () => ok(await loss.report()), accept: loss.accept, close });
 }
 
-/** Blocks that are listed one by one. */
+/** The output lists at most this many blocks. */
 const maxRows = 8;
 
-/** What the operator vouches for. */
+/** Describes what the operator is asked to confirm. */
 function lossPlanText({ lost }: LossReport): string {
   const rows = lost.slice(0, maxRows).map(({ pool, prefix, lost: what }) => {
     return `  ${pool}  ${prefix}${what === 'record' ? '  allocated to an unknown container' : ''}`;
@@ -92,7 +92,7 @@ function lossPlanText({ lost }: LossReport): string {
   ].join('\n');
 }
 
-/** What came of it. */
+/** Lists the blocks and addresses that are usable again. */
 function acceptedLossText({ lost }: LossReport): string {
   if (lost.length === 0) return 'The run directory has lost nothing; nothing was changed.';
   const addresses = lost.filter(({ lost: what }) => what === 'record');

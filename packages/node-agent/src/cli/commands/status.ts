@@ -22,10 +22,10 @@ interface Flags {
   readonly timeout: string;
 }
 
-/** Reasons that are told why a node is not ready: one for each peer would be a page. */
+/** The most reasons to print for a node that is not ready. There can be one for each peer. */
 const mostReasons = 3;
 
-/** Ends with 0 whatever the node's state is, but for `--wait`. */
+/** Exits with 0 in any state of the node, unless `--wait` is given. */
 export const status: CommandSpec = {
   usage: 'status',
   help: 'show the state of this node, its alarms, pools and blocks, and all known members',
@@ -40,7 +40,7 @@ export const status: CommandSpec = {
   },
   async run(context) {
     const { wait, watch = false, timeout } = context.command.opts<Flags>();
-    // Also where nothing is waited for: who mistyped it is told so now, and not by the script that adds `--wait`.
+    // Check it even without `--wait`, so that a typo fails now instead of in a script that adds that flag later.
     if (parseDuration(timeout) === undefined) return badTimeout(timeout);
     const waited = wait === undefined ? ok(undefined) : await untilReady(context, wait, timeout);
     if (!waited.ok) return waited;
@@ -52,7 +52,7 @@ export const status: CommandSpec = {
   },
 };
 
-/** An agent that is not there yet is waited for too: it may be starting. */
+/** Waits until the node can allocate. Also waits for an agent that does not answer yet, because it may be starting. */
 async function untilReady(
   { config, command }: CommandContext,
   wanted: string,
@@ -68,7 +68,7 @@ async function untilReady(
     if (!answer.ok) return answer.error.code === 'agent-down' ? ok(false) : answer;
     // Only `up` stops here: an agent with --rejoin can still become ready.
     if (command.opts()['unlessRemoved'] && removalOf(answer.value)) return refuse('forgotten', why);
-    // One that is cut off from all others gives addresses too.
+    // An `isolated` node allocates too.
     return ok(/^(ready|isolated)$/.test(answer.value.state));
   };
   const last = await waitFor(look, (isReady) => isReady, timeoutMs);
@@ -89,7 +89,7 @@ function reasonOf({ state, waiting, alarms }: Status): string {
   return `The node is ${state}${told === '' ? '' : `: ${told}${rest}`}.`;
 }
 
-/** Until somebody ends it. With `--json` each look is a line. */
+/** Redraws the status until the process is interrupted. With `--json`, prints one line per refresh. */
 async function watchStatus({ config, io }: CommandContext): Promise<Result<unknown>> {
   const ending = io.untilStopped();
   const draw = io.redraw ?? io.out;
@@ -122,7 +122,7 @@ export const map: CommandSpec = {
   },
 };
 
-/** So many old entries stand before the new ones. */
+/** How many past events `--follow` prints first. */
 const before = 10;
 
 export const events: CommandSpec = {

@@ -128,7 +128,7 @@ const tokenRevoke: CommandSpec = {
     const id = (command.args[0] ?? '').replace(/\.+$/, '');
     if (id === '')
       return refuse('usage', 'Name a token by its id: "hedgerow token ls" lists them.');
-    // First: with a key that cannot be read, or counts no more, half of it would be done.
+    // Check the key first. An unreadable or outdated one would leave the token revoked on this node only.
     const signer = await countingAuthority(context);
     if (!signer.ok && signer.error.code !== 'key-missing') return signer;
     const revoked = await callAgent(config.run, 'POST /v1/tokens/revoke', { id });
@@ -141,7 +141,7 @@ const tokenRevoke: CommandSpec = {
   },
 };
 
-/** Names of the other members that let somebody in by it. */
+/** The names of the other members that accept this token. */
 async function othersOf(
   { run }: Config,
   { acceptedBy }: TokenReport,
@@ -161,7 +161,7 @@ function hereOnly(sponsors: readonly string[]): string {
   );
 }
 
-/** Tells all sponsors, also of a token that was made elsewhere, where its whole id is known. */
+/** Publishes a revocation for all sponsors. A token from another node must be named by its whole id. */
 async function revokeEverywhere(
   context: CommandContext,
   signer: Signer,
@@ -182,7 +182,7 @@ async function revokeEverywhere(
   const status = await callAgent(config.run, 'GET /v1/status');
   if (!status.ok) return status;
   const { signRevocation } = await import('@hedgerow/core/entries');
-  // A token is named by a key, as a member is: one list of what was revoked does for both.
+  // A token's id is a public key, like a member's, so the same kind of entry revokes both.
   const body = { network: status.value.network, member: token.id, sequence: 1 };
   const published = await publish(config, [signRevocation(signer, body)]);
   if (!published.ok) return published;
@@ -219,7 +219,7 @@ function wishOf({ ttl, uses, for: member, role }: Flags, maxTtlMs: number): Resu
   });
 }
 
-/** What the agent is asked for, and what is published once it has said yes. */
+/** The request for the token, and the admissions to publish once the agent has accepted it. */
 interface Asked {
   readonly body: TokenRequest;
   readonly admissions: readonly SignedEntry[];
@@ -229,7 +229,10 @@ function asking({ ttlMs = 0, ...wish }: TokenWish): Asked {
   return { body: { ...wish, ttlSeconds: Math.floor(ttlMs / 1000) }, admissions: [] };
 }
 
-/** The invitation, signed here. What an authority says of one member needs no sponsor, who might not be there any more. */
+/**
+ * Signs the invitation with the authority key. If it names a member, also signs that member's admission, so that the
+ * token works even if no sponsor remains.
+ */
 async function prepared(context: CommandContext, wish: TokenWish): Promise<Result<Asked>> {
   const { config } = context;
   const signer = await countingAuthority(context);

@@ -1,7 +1,9 @@
 /**
- * One configuration from three sources: a flag overrides the environment, which overrides the file.
- * Every error names the source and the key. Nothing is silently ignored: an unknown HEDGEROW_ variable
- * is only a warning because Kubernetes sets HEDGEROW_SERVICE_HOST and the like.
+ * Merges the configuration. In order of precedence: flags, the environment, the file and, with the default file, the
+ * options that `hedgerow up` stored. Every error names the source and the key.
+ *
+ * Nothing is silently ignored. An unknown HEDGEROW_ variable is only a warning, because Kubernetes sets
+ * HEDGEROW_SERVICE_HOST and the like.
  */
 import { issueText, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { parseDuration } from '@hedgerow/core/pool';
@@ -85,7 +87,7 @@ function readLayer(
   return ok(layer);
 }
 
-/** Like `loadConfig` for a file's text: for tests and for callers that hold the text. */
+/** Parses the text of a configuration file into values by option key. Refusals: `config`. */
 export function parseConfigFile(text: string, path: string): Result<Raw> {
   // The parser takes no bare CR for a line end, so a first comment would hide the whole file. Web pages add no-break spaces.
   const yaml = text.replace(/\r(?!\n)/g, '\n').replace(/(?<=^\s*-?|:)\u00a0/gm, ' ');

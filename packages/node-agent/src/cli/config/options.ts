@@ -375,7 +375,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
 ];
 
-/** All of them: what a configuration file may say. */
+/** All options. A configuration file may set any of them. */
 export const allOptions: readonly OptionSpec[] = [
   ...commonOptions,
   ...initOptions,

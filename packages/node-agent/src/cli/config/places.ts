@@ -1,4 +1,4 @@
-/** Where things are when nobody says otherwise: apart from the schema, for who needs no more than these. */
+/** Default paths. They are in their own module, so that importing them does not load the schema. */
 
 /** Read when no other file is named. */
 export const defaultConfigFile = '/etc/hedgerow/config.yaml';

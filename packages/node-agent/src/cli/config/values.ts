@@ -25,10 +25,10 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
 
 const agentPort = '4710';
 
-/** Agents look at their run directory once a second: a plugin must not take that for silence. */
+/** The shortest hold-down. Half of it must exceed the second between an agent's heartbeats in the run directory. */
 const minRestMs = 4_000;
 
-/** unix(7): a path of 108 bytes with its end. The agent listens on `api.sock` in the run directory. */
+/** A socket path has at most 108 bytes with its final NUL (unix(7)). The agent's is `api.sock` in the run directory. */
 const maxRunBytes = 107 - '/api.sock'.length;
 
 function tooLongText({ input }: { readonly input?: unknown }): string {
@@ -97,7 +97,7 @@ export function label(value: string, max: number): ValueType<string> {
   return single(value, z.string().regex(new RegExp(`^[\\w.-]{0,${max}}$`), problem));
 }
 
-/** A list that this node announces. Other members accept no longer one. */
+/** A list that this node announces. Other members reject one with more than 64 entries. */
 export function announced(value: string, entry: z.ZodType<string>): ValueType<string[]> {
   return list(value, z.array(entry).max(64, 'must have at most 64 entries'));
 }

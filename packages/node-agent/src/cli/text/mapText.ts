@@ -1,6 +1,6 @@
 /**
- * Draws the map in a terminal: a cell for each equal part of a pool, with the letter of the member that has most of it,
- * and under it how it is used.
+ * Draws the map on a terminal. A pool is divided into equal cells. Each shows the letter of the member that owns most
+ * of it, with a sign for its usage below.
  */
 import { addressAt, formatAddress, type Prefix, prefixOf, sizeOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -18,16 +18,16 @@ import { paint, type Screen, table, tint } from './terminal.ts';
 
 /** What a picture is drawn from. */
 export interface Drawn extends MapReport {
-  /** Of an agent that knows its members; without them nothing is known of use. */
+  /** The members' reports. Absent with an older agent, in which case no usage is shown. */
   readonly nodes?: readonly NodeReport[];
 }
 
 const maxRows = 4;
 const lineColumns = 64;
-/** Rows are as many cells as find room, in steps that leave round addresses at their start. */
+/** A row has a multiple of this many cells, so that it starts at a round address. */
 const step = 16;
 
-/** What signs mean: all but the last stand under the letters. */
+/** The legend. `!` replaces a cell's letter, and the other signs appear below it. */
 const signs: Readonly<Record<string, string>> = {
   '1-9': 'tenths of its open blocks are in use',
   '#': 'full',
@@ -44,7 +44,7 @@ export function mapText(report: Drawn, screen: Screen): string {
   return pools.length === 0 ? 'no such pool' : pools.join('\n\n');
 }
 
-/** Only the letters of a pool, in one line: for pictures that change while one looks. */
+/** A pool's letters on one line, without usage, for live displays. */
 export function mapLine(report: Drawn, pool: PoolMap, { colour }: Screen): string {
   const badges = badgesFor(report);
   const cells = cellsOf(pool, Math.min(blocksOf(pool), lineColumns));
@@ -53,7 +53,7 @@ export function mapLine(report: Drawn, pool: PoolMap, { colour }: Screen): strin
 
 type Badges = ReadonlyMap<MemberId, Badge>;
 
-/** Of all members where they are known: a picture of one pool has the letters of the whole. */
+/** Assigns letters over all known members, so that the map of one pool has the same letters as the full map. */
 function badgesFor({ pools, nodes = [] }: Drawn): Badges {
   const known = [...nodes, ...pools.flatMap(({ shares }) => shares)];
   const names = new Map(known.map(({ member, name }) => [member, name]));
@@ -97,7 +97,7 @@ function rangeNote({ range }: PoolMap): readonly string[] {
   ];
 }
 
-/** As people look for a letter: capitals first, then small ones, then digits. */
+/** The sort key of the legend: upper-case letters, then lower-case letters, then digits. */
 function orderOf({ member }: MapShare, badges: Badges): number {
   const letter = badges.get(member)?.letter ?? '';
   return letter.charCodeAt(0) + (/\d/.test(letter) ? 256 : 0);
@@ -109,7 +109,7 @@ function letterOf({ owner, disputed }: Cell, badges: Badges, colour: boolean): s
   return paint(badge?.letter ?? '.', badge?.colour, colour);
 }
 
-/** How a cell is used: a space where nothing of it is, or nobody knows. */
+/** The sign for a cell's usage. A space if it is unused, or its usage is unknown. */
 function useSign(
   { owner, used, usable, isWithheld, rests }: Cell,
   states: ReadonlyMap<MemberId, NodeReport['state']>,
@@ -122,7 +122,7 @@ function useSign(
   return `${Math.max(1, Math.floor((10 * used) / usable))}`;
 }
 
-/** What the signs mean that are there. */
+/** The legend of the signs that occur in this map. */
 function keyOf(uses: readonly string[], cells: readonly Cell[]): readonly string[] {
   const there = new Set(uses.map((use) => (/\d/.test(use) ? '1-9' : use)));
   if (cells.some(({ disputed }) => disputed)) there.add('!');
@@ -151,30 +151,30 @@ function shareRow(
   ];
 }
 
-// Cuts a pool into equal cells, and says of each who has it and how it is used. Pure.
+// Divides a pool into equal cells, each with its owner and usage.
 
 /** One cell of a picture. */
 interface Cell {
-  /** Who has most of it; nobody, where it is excluded or not known. */
+  /** The member that owns most of the cell. Undefined if it is excluded, or its owner is unknown. */
   readonly owner: MemberId | undefined;
   readonly disputed: boolean;
-  /** Addresses in open blocks that containers have, and may have. */
+  /** The allocated addresses in the cell's open blocks. `usable` is the capacity of those blocks. */
   readonly used: number;
   readonly usable: number;
   /** Containers have addresses there that are not allocated automatically. Their blocks count in neither number. */
   readonly isWithheld: boolean;
-  /** A part of it was a forgotten member's, and rests. */
+  /** Part of the cell is in hold-down. */
   readonly rests: boolean;
 }
 
-/** Something that lies somewhere in a pool. */
+/** A piece or block with its range of addresses. `end` is exclusive. */
 interface Placed<T> {
   readonly start: bigint;
   readonly end: bigint;
   readonly what: T;
 }
 
-/** `count` cells, each a power of two of addresses. `nodes`: what members say of their blocks. */
+/** Divides the pool into `count` cells, which must be a power of two. `nodes` supplies the usage. */
 function cellsOf(pool: PoolMap, count: number, nodes: readonly NodeReport[] = []): readonly Cell[] {
   const prefix = prefixOf(pool.prefix);
   const size = sizeOf(prefix) / BigInt(count);
@@ -199,7 +199,7 @@ function placed<T extends { readonly prefix: string }>(all: readonly T[]): reado
     .sort((a, b) => (a.start < b.start ? -1 : 1));
 }
 
-/** Gives what lies in one cell after the other: both are walked once, side by side. */
+/** Returns a function that lists the items overlapping a range. Call it in ascending order: it makes a single pass. */
 function sweeper<T>(
   all: readonly Placed<T>[],
 ): (start: bigint, end: bigint) => readonly Placed<T>[] {

@@ -1,9 +1,9 @@
-/** All members in a table, what is wrong first. */
+/** The table of members in `hedgerow status`, with departed and unreachable ones first. */
 import type { NodeReport, PeerStatus, Status } from '../../contract/status.ts';
 import { plural, shortId, timeText } from '../../support/text.ts';
 import { type Screen, tint, titled } from './terminal.ts';
 
-/** A person reads no more; the rest is in `member ls`. */
+/** The table shows at most this many members. `member ls` lists all. */
 const maxRows = 20;
 
 const order = ['gone', 'silent', 'here', 'connected', 'apart'];
@@ -31,14 +31,14 @@ export function nodesText(
       shortId(node.member),
     ];
   });
-  // Names say what they are; a title above them would push the states of short ones away.
+  // The names need no title, which would only widen a column of short names.
   const titles = ['', 'STATE', 'ZONE', 'IN USE', 'VERSION', 'UP', 'ID'];
   const more = all.length - rows.length;
   const end = more > 0 ? `\n  and ${more} more: hedgerow member ls` : '';
   return `${plural(all.length, 'node')}${totalText(all)}\n${titled(titles, rows)}${end}`;
 }
 
-/** What an agent of an older version tells: who is heard. */
+/** Builds the rows from the status alone, for an older agent that reports only which peers are connected. */
 function plainNodes({ peers, member, name }: Known): readonly NodeReport[] {
   const plain = { zone: '', dial: [], owned: [] };
   const others = peers.map((peer): NodeReport => {
@@ -84,7 +84,7 @@ function countdownText(peer: PeerStatus | undefined): string {
     : `; will be forgotten in ${timeText(peer.forgetInMs)}`;
 }
 
-/** Of all pools together: `24 of 61`, of those that containers may have at once. */
+/** A node's allocated addresses and the capacity of its open blocks, over all pools: `24 of 61`. */
 function useText(node: NodeReport): string {
   const use = usedBy(node);
   if (use === undefined) return '';

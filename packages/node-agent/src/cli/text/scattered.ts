@@ -1,14 +1,11 @@
-/** Free addresses that nobody has in reserve any more: they lie in open blocks, each of use to its own node alone. */
+/** Notes in the status about free addresses that lie in open blocks, where only their owner can allocate them. */
 import type { NodeReport, PoolUse } from '../../contract/status.ts';
 import { plural } from '../../support/text.ts';
 
-/** A member that has more blocks leaves reserve out of what it tells. */
+/** A member's report lists at most this many blocks, and omits reserve first. */
 const mostTold = 1024;
 
-/**
- * A line for a pool of which no node has a block in reserve; undefined while one has, and where that is not known of all that
- * are connected.
- */
+/** The note for a pool in which no connected node has reserve. Undefined if one has, or any report is incomplete. */
 export function scatteredText(pool: string, nodes: readonly NodeReport[] = []): string | undefined {
   const living = nodes.filter(({ state }) => state === 'here' || state === 'connected');
   const uses = living.flatMap(({ told }): readonly PoolUse[] => {
@@ -40,7 +37,7 @@ function reportsBlocks({ told }: NodeReport, name: string): boolean {
   return told?.pools.some(({ pool, blocks }) => pool === name && blocks.length > 0) === true;
 }
 
-/** A pool with fewer usable addresses than this misses those that are stranded. */
+/** Stranded addresses are reported only for a pool with fewer usable addresses than this. */
 export const smallPool = 4000;
 
 /** How many free addresses of a small pool this node cannot get, because containers on other nodes use their blocks. */

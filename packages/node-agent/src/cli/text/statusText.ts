@@ -1,4 +1,4 @@
-/** The status of a node for people: what is wrong first, then what it has and whom it hears. */
+/** The text of `hedgerow status`: problems first, then this node's space, its guardians and the other members. */
 
 import { outsideZoneText } from '@hedgerow/core/internal/zones';
 import type { CheckpointReport } from '../../contract/checkpoints.ts';
@@ -25,11 +25,11 @@ import { nodesText } from './nodesText.ts';
 import { scatteredText, strandedText } from './scattered.ts';
 import { type Screen, type Tone, table, tint } from './terminal.ts';
 
-/** Prefixes of one use that are listed one by one. */
+/** For each use, the most prefixes to list separately. More are summarized in one row. */
 const maxRows = { committed: 8, reserve: 4, resting: 4 } as const;
-/** Entries of one cause that a node waits for, and that are listed one by one. */
+/** The most waiting entries to list for one cause. */
 const maxWaiting = 8;
-/** Alarms of one kind that are told one by one. */
+/** The most alarms to list for one code. */
 const maxAlike = 3;
 
 const tones: Readonly<Record<Status['state'], Tone>> = {
@@ -62,7 +62,7 @@ export function statusText(
   ].join('\n\n');
 }
 
-/** Each as a paragraph; none when all is well. */
+/** One paragraph each for alarms, waiting entries, recovery steps and warnings. Empty ones are omitted. */
 function troubles(status: Status, colour: boolean): readonly string[] {
   const { alarms, waiting, warnings = [], recovery = [] } = status;
   const said: readonly (readonly [string, Tone, readonly string[]])[] = [
@@ -76,7 +76,7 @@ function troubles(status: Status, colour: boolean): readonly string[] {
     .map(([title, tone, lines]) => [tint(title, tone, colour), ...lines].join('\n'));
 }
 
-/** A line for each, and of one kind only the first few: a thousand disputes say no more than three. */
+/** The first few alarms of each code, followed by that code's steps and runbooks. */
 function alarmLines(alarms: Status['alarms']): readonly string[] {
   return [...new Set(alarms.map(({ code }) => code))].flatMap((code) => {
     const alike = alarms.filter((one) => one.code === code);
@@ -111,7 +111,7 @@ function runbookLines(all: readonly StatusAdvice[]): readonly string[] {
 
 function selfText({ member, cluster, network, zone, version, upMs, listen }: Status): string {
   const rows = [
-    // Of two clusters with one name the network tells which this is.
+    // The start of the cluster id distinguishes clusters with the same name.
     ['cluster', `${cluster}  ${network.slice(0, 23)}`],
     ['member', shortId(member)],
     ['zone', zone],
@@ -152,7 +152,7 @@ function notesOf(
   return [holdDown, scatteredText(name, nodes), strandedText(name, nodes)];
 }
 
-/** Many prefixes of one use are one row. */
+/** One row per holding, except that a use with more than `maxRows` holdings gets a single summary row. */
 function rowsOf(holdings: readonly HoldingStatus[]): readonly (readonly string[])[] {
   const many = (['committed', 'resting', 'reserve'] as const)
     .map((use) => ({ use, all: holdings.filter((each) => each.use === use) }))
@@ -174,7 +174,7 @@ function summaryOf(use: HoldingStatus['use'], all: readonly HoldingStatus[]): re
   return [`${all.length} prefixes`, use === 'resting' ? 'hold-down' : use, sizes];
 }
 
-/** A block of 16 addresses may have 13 for containers: the network's own, the gateway's, and excluded ones are no one's. */
+/** One holding's row. `usable` can be less than `size` because of network, gateway and excluded addresses. */
 function rowOf(holding: HoldingStatus): readonly string[] {
   const { prefix, use, used, size, usable = size, closed } = holding;
   if (use !== 'committed')
@@ -203,10 +203,10 @@ function holdDownEnd(leftMs: number, isExtended = false): string {
   return `the first are usable in ${timeText(leftMs)} at the earliest`;
 }
 
-/** Prefixes of one pool that are listed. */
+/** The most offline blocks to list for one pool. */
 const maxListed = 4;
 
-/** One paragraph, or none on a node without the option. */
+/** The paragraph on offline blocks. Empty without `--offline-blocks`. */
 function offlineText({ offline, pools }: Status): readonly string[] {
   if (offline === undefined) return [];
   const rows = pools.map(({ name }) => {

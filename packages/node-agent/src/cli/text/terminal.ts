@@ -1,7 +1,7 @@
 import type { JournalEntry } from '../../contract/journal.ts';
 /** Small helpers for text on a terminal. */
 
-/** What a text is made for. */
+/** The capabilities of the terminal. */
 export interface Screen {
   readonly colour: boolean;
   /** Columns. */
@@ -11,7 +11,7 @@ export interface Screen {
 /** Backgrounds from the 256-colour palette that dark text can be read on. */
 const palette = [114, 117, 180, 216, 183, 223, 152, 210, 150, 147, 222, 174];
 
-/** Text on the colour of a mark; without colour, or without a mark, the text as it is. */
+/** Puts text on the palette's background colour at `index`. Unchanged without `colour` or an index. */
 export function paint(text: string, index: number | undefined, colour: boolean): string {
   if (!colour || index === undefined) return text;
   return `\u001b[30;48;5;${palette[index % palette.length]}m${text}\u001b[0m`;
@@ -19,10 +19,10 @@ export function paint(text: string, index: number | undefined, colour: boolean):
 
 const tones = { good: 32, doubtful: 33, bad: 31, quiet: 2 } as const;
 
-/** How good the news is. */
+/** The severity that a text's colour conveys. */
 export type Tone = keyof typeof tones;
 
-/** Text in the colour of its news, where there are colours. */
+/** Colours text by its severity, if `colour` is set. */
 export function tint(text: string, tone: Tone | undefined, colour: boolean): string {
   return colour && tone !== undefined ? `\u001b[${tones[tone]}m${text}\u001b[0m` : text;
 }
@@ -57,9 +57,8 @@ function visibleLength(text: string): number {
   return text.replaceAll(/\u001b\[[\d;]*m/g, '').length;
 }
 
-// One line for people: when, how bad, what.
 
-/** `12:00:01  warn   birch is not heard`, in the time zone of whoever reads it. */
+/** Formats an event as one line, in local time: `12:00:01 warn  birch is unreachable`. */
 export function entryText({
   time,
   level,

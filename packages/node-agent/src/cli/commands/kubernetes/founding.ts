@@ -52,7 +52,7 @@ export async function ensureCluster(
   const made = await found(context, setting, pools.value);
   if (!made.ok) return made;
   const written = await writeValue(client, secret.value, tokenKey, made.value);
-  // Again, so that the token is in the backup before its cluster has a member.
+  // Run again, so that the token is in the backup before its cluster has a member.
   return written.ok || written.error.code === 'conflict'
     ? ensureCluster(context, setting)
     : written;

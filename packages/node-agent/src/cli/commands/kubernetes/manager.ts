@@ -34,7 +34,7 @@ import { checkKeyOffline, syncSecrets, withKey } from './secrets.ts';
 import { appliedKey, type Manager, tokenKey } from './setting.ts';
 
 const pauseMs = 5_000;
-/** After this refusal, each round lists all pods. */
+/** The longer pause after the refusal `live-addresses`, because each such round lists all pods. */
 const livePauseMs = 30_000;
 
 /** Runs until the process is told to stop. After each round, `statusFile` has one line: `ok`, or what is wrong. */
@@ -162,7 +162,7 @@ async function applyPools(manager: Manager, signer: Signer | undefined): Promise
     applied.set(step.pool.name, step.spec);
     const annotations = { [appliedKey]: [...applied.values()].join('\n') };
     secret = await updateSecret(client, secret.value, { annotations });
-    // Into the backup at once: a rollback that replaces the Secret may follow at any moment.
+    // Update the backup immediately, because a rollback could replace the Secret at any moment.
     if (secret.ok) secret = await syncSecrets(manager);
     if (!secret.ok) return secret;
   }

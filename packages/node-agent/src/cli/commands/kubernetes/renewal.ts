@@ -35,13 +35,14 @@ export function isRenewalDue(
   return named.length < Math.min(mostNamed, sponsors.length);
 }
 
-// A new token for all nodes, made by the agent of this one. With the key of the authority at hand every member is made an operator
-// first: then each may let in others and have a dead one forgotten, and no node is special, not even the one that was first.
 
-/** An agent that was started with this command may take so long until it answers. */
+/** How long to wait for an agent that was started at the same time as this command. */
 const patienceMs = 120_000;
 
-/** Codes: those of the agent. */
+/**
+ * Has this node's agent create a join token. With the authority key, it first makes every plain member an operator, so
+ * that admitting and forgetting depend on no single node. Codes: those of the agent.
+ */
 export async function renewedToken(
   { config }: CommandContext,
   { ttlMs, authorityKey }: { readonly ttlMs: number; readonly authorityKey: string | undefined },

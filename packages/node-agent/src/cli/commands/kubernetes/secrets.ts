@@ -1,6 +1,6 @@
 /**
- * The key of the authority in a Secret of its own. It passes through a file, as commands take keys from files: in memory where
- * /tmp is, and gone before the command ends.
+ * The authority key in its own Secret. Commands read keys from files, so it is copied to a temporary file, which is in
+ * memory if /tmp is, and is removed after use.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ import {
 } from '../../../integrations/kubernetes/index.ts';
 import { appliedKey, offlineKey, type Setting, tokenKey } from './setting.ts';
 
-/** As `hedgerow init` calls the file. */
+/** The data key in the Secret. It equals the file name that `hedgerow init` uses. */
 const fileName = 'authority.key';
 
 /** Runs `work` with the path of a file that has the key, or undefined where the Secret has none. */
@@ -40,7 +40,7 @@ export async function withKey<T>(
   }
 }
 
-/** Makes a key where the Secret has none. Of several pods that do so at once one wins. */
+/** Creates the authority key if the Secret has none. If several pods try at once, the first write wins. */
 export async function ensureKey(client: KubernetesClient, name: string): Promise<Result<void>> {
   const secret = await readSecret(client, name);
   if (!secret.ok) return secret;
@@ -72,7 +72,7 @@ export async function checkKeyOffline({
 // Keeps a copy of the join token and the authority key in a third Secret, which no manifest contains. The manifests have the other
 // two without data, so a tool that replaces objects empties them. The manager then restores them from the copy.
 
-/** On a Secret that the backup has a copy of. A replacement removes it with the data; an operator who edits the data does not. */
+/** The annotation on a Secret that has a backup. Replacing the Secret removes it, but editing the data does not. */
 const backupKey = 'hedgerow.dev/backup';
 
 /**
