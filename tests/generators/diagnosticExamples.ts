@@ -50,7 +50,7 @@ export const alarmExamples: Examples<AlarmArguments> = {
   forgotten: { forgotten: [{}], 'force-forgotten': [{}] },
   isolated: { 'no-quorum': [{ afterMs: 3_600_000 }] },
   abstains: { 'unknown-start': [{ start: '731d' }] },
-  strays: { 'blocks-not-owned': [{}] },
+  strays: { 'blocks-not-owned': [{}], 'block-unlisted': [block] },
   revoked: { revoked: [{}] },
   checkpoint: {
     overdue: [

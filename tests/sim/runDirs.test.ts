@@ -23,6 +23,7 @@ const kinds = {
   publish: 6,
   withdraw: 4,
   close: 1,
+  reopen: 2,
   add: 8,
   del: 4,
   second: 4,
@@ -78,6 +79,7 @@ class Side {
       case 'publish':
       case 'withdraw':
       case 'close':
+      case 'reopen':
         run.aim(kind, pool.name, pool.prefix);
         return [];
       case 'add':
@@ -175,4 +177,19 @@ test('a block that was reported as withdrawn does not reopen', () => {
   expect(side.play(['add', 0])).toContain('got nothing');
   side.play(['publish', 0]);
   expect(side.play(['add', 0])).toContain('got 1');
+});
+
+test('the model and the real one name the latest request, and keep a withdrawn block withdrawn', () => {
+  const at = { pool: 'p0', prefix: '10.0.0.0/29' };
+  for (const { run } of [new Side((parts) => new ModelRunDir(parts)), new Side(claimsRunDir)]) {
+    const answers = (['publish', 'withdraw', 'reopen'] as const).flatMap((goal, index) => {
+      run.aim(goal, at.pool, at.prefix, false, false, undefined, index + 1);
+      return run.poll(0).filter(({ type }) => type !== 'usage');
+    });
+    expect(answers).toEqual([
+      { type: 'published', ...at, request: 1 },
+      { type: 'withdrawn', ...at, request: 2 },
+      { type: 'withdrawn', ...at, request: 3 },
+    ]);
+  }
 });

@@ -22,6 +22,7 @@ import { recovering } from './recovering.ts';
 import { registers } from './registers.ts';
 import { requests } from './requests.ts';
 import { restricting } from './restricting.ts';
+import { runDirectory } from './runDirectory.ts';
 import { starvation } from './starvation.ts';
 import type { Mutant } from './types.ts';
 import { views } from './views.ts';
@@ -45,6 +46,7 @@ export const mutants: readonly Mutant[] = [
   ...restricting,
   ...advising,
   ...offline,
+  ...runDirectory,
   ...starvation,
   ...requests,
   ...growing,

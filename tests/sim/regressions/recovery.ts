@@ -343,4 +343,10 @@ export const recovery: readonly Regression[] = [
     ],
     test: ['cluster/recovery/watchKept.test.ts', 'reads the register of a dead recipient'],
   },
+  {
+    name: 'openedAfterAcceptedLoss',
+    says: 'an accepted loss overtakes a delayed opening, which then opens a released block',
+    patches: [...existing('staleAnswerTaken').patches, ...existing('overtakenOpeningRuns').patches],
+    test: ['../../../tests/sim/slowLooks.test.ts', 'opens no released block'],
+  },
 ];

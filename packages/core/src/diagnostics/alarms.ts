@@ -34,7 +34,7 @@ export interface AlarmArguments {
   frozen: { 'conflicting-writes': { readonly proposer: string } };
   forgotten: { forgotten: None; 'force-forgotten': None };
   abstains: { 'unknown-start': { readonly start: string } };
-  strays: { 'blocks-not-owned': None };
+  strays: { 'blocks-not-owned': None; 'block-unlisted': Block };
   revoked: { revoked: None };
   isolated: { 'no-quorum': { readonly afterMs: number } };
   checkpoint: {
@@ -255,6 +255,8 @@ export const alarms: Catalogue<AlarmArguments> = {
     ],
     runbook: 'docs/runbooks/orphaned-allocations.md',
     messages: {
+      'block-unlisted': ({ pool, prefix }) =>
+        `block ${prefix} of pool ${pool} was open in the run directory, but this node's register does not list it, so another node may allocate its addresses. The agent has closed it. Find its containers with \`hedgerow addr ls\` and restart them`,
       'blocks-not-owned': () =>
         'containers use addresses in blocks that this node does not own, after a rejoin, a disk rollback or a dispute resolution. The owner may allocate them again. Find the containers with `hedgerow addr ls` and restart them',
     },

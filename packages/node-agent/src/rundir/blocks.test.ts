@@ -34,7 +34,10 @@ describe('a block', () => {
     const run = start();
     run.publish(block);
     run.poll();
-    expect(await told()).toEqual([published, { type: 'usage', blocks: [{ ...block, used: 1 }] }]);
+    expect(await told()).toEqual([
+      published,
+      { type: 'usage', blocks: [{ ...block, used: 1, isOpen: true }] },
+    ]);
   });
 
   test('that vanished under a running node is wiped, once and also after a restart', async () => {
@@ -77,10 +80,14 @@ describe('a block', () => {
     const run = start();
     expect(run.found()).toEqual(ok([{ ...block, used: 1 }]));
     run.poll();
-    expect(await told()).toEqual([{ type: 'usage', blocks: [{ ...block, used: 1 }] }]);
+    expect(await told()).toEqual([
+      { type: 'usage', blocks: [{ ...block, used: 1, isOpen: true }] },
+    ]);
     free('10.0.1.5', 'blocks');
     run.poll();
-    expect(await told()).toEqual([{ type: 'usage', blocks: [{ ...block, used: 0 }] }]);
+    expect(await told()).toEqual([
+      { type: 'usage', blocks: [{ ...block, used: 0, isOpen: true }] },
+    ]);
     expect(run.problems()).toEqual([]);
   });
 
@@ -196,7 +203,7 @@ describe('a block', () => {
     // As the reducer's effect comes in, with fields of its own.
     run.withdraw({ ...block, ...{ type: 'withdrawBlock' } });
     expect((await told()).slice(-2)).toEqual([
-      { type: 'usage', blocks: [{ ...block, used: 1 }] },
+      { type: 'usage', blocks: [{ ...block, used: 1, isOpen: true }] },
       published,
     ]);
     expect(nodeFiles.readdir(join(pods, 'blocks'))).toHaveLength(1);

@@ -35,6 +35,8 @@ import type { BlockNotes, BlockPhase } from './blockNotes.ts';
 export interface BlockRef {
   readonly pool: string;
   readonly prefix: Cidr;
+  /** The reducer's number for this request. Answers name it. */
+  readonly request?: number;
   /** It was in reserve a moment ago: whatever the run directory has lost, no container has an address of it. */
   readonly isNew?: boolean;
   /** Its one address moves with its name, so it is withdrawn without a cooldown. */

@@ -25,8 +25,33 @@ test('a block that was closed opens again with the addresses that it has, also a
   notes.full = false;
   next.poll();
   expect(existsSync(join(pods, 'blocks/10.0.1.0_26/10.0.1.5'))).toBe(true);
-  expect((await told()).at(-1)).toEqual({ type: 'usage', blocks: [{ ...block, used: 1 }] });
+  expect((await told()).at(-1)).toEqual({
+    type: 'usage',
+    blocks: [{ ...block, used: 1, isOpen: true }],
+  });
   next.withdraw(block);
   next.reopen(block);
   expect(existsSync(join(pods, 'blocks/10.0.1.0_26/10.0.1.5'))).toBe(true);
+});
+
+const isOpen = (): boolean => existsSync(join(pods, 'blocks/10.0.1.0_26'));
+
+test.each(['close', 'withdraw'] as const)('an opening that %s overtakes never runs', (goal) => {
+  const run = start();
+  const open = run.defer('publish', block);
+  run[goal](block);
+  open();
+  expect(isOpen()).toBe(false);
+});
+
+test('only the latest opening runs, and its block is still new', () => {
+  const run = start();
+  run.publish(block);
+  run.withdraw(block);
+  const first = run.defer('publish', { ...block, isNew: true });
+  const second = run.defer('reopen', block);
+  first();
+  expect(isOpen()).toBe(false);
+  second();
+  expect(isOpen()).toBe(true);
 });

@@ -1,15 +1,7 @@
 /** Keeps every block where it was last asked to be, looking again once per poll until it is there. */
-import { ok, type Result, refuse } from '@hedgerow/core';
-import { type Cidr, formatPrefix, prefixOf } from '@hedgerow/core/address';
-import {
-  type Area,
-  blockUsage,
-  type FileErrorCode,
-  listPools,
-  type PublishedBlock,
-  poolPath,
-  undrainBlock,
-} from '@hedgerow/core/claims';
+import { ok, type Result } from '@hedgerow/core';
+import { prefixOf } from '@hedgerow/core/address';
+import { blockUsage, undrainBlock } from '@hedgerow/core/claims';
 import type { BlockUsage, Input } from '@hedgerow/core/cluster';
 import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 import {
@@ -32,17 +24,14 @@ import {
   isUsedBy,
   staysBorrowed,
 } from './handover.ts';
+import { BlockRequests, keyOf } from './requests.ts';
+import { allBlocks, isOpen, type Lying, reportOf, seenBlocks, usageTeller } from './usage.ts';
 
 /** What became of blocks. */
-export type KeeperEvent =
-  | {
-      readonly type: 'published' | 'withdrawn';
-      readonly pool: string;
-      readonly prefix: Cidr;
-    }
-  | Extract<Input, { readonly type: 'wiped' | 'lossAccepted' | 'lent' }>
-  /** Use of all blocks in the directory; told when it changed. */
-  | { readonly type: 'usage'; readonly blocks: readonly BlockUsage[] };
+export type KeeperEvent = Extract<
+  Input,
+  { readonly type: 'published' | 'withdrawn' | 'wiped' | 'lossAccepted' | 'lent' | 'usage' }
+>;
 
 /** The keeper. */
 export interface BlockKeeper {
@@ -55,6 +44,8 @@ export interface BlockKeeper {
   publish(block: BlockRef): void;
   /** The same for a block that was closed, with the addresses that it has. */
   reopen(block: BlockRef): void;
+  /** Registers an opening that must wait. The returned function runs it, unless a later request or an accepted loss has overtaken it. */
+  defer(goal: 'publish' | 'reopen', block: BlockRef): () => void;
   /** One that lends is answered by `lent`, and does nothing unless that VM has the address. */
   close(block: BlockRef): void;
   withdraw(block: BlockRef): void;
@@ -74,23 +65,51 @@ interface Kept extends BlockRef {
   outcome: BlockOutcome | { readonly kind: 'found' };
 }
 
-/** A block as it lies in the directory. */
-interface Lying extends BlockUsage {
-  readonly area: Area;
-}
-
 /** A keeper of no blocks yet. */
 export function createBlockKeeper(
   context: BlockContext,
-  emit: (event: KeeperEvent) => void,
+  onEvent: (event: KeeperEvent) => void,
 ): BlockKeeper {
+  const requests = new BlockRequests();
+  const emit = numbering(requests, onEvent);
+  const { blocks, aim, advance, find, poll } = createGoals(context, emit);
+  function withdraw(block: BlockRef): void {
+    if (!isInUse(context, blocks.get(keyOf(block)))) return aim('withdraw', block);
+    poll();
+    emit({ type: 'published', pool: block.pool, prefix: block.prefix });
+  }
+  return {
+    find,
+    known: () => [...blocks.values()],
+    lossAccepted(lost) {
+      emit({ type: 'lossAccepted' });
+      for (const each of lost) advance(keyOf(each), onItsWayOut(requests.begin(each)));
+    },
+    publish: (block) => aim('publish', requests.begin(block)),
+    reopen: (block) => aim('reopen', requests.begin(block)),
+    defer: (goal, block) => requests.defer(block, (due) => aim(goal, requests.begin(due))),
+    close: (block) => closeOrLend(context, requests.begin(block), emit, aim),
+    withdraw: (block) => withdraw(requests.begin(block)),
+    poll,
+    problems: () => [...blocks.values()].flatMap(problemOf),
+  };
+}
+
+/** The goal of each block, and the steps towards it. */
+interface Goals extends Pick<BlockKeeper, 'find' | 'poll'> {
+  readonly blocks: ReadonlyMap<string, Kept>;
+  aim(goal: Goal, block: BlockRef): void;
+  advance(key: string, block: Kept): void;
+}
+
+function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void): Goals {
   const blocks = new Map<string, Kept>();
   /** Blocks whose withdrawal was reported by this process: their next publication is a new one. */
   const withdrawn = new Set<string>();
-  const tellUsage = usageTeller(emit);
+  const tellUsage = usageTeller((all) => emit({ type: 'usage', blocks: all }));
 
   function aim(goal: Goal, block: BlockRef): void {
-    const key = `${block.pool} ${block.prefix}`;
+    const key = keyOf(block);
     const kept = blocks.get(key);
     // A wiped block stays an alarm, and one on its way out is not called back.
     if (kept?.outcome.kind === 'wiped') return tell(emit, kept, kept.outcome);
@@ -108,45 +127,45 @@ export function createBlockKeeper(
     if (kind === 'published') withdrawn.delete(key);
   }
   /** Use of a block; a settled one that is not as it was takes its step again, which finds out why. */
-  function look(key: string, block: Kept, seen: PublishedBlock | undefined): readonly BlockUsage[] {
+  function look(key: string, block: Kept, seen: Lying | undefined): readonly BlockUsage[] {
     const { kind } = block.outcome;
     // Of what lay there at the start only a lost mark says something: nobody has said yet where it should be.
     const isFound = kind === 'found' && seen?.isMarked !== false;
     const isSound = seen?.isMarked === true || kind === 'wiped' || isFound;
-    if (kind === 'waiting' || !isSound) advance(key, block);
-    return seen === undefined ? [] : [{ pool: block.pool, prefix: block.prefix, used: seen.used }];
+    const isSettled = kind !== 'waiting' && isSound;
+    if (!isSettled) advance(key, block);
+    // After a step, `seen` no longer says whether the block is open.
+    return seen
+      ? [reportOf(seen, isSettled ? isOpen(seen) : block.outcome.kind === 'published')]
+      : [];
   }
   function find(): Result<readonly BlockUsage[]> {
     const there = allBlocks(context);
     if (!there.ok) return there;
     for (const each of there.value) {
-      blocks.set(`${each.pool} ${each.prefix}`, asFound(context, each));
+      blocks.set(keyOf(each), asFound(context, each));
       if (isHalfClosed(context, each)) aim('close', each);
     }
     return ok(there.value.map((each) => usageOf(context, each)));
   }
   function poll(): void {
-    const seen = seenBlocks(context, new Set([...blocks.values()].map(({ pool }) => pool)));
-    tellUsage([...blocks].flatMap(([key, block]) => look(key, block, seen.get(key))));
+    const seen = seenBlocks(context);
+    const unknown = [...seen.values()].filter((each) => isOpen(each) && !blocks.has(keyOf(each)));
+    const known = [...blocks].flatMap(([key, block]) => look(key, block, seen.get(key)));
+    tellUsage([...known, ...unknown.map((each) => reportOf(each, true))]);
   }
-  return {
-    find,
-    known: () => [...blocks.values()],
-    lossAccepted(lost) {
-      emit({ type: 'lossAccepted' });
-      for (const each of lost) advance(`${each.pool} ${each.prefix}`, onItsWayOut(each));
-    },
-    publish: (block) => aim('publish', block),
-    reopen: (block) => aim('reopen', block),
-    close: (block) => closeOrLend(context, block, emit, () => aim('close', block)),
-    withdraw(block) {
-      const kept = blocks.get(`${block.pool} ${block.prefix}`);
-      if (!isInUse(context, kept)) return aim('withdraw', block);
-      poll();
-      emit({ type: 'published', pool: block.pool, prefix: block.prefix });
-    },
-    poll,
-    problems: () => [...blocks.values()].flatMap(problemOf),
+  return { blocks, aim, advance, find, poll };
+}
+
+/** Adds the number of its request to each answer about a block. */
+function numbering(
+  requests: BlockRequests,
+  emit: (event: KeeperEvent) => void,
+): (event: KeeperEvent) => void {
+  return (event) => {
+    if (!('prefix' in event)) return emit(event);
+    emit({ ...event, request: requests.numberOf(event) });
+    if (event.type === 'withdrawn') requests.end(event);
   };
 }
 
@@ -154,11 +173,11 @@ function closeOrLend(
   context: BlockContext,
   block: BlockRef,
   emit: (event: KeeperEvent) => void,
-  close: () => void,
+  aim: (goal: Goal, block: BlockRef) => void,
 ): void {
   const { pool, prefix, handover } = block;
-  if (handover?.role !== 'lend') return close();
-  if (isUsedBy(context, block, handover.vm)) close();
+  if (handover?.role !== 'lend') return aim('close', block);
+  if (isUsedBy(context, block, handover.vm)) aim('close', block);
   emit({ type: 'lent', pool, prefix, isUsedByVm: isLentBy(context, block, handover.vm) });
 }
 
@@ -187,16 +206,6 @@ function onItsWayOut({ pool, prefix }: BlockRef): Kept {
   return { pool, prefix, goal: 'withdraw', outcome: { kind: 'waiting', reason: '' } };
 }
 
-/** Tells the use of all blocks where it changed. */
-function usageTeller(emit: (event: KeeperEvent) => void): (blocks: readonly BlockUsage[]) => void {
-  let last = '[]';
-  return (blocks) => {
-    const text = JSON.stringify(blocks);
-    if (text !== last) emit({ type: 'usage', blocks });
-    last = text;
-  };
-}
-
 /** Tells what became of a block, where that is news. */
 function tell(
   emit: (event: KeeperEvent) => void,
@@ -213,7 +222,7 @@ function step(context: BlockContext, block: Kept, wasWithdrawn: boolean): BlockO
   if (block.handover?.role === 'borrow') return borrowStep(context, block, block.handover.vm);
   if (block.goal === 'close') return closeStep(context, block);
   if (block.goal === 'publish') return publishStep(context, block, wasWithdrawn);
-  // A withdrawn block stays withdrawn: the node may have asked before it got that report, and then releases the block.
+  // Only `publish` creates a withdrawn block again.
   return reopenStep(context, block) ?? publishStep(context, block, false);
 }
 
@@ -239,43 +248,6 @@ function isInUse(context: BlockContext, kept: Kept | undefined): boolean {
   const { pool, prefix } = kept;
   const seen = blockUsage(context.files, context.place, pool, prefixOf(prefix));
   return typeof seen !== 'string' && seen.some(({ used }) => used > 0);
-}
-
-/** Every block in the directory. */
-function seenBlocks(
-  { files, place }: BlockContext,
-  pools: ReadonlySet<string>,
-): ReadonlyMap<string, PublishedBlock> {
-  const seen = new Map<string, PublishedBlock>();
-  for (const pool of pools) {
-    const found = blockUsage(files, place, pool);
-    if (typeof found === 'string') continue;
-    for (const each of found) seen.set(`${pool} ${formatPrefix(each.block)}`, each);
-  }
-  return seen;
-}
-
-/** Every block in the directory, of every pool. */
-function allBlocks({ files, place }: BlockContext): Result<readonly Lying[]> {
-  const pools = listPools(files, place);
-  if (typeof pools === 'string') return unreadable(place.boot, pools);
-  const blocks: Lying[] = [];
-  for (const pool of pools) {
-    const there = blockUsage(files, place, pool);
-    if (typeof there === 'string') return unreadable(poolPath(place, pool), there);
-    for (const { block, area, used } of there)
-      blocks.push({ pool, prefix: formatPrefix(block), area, used });
-  }
-  return ok(blocks);
-}
-
-function unreadable(path: string, error: FileErrorCode): Result<never> {
-  const meaning =
-    'so the addresses that containers of this node use are unknown; nothing was changed';
-  return refuse(
-    'run-directory',
-    `Cannot read ${path}: ${error}, ${meaning}. Repair that directory.`,
-  );
 }
 
 /**

@@ -46,7 +46,7 @@ describe('somebody removes links below the run directory and spares directories'
     removeLinks();
     run.poll();
     run.poll();
-    const lost = { type: 'wiped', ...block, lost: 'entries' };
+    const lost = { type: 'wiped', ...block, lost: 'entries', request: 0 };
     await new Promise((resolve) => setImmediate(resolve));
     expect(events.splice(0).filter(({ type }) => type === 'wiped')).toEqual([lost]);
     expect(existsSync(path('draining'))).toBe(true);

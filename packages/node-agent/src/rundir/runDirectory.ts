@@ -91,6 +91,8 @@ export interface RunDirectory extends RunAddresses {
   publish(block: BlockRef): void;
   /** Lets a block that was closed take new addresses again, with those that it has. Answered as `publish`. */
   reopen(block: BlockRef): void;
+  /** Registers one of those two for later. The returned function runs it, unless it has been overtaken. */
+  defer: BlockKeeper['defer'];
   /** Stops new addresses in a block for good. Its use is told soon, for alarms that count it. */
   close(block: BlockRef): void;
   /** Takes a block out once it is empty and rested; answered by `withdrawn`, or `published` when it is in use. */
@@ -173,10 +175,7 @@ function start(
   const timer = setInterval(poll, options.pollMs ?? usageEveryMs);
   return {
     found: keeper.find,
-    publish: followed(keeper.publish, lookSoon),
-    reopen: followed(keeper.reopen, lookSoon),
-    close: followed(keeper.close, lookSoon),
-    withdraw: keeper.withdraw,
+    ...blockRequests(keeper, lookSoon),
     stock: stockIn(context),
     setReadiness: followed(heartbeat.set, ({ pools }) => waiters.setNotes(pools)),
     hasExpired: heartbeat.hasExpired,
@@ -195,6 +194,19 @@ function start(
       for (const each of [wanted, waiters, upkeep]) each.stop();
       heartbeat.stop(why);
     },
+  };
+}
+
+function blockRequests(
+  keeper: BlockKeeper,
+  lookSoon: () => void,
+): Pick<RunDirectory, 'publish' | 'reopen' | 'defer' | 'close' | 'withdraw'> {
+  return {
+    publish: followed(keeper.publish, lookSoon),
+    reopen: followed(keeper.reopen, lookSoon),
+    defer: (goal, block) => followed<void>(keeper.defer(goal, block), lookSoon),
+    close: followed(keeper.close, lookSoon),
+    withdraw: keeper.withdraw,
   };
 }
 

@@ -109,6 +109,8 @@ export function claimsRunDir(parts: RunDirParts): ClaimsRunDir {
 export class ClaimsRunDir implements RunDir {
   /** Called before each change that the agent makes to files and notes: what it throws kills the agent there. */
   beforeChange: () => void = () => undefined;
+  /** @internal Stands for the agent's look at its host, which precedes each opening and each `withdrawn`. */
+  afterLook: (then: () => void) => void = (then) => then();
   /** What calls were killed in, and how many. */
   kills = 0;
   private readonly files: MemoryFiles;
@@ -117,6 +119,8 @@ export class ClaimsRunDir implements RunDir {
   private context!: BlockContext;
   private keeper: BlockKeeper;
   private events: RunEvent[] = [];
+  /** Events that wait for a look. Later ones wait behind them. */
+  private readonly delayed = new WeakSet<RunEvent>();
   private node: Machine | undefined;
   private durable: DurableAddresses | undefined;
   private boots = 0;
@@ -138,11 +142,20 @@ export class ClaimsRunDir implements RunDir {
   }
 
   aim(
-    ...[goal, pool, prefix, isNew = false, skipsCooldown = false, handover]: Parameters<
+    ...[goal, pool, prefix, isNew = false, skipsCooldown = false, handover, request]: Parameters<
       RunDir['aim']
     >
   ): void {
-    this.keeper[goal]({ pool, prefix, isNew, skipsCooldown, ...(handover && { handover }) });
+    const block = {
+      pool,
+      prefix,
+      isNew,
+      skipsCooldown,
+      ...(handover && { handover }),
+      ...(request !== undefined && { request }),
+    };
+    if (goal === 'publish' || goal === 'reopen') this.afterLook(this.keeper.defer(goal, block));
+    else this.keeper[goal](block);
     this.isDirty = true;
   }
 
@@ -153,7 +166,8 @@ export class ClaimsRunDir implements RunDir {
     this.polls += 1;
     if (this.polls % sweepEvery === 0)
       sweep(this.files, this.place, { wallMs: this.parts.wallMs() });
-    return this.events.splice(0);
+    const firstDelayed = this.events.findIndex((event) => this.delayed.has(event));
+    return this.events.splice(0, firstDelayed < 0 ? this.events.length : firstDelayed);
   }
 
   stock(pool: string, excluded: readonly Cidr[]): readonly BlockStock[] {
@@ -407,7 +421,12 @@ export class ClaimsRunDir implements RunDir {
       restMs,
       wallMs,
     };
-    return createBlockKeeper(this.context, (event) => this.events.push(event));
+    return createBlockKeeper(this.context, (event) => {
+      this.events.push(event);
+      if (event.type !== 'withdrawn') return;
+      this.delayed.add(event);
+      this.afterLook(() => this.delayed.delete(event));
+    });
   }
 
   /** Runs a call of the plugin; one that is killed is repeated whole. */

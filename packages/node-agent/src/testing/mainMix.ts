@@ -22,6 +22,7 @@ import { claimsRunDir } from './claimsRunDir.ts';
 import { durableKept, durableNames } from './durable.ts';
 import { forgetAfter } from './forgetAfter.ts';
 import { answeredStaysHeld, forgetRunningNode, probedHoldDownMs } from './probes.ts';
+import { acceptLossAtStart, slowLookActions, slowLooks } from './slowLooks.ts';
 import { hasZonedPools, zoneActions, zoneEvents } from './zones.ts';
 
 /** The share of seeds that have each feature. */
@@ -74,6 +75,8 @@ const faultEvents: readonly FaultEvent[] = [
   forgetAfter,
   ...zoneEvents,
   durableNames,
+  slowLooks,
+  acceptLossAtStart,
 ];
 
 /** The features of a seed. */
@@ -132,7 +135,13 @@ export function mainMix(seed: number): ReturnType<Preset> {
     : [];
   const events = {
     faults: faultsOf(new Random(seed, 33)),
-    actions: [...actions, ...zoning, ...joins, ...forgetting],
+    actions: [
+      ...actions,
+      ...zoning,
+      ...slowLookActions(seed, nodes, lastsMs),
+      ...joins,
+      ...forgetting,
+    ],
   };
   return { script: { seed, nodes, lastsMs, events }, options };
 }

@@ -23,6 +23,7 @@ export {
   openUnconfirmed,
 } from './open.ts';
 export { endWiped, quarantine } from './quarantine.ts';
+export { isStaleAnswer } from './requests.ts';
 export {
   holdDownLeftMs,
   isHoldDownExtended,
@@ -46,5 +47,6 @@ export {
   shutEmpty,
   yieldKept,
 } from './shut.ts';
+export { closeUnlisted } from './unlisted.ts';
 export { capacityOf, sharesIn, sizeIn, usableShares } from './usable.ts';
 export { noteOpened, noteReleased, noteUse, noteWiped, noteWithdrawn } from './usage.ts';

@@ -38,13 +38,16 @@ export function noteFound({ state, env }: Turn, found: readonly BlockUsage[]): v
   }
 }
 
+/** The `blockKey` of each committed block. */
+export function committedKeys({ holdings }: Estate): ReadonlySet<string> {
+  const committed = holdings.filter(({ use }) => use === 'committed');
+  return new Set(committed.map(({ pool, prefix }) => blockKey(pool, prefix)));
+}
+
 /** Closes every block that the decided estate does not have. */
 export function letGo(turn: Turn, estate: Estate): void {
   if (estate.sealed) return letGoOfAll(turn);
-  const mine = new Set<string>();
-  for (const { pool, prefix, use } of estate.holdings) {
-    if (use === 'committed') mine.add(blockKey(pool, prefix));
-  }
+  const mine = committedKeys(estate);
   for (const [key, { pool, prefix }] of turn.state.blocks) {
     if (!mine.has(key)) shut(turn, 'foreign', pool, prefix);
   }

@@ -17,6 +17,7 @@ import {
 } from '../state/index.ts';
 import { isYielding } from '../writes/index.ts';
 import { watchDisputes } from './disputes.ts';
+import { requestBlock } from './requests.ts';
 import { isPromised, lend, reopenShared } from './shared.ts';
 
 /**
@@ -60,10 +61,8 @@ export function openAgain(turn: Turn, { pool: name, prefix }: Piece): void {
 }
 
 /** Opens an offline block before this start has booted. Like a block that was found, it serves until the register says whose it is. */
-export function openUnconfirmed(
-  { state, env, effects }: Turn,
-  { pool: name, prefix }: Piece,
-): void {
+export function openUnconfirmed(turn: Turn, { pool: name, prefix }: Piece): void {
+  const { state, env } = turn;
   const pool = state.pools.get(name);
   if (pool === undefined) return;
   const { blocks } = sliceOf(state, 'blocks');
@@ -77,7 +76,7 @@ export function openUnconfirmed(
   const empty = { used: 0, isCounted: true, emptySinceMs: env.nowMs };
   const opening = { openedAtMs: env.nowMs, isAwaited: true, isPublishing: true };
   blocks.set(key, { pool: name, prefix, phase: 'found', usable, ...empty, ...opening });
-  effects.push({ type: 'publishBlock', pool: name, prefix, isNew: false });
+  requestBlock(turn, { type: 'publishBlock', pool: name, prefix, isNew: false });
 }
 
 function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
@@ -107,7 +106,7 @@ function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
   });
   // The answer that is under way may be `withdrawn`. A second request would reopen a block that is then released.
   if (found?.phase === 'found' && found.isPublishing === true) return;
-  turn.effects.push({ type: 'publishBlock', pool: pool.name, prefix, isNew });
+  requestBlock(turn, { type: 'publishBlock', pool: pool.name, prefix, isNew });
 }
 
 /** Opens every committed block after a start. What is disputed closes at once: nothing new in the set will say so. */

@@ -72,7 +72,9 @@ describe('a borrowed block', () => {
     stopping(node, 'revoked');
     const turn = node.turn();
     keepBorrowed(turn, borrowed);
-    expect(turn.effects).toEqual([{ type: 'closeBlock', ...borrowed }]);
+    expect(turn.effects).toEqual([
+      { type: 'closeBlock', ...borrowed, request: expect.any(Number) },
+    ]);
   });
 });
 

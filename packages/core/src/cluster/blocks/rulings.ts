@@ -13,6 +13,7 @@ import { blockKey, estateOf, markedOffline, sliceOf, type Turn } from '../state/
 import { intend, isChangeOnItsWay, isEntryOnItsWay, isYielding } from '../writes/index.ts';
 import { estateFor } from './estateFor.ts';
 import { watchStrays } from './letGo.ts';
+import { requestBlock } from './requests.ts';
 import { shut } from './shut.ts';
 
 /** Lets go of what is others', and opens what is this node's again. Called in every step: most clusters have no ruling. */
@@ -95,6 +96,6 @@ function reopen(turn: Turn): void {
     block.phase = promisedTo === undefined ? 'opening' : 'lent';
     if (promisedTo !== undefined) continue;
     block.openedAtMs = env.nowMs;
-    turn.effects.push({ type: 'reopenBlock', pool, prefix });
+    requestBlock(turn, { type: 'reopenBlock', pool, prefix });
   }
 }

@@ -9,6 +9,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
+import { amendRequest, requestBlock } from './requests.ts';
 
 /** True if the register promises this block to another node. */
 export function isPromised(state: NodeState, { pool, prefix }: Piece): boolean {
@@ -32,22 +33,26 @@ export function lend(turn: Turn, { pool, prefix }: Piece, vm?: string): void {
   if (block === undefined) enter(turn, { pool, prefix }, 'lent');
   else if (closes) block.phase = 'lent';
   const check = vm === undefined ? {} : { handover: { role: 'lend', vm } satisfies HandoverRole };
-  if (closes || vm !== undefined) turn.effects.push({ type: 'closeBlock', pool, prefix, ...check });
+  const effect = { type: 'closeBlock', pool, prefix, ...check } as const;
+  if (closes) requestBlock(turn, effect);
+  // The check alone may change nothing, so a withdrawal that is under way still needs its answer.
+  else if (vm !== undefined) amendRequest(turn, effect);
 }
 
 /** Opens a lent or borrowed block of this node again, with the address that it has. */
-export function reopenShared({ state, env, effects }: Turn, { pool, prefix }: Piece): void {
+export function reopenShared(turn: Turn, { pool, prefix }: Piece): void {
+  const { state, env } = turn;
   const block = sliceOf(state, 'blocks').blocks.get(blockKey(pool, prefix));
   if (block?.phase !== 'lent' && block?.phase !== 'borrowed') return;
   block.phase = 'opening';
   block.openedAtMs = env.nowMs;
-  effects.push({ type: 'reopenBlock', pool, prefix });
+  requestBlock(turn, { type: 'reopenBlock', pool, prefix });
 }
 
 /** Puts another node's block into the run directory for a pod of this VM. */
 export function borrow(turn: Turn, { pool, prefix }: Piece, vm: string): void {
   enter(turn, { pool, prefix }, 'borrowed');
-  turn.effects.push({ type: 'closeBlock', pool, prefix, handover: { role: 'borrow', vm } });
+  requestBlock(turn, { type: 'closeBlock', pool, prefix, handover: { role: 'borrow', vm } });
 }
 
 /** A borrowed block was not withdrawn, because a pod has its address. It may have become this node's in the meantime. */
@@ -61,14 +66,15 @@ export function keepBorrowed(turn: Turn, at: Piece): void {
 }
 
 /** A node that has stopped allocating closes its borrowed blocks to their VMs too. A running pod keeps its address and its promise. */
-export function closeBorrowed({ state, effects }: Turn): void {
+export function closeBorrowed(turn: Turn): void {
+  const { state } = turn;
   if (!state.isInDoubt) return;
   for (const { pool, prefix, phase } of state.blocks.values())
-    if (phase === 'borrowed') effects.push({ type: 'closeBlock', pool, prefix });
+    if (phase === 'borrowed') requestBlock(turn, { type: 'closeBlock', pool, prefix });
 }
 
 /** Withdraws a borrowed block. For one that is not here, `withdrawn` proves that it was not wiped under a running pod either. */
 export function giveBack(turn: Turn, { pool, prefix }: Piece): void {
   enter(turn, { pool, prefix }, 'lost');
-  turn.effects.push({ type: 'withdrawBlock', pool, prefix, skipsCooldown: true });
+  requestBlock(turn, { type: 'withdrawBlock', pool, prefix, skipsCooldown: true });
 }

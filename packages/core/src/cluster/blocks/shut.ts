@@ -24,6 +24,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
+import { requestBlock } from './requests.ts';
 
 /** Why a block is shut. */
 export type Cause = 'doubt' | 'foreign' | 'leaving' | 'spare' | 'moved';
@@ -62,7 +63,7 @@ export function shut(turn: Turn, cause: Cause, pool: string, prefix: Cidr): void
   if (to === 'withdrawing' && cause !== 'leaving' && isHeld(turn.state, pool, prefix)) return;
   block.phase = to;
   const hurry = cause === 'moved' ? { skipsCooldown: true as const } : {};
-  for (const type of effects) turn.effects.push({ type, pool, prefix, ...hurry });
+  for (const type of effects) requestBlock(turn, { type, pool, prefix, ...hurry });
 }
 
 /**

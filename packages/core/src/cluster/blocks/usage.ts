@@ -1,7 +1,7 @@
 /** What the run directory says of this node's blocks. */
 import type { Cidr } from '../../address/types.ts';
 import type { BlockUsage } from '../contract/index.ts';
-import { type BlockPhase, blockKey, sliceOf, type Turn } from '../state/index.ts';
+import { type BlockPhase, blockKey, lower, sliceOf, type Turn } from '../state/index.ts';
 import { watchStrays } from './letGo.ts';
 
 /**
@@ -50,8 +50,10 @@ const offering: ReadonlySet<BlockPhase> = new Set(['opening', 'late', 'open']);
 
 /** A withdrawn block is gone from the run directory. True when it is this node's, and may go back to reserve. */
 export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
-  const { blocks } = sliceOf(turn.state, 'blocks');
+  const { blocks, blockRequests } = sliceOf(turn.state, 'blocks');
   const key = blockKey(pool, prefix);
+  blockRequests.delete(key);
+  lower(turn, 'strays', key);
   const block = blocks.get(key);
   if (block === undefined) return false;
   const { quarantined, booted } = turn.state;
@@ -68,5 +70,8 @@ export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
 
 /** The register has a withdrawn block in reserve again: it is no block of the run directory any more. */
 export function noteReleased({ state }: Turn, pool: string, prefix: Cidr): void {
-  sliceOf(state, 'blocks').blocks.delete(blockKey(pool, prefix));
+  const { blocks } = sliceOf(state, 'blocks');
+  const key = blockKey(pool, prefix);
+  // A block that was found open during the write may have containers. Its record keeps it from being granted.
+  if (blocks.get(key)?.phase !== 'lost') blocks.delete(key);
 }

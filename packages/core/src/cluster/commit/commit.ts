@@ -308,8 +308,7 @@ function openCommitted(
 ): void {
   const { state } = turn;
   if (containing(estateOf(state).holdings, pool, prefixOf(block)) === undefined) return;
-  // An earlier change of the same write may have opened it. If the run directory answers that with `withdrawn`, the node
-  // releases the block, which a second request would leave open.
+  // An earlier change of the same write may have opened it. A shell that numbers no answers could not tell two requests apart.
   const phase = state.blocks.get(blockKey(pool, block))?.phase;
   if (phase === 'opening' || phase === 'withdrawing') return;
   openBlock(turn, durable, state.pools.get(pool) as Pool, block, true);

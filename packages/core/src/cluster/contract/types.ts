@@ -43,6 +43,8 @@ export interface BlockUsage {
   readonly used: number;
   /** Only among the blocks that a start found: its address is here for a handover. */
   readonly isBorrowed?: true;
+  /** Plugins can allocate from it. The reducer closes such a block if the register does not list it. */
+  readonly isOpen?: true;
 }
 
 /** The stored record of a node's offline blocks. Times are wall-clock milliseconds. */
@@ -184,12 +186,27 @@ export type Input =
       readonly type: 'lent';
       readonly pool: string;
       readonly prefix: Cidr;
+      readonly request?: number;
       readonly isUsedByVm: boolean;
     }
-  /** A block is open in the run directory. */
-  | { readonly type: 'published'; readonly pool: string; readonly prefix: Cidr }
+  /**
+   * A block is open in the run directory. In each answer about a block, `request` is that of the latest effect that the shell has begun
+   * for it, or 0 if there is none. The reducer drops a `published` or `withdrawn` that a later effect has superseded. A shell that omits
+   * `request` must not delay effects on blocks.
+   */
+  | {
+      readonly type: 'published';
+      readonly pool: string;
+      readonly prefix: Cidr;
+      readonly request?: number;
+    }
   /** A withdrawn block was empty, rested, and is gone from the run directory. */
-  | { readonly type: 'withdrawn'; readonly pool: string; readonly prefix: Cidr }
+  | {
+      readonly type: 'withdrawn';
+      readonly pool: string;
+      readonly prefix: Cidr;
+      readonly request?: number;
+    }
   /**
    * Containers may use addresses of a block that look free. `lost` and not by the agent: the block, which this boot
    * published; entries in it; or the number of the notes, which says that the run directory is not the one it was.
@@ -198,6 +215,7 @@ export type Input =
       readonly type: 'wiped';
       readonly pool: string;
       readonly prefix: Cidr;
+      readonly request?: number;
       readonly lost: 'block' | 'entries' | 'notes';
     }
   /**
@@ -295,6 +313,7 @@ export type Effect =
       readonly type: 'publishBlock';
       readonly pool: string;
       readonly prefix: Cidr;
+      readonly request?: number;
       readonly isNew: boolean;
     }
   /**
@@ -305,6 +324,7 @@ export type Effect =
       readonly type: 'withdrawBlock';
       readonly pool: string;
       readonly prefix: Cidr;
+      readonly request?: number;
       readonly skipsCooldown?: true;
     }
   /** Move to draining/ and keep it there: a dispute or an alarm stops new addresses, or the address is in a `handover`. */
@@ -312,13 +332,19 @@ export type Effect =
       readonly type: 'closeBlock';
       readonly pool: string;
       readonly prefix: Cidr;
+      readonly request?: number;
       readonly handover?: HandoverRole;
     }
   /**
    * Let a block that a dispute had closed take new addresses again, with those that it has. Answered like `publishBlock`, or by
    * `withdrawn` where it had left before.
    */
-  | { readonly type: 'reopenBlock'; readonly pool: string; readonly prefix: Cidr }
+  | {
+      readonly type: 'reopenBlock';
+      readonly pool: string;
+      readonly prefix: Cidr;
+      readonly request?: number;
+    }
   /** Give a `tick` at this time (monotonic); replaces the one before. */
   | { readonly type: 'wake'; readonly atMs: number }
   | { readonly type: 'event'; readonly event: ClusterEvent };

@@ -11,7 +11,7 @@
  */
 
 import { alarm } from '../../diagnostics/index.ts';
-import { heldDue, quarantine, rulingsDue } from '../blocks/index.ts';
+import { heldDue, isStaleAnswer, quarantine, rulingsDue } from '../blocks/index.ts';
 import { answerOwn, censusDue, countDue, overruledDue } from '../census/index.ts';
 import { checkpointsDue } from '../checkpoints/index.ts';
 import { flush } from '../commit/index.ts';
@@ -49,6 +49,7 @@ export interface StepResult {
 /** Carries one input through the node. Never throws for bad input; throws when our own code is wrong. */
 export function step(state: NodeState, input: Input, env: Env): StepResult {
   const turn: Turn = { state: stateOf(state), env, effects: [], local: [], happens: hear };
+  if (isStaleAnswer(turn.state, input)) return { state, effects: [] };
   route(turn, input);
   workOff(turn);
   for (const { isDue = always, does } of stages) if (isDue(turn, input)) does(turn, input);

@@ -55,6 +55,9 @@ export interface Slices extends PublicSlices {
     probesHoldDowns: boolean;
     /** Blocks with an address that is live on this host without a claim, by `blockKey`. Replaced at each change. */
     held: ReadonlyMap<string, Piece>;
+    /** The number of the latest request to the run directory, by `blockKey`, until the block is withdrawn. */
+    readonly blockRequests: Map<string, number>;
+    nextBlockRequest: number;
   };
   readonly guarding: Always<'guarding', 'holdDowns'>;
   readonly exchange: Always<'exchange', 'promised'>;

@@ -128,6 +128,8 @@ function noBlocks(): Slices['blocks'] {
     extended: new Map(),
     probesHoldDowns: false,
     held: new Map(),
+    blockRequests: new Map(),
+    nextBlockRequest: 1,
     quarantined: false,
     isInDoubt: false,
   };

@@ -12,6 +12,7 @@ import { alarm } from '../../diagnostics/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
   capacityOf,
+  closeUnlisted,
   estateFor,
   freeCommitted,
   noteOpened,
@@ -105,6 +106,7 @@ export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>):
 export function onUsage(turn: Turn, input: Extract<Input, { type: 'usage' }>): void {
   const { state, env } = turn;
   const { paces } = sliceOf(state, 'supply');
+  closeUnlisted(turn, input.blocks);
   for (const [pool, count] of noteUse(turn, input.blocks)) {
     paces.set(pool, quicken(paceOf(state, pool), count, env.nowMs, leadMs(state.tuning)));
   }

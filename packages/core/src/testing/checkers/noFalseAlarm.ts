@@ -68,6 +68,8 @@ export function noFalseAlarm(): Checker {
     invariant: 'S2',
     says: 'no honest member is accused',
     alarm(node, { code, cause, member, message }) {
+      // No fault excuses a disagreement between a node and its own run directory.
+      if (cause === 'block-unlisted') return `${node.name}: ${message}`;
       if (code === 'checkpoint' && isCheckpointAlarmRight(node, cause)) return undefined;
       if (causes[code]?.some((fault) => node.cluster.tried.has(fault))) return undefined;
       if (trades.has(code) && concernsGivenUp(node, member)) return undefined;

@@ -19,6 +19,8 @@ export type RunEvent =
       readonly pool: string;
       /** The block, canonical. */
       readonly prefix: Cidr;
+      /** The number of the request that it answers, or 0 if there is none. */
+      readonly request?: number;
     }
   | {
       /** Containers may use addresses of the block that look free. */
@@ -27,6 +29,8 @@ export type RunEvent =
       readonly pool: string;
       /** The block, canonical. */
       readonly prefix: Cidr;
+      /** The number of the request that it answers, or 0 if there is none. */
+      readonly request?: number;
       /** What was lost: the block, entries in it, or the number that ties it to the block journal. */
       readonly lost: 'block' | 'entries' | 'notes';
     }
@@ -47,6 +51,8 @@ export type RunEvent =
       readonly pool: string;
       /** The block, canonical. */
       readonly prefix: Cidr;
+      /** The number of the request that it answers, or 0 if there is none. */
+      readonly request?: number;
       /** The block is closed, and a pod of the migrating VM has its address. */
       readonly isUsedByVm: boolean;
     };
@@ -70,6 +76,7 @@ export interface RunDir {
   /**
    * Agent: sets the target state of a block. `poll` reports the outcome, but closing takes effect immediately. `isNew`: the block
    * was in reserve until now. `skipsCooldown`: its address moves with its name. `handover`: why it closes; the built-in model has none.
+   * `request`: the number that answers about this block name from now on.
    */
   aim(
     goal: 'publish' | 'withdraw' | 'close' | 'reopen',
@@ -78,6 +85,7 @@ export interface RunDir {
     isNew?: boolean,
     skipsCooldown?: boolean,
     handover?: HandoverRole,
+    request?: number,
   ): void;
   /** Agent: moves blocks towards their target states, and returns the changes. */
   poll(nowMs: number): readonly RunEvent[];

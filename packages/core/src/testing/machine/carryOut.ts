@@ -8,6 +8,7 @@ import { respond } from './response.ts';
 import { persist, persistAcceptor, persistCheckpoint, persistOffline } from './writing.ts';
 
 const goals = {
+  publishBlock: 'publish',
   withdrawBlock: 'withdraw',
   closeBlock: 'close',
   reopenBlock: 'reopen',
@@ -40,25 +41,24 @@ export function carryOut(node: InnerMachine, effect: Effect, random: Random): vo
       return cluster.links.refuse();
     case 'publishBlock':
       if (node.state?.fences?.size) publishPools(node);
-      node.run.aim('publish', effect.pool, effect.prefix, effect.isNew);
-      return node.pollSoon(10);
+      return aim(node, effect);
     case 'withdrawBlock':
     case 'closeBlock':
     case 'reopenBlock':
-      node.run.aim(
-        goals[effect.type],
-        effect.pool,
-        effect.prefix,
-        false,
-        'skipsCooldown' in effect,
-        effect.type === 'closeBlock' ? effect.handover : undefined,
-      );
-      return node.pollSoon(10);
+      return aim(node, effect);
     case 'wake':
       return node.wakeAt(effect.atMs);
     case 'event':
       return respond(node, effect.event);
   }
+}
+
+function aim(node: InnerMachine, effect: Extract<Effect, { type: keyof typeof goals }>): void {
+  const { type, pool, prefix, request } = effect;
+  const isNew = effect.type === 'publishBlock' && effect.isNew;
+  const handover = effect.type === 'closeBlock' ? effect.handover : undefined;
+  node.run.aim(goals[type], pool, prefix, isNew, 'skipsCooldown' in effect, handover, request);
+  node.pollSoon(10);
 }
 
 function sent(

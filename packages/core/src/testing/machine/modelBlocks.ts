@@ -39,7 +39,7 @@ export function isDoubtful(each: ModelBlock, notes: ModelNotes): boolean {
 
 type Lost = Extract<RunEvent, { readonly type: 'wiped' }>['lost'];
 /** What a step comes to: an event, or nothing to tell. */
-type Step = 'closed' | 'waiting' | Exclude<RunEvent, { readonly type: 'usage' }>;
+type Step = 'closed' | 'waiting' | Exclude<RunEvent, { readonly type: 'usage' | 'lossAccepted' }>;
 
 /** The next step towards the goal. */
 export function advance(each: ModelBlock, notes: ModelNotes, nowMs: number): Step {
@@ -57,7 +57,8 @@ export function advance(each: ModelBlock, notes: ModelNotes, nowMs: number): Ste
   }
   // An earlier process had begun to take it away: that is finished first.
   if (note === 'draining') return withdraw(each, notes, nowMs);
-  if (note === 'removed' && !each.withdrawnHere && !each.isNew) return withdraw(each, notes, nowMs);
+  const isAnew = each.isNew || (each.withdrawnHere && each.goal === 'publish');
+  if (note === 'removed' && !isAnew) return withdraw(each, notes, nowMs);
   if (note === 'closed' || each.where === 'draining') return withdraw(each, notes, nowMs);
   const gone = each.where === 'absent' ? lost(each, notes) : undefined;
   if (gone !== undefined) return gone;

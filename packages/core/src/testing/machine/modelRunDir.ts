@@ -15,12 +15,14 @@ import {
   type RunEvent,
   type Space,
 } from '../contract/index.ts';
-import { advance, type Goal, isDoubtful, type ModelBlock, restMs } from './modelBlocks.ts';
+import { advance, isDoubtful, type ModelBlock, restMs } from './modelBlocks.ts';
 import { ModelNotes, type Note } from './modelNotes.ts';
 
 const taken = Number.POSITIVE_INFINITY;
 
 interface Directory extends ModelBlock {
+  /** The number of the latest request, or 0. */
+  request: number;
   told: boolean;
   wiped: Extract<RunEvent, { readonly type: 'wiped' }> | undefined;
   cursor: number;
@@ -55,10 +57,12 @@ export class ModelRunDir implements RunDir {
     return false;
   }
 
-  aim(goal: Goal, pool: string, prefix: Cidr, isNew = false): void {
+  aim(...[goal, pool, prefix, isNew = false, , , number]: Parameters<RunDir['aim']>): void {
     const each = this.directory(pool, prefix);
+    const request = number ?? each.request;
+    each.request = request;
     if (each.wiped !== undefined) {
-      this.events.push(each.wiped);
+      this.events.push({ ...each.wiped, request });
       return;
     }
     if (each.goal === 'withdraw' && goal !== 'withdraw') return;
@@ -66,7 +70,7 @@ export class ModelRunDir implements RunDir {
     const isOpened = each.goal === 'publish' || each.goal === 'reopen';
     if (goal === 'withdraw' && isOpened && each.where === 'open' && each.used > 0) {
       this.usageChanged = true;
-      this.events.push({ type: 'published', pool, prefix });
+      this.events.push({ type: 'published', pool, prefix, request });
       return;
     }
     each.goal = goal;
@@ -84,13 +88,14 @@ export class ModelRunDir implements RunDir {
       if (step === 'waiting') continue;
       each.told = true;
       if (step === 'closed') continue;
+      const { request } = each;
       if (step.type === 'withdrawn' && isDoubtful(each, this.notes))
-        events.push({ ...step, type: 'wiped', lost: 'notes' });
+        events.push({ ...step, type: 'wiped', lost: 'notes', request });
       if (step.type === 'withdrawn') each.goal = undefined;
       if (step.type === 'withdrawn') each.withdrawnHere = true;
       if (step.type === 'published') each.withdrawnHere = false;
       if (step.type === 'wiped') each.wiped = step;
-      events.push(step);
+      events.push({ ...step, request });
     }
     if (this.usageChanged) {
       this.usageChanged = false;
@@ -118,6 +123,7 @@ export class ModelRunDir implements RunDir {
     const inPlace = new Map<number, Note>();
     for (const each of this.directories) {
       if (each.where !== 'absent') inPlace.set(each.block, each.where);
+      each.request = 0;
       each.wiped = undefined;
       each.goal = undefined;
       each.told = false;
@@ -233,8 +239,8 @@ export class ModelRunDir implements RunDir {
 
   private usage(): readonly BlockUsage[] {
     const blocks: BlockUsage[] = [];
-    for (const { pool, prefix, used } of this.directories) {
-      if (used > 0) blocks.push({ pool, prefix, used });
+    for (const { pool, prefix, used, where } of this.directories) {
+      if (used > 0) blocks.push({ pool, prefix, used, ...(where === 'open' && { isOpen: true }) });
     }
     return blocks;
   }
@@ -253,6 +259,7 @@ export class ModelRunDir implements RunDir {
         isNew: false,
         withdrawnHere: false,
         goal: undefined,
+        request: 0,
         told: false,
         wiped: undefined,
         used: 0,

@@ -27,8 +27,8 @@ export interface Tasks {
   readonly requests: Task & { handlers(): RequestHandlers | undefined };
   readonly lan: Task & {
     foreign(): Foreign;
-    /** Runs an effect on a block. A block opens after a look at this host's containers, and at its network if that is shared. */
-    block(effect: Extract<Effect, { pool: string }>, run: () => void): void;
+    /** Calls `open` after a look at this host's containers, and at the block's network if that is shared. Never calls it after `stop`. */
+    afterLooks(effect: Extract<Effect, { pool: string }>, open: () => void): void;
     /** Call when the networks of this host may have changed. */
     refresh(): void;
     forget(address: string): void;

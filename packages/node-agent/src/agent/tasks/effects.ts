@@ -93,7 +93,7 @@ function portsOf(parts: Parts, onRegisterWrite: () => void): ShellPorts {
       if (!parts.poolFiles.isComplete()) parts.poolFiles.write();
       // Plugins must know when offline blocks expire before they can find one.
       if (parts.shell.state.offline?.untilMs !== undefined) telling.now();
-      lan.block(effect, () => runBlock(runDirectory, effect));
+      runBlock(runDirectory, lan, effect);
     },
     event: (event) => {
       // Its blocks are closed by now: whoever finds nothing free is told why from the first moment on.
@@ -178,11 +178,15 @@ export function greet(parts: Parts, start: Start, found: readonly BlockUsage[]):
 }
 
 /** Carries out what an effect wants of the run directory. */
-function runBlock(runDirectory: RunDirectory, effect: Extract<Effect, { pool: string }>): void {
-  if (effect.type === 'publishBlock') runDirectory.publish(effect);
-  else if (effect.type === 'reopenBlock') runDirectory.reopen(effect);
-  else if (effect.type === 'withdrawBlock') runDirectory.withdraw(effect);
-  else runDirectory.close(effect);
+function runBlock(
+  runDirectory: RunDirectory,
+  lan: Parts['tasks']['lan'],
+  effect: Extract<Effect, { pool: string }>,
+): void {
+  if (effect.type === 'withdrawBlock') return runDirectory.withdraw(effect);
+  if (effect.type === 'closeBlock') return runDirectory.close(effect);
+  const goal = effect.type === 'publishBlock' ? 'publish' : 'reopen';
+  lan.afterLooks(effect, runDirectory.defer(goal, effect));
 }
 
 /** After a checkpoint, drops what the agent kept about the history that it replaces. */

@@ -3,7 +3,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
-import { blockState } from '@hedgerow/core/claims';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressHolder } from '../../contract/addresses.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
@@ -19,8 +18,7 @@ import {
   type Survey,
 } from '../../host/lan/index.ts';
 import { isGiven } from '../../host/routes/index.ts';
-import { nodeFiles } from '../../rundir/index.ts';
-import { placeIn, placeOf } from '../runtime/assemble.ts';
+import { placeIn } from '../runtime/assemble.ts';
 import {
   type Foreign,
   type HostFindings,
@@ -55,7 +53,6 @@ export function watchLan(parts: Parts, initial: HostFindings): Tasks['lan'] {
     if (!isStopped)
       noteBlind(parts, 'neighbours', await survey.look(isFull).then(() => undefined, String));
   });
-  const gate = createBlockGate();
   const timer = every(lookEveryMs, () => look(false));
   const isNeeded = (): boolean =>
     !isStopped && links.length + foreign.machines.length + foreign.warnings.length > 0;
@@ -69,12 +66,7 @@ export function watchLan(parts: Parts, initial: HostFindings): Tasks['lan'] {
     foreign: () => foreign,
     refresh,
     forget: (text) => survey.forget(text),
-    block(effect, run) {
-      const { type, pool, prefix } = effect;
-      const isOpen = (): boolean =>
-        blockState(nodeFiles, placeOf(parts), pool, prefixOf(prefix)) === 'open';
-      if (type !== 'publishBlock' && type !== 'reopenBlock')
-        return gate.close(`${pool} ${prefix}`, run, isOpen);
+    afterLooks({ type, pool, prefix }, open) {
       const waits = type === 'publishBlock' && links.some((link) => link.pool === pool);
       if (waits && parts.options.probeAddresses === 'on') survey.probe(pool, prefixOf(prefix));
       const looks = Promise.all([
@@ -83,7 +75,7 @@ export function watchLan(parts: Parts, initial: HostFindings): Tasks['lan'] {
         // If the agent died in between, containers would start in a block that is never announced.
         parts.options.routes === 'export' && parts.routes?.settled(),
       ]);
-      gate.open(`${pool} ${prefix}`, run, looks);
+      void looks.then(() => isStopped || open());
     },
     start() {
       parts.events.on('pools', refresh);
@@ -93,7 +85,6 @@ export function watchLan(parts: Parts, initial: HostFindings): Tasks['lan'] {
     stop() {
       isStopped = true;
       parts.events.off('pools', refresh);
-      gate.stop();
       refresh();
     },
   };
@@ -183,38 +174,5 @@ function reportOf(parts: Parts, machine: Machine): ForeignStatus {
     device,
     ...(seenAtMs > 0 ? { lastSeen: new Date(seenAtMs).toISOString() } : {}),
     ...(holder && { container: holder.pod ?? holder.container }),
-  };
-}
-
-/** Delays the opening of blocks. Guarantee: the effects on one block run in their order, and none runs after `stop`. */
-interface BlockGate {
-  /** Runs once `after` has resolved. Earlier effects on the block that still wait run just before it. */
-  open(block: string, run: () => void, after: Promise<unknown>): void;
-  /** Runs after the effects that wait. If plugins can allocate from the block already, waiting protects nothing, so all run now. */
-  close(block: string, run: () => void, isOpen: () => boolean): void;
-  stop(): void;
-}
-
-/** A gate at which nothing waits yet. */
-export function createBlockGate(): BlockGate {
-  const waiting = new Map<string, (() => void)[]>();
-  const flush = (block: string, runs: readonly (() => void)[]): void => {
-    if (waiting.get(block) !== runs) return;
-    waiting.delete(block);
-    for (const each of runs) each();
-  };
-  return {
-    open(block, run, after) {
-      const runs = [...(waiting.get(block) ?? []), run];
-      waiting.set(block, runs);
-      void after.then(() => flush(block, runs));
-    },
-    close(block, run, isOpen) {
-      const runs = waiting.get(block);
-      if (runs === undefined) return run();
-      runs.push(run);
-      if (isOpen()) flush(block, runs);
-    },
-    stop: () => waiting.clear(),
   };
 }

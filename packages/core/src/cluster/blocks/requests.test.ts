@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import { pool } from '../reducer/testEntries.ts';
+import { running, type TestNode } from '../reducer/testNode.ts';
+import type { Turn } from '../state/index.ts';
+import { lend, reopenShared } from './shared.ts';
+import { shut } from './shut.ts';
+
+const at = { pool: pool.name, prefix: '10.0.0.0/26' };
+
+/** The number of the request that `act` sends. */
+function requested(node: TestNode, act: (turn: Turn, block: typeof at) => void): number {
+  const turn = node.turn();
+  act(turn, at);
+  return (turn.effects.at(-1) as { request: number }).request;
+}
+
+const withdraw = (turn: Turn): void => shut(turn, 'spare', at.pool, at.prefix);
+
+it('does not release a block on an answer that crossed a request to open it', () => {
+  const node = running();
+  const closing = requested(node, lend);
+  const opening = requested(node, reopenShared);
+  for (const request of [0, closing])
+    expect(node.does({ type: 'withdrawn', ...at, request })).toEqual([]);
+  node.take({ type: 'published', ...at, request: opening });
+  expect(node.blocks).toEqual([`${at.prefix} open`]);
+});
+
+it('does not take an earlier opening for a refused withdrawal', () => {
+  const node = running();
+  const request = requested(node, withdraw);
+  node.take({ type: 'published', ...at, request: request - 1 });
+  expect(node.blocks).toEqual([`${at.prefix} withdrawing`]);
+});
+
+it('still takes the answer to a withdrawal after a check for a handover', () => {
+  const node = running();
+  const request = requested(node, withdraw);
+  lend(node.turn(), at, 'vm');
+  node.take({ type: 'published', ...at, request });
+  expect(node.blocks).toEqual([`${at.prefix} open`]);
+});
+
+it('takes an answer without a number', () => {
+  const node = running();
+  requested(node, withdraw);
+  node.isDiskSlow = true;
+  node.take({ type: 'withdrawn', ...at });
+  expect(node.blocks).toEqual([`${at.prefix} withdrawn`]);
+});
+
+it('takes a loss whichever request found it', () => {
+  const node = running();
+  node.take({ type: 'wiped', ...at, lost: 'block', request: 0 });
+  expect(node.alarms).toEqual(['wiped']);
+});

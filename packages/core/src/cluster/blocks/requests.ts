@@ -1,0 +1,37 @@
+/**
+ * Numbers the requests to the run directory. Requests and answers can both be delayed, so they can cross.
+ *
+ * Guarantee: the node acts only on the answer to its latest request for a block. It therefore never releases a block while a request
+ * to open it is under way.
+ */
+import type { Effect, Input, Piece } from '../contract/index.ts';
+import { blockKey, type State, sliceOf, type Turn } from '../state/index.ts';
+
+type BlockEffect = Extract<Effect, { readonly type: `${string}Block` }>;
+
+/** Sends a request that supersedes all earlier ones for its block. */
+export function requestBlock({ state, effects }: Turn, effect: BlockEffect): void {
+  const slice = sliceOf(state, 'blocks');
+  const request = slice.nextBlockRequest++;
+  slice.blockRequests.set(blockKey(effect.pool, effect.prefix), request);
+  effects.push({ ...effect, request });
+}
+
+/** Sends a request under the number of the latest one, whose answer still counts. */
+export function amendRequest({ state, effects }: Turn, effect: BlockEffect): void {
+  effects.push({ ...effect, request: latestRequest(state, effect) ?? 0 });
+}
+
+/**
+ * True for an answer to a superseded request. An answer without a number is never stale. Nor is `wiped`, because a loss is a fact
+ * whichever request found it, or `lent`, because a handover has one check under way at a time and waits for it.
+ */
+export function isStaleAnswer(state: State, input: Input): boolean {
+  if (input.type !== 'published' && input.type !== 'withdrawn') return false;
+  const latest = latestRequest(state, input);
+  return input.request !== undefined && latest !== undefined && input.request !== latest;
+}
+
+function latestRequest({ blockRequests }: State, { pool, prefix }: Piece): number | undefined {
+  return blockRequests.get(blockKey(pool, prefix));
+}

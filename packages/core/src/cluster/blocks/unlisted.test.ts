@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest';
+import { pool } from '../reducer/testEntries.ts';
+import { running, type TestNode } from '../reducer/testNode.ts';
+import { bring } from './testBlock.ts';
+
+const committed = '10.0.0.0/26';
+const other = '10.0.9.0/26';
+
+function reportOpen(node: TestNode, prefix: string, used = 0): readonly string[] {
+  return node.does({ type: 'usage', blocks: [{ pool: pool.name, prefix, used, isOpen: true }] });
+}
+
+it.each([false, true])(
+  'closes an unlisted block before the alarm; the node opened it: %s',
+  (isKnown) => {
+    const node = running();
+    if (isKnown) bring(node.turn(), 'open', other);
+    expect(reportOpen(node, other)).toEqual([
+      `closeBlock ${other}`,
+      `withdrawBlock ${other}`,
+      'alarm strays',
+    ]);
+    node.take({ type: 'withdrawn', pool: pool.name, prefix: other });
+    expect([node.alarms, node.blocks]).toEqual([[], [`${committed} open`]]);
+  },
+);
+
+it('closes a block whose release is being written, and keeps counting its containers', () => {
+  const node = running();
+  node.isDiskSlow = true;
+  node.take({ type: 'withdrawn', pool: pool.name, prefix: committed });
+  expect(reportOpen(node, committed, 1)).toContain(`closeBlock ${committed}`);
+  node.store();
+  expect(node.blocks).toContain(`${committed} lost`);
+});
+
+it.each(['closed', 'lost'] as const)(
+  'raises no alarm for a report from before a block was %s',
+  (phase) => {
+    const node = running();
+    bring(node.turn(), phase, other);
+    expect(reportOpen(node, other)).toEqual([]);
+  },
+);
+
+it('leaves a committed block alone, and one that is not reported open', () => {
+  const node = running();
+  expect(reportOpen(node, committed)).toEqual([]);
+  expect(
+    node.does({ type: 'usage', blocks: [{ pool: pool.name, prefix: other, used: 0 }] }),
+  ).toEqual([]);
+});

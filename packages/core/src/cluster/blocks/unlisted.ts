@@ -1,0 +1,32 @@
+/**
+ * Compares the run directory with the register, as a defence against bugs and against other programs that change the directory.
+ *
+ * Guarantee: a block that is reported open closes in the same step, unless the register lists it as committed and the node is not
+ * releasing it. A report that only predates a request to close raises no alarm.
+ */
+import { alarm } from '../../diagnostics/index.ts';
+import type { BlockUsage } from '../contract/index.ts';
+import { type BlockPhase, blockKey, estateOf, raise, type Turn } from '../state/index.ts';
+import { committedKeys, noteFound } from './letGo.ts';
+import { shut } from './shut.ts';
+
+/** In these phases the node has already told the run directory to close the block. */
+const closing: ReadonlySet<BlockPhase | undefined> = new Set(['closed', 'lost', 'borrowed']);
+
+/** Closes each open block that the register does not list. Its alarm stands until the block is withdrawn. */
+export function closeUnlisted(turn: Turn, usages: readonly BlockUsage[]): void {
+  const { state } = turn;
+  // Before the boot, the stored estate may be out of date. `letGo` compares when the register has been read.
+  if (!state.booted) return;
+  const committed = committedKeys(estateOf(state));
+  for (const usage of usages) {
+    const { pool, prefix, isOpen } = usage;
+    const key = blockKey(pool, prefix);
+    const phase = state.blocks.get(key)?.phase;
+    if (!isOpen || closing.has(phase)) continue;
+    if (committed.has(key) && phase !== 'withdrawn') continue;
+    noteFound(turn, [usage]);
+    shut(turn, 'foreign', pool, prefix);
+    raise(turn, key, alarm('strays', 'block-unlisted', { pool, prefix }));
+  }
+}

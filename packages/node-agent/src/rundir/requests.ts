@@ -1,0 +1,50 @@
+/**
+ * Tracks the reducer's requests for each block: the one that answers name, and an opening that is deferred.
+ *
+ * Guarantee: a deferred opening never runs after a later request for its block, or after the block's loss was accepted.
+ */
+import type { BlockRef } from './blocks.ts';
+
+/** The key of a block in maps. */
+export function keyOf({ pool, prefix }: BlockRef): string {
+  return `${pool} ${prefix}`;
+}
+
+/** The requests of one agent process. */
+export class BlockRequests {
+  readonly #numbers = new Map<string, number>();
+  readonly #deferred = new Map<string, BlockRef>();
+
+  /** The number of the latest request that has begun, or 0. */
+  numberOf(block: BlockRef): number {
+    return this.#numbers.get(keyOf(block)) ?? 0;
+  }
+
+  /** Begins a request, and returns the block to act on. A request without a number answers for the opening that it cancels. */
+  begin(requested: BlockRef): BlockRef {
+    const block = this.#overtake(requested);
+    if (block.request !== undefined) this.#numbers.set(keyOf(block), block.request);
+    return block;
+  }
+
+  /** Returns a function that calls `open`, unless the opening has been overtaken by then. */
+  defer(requested: BlockRef, open: (block: BlockRef) => void): () => void {
+    const block = this.#overtake(requested);
+    this.#deferred.set(keyOf(block), block);
+    return () => {
+      if (this.#deferred.get(keyOf(block)) === block) open(block);
+    };
+  }
+
+  /** Forgets the number of a block that was reported as withdrawn. */
+  end(block: BlockRef): void {
+    this.#numbers.delete(keyOf(block));
+  }
+
+  /** Cancels a deferred opening. A new block that never opened is still new. */
+  #overtake(block: BlockRef): BlockRef {
+    const { request, isNew } = this.#deferred.get(keyOf(block)) ?? {};
+    this.#deferred.delete(keyOf(block));
+    return { ...(request !== undefined && { request }), ...block, ...(isNew && { isNew }) };
+  }
+}

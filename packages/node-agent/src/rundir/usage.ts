@@ -1,0 +1,90 @@
+/** Reads which blocks are in the run directory, whichever process put them there, and how full they are. It changes nothing. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { formatPrefix } from '@hedgerow/core/address';
+import {
+  type Area,
+  blockUsage,
+  type FileErrorCode,
+  listPools,
+  poolPath,
+} from '@hedgerow/core/claims';
+import type { BlockUsage } from '@hedgerow/core/cluster';
+import type { BlockContext } from './blocks.ts';
+import { keyOf } from './requests.ts';
+
+/** A block as it lies in the directory. */
+export interface Lying extends BlockUsage {
+  readonly area: Area;
+  readonly isMarked: boolean;
+}
+
+/** True if plugins can allocate from the block. */
+export function isOpen({ area, isMarked }: Lying): boolean {
+  return area === 'blocks' && isMarked;
+}
+
+/** A block's row in a usage report. */
+export function reportOf({ pool, prefix, used }: Lying, isOpenNow: boolean): BlockUsage {
+  return { pool, prefix, used, ...(isOpenNow && { isOpen: true }) };
+}
+
+/** Passes a report on if its blocks or counts have changed, or a block has opened. */
+export function usageTeller(
+  tell: (blocks: readonly BlockUsage[]) => void,
+): (blocks: readonly BlockUsage[]) => void {
+  let lastCounts = '[]';
+  let lastOpen = new Set<string>();
+  return (blocks) => {
+    const counts = JSON.stringify(blocks, ['pool', 'prefix', 'used']);
+    const open = blocks.filter((each) => each.isOpen).map(keyOf);
+    if (counts !== lastCounts || open.some((key) => !lastOpen.has(key))) tell(blocks);
+    lastCounts = counts;
+    lastOpen = new Set(open);
+  };
+}
+
+/** The blocks of all pools that can be read, by `keyOf`. */
+export function seenBlocks(context: BlockContext): ReadonlyMap<string, Lying> {
+  const pools = listPools(context.files, context.place);
+  const blocks = (typeof pools === 'string' ? [] : pools).flatMap((pool) => {
+    const there = blocksOf(context, pool);
+    return there.ok ? there.value : [];
+  });
+  return new Map(blocks.map((each) => [keyOf(each), each]));
+}
+
+/** The blocks of all pools. Refuses with `run-directory` if one pool cannot be read. */
+export function allBlocks(context: BlockContext): Result<readonly Lying[]> {
+  const pools = listPools(context.files, context.place);
+  if (typeof pools === 'string') return unreadable(context.place.boot, pools);
+  const byPool: (readonly Lying[])[] = [];
+  for (const pool of pools) {
+    const there = blocksOf(context, pool);
+    if (!there.ok) return there;
+    byPool.push(there.value);
+  }
+  return ok(byPool.flat());
+}
+
+function blocksOf({ files, place }: BlockContext, pool: string): Result<readonly Lying[]> {
+  const there = blockUsage(files, place, pool);
+  if (typeof there === 'string') return unreadable(poolPath(place, pool), there);
+  return ok(
+    there.map(({ block, area, used, isMarked }) => ({
+      pool,
+      prefix: formatPrefix(block),
+      area,
+      used,
+      isMarked,
+    })),
+  );
+}
+
+function unreadable(path: string, error: FileErrorCode): Result<never> {
+  const meaning =
+    'so the addresses that containers of this node use are unknown; nothing was changed';
+  return refuse(
+    'run-directory',
+    `Cannot read ${path}: ${error}, ${meaning}. Repair that directory.`,
+  );
+}

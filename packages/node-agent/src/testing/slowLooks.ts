@@ -1,0 +1,83 @@
+/** Faults between the reducer and the run directory. An agent looks at its host before it opens a block, and before it releases one. */
+import { type FaultEvent, type Machine, Random, type Script } from '@hedgerow/core/testing';
+import { ClaimsRunDir } from './claimsRunDir.ts';
+
+/** The time in which the last heartbeat of an agent gets out. Milliseconds. */
+const stopMs = 5;
+
+const node = { name: 'node', says: 'picks the node', least: 0, most: 11 };
+
+/** Delays the openings and the answers of one node's run directory, until the faults end. */
+export const slowLooks: FaultEvent = {
+  name: 'slowLooks',
+  args: [node, { name: 'mostMs', says: 'the longest look', least: 50, most: 5_000 }],
+  hourly: () => 0,
+  draw: () => [],
+  play(cluster, [pick = 0, mostMs = 0]) {
+    const machine = cluster.nodes[pick % cluster.nodes.length] as Machine;
+    const { run } = machine;
+    if (!(run instanceof ClaimsRunDir)) return undefined;
+    const random = new Random(cluster.seed, 640_000 + pick);
+    run.afterLook = (then) => {
+      if (cluster.healedAtMs !== undefined) return then();
+      inThisLife(machine, random.next() * mostMs, then);
+    };
+    return `each look of ${machine.name} at its host takes up to ${mostMs} ms`;
+  },
+};
+
+/** The containers of a node end, its run directory is removed, and a script accepts the loss while the agent starts. */
+export const acceptLossAtStart: FaultEvent = {
+  name: 'acceptLossAtStart',
+  args: [node, { name: 'afterMs', says: 'the time since the start', least: 1, most: 5_000 }],
+  hourly: () => 0,
+  draw: () => [],
+  play(cluster, [pick = 0, afterMs = 0]) {
+    const machine = cluster.nodes[pick % cluster.nodes.length] as Machine;
+    const { run, containers } = machine;
+    if (!(run instanceof ClaimsRunDir) || !machine.isUp) return undefined;
+    // After a clean stop, the next start opens its blocks without waiting for a heartbeat.
+    machine.take({ type: 'stopping' });
+    inThisLife(machine, stopMs, () => {
+      machine.crash('stop', false);
+      while (containers.running.length > 0) containers.del(0);
+      cluster.tried.add('wipeRun');
+      run.wipe();
+      containers.isWiped = true;
+      machine.start();
+      inThisLife(machine, afterMs, () => {
+        if (containers.running.length === 0 && !machine.disk.isFull) run.acceptLoss();
+      });
+    });
+    return `${machine.name} restarts without containers and run directory; the loss is accepted after ${afterMs} ms`;
+  },
+};
+
+/** Runs `act` in the agent, later. A suspended agent runs it when it resumes, and one that has ended never does. */
+function inThisLife(machine: Machine, afterMs: number, act: () => void): void {
+  const { cluster, life } = machine;
+  cluster.after(afterMs, () => {
+    if (life !== machine.life || !machine.isUp) return;
+    const isSuspended = machine.slowMs === 0 && machine.pausedUntilMs > cluster.nowMs;
+    if (isSuspended) return inThisLife(machine, 1_000, act);
+    act();
+    machine.pollSoon(1);
+  });
+}
+
+/** The actions of a seed of the main mix. They have a random stream of their own. */
+export function slowLookActions(
+  seed: number,
+  nodes: number,
+  lastsMs: number,
+): NonNullable<Script['events']['actions']> {
+  const random = new Random(seed, 116);
+  if (!random.chance(0.2)) return [];
+  return Array.from({ length: nodes }, (_, pick) => {
+    const mostMs = Math.round(random.scaled(50, 5_000));
+    const slow = { atMs: 0, name: slowLooks.name, args: [pick, mostMs] };
+    const args = [pick, 1 + random.below(Math.max(1_000, mostMs))];
+    const loss = { atMs: random.below(lastsMs), name: acceptLossAtStart.name, args };
+    return random.chance(0.3) ? [slow, loss] : [slow];
+  }).flat();
+}

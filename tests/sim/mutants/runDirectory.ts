@@ -1,0 +1,44 @@
+// Mutants of the exchange between the reducer and the run directory.
+import { type Mutant, mutant, type UnitTest } from './types.ts';
+
+const simulated = '../../../tests/sim/slowLooks.test.ts';
+const race: UnitTest = [simulated, 'opens no released block'];
+
+function killedBy(test: UnitTest, ...rest: Parameters<typeof mutant>): Mutant {
+  return { ...mutant(...rest), test };
+}
+
+export const runDirectory: readonly Mutant[] = [
+  killedBy(
+    race,
+    'staleAnswerTaken',
+    'a node releases a block on an answer that crossed its request to open it',
+    'cluster/reducer/step.ts',
+    'isStaleAnswer(turn.state, input)',
+    'false',
+  ),
+  killedBy(
+    race,
+    'overtakenOpeningRuns',
+    'a delayed opening runs after an accepted loss has withdrawn its block',
+    '../../node-agent/src/rundir/requests.ts',
+    'this.#deferred.get(keyOf(block)) === block',
+    'true',
+  ),
+  killedBy(
+    [simulated, 'opened without a request'],
+    'unlistedStaysOpen',
+    'a node does not compare usage reports with its register',
+    'cluster/supply/watermarks.ts',
+    'closeUnlisted(turn, input.blocks);',
+    '',
+  ),
+  killedBy(
+    ['cluster/blocks/requests.test.ts', 'after a check for a handover'],
+    'checkSupersedesWithdrawal',
+    'a check for a handover makes a node drop the answer to a withdrawal',
+    'cluster/blocks/shared.ts',
+    'amendRequest(turn, effect)',
+    'requestBlock(turn, effect)',
+  ),
+];
