@@ -8,7 +8,6 @@ import {
   type AttachRefusal,
   addNoteText,
   addsPath,
-  attach,
   checkPlain,
   type HeldAddress,
   isRunning,
@@ -19,6 +18,7 @@ import {
   wayToAttachment,
   wayToBlocks,
 } from '@hedgerow/core/claims';
+import { attach } from '@hedgerow/core/internal/allocation';
 import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import { addAnswer } from '../contract/answer.ts';

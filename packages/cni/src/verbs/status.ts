@@ -10,7 +10,6 @@ import {
   blockUsage,
   checkPlain,
   isAllExcluded,
-  isFull,
   type OpenPool,
   poolsPath,
   type RunPlace,
@@ -18,6 +17,7 @@ import {
   unmarkedText,
   unwritableText,
 } from '@hedgerow/core/claims';
+import { isFull } from '@hedgerow/core/internal/allocation';
 import { allocatesNothing, withoutFence } from '@hedgerow/core/internal/fencedPool';
 import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import { type CniResult, cniError, errorCode } from '../contract/errors.ts';
