@@ -13,8 +13,8 @@ import { type Condition, conditionsOf } from './conditions.ts';
 const patienceMs = 10_000;
 
 /**
- * Members by name: an entry of the set often comes a moment before the announcement that says what its member is called.
- * What happens to such a member is told once its name is known, or after a while without.
+ * Delays events about a member until its name is known, or for `patienceMs`. Other entries about a new member often
+ * arrive just before the announcement with its name.
  */
 class Introductions {
   /** Members without a name, and since when. */
@@ -46,10 +46,7 @@ const maxEntries = 1000;
 const maxOfCode = 30;
 const seconds = 60;
 
-/**
- * Members by name: an entry of the set often comes a moment before the announcement that says what its member is called.
- * What happens to such a member is told once its name is known, or after a while without.
- */
+/** Turns changes of the status, new records and changed pools into numbered, rate-limited entries. */
 export class Journal {
   readonly #tell: (entry: JournalEntry) => void;
   readonly #entries: JournalEntry[] = [];
