@@ -1,4 +1,4 @@
-/** Counts the ADDs of plugins, for who wants to know: they note them in a file while there is one. */
+/** Collects the plugins' ADDs for metrics. Plugins append a note on each ADD to a file, but only while it exists. */
 import fs, { closeSync, openSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import {
   type AddNote,
@@ -21,7 +21,7 @@ export function noteAdd(runDir: string, note: AddNote): void {
   }
 }
 
-/** What plugins noted since the last call; the first call lets them begin. What is written meanwhile may be lost. */
+/** Takes the notes written since the last call. The first call creates the file. A concurrent note may be lost. */
 export function takeAddNotes(place: RunPlace): readonly AddNote[] {
   const path = addsPath(place);
   try {
@@ -34,7 +34,7 @@ export function takeAddNotes(place: RunPlace): readonly AddNote[] {
   }
 }
 
-/** Without the directory of this boot there are no ADDs either. */
+/** Creates the file. That fails if this boot's directory is missing, in which case there are no ADDs either. */
 function begin(path: string): void {
   try {
     closeSync(openSync(path, 'a', 0o600));
@@ -43,7 +43,7 @@ function begin(path: string): void {
   }
 }
 
-/** Nobody counts any more: plugins note nothing. */
+/** Removes the file, so that plugins stop writing notes. */
 export function endAddNotes(place: RunPlace): void {
   rmSync(addsPath(place), { force: true });
 }

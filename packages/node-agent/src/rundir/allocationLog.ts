@@ -106,7 +106,7 @@ export class AllocationLog {
     const size = fs.lstatSync(queue, { throwIfNoEntry: false })?.size;
     if (size === undefined) this.#create('lost');
     else if (size > 0) {
-      // Writers find a queue at every moment.
+      // Link and then rename, so that the queue's path exists at every moment.
       fs.writeFileSync(`${queue}.new`, '', { mode: 0o600 });
       fs.linkSync(queue, taken);
       fs.renameSync(`${queue}.new`, queue);

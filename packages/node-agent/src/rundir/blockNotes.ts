@@ -1,26 +1,25 @@
 /**
- * Durable notes on what this boot did with each block: what tells a wiped run directory from a fresh one.
- * A note of another boot counts as none, because no pod of that boot lives.
+ * The block journal: a durable note of each block's phase on this boot. It distinguishes a wiped run directory from a
+ * fresh one. Notes of other boots are ignored, because their containers have ended.
  *
- * The notes are in the database, which may be restored from a snapshot; the run directory may be wiped. So each
- * note has a number, and the run directory has the last one: a symlink `notes`, replaced before the note is
- * written. A start compares the two numbers (none is 0):
+ * The notes are in the database, which may be rolled back, while the run directory may be wiped. Each write therefore
+ * has a sequence number, which is first put into the symlink `notes` in the run directory. A start compares the two
+ * numbers, counting a missing one as 0:
  *
- * | run directory | database | what happened | what is believed |
+ * | run directory | database | what happened | what is trusted |
  * | --- | --- | --- | --- |
- * | 0 | 0 | the first start on this boot | there is nothing |
+ * | 0 | 0 | the first start on this boot | both are empty |
  * | 7 | 7 | a restart | the notes |
- * | 8 | 7 | killed between the two | the run directory: what was about to be done was not |
- * | 9 | 4 or 0 | the database went back | the run directory, with its marks |
- * | 0 or 4 | 9 | the run directory was wiped, or went back | the notes: what is not there is lost |
+ * | 8 | 7 | a crash between the two writes | the run directory: the intended step did not happen |
+ * | 9 | 4 or 0 | the database was rolled back | the run directory, with its markers |
+ * | 0 or 4 | 9 | the run directory was wiped or rolled back | the notes: missing blocks are lost |
  *
- * Believing the run directory: what lies in blocks/ is `open`, what lies in draining/ is `draining` (also what was
- * `closed`: whoever closed it says so again, or it leaves when it is empty), and of what is nowhere there is no note;
- * its mark and what lies aside tell the rest, see `blocks.ts`. The database learns of it at once.
+ * If the run directory is trusted, the notes are rebuilt from it and stored immediately. A block in blocks/ is `open`,
+ * and one in draining/ is `draining`. That includes blocks that were `closed`: they are closed again, or withdrawn once
+ * empty. A missing block gets no note; `blocks.ts` decides by its marker and its prepared directory.
  *
- * Who wipes the run directory under a running agent takes the number too. It is not written again on this boot:
- * whatever the database has by then, the directory stays known as one that was wiped. Only an operator's word gives it
- * a number again, see `loss.ts`.
+ * A wipe under a running agent removes the symlink too. The agent does not write it again on this boot, so the wipe
+ * stays detectable whatever the database has by then. Only an operator's confirmation restores it: see `loss.ts`.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Cidr, formatPrefix } from '@hedgerow/core/address';
@@ -41,10 +40,10 @@ export interface NoteStore {
 }
 
 /**
- * - `open`: published on this boot, takes new addresses.
- * - `closed`: moved aside for good, keeps its addresses.
- * - `draining`: on its way out.
- * - `removed`: it was empty and rested, and may be gone from the directory.
+ * - `open`: published on this boot, so plugins allocate from it.
+ * - `closed`: closed to new allocations, and keeps its existing ones.
+ * - `draining`: being withdrawn.
+ * - `removed`: it was empty and past its cooldown, so its directory may be gone.
  */
 export type BlockPhase = 'open' | 'closed' | 'draining' | 'removed';
 
@@ -62,18 +61,18 @@ export interface BlockNotes {
   /** All blocks that have a note. */
   all(): readonly NotedBlock[];
   /**
-   * An operator vouches for what the directory has lost: notes these phases at once, then the directory is no lost one any
-   * more. Killed between the two it still is one, and the notes hold. A refusal leaves it lost.
+   * Records that an operator has accepted the loss: stores these phases in one write, then clears `isDirectoryLost`.
+   * After a crash between the two, the directory is still lost, but the notes apply. A refusal also leaves it lost.
    */
   acceptLoss(blocks: readonly (NotedBlock & { readonly phase: BlockPhase })[]): Result<void>;
-  /** True when the run directory was wiped or went back since this boot's first note: what is not there may be in use. */
+  /** True if the run directory was wiped or rolled back since this boot's first note. Missing blocks may be in use. */
   readonly isDirectoryLost: boolean;
 }
 
 type Changes = Readonly<Record<string, string | undefined>>;
 
 const start = 'block ';
-/** No block has this name: that would have a pool and a prefix. */
+/** The note with the sequence number. It cannot collide with a block's, whose name has a pool and a prefix. */
 const numberName = 'block notes';
 const phases: ReadonlySet<string> = new Set<BlockPhase>(['open', 'closed', 'draining', 'removed']);
 
@@ -103,14 +102,14 @@ export function readBlockNotes(
   const unwritten: Record<string, string | undefined> = { [numberName]: `${last} ${bootId}` };
   for (const name of ofBoot.keys()) unwritten[name] = undefined;
   for (const [name, phase] of known) unwritten[name] = `${phase} ${bootId}`;
-  // What is refused now comes with the next note.
+  // If this write fails, the next one includes its changes.
   const isWritten = store.putNotes(unwritten).ok;
   return ok(notesOver(store, bootId, { known, unwritten: isWritten ? {} : unwritten, counter }));
 }
 
 interface Known {
   readonly known: Map<string, BlockPhase>;
-  /** What the database must still learn. */
+  /** Changes that are not in the database yet. */
   unwritten: Changes;
   readonly counter: NoteCounter;
 }
@@ -164,7 +163,7 @@ function phasesOf(noted: ReadonlyMap<string, string>): Map<string, BlockPhase> {
   return known;
 }
 
-/** What the places of blocks in the run directory say. */
+/** Derives each block's phase from its location in the run directory. */
 function phasesIn(files: Files, place: RunPlace): Map<string, BlockPhase> {
   const known = new Map<string, BlockPhase>();
   const pools = listPools(files, place);
@@ -183,15 +182,15 @@ function phasesIn(files: Files, place: RunPlace): Map<string, BlockPhase> {
   return known;
 }
 
-/** The number of the last note of this boot, in the run directory: a symlink, so that a tidy-up of links takes it too. */
+/** The journal's sequence number in the run directory. It is a symlink, so a cleaner of symlinks removes it too. */
 interface NoteCounter {
-  /** The number of the note that is about to be written: the run directory has it now, or why it cannot, in words. */
+  /** Returns the next number, after writing it to the run directory unless that is lost. A string is an error. */
   next(): number | string;
-  /** That note is in the database. */
+  /** Call it once the database has the note with that number. */
   written(): void;
-  /** The run directory has the number of the last note again, in one step; or why it cannot, in words. */
+  /** Atomically restores the last number in the run directory, and clears `isLost`. A string is an error. */
   renew(): string | undefined;
-  /** The run directory has lost the number, or has an earlier one. Then it gets no new one. */
+  /** True if the number in the run directory is missing or outdated. It is then not updated until `renew`. */
   readonly isLost: boolean;
 }
 
@@ -202,7 +201,7 @@ function numberIn(files: Files, place: RunPlace): number {
   return Number.isSafeInteger(number) && number > 0 ? number : 0;
 }
 
-/** Goes on after `last`, which the run directory has unless it `isLost`. */
+/** Continues counting after `last`, which is the number in the run directory unless `wasLost`. */
 function createNoteCounter(
   files: Files,
   place: RunPlace,
@@ -211,7 +210,7 @@ function createNoteCounter(
 ): NoteCounter {
   let isLost = wasLost;
   let shown = last;
-  /** A number that the database refused is taken again. */
+  /** Advances only in `written`, so the number of a failed write is reused. */
   let number = last;
   function look(): boolean {
     isLost ||= numberIn(files, place) !== shown;
@@ -244,7 +243,7 @@ function createNoteCounter(
   };
 }
 
-/** Replaces the number in one step. What a killed agent had prepared goes first. */
+/** Replaces the symlink atomically. First removes any temporary link that a crash left. */
 function show(files: Files, place: RunPlace, number: number): FileError {
   const path = notesPath(place);
   const prepared = `${path}.new`;

@@ -1,14 +1,15 @@
 /**
- * Brings blocks into the run directory and out of it, so that a crash at any step is told from a wipe.
+ * Publishes and withdraws blocks in the run directory, so that a crash at any step can be told from a wipe.
  *
- * Publish: make the directory aside, note `open`, make the mark, rename the directory into place. Withdraw: note
- * `draining`, rename to draining/, wait until empty and rested, note `removed`, make a directory aside, rmdir the
- * block, remove the mark, rmdir what is aside. A note of another boot counts as none.
+ * Publish: create the directory in prepared/, note `open`, create the marker, rename the directory into place.
+ * Withdraw: rename it to draining/, note `draining`, wait until it is empty and past its cooldown, note `removed`,
+ * create a directory in prepared/, remove the block, then the marker, then the prepared directory. Notes of other boots
+ * are ignored.
  *
- * - A block that is there has its mark at every step. Without it somebody removed links below the run directory,
- *   and entries with them: it takes no new addresses, and is never withdrawn.
- * - What lies aside proves that no container has an address of the block: it was never in place, or was seen empty.
- *   So a restart may begin anew. A block of which only a note or a mark is left was wiped.
+ * - A block that exists has its marker at every step. A missing marker means that symlinks were deleted, including
+ *   those of allocations. Such a block is closed to new allocations, and is never withdrawn.
+ * - A directory in prepared/ proves that no container has an address of the block, which was either never in place or
+ *   seen empty. A restart may then begin again. A block of which only a note or a marker remains was wiped.
  */
 import { type Cidr, prefixOf } from '@hedgerow/core/address';
 import {
@@ -46,16 +47,16 @@ export interface BlockRef {
 }
 
 /**
- * Where a block stands after a step.
- * - `waiting`: not yet; `reason` says why, `cooldownMs` is set if only the cooldown is left, and the same call may be repeated.
- * - `wiped`: containers may use addresses of it that look free; `lost` says what is gone without our doing.
+ * The result of a step on a block.
+ * - `waiting`: not done yet, so repeat the call. `cooldownMs` is set if only the cooldown remains.
+ * - `wiped`: containers may use addresses that look free. `lost` says what was removed from outside.
  */
 export type BlockOutcome =
   | { readonly kind: 'published' | 'closed' | 'withdrawn' }
   | { readonly kind: 'wiped'; readonly lost: Lost }
   | { readonly kind: 'waiting'; readonly reason: string; readonly cooldownMs?: number };
 
-/** The block that was published on this boot, its mark and so its entries, or the number of the notes. */
+/** What a wipe removed: a published `block`, its marker and so its `entries`, or the sequence number of the `notes`. */
 export type Lost = Extract<Input, { readonly type: 'wiped' }>['lost'];
 
 /** What the steps need. */
@@ -63,7 +64,7 @@ export interface BlockContext {
   readonly files: Files;
   readonly place: RunPlace;
   readonly notes: BlockNotes;
-  /** How long a freed address is not given again, by pool; the others have `restMs`. */
+  /** The cooldown of each pool, in milliseconds. Pools that are not listed use `restMs`. */
   readonly poolRests: Map<string, number>;
   readonly restMs: number;
   /** Wall clock, milliseconds since the epoch, as file times have it. */
@@ -82,11 +83,11 @@ export function publishStep(
   if (emptied !== undefined) return emptied;
   const phase = context.notes.get(block.pool, block.prefix);
   if (phase === 'removed' && !withdrawnBefore && !block.isNew) return withdrawStep(context, block);
-  // Closed while its owner was in doubt: it is not opened again, and comes back as reserve once it is empty.
+  // A block that was closed while its ownership was in doubt is not reopened here. It becomes reserve once empty.
   if (phase === 'draining' || phase === 'closed') return withdrawStep(context, block);
   const state = stateOf(context, block);
   if (typeof state === 'object') return failed('look for the block', state.error);
-  // Somebody moved it by hand: it cannot be opened again, so it leaves in good order.
+  // It was moved without a note, perhaps by hand. It must not reopen, so withdraw it normally.
   if (state === 'draining') return withdrawStep(context, block);
   if (state === 'open') return noted(context, block, 'open') ?? { kind: 'published' };
   return wipedStep(context, block) ?? openAside(context, block);
@@ -113,7 +114,9 @@ export function openAside(
   return moved === undefined ? { kind: 'published' } : failed('open the block', moved);
 }
 
-/** A block that is there without its mark: stops new addresses. No note is needed, the mark never comes back. */
+/**
+ * Closes a block that has lost its marker, and reports it as wiped. The missing marker persists, so no note is needed.
+ */
 function unmarkedStep(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
   const { files, place } = context;
   const state = stateOf(context, block);
@@ -123,7 +126,7 @@ function unmarkedStep(context: BlockContext, block: BlockRef): BlockOutcome | un
   return { kind: 'wiped', lost: 'entries' };
 }
 
-/** What is gone of a block without our doing. Looks, and changes nothing. */
+/** What a wipe has removed of this block, if anything. Changes nothing. */
 export function lossOf(context: BlockContext, block: BlockRef): Lost | undefined {
   const state = stateOf(context, block);
   if (typeof state === 'object') return undefined;
@@ -136,7 +139,9 @@ export function isWhole({ files, place }: BlockContext, { pool, prefix }: BlockR
   return isMarked(files, place, pool, prefixOf(prefix));
 }
 
-/** A block that is nowhere: undefined when nobody can have an address of it. */
+/**
+ * For a block whose directory is missing: `wiped` if a container may have one of its addresses, otherwise undefined.
+ */
 export function wipedStep(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
   const { files, place, notes } = context;
   if (typeof files.lstat(asidePath(context, block)) !== 'string') return undefined;
@@ -147,14 +152,14 @@ export function wipedStep(context: BlockContext, block: BlockRef): BlockOutcome 
   return notes.isDirectoryLost && !block.isNew ? { kind: 'wiped', lost: 'notes' } : undefined;
 }
 
-/** Stops new addresses and keeps those there are. */
+/** Closes a block to new allocations, and keeps its existing ones. */
 export function closeStep(context: BlockContext, block: BlockRef): BlockOutcome {
   const phase = context.notes.get(block.pool, block.prefix);
   const next = phase === 'draining' || phase === 'removed' ? phase : 'closed';
   return moveAside(context, block, next) ?? { kind: 'closed' };
 }
 
-/** One look at a block on its way out; repeat it while it answers `waiting`. */
+/** Advances the withdrawal of a block. Repeat it while it returns `waiting`. */
 export function withdrawStep(context: BlockContext, block: BlockRef): BlockOutcome {
   const { files, place, notes } = context;
   const restMs = block.skipsCooldown ? 0 : (context.poolRests.get(block.pool) ?? context.restMs);
@@ -170,7 +175,7 @@ export function withdrawStep(context: BlockContext, block: BlockRef): BlockOutco
   return noted(context, block, 'removed') ?? remove(context, block);
 }
 
-/** Removes a block that was seen empty, unless its entries were removed before it was. */
+/** Removes a block that was seen empty, unless a missing marker shows that it is empty because of a wipe. */
 function remove(context: BlockContext, block: BlockRef): BlockOutcome {
   const { files, place } = context;
   const prefix = prefixOf(block.prefix);
@@ -184,7 +189,7 @@ function remove(context: BlockContext, block: BlockRef): BlockOutcome {
     files.rmdir(aside);
     return noted(context, block, 'draining') ?? failed('remove the block', removed);
   }
-  // The mark was there a moment ago: somebody is removing links just now.
+  // The marker existed a moment ago, so if it is gone, another process is deleting symlinks right now.
   if (unmarkBlock(files, place, block.pool, prefix) === 'ENOENT') {
     noted(context, block, 'closed');
     files.rmdir(aside);
@@ -195,8 +200,8 @@ function remove(context: BlockContext, block: BlockRef): BlockOutcome {
 }
 
 /**
- * Moves the block out of the reach of new addresses and notes the phase, in this order: a database that refuses the note
- * must not keep the block open. One that was moved without a note is not opened again either. Undefined is success.
+ * Moves the block to draining/, and only then notes the phase, so that a failing database cannot keep it open. A block
+ * that was moved without a note is not reopened either. Returns undefined on success.
  */
 function moveAside(
   context: BlockContext,
@@ -215,7 +220,7 @@ function moveAside(
   return moved === undefined ? unwritten : failed('close the block', moved);
 }
 
-/** A block that was never in place may be closed too: then it never comes into place. */
+/** Closes or withdraws a block whose directory is missing. One that was only prepared is then never published. */
 function absent(
   context: BlockContext,
   block: BlockRef,

@@ -98,7 +98,7 @@ export class DurableAddresses {
     return this.#bound;
   }
 
-  /** The changes that are not. Each is repeated until it is stored or has become impossible. */
+  /** The changes that are not on disk yet. Each is retried until it is stored or has become impossible. */
   get pending(): ReadonlyMap<string, DurableChange> {
     return this.#pending;
   }
@@ -108,7 +108,7 @@ export class DurableAddresses {
     return this.#endangered.size > 0;
   }
 
-  /** May lack names that are newer than a restored disk. */
+  /** The name of each allocation. After a restore of the disk, newer names may be missing. */
   get names(): ReadonlyMap<string, string> {
     return this.#names;
   }

@@ -35,7 +35,7 @@ export function isUsedBy(context: Place, block: BlockRef, vm: string): boolean {
   return lastingName(pod) === pod.slice(0, -5) && vmOf(attachment, pod) === vm;
 }
 
-/** The same, and no other container can get it: the block is looked at first. */
+/** Like `isUsedBy`, but first checks that the block is closed and intact, so that no other container can get it. */
 export function isLentBy(context: BlockContext, block: BlockRef, vm: string): boolean {
   return (
     stateOf(context, block) === 'draining' &&
@@ -55,12 +55,15 @@ export function borrowStep(context: BlockContext, block: BlockRef, vm: string): 
   return error === undefined ? { kind: 'closed' } : failed('offer the address to the VM', error);
 }
 
-/** Comes before any other step with a borrowed block. */
+/** Withdraws the offer of the address to the VM. Call it before any other step on a borrowed block. */
 export function endOffer(context: BlockContext, block: BlockRef): void {
   offerTo(addressOf(context, block), undefined);
 }
 
-/** True for a borrowed block that stays, because a pod has claimed it. The offer ends during the look, so that no claim comes after it. */
+/**
+ * True if a pod has claimed this borrowed block, which must then stay. The offer is withdrawn before the check, so that
+ * no claim can follow a negative result.
+ */
 export function staysBorrowed(context: BlockContext, block: BlockRef | undefined): boolean {
   if (block?.handover?.role !== 'borrow') return false;
   const at = addressOf(context, block);
@@ -71,7 +74,7 @@ export function staysBorrowed(context: BlockContext, block: BlockRef | undefined
   return true;
 }
 
-/** What an earlier run of the agent borrowed this block for. */
+/** The handover for which an earlier start borrowed this block, if any. */
 export function borrowedFor(context: BlockContext, block: BlockRef): Pick<BlockRef, 'handover'> {
   const vm = offeredTo(addressOf(context, block));
   return vm === undefined ? {} : { handover: { role: 'borrow', vm } };

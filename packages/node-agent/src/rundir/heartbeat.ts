@@ -1,9 +1,9 @@
 /**
- * Keeps agent.json fresh: a heartbeat, and what a plugin that found nothing tells its caller.
+ * Keeps agent.json current. It shows plugins that the agent runs, and gives them the reasons for a failed allocation.
  *
- * Guarantee: a start confirms no blocks before it knows whose they are. Example: a node is off for a day, is forgotten,
- * and others have its blocks. Its agent is started again, with nobody in reach, or with an option that it refuses, again
- * and again: the plugin, which stopped at half of the rest, goes on giving nothing.
+ * Guarantee: a start confirms no blocks before it knows that it owns them. Example: an agent is down for a day, its
+ * node is forgotten, and others get its blocks. The plugin stopped allocating after half of the hold-down. It stays
+ * stopped, however often the agent restarts without reaching a member or fails on a bad option.
  */
 import {
   type AgentFile,
@@ -16,7 +16,7 @@ import {
   writeAgentFile,
 } from '@hedgerow/core/claims';
 
-/** What the agent has to say now. */
+/** The agent's current state, as plugins need it. */
 export interface Readiness {
   readonly ready: boolean;
   /** True while the agent knows that every open block is this node's, or that none is open. */
@@ -25,21 +25,21 @@ export interface Readiness {
   readonly offlineUntilMs?: number;
   /** How long plugins may allocate if the node gets no further quorum, in milliseconds. Asked at each write. Default: no limit. */
   readonly leftMs?: () => number | undefined;
-  /** True once that time is over. */
+  /** True once the time of `leftMs` has run out. */
   readonly isIsolated?: boolean;
-  /** Why not, or what it waits for. */
+  /** Why the node is not ready, or what it waits for. */
   readonly reasons: readonly string[];
-  /** By pool: why no block is free, for instance who was asked and has how much. */
+  /** For each pool: why no address is free, such as which members were asked for space. */
   readonly pools: AgentFile['pools'];
 }
 
 /** The writer of agent.json. */
 export interface Heartbeat {
-  /** Says something new; written at once when it differs. */
+  /** Sets the state, and writes the file immediately if that has changed. */
   set(readiness: Readiness): void;
-  /** Writes when the last one is old enough, or gone. */
+  /** Rewrites the file if it is due or missing. */
   beat(): void;
-  /** The last word: not ready, and why for good, if there is more to say than that the agent is stopped. */
+  /** Writes the final state, which is not ready. `why` replaces the default reason, that the agent is stopped. */
   stop(why?: string): void;
   /** True once plugins allocate no more, because the blocks have been unconfirmed for too long. */
   hasExpired(): boolean;
@@ -56,14 +56,17 @@ export type HeartbeatIdentity = Pick<
 /** What plugins are told after an ordinary stop. */
 const stoppedReason = 'the agent is stopped';
 const startingReason = 'the agent is starting';
-/** What every agent says, and what tells nobody why there is none. */
+/** The reasons that every agent writes when it starts and stops. They do not explain why an agent is down. */
 export const ordinaryReasons: readonly string[] = [stoppedReason, startingReason];
 
 const beatSeconds = 10;
-/** Plugins stop at half the rest without a heartbeat: so many fit into that. */
+/** The least number of heartbeats in half of the hold-down, after which plugins would stop allocating. */
 const beatsInHalfRest = 4;
 
-/** Starts with a first heartbeat: not ready. `onStoodStill`: nothing was written for so long that others may use the blocks by now. */
+/**
+ * Writes a first heartbeat, which is not ready. Calls `onStoodStill` if the agent was suspended for over half of the
+ * hold-down, because other members may have its blocks by then.
+ */
 export function createHeartbeat(
   files: Files,
   root: string,
@@ -83,7 +86,7 @@ export function createHeartbeat(
   let wasReady = own?.wasReady ?? false;
   let limit = limitIn(last);
   let writtenAt = Number.NEGATIVE_INFINITY;
-  /** The same where the file could not be written: this process was awake all the same. */
+  /** The time of the last attempt. Even a failed write shows that this process was not suspended. */
   let triedAt = Number.NEGATIVE_INFINITY;
   const { forgetRestMs } = identity;
   const boundSeconds = forgetRestMs / 2000 / beatsInHalfRest;
@@ -135,8 +138,8 @@ export function createHeartbeat(
 }
 
 /**
- * A trial takes some twenty file operations, and the status of a joining node changes many times a second. So a trial that succeeded
- * stands for half a beat. One that failed is repeated at each write.
+ * Limits how often the run directory is tested for writing. A test takes about twenty file operations, and a joining
+ * node's status changes many times a second. A success is reused for half a heartbeat; a failure is never reused.
  */
 function pacedTrial(run: () => FileError, everySeconds: number): (now: number) => FileError {
   let passedAt = Number.NEGATIVE_INFINITY;

@@ -1,4 +1,4 @@
-/** Who holds one address, and how an operator frees it. */
+/** Looks up the holder of an address, and releases an address for an operator. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, formatAddress, formatPrefix, type Prefix } from '@hedgerow/core/address';
@@ -61,8 +61,8 @@ export function holderOf(
 }
 
 /**
- * Frees what holds the address, by its claim: whoever takes the address meanwhile keeps it. Refusals:
- * `free`; `in-use` when its namespace is there or nobody can tell, unless `isForced`; `io`.
+ * Releases an address by its claim id, so that a container which gets it meanwhile keeps it. Refusals: `free`,
+ * `durable`, `io`, and, unless `isForced`, `in-use` if its namespace exists or cannot be checked.
  */
 export function releaseHeld(
   files: Files,

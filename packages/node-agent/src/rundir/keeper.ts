@@ -1,4 +1,4 @@
-/** Keeps every block where it was last asked to be, looking again once per poll until it is there. */
+/** Drives each block to its last requested state, retrying at each poll until it gets there. */
 import { ok, type Result } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
 import { blockUsage, undrainBlock } from '@hedgerow/core/claims';
@@ -27,31 +27,30 @@ import {
 import { BlockRequests, keyOf } from './requests.ts';
 import { allBlocks, isOpen, type Lying, reportOf, seenBlocks, usageTeller } from './usage.ts';
 
-/** What became of blocks. */
+/** The keeper's reports to the reducer. */
 export type KeeperEvent = Extract<
   Input,
   { readonly type: 'published' | 'withdrawn' | 'wiped' | 'lossAccepted' | 'lent' | 'usage' }
 >;
 
-/** The keeper. */
+/** Opens, closes and withdraws the blocks of one run directory. */
 export interface BlockKeeper {
   /**
-   * All blocks that lie in the directory, whoever put them there, also those of pools that this cluster does not have.
-   * Their use is told from now on. To be called once, before anything else. Refused when a part of it cannot be read:
-   * then blocks would stay open that nobody knows of.
+   * Lists and starts tracking all blocks in the run directory, including those of earlier members and unknown pools.
+   * Call it once, first. Refuses if any part is unreadable, because untracked blocks would stay open.
    */
   find(): Result<readonly BlockUsage[]>;
   publish(block: BlockRef): void;
-  /** The same for a block that was closed, with the addresses that it has. */
+  /** Opens a closed block again, with its existing allocations. */
   reopen(block: BlockRef): void;
   /** Registers an opening that must wait. The returned function runs it, unless a later request or an accepted loss has overtaken it. */
   defer(goal: 'publish' | 'reopen', block: BlockRef): () => void;
-  /** One that lends is answered by `lent`, and does nothing unless that VM has the address. */
+  /** Closes a block. To lend it in a handover, closes it only if the VM has its address, and emits `lent`. */
   close(block: BlockRef): void;
   withdraw(block: BlockRef): void;
-  /** Blocks that it was asked to keep. */
+  /** The blocks that the keeper tracks. */
   known(): readonly BlockRef[];
-  /** An operator vouched for these lost blocks, and that is durable: they leave, to be opened anew when they are needed. */
+  /** Call it once the acceptance of these blocks' loss is stored. Withdraws them, so that they can be opened afresh. */
   lossAccepted(lost: readonly BlockRef[]): void;
   poll(): void;
   problems(): readonly Diagnostic[];
@@ -61,11 +60,11 @@ type Goal = 'publish' | 'reopen' | 'close' | 'withdraw';
 
 interface Kept extends BlockRef {
   goal: Goal;
-  /** `found`: it lay there, and nobody has said yet where it should be. */
+  /** `found`: the block existed at the start, and the reducer has not requested a state for it yet. */
   outcome: BlockOutcome | { readonly kind: 'found' };
 }
 
-/** A keeper of no blocks yet. */
+/** Creates a keeper that tracks no blocks yet. */
 export function createBlockKeeper(
   context: BlockContext,
   onEvent: (event: KeeperEvent) => void,
@@ -111,7 +110,7 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
   function aim(goal: Goal, block: BlockRef): void {
     const key = keyOf(block);
     const kept = blocks.get(key);
-    // A wiped block stays an alarm, and one on its way out is not called back.
+    // A wiped block is only reported again, and a withdrawal is never cancelled.
     if (kept?.outcome.kind === 'wiped') return tell(emit, kept, kept.outcome);
     if (kept?.goal === 'withdraw' && goal !== 'withdraw') return;
     advance(key, { ...block, goal, outcome: { kind: 'waiting', reason: '' } });
@@ -126,10 +125,10 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
     if (kind === 'withdrawn' && blocks.delete(key)) withdrawn.add(key);
     if (kind === 'published') withdrawn.delete(key);
   }
-  /** Use of a block; a settled one that is not as it was takes its step again, which finds out why. */
+  /** Returns a block's usage. Repeats its step if it is waiting, or to diagnose a missing directory or marker. */
   function look(key: string, block: Kept, seen: Lying | undefined): readonly BlockUsage[] {
     const { kind } = block.outcome;
-    // Of what lay there at the start only a lost mark says something: nobody has said yet where it should be.
+    // A block that was found at the start has no requested state yet, so only a lost marker is a problem.
     const isFound = kind === 'found' && seen?.isMarked !== false;
     const isSound = seen?.isMarked === true || kind === 'wiped' || isFound;
     const isSettled = kind !== 'waiting' && isSound;
@@ -194,8 +193,9 @@ function usageOf(context: BlockContext, { pool, prefix, used }: Lying): BlockUsa
 const inDoubt = { kind: 'wiped', lost: 'notes' } as const;
 
 /**
- * True for a block that should open and is withdrawn by the word of a note alone, though the run directory is lost. The database may
- * have gone back too: to when the block was empty, before it was opened once more. The alarm goes first, so it stays committed.
+ * True if a block should open, but was withdrawn only because of its note, while the run directory is lost. The
+ * database may have been rolled back too, to before the block was last opened. The caller raises the alarm first, so
+ * that the block does not return to the reserve.
  */
 function isDoubtful({ notes }: BlockContext, block: Kept, wasWithdrawn: boolean): boolean {
   const isToOpen = block.goal === 'publish' || block.goal === 'reopen';
@@ -206,7 +206,7 @@ function onItsWayOut({ pool, prefix }: BlockRef): Kept {
   return { pool, prefix, goal: 'withdraw', outcome: { kind: 'waiting', reason: '' } };
 }
 
-/** Tells what became of a block, where that is news. */
+/** Emits the outcomes that the reducer needs: `wiped`, `published` and `withdrawn`. */
 function tell(
   emit: (event: KeeperEvent) => void,
   { pool, prefix }: BlockRef,
@@ -226,7 +226,7 @@ function step(context: BlockContext, block: Kept, wasWithdrawn: boolean): BlockO
   return reopenStep(context, block) ?? publishStep(context, block, false);
 }
 
-/** An earlier process was killed while it took the block out of the reach of new addresses. */
+/** True if an earlier agent was killed while closing the block: its note says so, but it is still in blocks/. */
 function isHalfClosed({ notes }: BlockContext, { pool, prefix, area }: Lying): boolean {
   return area === 'blocks' && (notes.get(pool, prefix) ?? 'open') !== 'open';
 }
@@ -251,9 +251,8 @@ function isInUse(context: BlockContext, kept: Kept | undefined): boolean {
 }
 
 /**
- * How a block comes back that was closed while its addresses were disputed. Puts a block back that was closed, with the addresses that it
- * has. Undefined where there is none to put back. Noted first: killed between the two, a start finds an open block in the wrong place, and
- * lets it leave in good order. /
+ * Reopens a block that was closed during a dispute, with its allocations. Undefined if there is no such block. The note
+ * is written before the move: after a crash between them, the next start finds the mismatch and withdraws it.
  */
 function reopenStep(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
   const { files, place, notes } = context;

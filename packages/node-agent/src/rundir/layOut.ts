@@ -1,6 +1,6 @@
 /**
- * What plugins expect of the run directory beside blocks: the root and each pool's directories and file.
- * It may be laid out again when somebody wiped it; blocks never come back that way.
+ * Creates what plugins need in the run directory apart from blocks: the root, and each pool's directories and file.
+ * This can be repeated after a wipe, but never restores blocks.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -30,7 +30,7 @@ export interface Layout {
   readonly root: string;
   readonly place: RunPlace;
   readonly pools: readonly Pool[];
-  /** How long a freed address is not given again. */
+  /** The cooldown of pools that set none. Milliseconds. */
   readonly restMs: number;
 }
 
@@ -50,8 +50,8 @@ export function layOut({ files, root, place, pools, restMs }: Layout): Result<tr
 }
 
 /**
- * Pools that this cluster does not have: another member on this machine had them. Without their file plugins find no such
- * pool; containers keep what they have there, and can be deleted.
+ * Removes the files of pools that an earlier member of this machine had, and this cluster lacks. Plugins then allocate
+ * nothing from them, while existing containers keep their addresses and can still be deleted.
  */
 function closePools(files: Files, place: RunPlace, pools: readonly Pool[]): FileError {
   const there = listPools(files, place);
@@ -64,7 +64,7 @@ function closePools(files: Files, place: RunPlace, pools: readonly Pool[]): File
   return undefined;
 }
 
-/** Another version gave addresses on this boot, and kept them in another way. Directories of other boots say nothing. */
+/** The refusal message if a version with an incompatible layout has used the run directory on this boot. */
 function otherLayout(files: Files, place: RunPlace): string | undefined {
   const pools = listPools(files, place);
   for (const pool of typeof pools === 'string' ? [] : pools) {
@@ -79,7 +79,7 @@ function otherLayout(files: Files, place: RunPlace): string | undefined {
   return undefined;
 }
 
-/** False when something of it is gone. */
+/** False if a shared directory or a pool's file is missing. */
 function isLaidOut({ files, place, pools }: Layout): boolean {
   const paths = pools.map((pool) => poolFilePath(place, pool.name));
   return [wantedPath(place), ticketsPath(place), attachmentsPath(place), ...paths].every(
@@ -87,16 +87,15 @@ function isLaidOut({ files, place, pools }: Layout): boolean {
   );
 }
 
-/** The watch over wishes, and what may change of pools. */
+/** Watches the plugins' requests for space, and updates the pool files. */
 interface LaidOut extends WantedWatch {
   /** See `RunDirectory.setPools`. */
   setPools(pools: readonly Pool[]): boolean;
 }
 
 /**
- * Keeps what plugins expect of the run directory there, and true: pools as they are now, and a place for their wishes. Who wipes the
- * directory takes more than blocks: the rest comes back, for plugins to read what is wrong. What could not be written is tried again at
- * each look. /
+ * Keeps the pool files current, and watches the plugins' requests for space. After a wipe it restores everything but
+ * the blocks, so that plugins can report what is wrong. Failed writes are retried at each look.
  */
 export function keepLaidOut(
   first: Layout,

@@ -1,12 +1,11 @@
 /**
- * The operator's word that no container lives which had an address of what the run directory has lost. Only with it are
- * such blocks used again on this boot.
+ * Accepts the loss of a wiped run directory: an operator confirms that no container still has an address from it. Only
+ * then are the lost blocks used again on this boot.
  *
- * Lost blocks are noted as what they are by that word: `removed`, seen empty. Where a block is there still and has lost
- * links, it is noted `draining`, and gets its mark again after that: it leaves once what is left of its entries is
- * freed. So each block is accepted in one step, and an agent that is killed half-way finds the rest lost as before.
- *
- * Addresses whose records are gone come last: with the mark of the records the next sweep frees them.
+ * A missing block is noted as `removed`, as if it had been seen empty. A block that has only lost symlinks is noted as
+ * `draining` and then gets its marker back, so it is withdrawn once its remaining addresses are released. Each block is
+ * thus accepted in one step, and after a crash the others are still lost. Addresses without records come last: once the
+ * records' marker is restored, the next sweep releases them.
  */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
@@ -37,20 +36,20 @@ export interface LossOptions {
   readonly namespaces: Pick<Namespaces, 'inodeAt'>;
   /** Addresses in other network namespaces. */
   readonly inUse: () => Promise<AddressesSeen>;
-  /** Blocks that this node means to have open: they may be lost without a note. */
+  /** The blocks that should be open on this node. They may be lost even if they have no note. */
   readonly known: () => readonly BlockRef[];
-  /** Called once the word is durable. */
+  /** Called once the acceptance is stored. */
   readonly onAccepted: (blocks: readonly BlockRef[]) => void;
 }
 
-/** What is lost, and the way back. */
+/** Reports what the run directory has lost, and accepts that loss. */
 export interface Loss {
   report(): Promise<LossReport>;
   /** Refusals: `in-use` while a container can be seen that has an address there; `blind` unless `ignoreBlind`; `run-directory`, `storage-...`. */
   accept(ignoreBlind?: boolean): Promise<Result<LossReport>>;
 }
 
-/** Over a run directory that an agent keeps, or one whose agent is stopped. */
+/** Works both in a running agent and on the directories of a stopped one. */
 export function createLoss(options: LossOptions): Loss {
   const { context, known, onAccepted } = options;
   async function report(): Promise<LossReport> {
@@ -110,7 +109,7 @@ export function lostBlocks(
   });
 }
 
-/** Blocks of which there is a mark alone, or no mark. */
+/** The blocks that have a marker in the run directory, and those that exist without one. */
 function blocksThere({ files, place }: BlockContext): readonly BlockRef[] {
   const pools = listPools(files, place);
   return (typeof pools === 'string' ? [] : pools).flatMap((pool) => {
@@ -123,7 +122,7 @@ function blocksThere({ files, place }: BlockContext): readonly BlockRef[] {
   });
 }
 
-/** Taken addresses whose records somebody removed: nobody else can free them. */
+/** Allocated addresses whose records were deleted. Only accepting the loss can release them. */
 function strayAddresses({ files, place }: BlockContext): readonly LostBlock[] {
   if (areRecordsComplete(files, place)) return [];
   const stray = [...listEntries(files, place)].filter((each) => hasNoRecord(files, place, each));
@@ -133,7 +132,7 @@ function strayAddresses({ files, place }: BlockContext): readonly LostBlock[] {
   });
 }
 
-/** Makes the word durable. A refusal leaves what it did not come to lost. */
+/** Stores the acceptance. After a refusal, whatever was not processed yet is still lost. */
 export function acceptLost(context: BlockContext, lost: readonly LostBlock[]): Result<void> {
   const { files, place, notes } = context;
   const noted = notes.acceptLoss(
@@ -153,7 +152,7 @@ export function acceptLost(context: BlockContext, lost: readonly LostBlock[]): R
   return refuse('run-directory', `Cannot write to the run directory ${place.boot}: ${error}.`);
 }
 
-/** A container that can be seen to live with an address of these blocks, in words. */
+/** Describes a running container that has an address of these blocks, if one can be found. */
 function liveIn(
   { context, namespaces }: LossOptions,
   lost: readonly LostBlock[],

@@ -1,6 +1,6 @@
 /**
- * Removes what earlier boots left in a run directory that is on a real disk. No container of an earlier boot
- * lives, so that all its claims are void; but only directories of this member's own boots are ours to judge.
+ * Removes what earlier boots left in a run directory on a persistent disk. Their containers have ended, so their claims
+ * are void. It removes nothing unless the last agent there was this member.
  */
 import { rm } from 'node:fs/promises';
 import { type Files, readAgentFile, runPlace } from '@hedgerow/core/claims';
@@ -39,7 +39,7 @@ function moveAside(
 ): readonly string[] {
   const names = files.readdir(root);
   const before = readAgentFile(files, root);
-  // Without the word of an agent of ours nobody knows who made these directories.
+  // Only this member's agent.json shows that these directories are its own.
   const isOurs = typeof before !== 'string' && before.ok && before.value.member === member;
   if (typeof names === 'string' || !isOurs) return [];
   return names.flatMap((name) => {

@@ -35,7 +35,7 @@ export function prepareRoot(files: Files, root: string): Result<true> {
     : refuse('run-directory', `The run directory ${root} ${problem}`);
 }
 
-/** What is wrong with a root that is there, in words that follow its path. */
+/** What is wrong with an existing root, as text to append to its path. Undefined if it is safe. */
 export function rootProblem(files: Files, root: string): string | undefined {
   const stat = files.lstat(root);
   if (typeof stat === 'string') return `cannot be read: ${stat}.`;
@@ -46,7 +46,7 @@ export function rootProblem(files: Files, root: string): string | undefined {
     return 'is not a directory. Remove it, or choose another with `runDir`.';
   const uid = process.getuid?.();
   if (stat.uid !== uid) {
-    // Who is not root may have been started as the wrong user.
+    // A process that is not root may have been started as the wrong user.
     const advice =
       uid === 0
         ? `Run: chown root ${root}`
@@ -60,8 +60,8 @@ export function rootProblem(files: Files, root: string): string | undefined {
 }
 
 /**
- * The boot id of this machine: new at each boot. Throws where there is no Linux /proc. Our units hand it over: in a machine of
- * systemd-nspawn, which has a boot id of its own, a service that may not change the kernel's settings sees that of the host.
+ * This machine's boot id. Throws without Linux's /proc. The systemd units pass it as a credential, because under
+ * systemd-nspawn a service that may not change kernel settings would see the host's id instead of its machine's.
  */
 export function readBootId(handedIn: string | undefined = env.CREDENTIALS_DIRECTORY): string {
   const handed = handedIn && join(handedIn, 'boot-id');
@@ -69,7 +69,7 @@ export function readBootId(handedIn: string | undefined = env.CREDENTIALS_DIRECT
   return readFileSync(path, 'utf8').trim();
 }
 
-/** Seconds since boot, as /proc has it for plugins; by the kernel's clock where no file can be opened any more. */
+/** Seconds since boot, as plugins read them from /proc. Falls back to the kernel's clock if no file can be opened. */
 export function readUptimeSeconds(): number {
   return uptime();
 }

@@ -1,4 +1,6 @@
-/** Notices by inotify that the container of a name has ended. Without a watch, the run directory's poll finds that out within a second. */
+/**
+ * Uses inotify to notice that a container with a sticky address has ended. Without it, polling takes up to a second.
+ */
 import { type FSWatcher, watch } from 'node:fs';
 import { prefixOf } from '@hedgerow/core/address';
 import { blockPath, type RunPlace } from '@hedgerow/core/claims';

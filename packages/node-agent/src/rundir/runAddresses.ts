@@ -31,11 +31,11 @@ import { atOnce, eachInTurns, inTurns, type Steps } from '../support/turns.ts';
 import type { DurableAddresses } from './durable.ts';
 import { type AddressPlace, holderOf, releaseHeld } from './holder.ts';
 
-/** Questions about addresses, and the one thing that changes them. */
+/** Lists, inspects and releases the addresses in the run directory. */
 export interface RunAddresses {
   /** The addresses held on this node, in order. Without a filter this blocks for a time that grows with their number. */
   addresses(accepts?: AddressFilter): readonly AddressReport[];
-  /** All of them, read in slices. */
+  /** Like `addresses`, but yields to the event loop while it reads. */
   listAddresses(accepts?: AddressFilter): Promise<readonly AddressReport[]>;
   /** How many addresses pods hold, by pool. */
   podUse(): Promise<readonly PodUse[]>;
@@ -45,9 +45,9 @@ export interface RunAddresses {
   holder(at: AddressPlace): AddressHolder | undefined;
   /** True if `holder` would find one; cheaper than that. */
   isAllocated(at: AddressPlace): boolean;
-  /** Frees what holds this address. Refusals: see `releaseHeld`. */
+  /** Releases this address. Refusals: see `releaseHeld`. */
   release(at: AddressPlace, isForced: boolean): Result<ReleaseReport>;
-  /** Replaces the hints of a pool: who has what, for messages of plugins. Best effort. */
+  /** Replaces a pool's owner hints, which plugins use in their messages. Errors are ignored. */
   setOwners(pool: string, owners: Iterable<OwnerHint>): void;
 }
 
@@ -81,9 +81,9 @@ interface PoolBlock {
 }
 
 /**
- * Lists the addresses that attachments hold on this node. An address that is held throughout a listing appears exactly once, even if its
- * block is closed or reopened between two steps. Only the agent moves blocks, so none moves within a step. The held addresses in address
- * order. What cannot be read is left out.
+ * Lists this node's allocated addresses in order, omitting what cannot be read. An address that stays allocated
+ * throughout appears exactly once, even if its block is closed or reopened between two steps. Only the agent moves
+ * blocks, so none moves within a step.
  */
 function* addressSteps(
   files: Files,
@@ -169,10 +169,7 @@ function namesInAreas(files: Files, pathIn: (area: Area) => string): readonly st
   return [...new Set(areas.flatMap((area) => namesIn(files, pathIn(area))))];
 }
 
-/**
- * How many addresses pods hold, for metrics: only what changed since the last question is read again. Answers of containers whose runtime
- * told a name; the others have none to be counted by.
- */
+/** Counts the addresses of each pod and pool, for metrics. Omits containers whose runtime supplied no name. */
 async function podUseOf(list: ClaimList): Promise<readonly PodUse[]> {
   const uses = new Map<string, PodUse>();
   await eachInTurns(await list(), ({ pod, pool }) => {

@@ -1,7 +1,6 @@
 /**
- * The agent's side of the run directory: it publishes what is committed, withdraws what is given up, tells
- * how full blocks are and who waits, and notices when somebody wiped the directory under running pods.
- * Allocation never comes through here: plugins claim addresses in the directory by themselves.
+ * The agent's side of the run directory. It opens and withdraws blocks, reports their usage and the waiting ADDs, and
+ * detects a wipe. It takes no part in allocation: plugins claim addresses in the directory themselves.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Cidr, prefixOf } from '@hedgerow/core/address';
@@ -37,7 +36,7 @@ import { createRunAddresses, type RunAddresses } from './runAddresses.ts';
 import { createUpkeep, type Upkeep } from './upkeep.ts';
 import { Waiters, type WaitersContext } from './waiters.ts';
 
-/** What the run directory tells; each is an input of the cluster's reducer as it stands. */
+/** The run directory's events. Each can be passed to the reducer unchanged. */
 export type RunEvent = KeeperEvent | Extract<Input, { readonly type: 'wanted' }>;
 
 /** Orphans and leaks are rare and harmless: looking for them once a minute is enough. */
@@ -52,70 +51,70 @@ export interface RunDirectoryOptions
   readonly durable?: DurableAddresses;
   readonly prepare?: BlockContext['prepare'];
   readonly pools: readonly Pool[];
-  /** How long a freed address is not given again. Default 30 s. */
+  /** The cooldown of pools that set none. Default 30 s. */
   readonly restMs?: number;
-  /** Told later, never during a call of ours, and not after `stop`. */
+  /** Called asynchronously, never from within a method of the run directory, and not after `stop`. */
   readonly onEvent: (event: RunEvent) => void;
-  /** This process, or the machine, stood still for more than half of `forgetRestMs`. Told at once, before plugins are told anything. */
+  /** Called synchronously, before agent.json is rewritten, after a suspension of more than half of `forgetRestMs`. */
   readonly onStoodStill?: () => void;
-  /** Told when plugins cannot write there any more, in words, and by an empty text when they can again. */
+  /** Called with a message when plugins can no longer use the directory, and with '' when they can again. */
   readonly onTrouble?: (problem: string) => void;
   /** Default: this machine's. */
   readonly bootId?: string;
   readonly uptimeSeconds?: () => number;
   readonly wallMs?: () => number;
-  /** How long blocks of a forgotten member rest: plugins stop at half of it without a heartbeat. Default 24 h. */
+  /** The hold-down. Plugins stop allocating after half of it without a heartbeat. Default 24 h. */
   readonly forgetRestMs?: number;
-  /** Frees what attachments without a namespace hold. Default true. */
+  /** Whether to release the addresses of attachments whose namespace is gone. Default true. */
   readonly collectsLeaks?: boolean;
   /** Awaited at each leak scan, also where leaks are not collected. */
   readonly onScan?: () => Promise<void>;
   /** Default: this machine's. */
   readonly namespaces?: Namespaces;
-  /** Default: of this machine's processes. */
+  /** Lists the addresses that are live in other namespaces. Default: `addressesSeen`. */
   readonly inUse?: LossOptions['inUse'];
   /** Monotonic. */
   readonly nowMs?: () => number;
-  /** Between two looks. */
+  /** The interval between polls. */
   readonly pollMs?: number;
 }
 
 /** The running run directory. */
 export interface RunDirectory extends RunAddresses {
-  /** All blocks that lie there, whoever opened them. Their use is told from now on. Refusal: `run-directory`. */
+  /** Lists all existing blocks, whichever agent opened them, and starts reporting usage. Refusal: `run-directory`. */
   found(): Result<readonly BlockUsage[]>;
   /**
-   * Opens a committed block; answered by `published`, `wiped`, or `withdrawn` after a crash. Its use is told soon: one
-   * of an earlier run of the agent may be full, and nobody should count on it for a second.
+   * Opens a committed block. Emits `published`, `wiped`, or `withdrawn` if a crash had interrupted a withdrawal.
+   * Reports its usage before the next poll, because a block from an earlier start may already be full.
    */
   publish(block: BlockRef): void;
-  /** Lets a block that was closed take new addresses again, with those that it has. Answered as `publish`. */
+  /** Opens a closed block again, with its existing allocations. Emits the same events as `publish`. */
   reopen(block: BlockRef): void;
   /** Registers one of those two for later. The returned function runs it, unless it has been overtaken. */
   defer: BlockKeeper['defer'];
-  /** Stops new addresses in a block for good. Its use is told soon, for alarms that count it. */
+  /** Closes a block to new allocations. Reports its usage before the next poll, for alarms that count addresses. */
   close(block: BlockRef): void;
-  /** Takes a block out once it is empty and rested; answered by `withdrawn`, or `published` when it is in use. */
+  /** Removes a block once it is empty and past its cooldown. Emits `withdrawn`, or `published` if it is in use. */
   withdraw(block: BlockRef): void;
   /** The free addresses in a pool's blocks, or in `only` that one, right now, for a network that excludes these prefixes. */
   stock(pool: string, excluded: readonly Cidr[], only?: Cidr): readonly BlockStock[];
-  /** For agent.json: what a plugin that found nothing tells. */
+  /** Updates agent.json, from which plugins take the reasons for a failed allocation. */
   setReadiness(readiness: Readiness): void;
   /** True once plugins allocate no more, because the blocks have been unconfirmed for too long. */
   hasExpired(): boolean;
-  /** Tells plugins of pools that are new, or give other addresses from now on. False where that could not be written yet. */
+  /** Writes the pool files for plugins. False if that failed; it is retried at each poll. */
   setPools(pools: readonly Pool[]): boolean;
   /** Looks for leaks and garbage now. */
   collect(isDry: boolean): Promise<GcReport>;
-  /** What was lost here while containers may have lived, and the operator's word that none of them does. */
+  /** Reports and accepts what a wipe has removed. */
   readonly loss: Loss;
   /** What does not work or is not done yet, in words. */
   problems(): readonly Diagnostic[];
-  /** Calls `look` at each poll and after the ADD of a name; never during a call of ours. Replaces the listener before. */
+  /** Sets the listener that is called, asynchronously, at each poll and after the ADD of a sticky name. */
   onNames(look: () => void): void;
   /** Looks now instead of at the next poll. */
   poll(): void;
-  /** `why`: what plugins that find nothing tell from now on; default: that the agent is stopped. */
+  /** Stops watching. `why` is the reason that plugins report from now on; by default, that the agent is stopped. */
   stop(why?: string): void;
 }
 
@@ -257,7 +256,7 @@ function followed<T>(does: (value: T) => void, next: (value: T) => void): (value
 
 type Where = Pick<BlockContext, 'files' | 'place'>;
 
-/** Why plugins give no address: they use no directory that others could have written, nor one that they cannot write. */
+/** Why plugins cannot allocate, if so: the directory is unwritable, or unsafe because other users could write to it. */
 function writingProblems(
   { files, place: { root } }: Where,
   { failure }: Heartbeat,
@@ -277,7 +276,7 @@ function fileProblems({ files, place }: Where, heartbeat: Heartbeat): readonly D
   return [...problems, waiting('run-directory', 'records-lost', {})];
 }
 
-/** Tells when it can be written no more, and when it can again: then with an empty text. */
+/** Returns a function that calls `onTrouble` whenever the result of `writingProblems` changes. */
 function troubleTeller(
   where: Where,
   onTrouble: ((problem: string) => void) | undefined,

@@ -10,7 +10,7 @@ import {
 } from '../host/leaks/index.ts';
 import { inTurns, type Steps } from '../support/turns.ts';
 
-/** What the looks need. */
+/** What `createUpkeep` needs. */
 export interface UpkeepContext {
   readonly files: Files;
   readonly place: RunPlace;
@@ -18,7 +18,7 @@ export interface UpkeepContext {
   readonly wallMs: () => number;
   /** Monotonic. */
   readonly nowMs: () => number;
-  /** False: leaks are looked for only when somebody asks. */
+  /** If false, only `collect` looks for leaks. */
   readonly collectsLeaks: boolean;
   /** Awaited at each scan, before anything is released. */
   readonly onScan?: (() => Promise<void>) | undefined;
@@ -33,15 +33,15 @@ const mostMinutes = 10;
 
 const nothing: Swept = { entries: 0, leftovers: 0 };
 
-/** The looks. */
+/** The periodic cleanup of the run directory. */
 export interface Upkeep {
   /** The collector's list. Other readers share what it remembers. */
   readonly claims: ClaimList;
-  /** The look of each minute. Does nothing while the previous one runs. */
+  /** The cleanup to run each minute. Does nothing while the previous one is running. */
   look(): Promise<void>;
   /** Removes garbage, and looks for no leaks. */
   sweep(): void;
-  /** One that somebody asked for. */
+  /** Collects leaks and garbage now, for `addr gc`. With `isDry`, it only reports the leaks. */
   collect(isDry: boolean): Promise<GcReport>;
   /** Ends the sweeps that the agent started by itself. */
   stop(): void;

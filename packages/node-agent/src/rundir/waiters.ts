@@ -23,7 +23,7 @@ export interface WaitersContext {
   readonly nowMs: () => number;
   /** Reports the use of all blocks to the reducer, which compares it with the next count. */
   readonly tellUsage: () => void;
-  /** `count`: how many ADDs wait with this wish. Absent if none of them has a ticket. */
+  /** Passes on a request for space. `count` is the number of ADDs with a ticket for it, if any. */
   readonly tell: (wish: SpaceWish & { readonly count?: number }) => void;
 }
 
@@ -50,7 +50,7 @@ const leaseMs = 5_000;
 /** The waiters of one run directory. */
 export class Waiters {
   readonly #context: WaitersContext;
-  /** The wishes that tickets refer to, by name. */
+  /** The requests for space that tickets refer to, by name. */
   readonly #wishes = new Map<string, SpaceWish>();
   #seen = new Map<string, Seen>();
   #notes: AgentFile['pools'] = {};
@@ -60,12 +60,12 @@ export class Waiters {
     this.#context = context;
   }
 
-  /** Serves all tickets. `fresh`: wishes that have just arrived. `hasOpened`: a block has just opened. */
+  /** Serves all tickets. `fresh`: requests that have just arrived. `hasOpened`: a block has just opened. */
   look(fresh: readonly FoundWish[] = [], hasOpened = false): void {
     const { tellUsage, tell } = this.#context;
     this.stop();
     for (const { name, ...wish } of fresh) this.#wishes.set(name, wish);
-    // Usage first: an ADD that finishes in between is then counted too little, not twice.
+    // Report usage before counting tickets, so that an ADD that finishes in between is missed, not counted twice.
     const isAnyCounted = [...this.#wishes.values()].some(({ requested }) => !requested);
     if (hasOpened || isAnyCounted) tellUsage();
     const queues = this.#queues();
@@ -88,7 +88,7 @@ export class Waiters {
     if (this.#wishes.size > 0) this.#timer = setTimeout(() => this.look(), pauseMs).unref();
   }
 
-  /** Each requested address has a wish of its own, so repeating all at each look would take quadratic time. */
+  /** Paces the repeats of requests for single addresses. Repeating each at every look would take quadratic time. */
   #isRepeatDue([first]: readonly Queued[]): boolean {
     const nowMs = this.#context.nowMs();
     const pauseMs = 2 * lookMs * this.#wishes.size;
@@ -124,7 +124,7 @@ export class Waiters {
     clearTimeout(this.#timer);
   }
 
-  /** The tickets of each wish, the longest waiting first. */
+  /** The tickets of each request, the longest waiting first. */
   #queues(): ReadonlyMap<string, readonly Queued[]> {
     const { files, place } = this.#context;
     const nowMs = this.#context.nowMs();
@@ -139,7 +139,7 @@ export class Waiters {
         wokenMs: Number.NEGATIVE_INFINITY,
       };
       const isKnown = seen.ticket !== undefined && this.#wishes.has(seen.ticket.wish);
-      // Without its wish, as after a restart, the waiter must ask again.
+      // A ticket whose request is unknown, as after a restart, expires early so that its waiter asks again.
       const isDue = nowMs - seen.firstMs >= (isKnown ? leaseMs : wakeAgainMs);
       const isExpired = isDue && !(isKnown && hasReader(`${ticketsPath(place)}/${name}`));
       if (isDue) seen.firstMs = nowMs;
@@ -209,7 +209,7 @@ function wake(path: string, removes: boolean): boolean {
   try {
     const fd = openSync(path, O_WRONLY | O_APPEND | O_NONBLOCK | O_NOFOLLOW);
     try {
-      // Before the byte, so that the waiter finds its ticket gone.
+      // Unlink before waking, so that the waiter finds its ticket gone.
       if (removes) unlinkSync(path);
       writeSync(fd, '.');
     } finally {

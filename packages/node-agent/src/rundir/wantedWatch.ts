@@ -1,6 +1,6 @@
 /**
- * Notices wishes for space within a millisecond or so by inotify. Where there is no watch to be had (limits,
- * odd file systems) looking ten times a second replaces it.
+ * Notices the plugins' requests for space within about a millisecond, by inotify. If that is unavailable, because of
+ * limits or the file system, it polls ten times a second.
  */
 import { type FSWatcher, watch } from 'node:fs';
 import {
@@ -16,14 +16,16 @@ import { oncePerTurn } from '../support/turns.ts';
 
 /** A running watch. */
 export interface WantedWatch {
-  /** Looks now, whatever the watch said. */
+  /** Checks for requests now, without waiting for an event. */
   look(): void;
   stop(): void;
 }
 
 const fallbackMs = 100;
 
-/** Calls `onWanted` with the wishes that it finds, after it took them away, and `onNames` after the ADD of a name. */
+/**
+ * Removes the requests that it finds, and passes them to `onWanted`. Calls `onNames` after the ADD of a sticky name.
+ */
 export function watchWanted(
   files: Files,
   place: RunPlace,
@@ -37,7 +39,7 @@ export function watchWanted(
     if (files.rmdir(namesChangedPath(place)) === undefined) onNames?.();
     const wishes = readWanted(files, place);
     if (typeof wishes === 'string' || wishes.length === 0) return;
-    // Taken away first, so that a wish that comes meanwhile is seen as a new one.
+    // Remove them first, so that a request which arrives meanwhile is seen as a new one.
     for (const { name } of wishes) clearWanted(files, place, name);
     onWanted(wishes);
   }
@@ -47,7 +49,7 @@ export function watchWanted(
     timer ??= setInterval(look, fallbackMs).unref();
   }
   try {
-    // A burst of ADDs causes an event each.
+    // Each ADD of a burst causes an event, so handle them together.
     const lookSoon = oncePerTurn(() => watcher !== undefined && look());
     watcher = watch(wantedPath(place), lookSoon).unref();
     watcher.on('error', fallBack);

@@ -1,5 +1,5 @@
-// The registers that this store keeps as a guardian, one row for each owner and epoch. An answer that rests
-// on a row may have left long ago: no promise in one ever goes back, and a row goes only when its epoch is over for good.
+// The registers that this node stores as a guardian, one row per owner and epoch. Proposers rely on replies that were
+// based on a row, so its promised ballot never decreases, and it is deleted only once its epoch has ended permanently.
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
 import { checkAcceptorRecord } from '@hedgerow/core/codec';
@@ -10,8 +10,8 @@ import { fromText, toText } from './registerRow.ts';
 import type { Store } from './types.ts';
 
 /**
- * A number of 16 digits. Counters are added up before they are stored, and an owner that lies may begin at the end of all
- * numbers. Such a row could not be read at the next start, and the whole database would count as damaged.
+ * Matches a number of 16 or more digits. A Byzantine owner could start a counter at the largest valid number and then
+ * increment it. The next start could not read that row, and would treat the whole database as damaged.
  */
 const unreadable = /[:,[]\d{16}/;
 

@@ -1,5 +1,4 @@
-// Makes the database of a new member, complete or not at all: it is built under another name, synced, and
-// given its name last. Only `init` and a first `join` come here.
+// Creates a new member's database atomically: it is built under a temporary name, synced, and then linked into place.
 import { randomBytes } from 'node:crypto';
 import { closeSync, linkSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';

@@ -1,5 +1,5 @@
-// One SQLite connection that nobody else shares, and the two things that may happen to a write: it is on
-// the disk when the call returns, or it did not happen. SQLite's error numbers end here.
+// An exclusive SQLite connection. When a write returns, it is either on disk or has had no effect. This module
+// translates SQLite's error codes into refusals.
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { Damage, defineRowSum } from './rowSums.ts';
@@ -19,7 +19,7 @@ export type StorageFault =
 /** Outcome of a storage operation. */
 export type Stored<T> = Result<T, Refusal<StorageFault>>;
 
-/** How long to wait for a predecessor that is just shutting down. */
+/** How long to wait for the lock of a previous agent that is shutting down. */
 const busyTimeoutMs = 250;
 
 /** SQLite's primary result codes (sqlite.org/rescode.html); extended ones have them in the low byte. Any other code is our own error. */
@@ -40,7 +40,7 @@ const faults: Readonly<Record<number, StorageFault>> = {
 
 const genericError = 1;
 
-/** SQLite rejects such a statement whatever the file holds. It has no code for these, only the generic one. */
+/** Matches errors that are caused by the statement, and not by the file. SQLite gives both the same generic code. */
 const badStatement = /syntax error|unrecognized token|no such function|wrong number of arguments/;
 
 const explanations: Readonly<Record<StorageFault, string>> = {
@@ -85,7 +85,7 @@ export function openDatabase(path: string): Stored<DatabaseSync> {
   return guarded(path, () => {
     const database = connect(path, { timeout: busyTimeoutMs });
     try {
-      // Exclusive first: with it the log needs no shared memory file.
+      // Set the exclusive mode first, so that the write-ahead log needs no shared memory file.
       database.exec('PRAGMA locking_mode = EXCLUSIVE');
       database.exec('PRAGMA journal_mode = WAL');
       database.exec('PRAGMA synchronous = FULL');
@@ -114,8 +114,8 @@ export function durably<T>(database: DatabaseSync, path: string, work: () => T):
 }
 
 /**
- * Turns SQLite's exceptions and `Damage` into refusals; any other exception is our bug and goes on. `badQuery`: what it means if
- * SQLite rejects a well-formed statement.
+ * Turns SQLite's exceptions and `Damage` into refusals. Any other exception is a bug, and is rethrown. `badQuery` is
+ * the fault to report if SQLite rejects a well-formed statement.
  */
 export function guarded<T>(
   path: string,

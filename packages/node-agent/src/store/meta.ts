@@ -1,4 +1,4 @@
-// Whose store this is: written with the database, never changed.
+// The identity of a store. It is written when the database is created, and never changes.
 import { randomBytes } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
 import { ok } from '@hedgerow/core';
@@ -19,12 +19,12 @@ const shape = z.object({
   bootstrap: z.string().transform((text) => z.array(z.string()).parse(JSON.parse(text))),
 });
 
-/** 16 characters of randomness, as each update that is gossiped has them: a new database is a new store. */
+/** A random id for a new database. It has only 16 characters, because every gossiped update contains it. */
 export function newStoreId(): string {
   return randomBytes(12).toString('base64url');
 }
 
-/** Writes the identity; part of the transaction that lays the tables. */
+/** Writes the identity. Call it in the transaction that creates the tables. */
 export function writeMeta(database: DatabaseSync, storeId: string, identity: StoreIdentity): void {
   const { member, network, genesis, psk, bootstrap } = identity;
   const insert = database.prepare(

@@ -12,15 +12,15 @@ import { prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath } from './store.ts';
 
 /**
- * Moves the state to another directory of the same file system. The database decides where the member is: a move that is killed
- * leaves it whole in one of the two, and nothing that counts in the other.
- * `to` is made where it is missing. Codes: those of `openState` and `checkUnused`.
+ * Moves the state to another directory on the same file system, creating that if necessary. Renaming the database is
+ * the commit point: after a crash, exactly one of the directories has a usable state. Codes: those of `openState` and
+ * `checkUnused`.
  */
 export function moveState(from: string, to: string): Result<void> {
   const state = openState(from);
   if (!state.ok) return state;
   const { member } = state.value.key;
-  // What is in its log goes into the file.
+  // Closing merges the write-ahead log into the database file.
   state.value.store.close();
   const prepared = prepareStateDirectory(to);
   if (!prepared.ok) return prepared;
@@ -29,7 +29,7 @@ export function moveState(from: string, to: string): Result<void> {
   const [leaving, coming] = [draftKeyPath(from, member), draftKeyPath(to, member)];
   try {
     rmSync(coming, { force: true });
-    // Under this name it counts with a database beside it, and without one it does not.
+    // Under its draft name, the key is used if the database is beside it, and ignored otherwise.
     renameSync(keyPath(from), leaving);
     linkSync(leaving, coming);
     syncDirectory(to);

@@ -1,4 +1,4 @@
-// Small named texts that must survive a crash: what this boot published, what was about to be withdrawn.
+// Notes: small named strings that must survive a crash, such as the block journal.
 import type { DatabaseSync } from 'node:sqlite';
 import { durably, guarded } from './database.ts';
 import { intact, selectChecked } from './rowSums.ts';

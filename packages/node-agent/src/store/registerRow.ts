@@ -1,5 +1,5 @@
-// The stored form of registers, and the row of the member's own. That row alone says what this node owns, so it
-// carries a sum: a flipped bit is a refusal to start and never another address.
+// The stored form of registers, and the row of this member's own. The row records what this node owns, so it has a
+// checksum: a flipped bit must stop the start instead of changing an address.
 
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
@@ -13,7 +13,7 @@ import { guarded, type Stored, storageRefusal } from './database.ts';
 /** One member's row in the table of registers. */
 interface RegisterRow {
   load(): Stored<Versioned>;
-  /** Inside a transaction. */
+  /** Call it inside a transaction. */
   write(value: Versioned): void;
 }
 
@@ -50,15 +50,14 @@ interface Summed {
 }
 
 /**
- * Registers as JSON that people can read with `sqlite3`, and back. Bytes stand as {"base64": "..."}. What is read is checked field by field
- * and against its sum: a flipped bit is a refusal, never another register. One line of JSON and its sum.
+ * Encodes a register as one line of JSON, readable with `sqlite3`, and its checksum. Bytes become {"base64": "..."}.
  */
 export function toText(value: Versioned | AcceptorRecord<Estate>): Summed {
   const text = JSON.stringify(plainOf(value));
   return { text, sum: sumOf(text) };
 }
 
-/** The same with text in place of bytes. Holdings have none, and there may be thousands. */
+/** Replaces byte arrays with base64, recursively. Skips the holdings, which have none and may number thousands. */
 function plainOf(part: unknown): unknown {
   if (typeof part !== 'object' || part === null) return part;
   if (part instanceof Uint8Array) return { base64: Buffer.from(part).toString('base64') };
@@ -69,7 +68,7 @@ function plainOf(part: unknown): unknown {
   );
 }
 
-/** Reads what `toText` wrote. Codes: `register-sum`, `register-malformed`. */
+/** Decodes what `toText` wrote, checking the checksum and each field. Codes: `register-sum`, `register-malformed`. */
 export function fromText<T>(
   { text, sum }: Summed,
   check: (plain: unknown) => Result<T>,

@@ -26,7 +26,7 @@ export function defineRowSum(database: DatabaseSync): void {
     for (const column of columns) {
       const content = column instanceof Uint8Array ? column : String(column);
       sum = crc32(content, crc32(`${typeof column} ${content.length} `, sum));
-      // It is a copy. Left to the garbage collector, the copies would pile up to the size of the database.
+      // Free this copy of the column now. Waiting for garbage collection would use as much memory as the database.
       if (column instanceof Uint8Array) (column.buffer as ArrayBuffer).transfer(0);
     }
     return sum;

@@ -1,13 +1,17 @@
-// What the database looks like. `PRAGMA user_version` counts schemas, `application_id` says it is ours.
+// The database schema. `PRAGMA user_version` is its version, and `application_id` marks the file as Hedgerow's.
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
 import { durably, guarded, type Stored, storageRefusal } from './database.ts';
 import { rowSums } from './rowSums.ts';
 
 /**
- * The schema this program writes. Before 4 a cluster admitted nobody by name; before 5 the node that ran `init` gave members up by
- * its own word; before 6 guardians did not keep what shows that another guardian might propose a value. Such a state is of no cluster of today.
- * Before 7 only registers had a checksum. Before 8 there was no checkpoint. Before 9 no register promised an address.
+ * The schema that this program writes. What each version added:
+ * - 4: admissions of members.
+ * - 5: an authority's order for a force-forget, which the founder could do alone before.
+ * - 6: stored justifications of guardians' proposals. Earlier states cannot be migrated.
+ * - 7: checksums on all rows, instead of only on registers.
+ * - 8: the checkpoint.
+ * - 9: handovers in registers.
  */
 const schemaVersion = 9;
 
@@ -34,7 +38,8 @@ const migrations: Migrations = {
     )
     .join('\n'),
   7: checkpointTable,
-  // The tables stay. An agent of schema 8 must not open a register with a promise, nor run under the level that this one announces.
+  // No table changes. The version only keeps out agents of schema 8, which understand neither a register with a
+  // handover nor the feature level that this agent announces.
   8: '',
 };
 
@@ -47,7 +52,7 @@ export const exportedSchema = 623_671;
 /** "HEDG". */
 const applicationId = 0x48454447;
 
-/** Lays the tables into an empty database. */
+/** The SQL that creates the tables in an empty database. */
 export const schema: string = `
   PRAGMA application_id = ${applicationId};
   PRAGMA user_version = ${schemaVersion};
@@ -100,8 +105,8 @@ export function schemaOf(database: DatabaseSync, path: string): Stored<number> {
 }
 
 /**
- * Migrates a database of an older schema, in one transaction. Refuses one that is not ours, that is newer, or that no
- * migrations lead on from: it stays as it is.
+ * Migrates a database of an older schema, in one transaction. Refuses, without a change, one that belongs to another
+ * program, is newer, or is too old to migrate.
  */
 export function checkSchema(
   database: DatabaseSync,

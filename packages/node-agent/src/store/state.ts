@@ -1,6 +1,5 @@
-// The state of one member: its key and its database, which belong together. One without the other is a
-// lost state and is never taken for a fresh start: a member that forgot what it gave away would hand out
-// addresses that are live elsewhere.
+// A member's state: its key and its database. One without the other is refused as lost, and never treated as a fresh
+// start, because a member that forgot its grants would allocate addresses that are live elsewhere.
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
@@ -23,12 +22,14 @@ export function keyPath(directory: string): string {
   return join(directory, 'key');
 }
 
-/** Where the key waits until the database has its name: the database is what decides. */
+/** The key's temporary path until the database is in place. A draft key without a database is ignored. */
 export function draftKeyPath(directory: string, member: MemberId): string {
   return join(directory, `key.${member}.new`);
 }
 
-/** Refuses a directory that already has state, used or lost, and what is none. Codes: `state-used`, `state-io`. */
+/**
+ * Refuses a directory that has a key or a database, and a path that is no directory. Codes: `state-used`, `state-io`.
+ */
 export function checkUnused(directory: string): Result<void> {
   const used = [keyPath(directory), databasePath(directory)].find((path) => existsSync(path));
   if (used === undefined) return checkStatePath(directory);
@@ -42,8 +43,8 @@ export function checkUnused(directory: string): Result<void> {
 }
 
 /**
- * Makes the state of a new member. A crash at any point leaves either nothing that counts or a state that
- * `openState` opens. Creates the directory where it is missing.
+ * Creates a new member's state, and its directory if necessary. After a crash, the directory either counts as unused or
+ * has a state that `openState` opens.
  */
 export function createState(directory: string, key: AgentKey, contents: NewStore): Result<void> {
   if (contents.member !== key.member) throw new Error('the register belongs to another key');
@@ -114,7 +115,7 @@ function ownKey(directory: string, member: MemberId): Result<AgentKey> {
   );
 }
 
-/** Gives the key that waits its name. Code: `state-io`. */
+/** Renames the draft key to its final path. Code: `state-io`. */
 export function finishKey(directory: string, member: MemberId): Result<void> {
   try {
     renameSync(draftKeyPath(directory, member), keyPath(directory));
@@ -133,7 +134,7 @@ function preparedKeyPath(directory: string): string {
   return join(directory, 'prepared-key');
 }
 
-/** Keeps a key for a member to be, unless one was kept before: gives that one. Refuses a directory that has a member. */
+/** Stores a key for a future member, or returns the one that is already stored. Refuses a directory with a member. */
 export function prepareKey(directory: string, key: AgentKey = createKey()): Result<AgentKey> {
   const unused = checkUnused(directory);
   if (!unused.ok) return unused;
@@ -146,18 +147,18 @@ export function prepareKey(directory: string, key: AgentKey = createKey()): Resu
   return written.ok ? ok(key) : written;
 }
 
-/** The key to be born with: the prepared one, else a new one. */
+/** The key for a new member: the prepared one if it exists, otherwise a new one. */
 export function birthKey(directory: string): Result<AgentKey> {
   const former = loadKey(preparedKeyPath(directory));
   return former.ok || former.error.code !== 'key-missing' ? former : ok(createKey());
 }
 
-/** True when a key waits for its member. */
+/** True if `prepareKey` has stored a key that no member uses yet. */
 export function hasPreparedKey(directory: string): boolean {
   return existsSync(preparedKeyPath(directory));
 }
 
-/** The prepared key has become the member's, or is not needed any more. */
+/** Deletes the prepared key, once it has become the member's or is no longer needed. */
 export function forgetPreparedKey(directory: string): void {
   rmSync(preparedKeyPath(directory), { force: true });
 }

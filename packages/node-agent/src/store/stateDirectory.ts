@@ -1,5 +1,5 @@
-// The state directory: ours alone, or refused. It holds the key and the register; whoever can write here
-// can make this node own what others own.
+// Checks that only this user can access the state directory. It holds the key and the register, so write access would
+// let an attacker make this node use other members' space.
 import {
   accessSync,
   chmodSync,
@@ -23,7 +23,7 @@ export type StateDirectoryFault =
   | 'state-unwritable'
   | 'state-io';
 
-/** What helps where nobody could create the directory by hand either. */
+/** Advice by error code, for failures that creating the directory by hand would not fix. */
 const remedies: Readonly<Record<string, string>> = {
   EROFS:
     'Its file system is read-only: mount it read-write, or choose a directory on another one with `stateDir`',
@@ -36,8 +36,8 @@ const remedies: Readonly<Record<string, string>> = {
 };
 
 /**
- * Creates the directory (0700) and its parents where missing, then checks it. One of ours that is there and empty is closed to
- * others first: whoever mounts a directory of the host into a container gets it as 0755.
+ * Creates the directory (0700) and its parents if necessary, then checks it. An existing empty directory of this user
+ * is first set to 0700, because container runtimes create mounted host directories as 0755.
  */
 export function prepareStateDirectory(path: string): Result<void, Refusal<StateDirectoryFault>> {
   try {
@@ -54,14 +54,14 @@ export function prepareStateDirectory(path: string): Result<void, Refusal<StateD
   return checkStateDirectory(path);
 }
 
-/** Only what others may do is taken away: a directory that its owner may not write to says something. */
+/** Removes other users' access to an empty directory. Never adds rights for the owner, whose lack may be deliberate. */
 function closeEmpty(path: string): void {
   const { uid, mode } = statSync(path);
   const isOpen = (mode & 0o077) !== 0 && (mode & 0o700) === 0o700;
   if (isOpen && uid === geteuid?.() && readdirSync(path).length === 0) chmodSync(path, 0o700);
 }
 
-/** On a read-only file system Node says that a directory does not exist: what is there of the path knows better. */
+/** Finds the real error by testing the nearest existing parent. On a read-only file system, Node reports ENOENT. */
 function causeOf(path: string, error: NodeJS.ErrnoException): NodeJS.ErrnoException {
   let there = path;
   while (!existsSync(there)) there = dirname(there);
@@ -90,7 +90,7 @@ export function checkStateDirectory(path: string): Result<void, Refusal<StateDir
   return checkOwner(path, stat) ?? checkMode(path, stat) ?? checkWritable(path) ?? ok(undefined);
 }
 
-/** Refuses what is no directory and can be none; one that is missing is fine. Code: `state-io`. */
+/** Refuses a path that is not a directory and cannot become one. A missing path is accepted. Code: `state-io`. */
 export function checkStatePath(path: string): Result<void, Refusal<StateDirectoryFault>> {
   try {
     const stat = statSync(path, { throwIfNoEntry: false });

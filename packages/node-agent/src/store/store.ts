@@ -30,7 +30,7 @@ export function databasePath(directory: string): string {
 export function openStore(directory: string, options: StoreOptions = {}): Result<Store> {
   const path = databasePath(directory);
   if (!existsSync(path)) return refuse('storage-missing', `There is no database ${path}.`);
-  // SQLite would take it for a new database, and delete its log.
+  // SQLite would treat an empty file as a new database, and delete its write-ahead log.
   if (statSync(path).size === 0)
     return storageRefusal('storage-corrupt', path, 'the file is empty');
   const opened = openDatabase(path);
@@ -41,7 +41,7 @@ export function openStore(directory: string, options: StoreOptions = {}): Result
   return store;
 }
 
-/** The schema is ours by then, so a table or column that SQLite does not find is damage. */
+/** Migrates the database and checks its rows. After the migration, a missing table or column means damage. */
 function checkDatabase(database: DatabaseSync, path: string): Stored<void> {
   const migrated = checkSchema(database, path);
   return migrated.ok ? guarded(path, () => checkRows(database), 'storage-corrupt') : migrated;

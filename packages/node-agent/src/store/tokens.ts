@@ -1,5 +1,5 @@
-// Join tokens that were made or used here, and who joined by them: durable before anybody is let in, so that no
-// crash gives a use back.
+// The join tokens that were created or used on this node, and the members that joined with them. A use is stored before
+// the admission, so that a crash cannot make it available again.
 import type { DatabaseSync } from 'node:sqlite';
 import { durably, guarded } from './database.ts';
 import { intact, selectChecked } from './rowSums.ts';

@@ -3,7 +3,7 @@ import type { Estate } from '@hedgerow/core/estate';
 import type { AcceptorRecord, Versioned } from '@hedgerow/core/register';
 import type { Stored } from './database.ts';
 
-/** What a store is born with and keeps: never changed afterwards. */
+/** The values that are fixed when a store is created. */
 export interface StoreIdentity {
   readonly member: MemberId;
   readonly network: NetworkId;
@@ -17,7 +17,7 @@ export interface StoreIdentity {
 
 /** All that `init` or `join` puts into a new store, in one transaction. */
 export interface NewStore extends StoreIdentity {
-  /** See `Store`: `newStoreId` makes one. */
+  /** From `newStoreId`. */
   readonly storeId: string;
   readonly register: Versioned;
   readonly updates: readonly Uint8Array[];
@@ -25,12 +25,12 @@ export interface NewStore extends StoreIdentity {
 
 /** A join token that was made or used at this node. */
 export interface KnownToken {
-  /** The token's name. */
+  /** The token's id, which is its bearer's public key. */
   readonly id: MemberId;
-  /** What it allows, as it was signed. */
+  /** The signed invitation. */
   readonly invitation: Uint8Array;
   readonly isRevoked: boolean;
-  /** Who joined by it here. */
+  /** The members that joined with it through this node. */
   readonly members: readonly MemberId[];
 }
 
@@ -55,16 +55,16 @@ export interface Write {
  * a write that is refused changed nothing.
  */
 export interface Store {
-  /** 32 hex digits, random, made with the database: a new database is a new store. */
+  /** The random id that this database got at its creation. */
   readonly storeId: string;
   readonly identity: StoreIdentity;
   /** The member's own register, checked against its sum. */
   loadRegister(): Stored<Versioned>;
-  /** The registers that are kept here for their owners, each checked against its sum. */
+  /** The registers that this node stores as a guardian, each verified against its checksum. */
   loadAcceptors(): Stored<readonly AcceptorRecord<Estate>[]>;
-  /** One of them, by owner and epoch. Throws when its promise goes back: our bug. */
+  /** Stores the record of one owner and epoch. Throws if its promised ballot decreases, which would be a bug. */
   persistAcceptor(record: AcceptorRecord<Estate>): Stored<void>;
-  /** One of them is kept here no more. What says that its epoch is over must be stored before. */
+  /** Deletes the record of one owner and epoch. The proof that the epoch has ended must be stored first. */
   dropAcceptor(owner: MemberId, epoch: number): Stored<void>;
   /** Updates of the replicated set, oldest first: all, or `most` of those after a number. */
   loadUpdates(after?: number, most?: number): Stored<readonly Uint8Array[]>;
@@ -72,7 +72,7 @@ export interface Store {
   numberOf(update: Uint8Array): number | undefined;
   /** The update of this number, if there is one. */
   readUpdate(number: number): Stored<Uint8Array | undefined>;
-  /** Register and/or updates in one transaction. Throws when the register's counter goes back: our bug. */
+  /** Stores the register, updates or both in one transaction. Throws if the ballot decreases, which would be a bug. */
   persist(write: Write): Stored<void>;
   /** Updates that came from others. */
   appendUpdates(updates: readonly Uint8Array[]): Stored<void>;
@@ -93,12 +93,12 @@ export interface Store {
   putNotes(notes: Readonly<Record<string, string | undefined>>): Stored<void>;
   /** All join tokens that this store knows. */
   tokens(): Stored<readonly KnownToken[]>;
-  /** Notes a token, and with `member` that it joins by it. What is noted already stays. */
+  /** Records a token and, with `member`, that member's use of it. Existing rows are unchanged. */
   noteToken(token: Pick<KnownToken, 'id' | 'invitation'>, member?: MemberId): Stored<void>;
-  /** Nobody joins by this token here any more. Answers whether it is known. */
+  /** Marks the token as revoked on this node. Returns whether it is known. */
   revokeToken(id: MemberId): Stored<boolean>;
   /** Removes tokens with all their uses, and single uses, in one transaction. */
   dropTokens(ids: readonly MemberId[], uses: readonly TokenUse[]): Stored<void>;
-  /** Gives the lock back. Nothing may be called afterwards. */
+  /** Closes the database and releases its lock. No method may be called afterwards. */
   close(): void;
 }

@@ -12,7 +12,7 @@ interface UpdateLog {
   load(after?: number, most?: number): Stored<readonly Uint8Array[]>;
   numberOf(update: Uint8Array): number | undefined;
   read(number: number): Stored<Uint8Array | undefined>;
-  /** Inside a transaction. */
+  /** Call it inside a transaction. */
   append(update: Uint8Array): void;
   compact(whole: readonly Uint8Array[]): Stored<void>;
 }

@@ -27,7 +27,7 @@ function publishFence({ poolFiles }: Parts): boolean {
   return poolFiles.isFencePublished();
 }
 
-/** Its start connects the shell, which then works on the inputs that have waited. */
+/** Starting this task connects the shell, which then processes its queued inputs. */
 export function runEffects(parts: Parts): Tasks['effects'] {
   let registerWrites = 0;
   return {
@@ -42,7 +42,7 @@ function storagePorts(parts: Parts, onRegisterWrite: () => void): StoragePorts {
     persist: ({ register, update }) => {
       if (!publishFence(parts)) return refuse('run-directory', unpublishedFence);
       const own = update === undefined ? [] : [bytesOf(update)];
-      // With what others published before: a register may stand on that.
+      // Store the queued updates of other members in the same transaction, because the register may depend on them.
       const stored = lateStore.storeWith((waiting) =>
         state.store.persist({
           ...(register === undefined ? {} : { register }),
@@ -67,7 +67,8 @@ function storagePorts(parts: Parts, onRegisterWrite: () => void): StoragePorts {
       return stored;
     },
     dropAcceptor: (owner, epoch) => {
-      // What says that the epoch is over may be among what waits. Where any of that was lost, the register stays until the next start.
+      // The proof that the epoch has ended may still be queued. If any queued update was lost, keep the acceptor's
+      // record until the next start.
       const dropped = lateStore.flush() && state.store.dropAcceptor(owner, epoch);
       if (dropped && !dropped.ok) log.debug({ owner }, dropped.error.message);
     },
@@ -85,7 +86,7 @@ function portsOf(parts: Parts, onRegisterWrite: () => void): ShellPorts {
     send: (to, message) => transport.send(to, message),
     gossip: (update, since) => {
       transport.gossip(bytesOf(parts.env.replica.sent(update, since)));
-      // It was stored, and is in the set by now.
+      // The update is stored and in the set by now, so its bytes can leave memory.
       parts.shelve(bytesOf(update));
     },
     peers: () => learnPeers(parts),
@@ -96,7 +97,7 @@ function portsOf(parts: Parts, onRegisterWrite: () => void): ShellPorts {
       runBlock(runDirectory, lan, effect);
     },
     event: (event) => {
-      // Its blocks are closed by now: whoever finds nothing free is told why from the first moment on.
+      // The alarm may have closed the blocks, so plugins need the reason immediately.
       if (event.type === 'alarm') telling.now();
       if (event.type === 'names') names.changed();
       if (event.type === 'checkpoint') {
@@ -125,7 +126,7 @@ function portsOf(parts: Parts, onRegisterWrite: () => void): ShellPorts {
   };
 }
 
-/** False for what somebody signed against a ruling: nothing changed hands. */
+/** The test is false for a record that a dispute resolution has voided, and that therefore transferred nothing. */
 function isInForce({ env }: Parts): (record: SignedRecord) => boolean {
   return ({ body }) => env.replica.view.status(recordId(body)) !== 'fallen';
 }
@@ -147,7 +148,7 @@ function onEvent(parts: Parts, event: ClusterEvent): void {
       routes?.update();
       return;
     case 'pools':
-      // Before all that follows from it: nobody gives from now on what a pool excludes.
+      // Write the files first, so that plugins stop allocating newly excluded addresses before the change is reported.
       parts.poolFiles.write();
       journal.pools(event.pools);
       events.emit('pools', event.pools);
@@ -171,13 +172,13 @@ function onEvent(parts: Parts, event: ClusterEvent): void {
   }
 }
 
-/** First input: the boot, with what lies in the run directory. What this node says of itself follows. */
+/** Starts the reducer, with the blocks that were found in the run directory. */
 export function greet(parts: Parts, start: Start, found: readonly BlockUsage[]): void {
   learnPeers(parts);
   parts.shell.dispatch({ ...start, isLeaving: resumeLeave(parts), found });
 }
 
-/** Carries out what an effect wants of the run directory. */
+/** Performs an effect on a block in the run directory. */
 function runBlock(
   runDirectory: RunDirectory,
   lan: Parts['tasks']['lan'],

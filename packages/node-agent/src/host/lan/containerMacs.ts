@@ -4,13 +4,13 @@ import { promisify } from 'node:util';
 import type { AddressHolder } from '../../contract/addresses.ts';
 import { type AddressesSeen, addressesSeen, readLinks, readNetFile } from '../leaks/index.ts';
 
-/** Undefined where they cannot be known. */
+/** Looks up the MAC addresses of the container that has this address. Undefined if they cannot be determined. */
 export type ContainerMacs = (
   address: string,
   holder: AddressHolder,
 ) => Promise<readonly string[] | undefined>;
 
-/** A scan of all processes serves the lookups of this time. Milliseconds. */
+/** How long one scan of all processes is reused. Milliseconds. */
 const scanMs = 1_000;
 
 /** Lists the interfaces of the namespace, or else reads /proc of a process in it. */

@@ -6,7 +6,7 @@ import { runIp } from '../routes/index.ts';
 
 /** An address on one interface of this host. */
 export interface Target {
-  /** Canonical. */
+  /** The address in canonical notation. */
   readonly text: string;
   readonly address: Address;
   readonly device: string;
@@ -80,7 +80,7 @@ export interface Kernel {
   arp(): string;
   /** The table of both families, with states. */
   table(): Promise<readonly Entry[]>;
-  /** Asks the machines of existing entries again, at once. False if that is not permitted. */
+  /** Makes the kernel probe these existing entries again immediately. False if that is not permitted. */
   reconfirm(targets: readonly Target[]): Promise<boolean>;
   /** Starts the resolution of addresses that have no entry. An existing entry is confirmed some seconds later. */
   resolve(targets: readonly Target[]): void;
@@ -103,7 +103,7 @@ export const hostKernel: Kernel = {
     const lines = targets.map(
       ({ text, device }) => `neighbour change ${text} dev ${device} nud probe\n`,
     );
-    // Other errors mean that an entry has gone in the meantime.
+    // Errors other than a lack of permission mean that an entry has disappeared meanwhile.
     const { stderr } = await runIp(['-force', '-batch', '-'], lines.join(''));
     return !/not permitted|permission denied/i.test(stderr);
   },
@@ -116,7 +116,7 @@ export const hostKernel: Kernel = {
   },
 };
 
-/** One empty datagram to each, which no router forwards. */
+/** Sends one empty datagram to each target, with a TTL of 1 so that no router forwards it. */
 function send(family: 4 | 6, targets: readonly Target[]): void {
   const socket = createSocket(`udp${family}`).unref();
   let left = targets.length;

@@ -14,10 +14,10 @@ export interface Link {
 }
 
 const controlCount = 8n;
-/** A proxy must answer for this many. Real machines may be faster on the others. */
+/** A MAC address is a proxy if it answers for this many control addresses. Real machines may win the others. */
 const leastProxied = 3;
 
-/** Empty for pools that overlap no host network, and for the bridges of this host's own containers. */
+/** The links that the pools share with other machines. Bridges that serve only this host's containers do not count. */
 export function linksOf(pools: readonly Pool[], near: Neighbourhood): readonly Link[] {
   return pools.flatMap((pool) => {
     const whole = prefixOf(pool.prefix);
@@ -60,7 +60,7 @@ export interface ArpProxy {
   readonly mac: string;
 }
 
-/** `entries` is the table, by `keyOf`. One silent control address proves that a link has no proxy. */
+/** Finds the link's proxies in the neighbour table, indexed by `keyOf`. One silent control address rules any out. */
 export function proxiesOn(link: Link, entries: ReadonlyMap<string, Entry>): readonly ArpProxy[] {
   const macs = link.controls.flatMap((control) => entries.get(keyOf(control))?.mac ?? []);
   if (macs.length < link.controls.length) return [];

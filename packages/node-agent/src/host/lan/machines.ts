@@ -18,9 +18,9 @@ export interface Machine extends Target {
   readonly confirmFromMs?: number;
 }
 
-/** Between the two answers. */
+/** The least time between a machine's first answer and the one that confirms it. */
 export const confirmMs = 2_000;
-/** The same where the agent may not reconfirm entries: the kernel then takes up to 53 s to find a machine gone. */
+/** Replaces `confirmMs` if the agent may not reconfirm entries. The kernel then takes up to 53 s to expire one. */
 export const slowConfirmMs = 60_000;
 /** A confirmed machine is asked this often. */
 const recheckMs = 3_600_000;
@@ -60,7 +60,7 @@ const stored = z.array(
   }),
 );
 
-/** For the database. */
+/** Encodes the machines as JSON, for the database. */
 export function formatMachines(machines: readonly Machine[]): string {
   return JSON.stringify(machines.map(({ address, ...rest }) => rest));
 }

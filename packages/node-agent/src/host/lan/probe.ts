@@ -19,10 +19,10 @@ export interface ProbeTarget extends Target {
 
 /** One datagram per second. The kernel gives up on a neighbour after 3 s. */
 const attempts = 4;
-/** Reports from the path that the address cannot be reached. */
+/** The socket errors which mean that the address is unreachable, and not that the probe failed. */
 const absent: ReadonlySet<string> = new Set(['EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'EACCES']);
 
-/** The targets that the kernel routes as they say. Rejects if `ip` cannot run. */
+/** The targets that the kernel routes through their `device` or `via`. Rejects if `ip` cannot run. */
 export async function routedAsExpected(
   targets: readonly ProbeTarget[],
 ): Promise<readonly ProbeTarget[]> {
@@ -54,7 +54,10 @@ export async function probe(
   return answered;
 }
 
-/** Makes the kernel doubt what it has cached. The result reads who has answered since, other than an ARP proxy. */
+/**
+ * Makes the kernel probe its cached entries again. Returns a function that lists the targets that have answered since,
+ * ignoring ARP proxies.
+ */
 async function beginResolving(
   targets: readonly Target[],
   links: readonly Link[],

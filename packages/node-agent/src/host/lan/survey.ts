@@ -26,7 +26,7 @@ export interface SurveyPorts {
   links(): readonly Link[];
   /** Returns a function that is valid until the next `await`. */
   standings(): (pool: string, address: Address) => Standing;
-  /** Of the container that has this address; undefined where they cannot be known. */
+  /** The MAC addresses of the container that has this address. Undefined if they cannot be determined. */
   macsOf(pool: string, address: Address): Promise<readonly string[] | undefined>;
   /** Wall clock. */
   nowMs(): number;
@@ -47,11 +47,11 @@ export interface Survey {
 
 /** A look waits this long for answers. Later ones are found by the next look. Milliseconds. */
 const answerMs = 100;
-/** By default the kernel gives up after 3 s. Milliseconds. */
+/** An address without an answer after this time is silent. By default, the kernel gives up after 3 s. */
 const silentMs = 4_000;
-/** The IPv6 table can only be read by starting `ip`. Milliseconds. */
+/** The interval between reads of the IPv6 table, which are costly because they start `ip`. Milliseconds. */
 const fullLookMs = 10_000;
-/** Probes create entries, and by default the table holds 1,024. */
+/** The most addresses to probe at once. Each creates a neighbour entry, and by default the table holds 1,024. */
 export const maxProbes = 256;
 
 interface Question extends Target {
@@ -66,7 +66,7 @@ interface Asked extends Question {
   readonly isFresh: boolean;
 }
 
-/** `isUnused`: no container has had an address of this node yet, so the entries of the first look need no answer. */
+/** Creates a survey. `isUnused`: this node has never allocated, so the first look can trust cached entries. */
 export function createSurvey(
   ports: SurveyPorts,
   remembered: readonly Machine[],
@@ -125,7 +125,7 @@ class HostSurvey implements Survey {
     this.#report();
   }
 
-  /** False if there is nothing to do. */
+  /** Reads the neighbour table. Returns false if nothing has changed and no work is pending. */
   async #read(isForced: boolean): Promise<boolean> {
     const { kernel, links, nowMs } = this.#ports;
     const has = (family: number): boolean => links().some(({ prefix }) => prefix.family === family);
@@ -208,7 +208,7 @@ class HostSurvey implements Survey {
     });
   }
 
-  /** Addresses that have an entry are suspects already. */
+  /** Takes the next addresses to probe from the queue. Skips those with an entry, which `#suspects` covers. */
   #probes(others: number): readonly Question[] {
     const standingOf = this.#ports.standings();
     const probes: Question[] = [];

@@ -24,9 +24,9 @@ import { readMounted } from './readMounted.ts';
 /** An address, and the network namespace that has it. */
 export interface AddressInUse {
   readonly address: Address;
-  /** Canonical. */
+  /** The address in canonical notation. */
   readonly text: string;
-  /** A process in that namespace; '' where none is. */
+  /** The PID of a process in that namespace, or '' if it has none. */
   readonly process: string;
   /** Where the namespace is mounted, if it is known. */
   readonly path?: string;
@@ -71,7 +71,7 @@ export async function addressesSeen(): Promise<AddressesSeen> {
   return { addresses, unseen: [...problems.slice(0, mostNamed), ...more].join('; ') };
 }
 
-/** For callers that need a complete look: canonical texts, and a path of each namespace or ''. Code: `blind`. */
+/** Maps each live address to its namespace's path, or to ''. Refuses with `blind` if the look was incomplete. */
 export async function addressesHere(): Promise<Result<ReadonlyMap<string, string>>> {
   const { addresses, unseen } = await addressesSeen();
   if (unseen !== undefined) return refuse('blind', `Cannot inspect all containers: ${unseen}.`);
@@ -111,9 +111,10 @@ async function pathsOf({ members, closed }: Seen, found: Found): Promise<Map<str
     if (!existsSync(`/proc/${pid}/mountinfo`)) continue;
     await eachInTurns(await mountedNamespaces(pid), ({ inode, path }) => {
       if (paths.has(inode) || (root !== '' && members.has(inode))) return;
-      // The unit shares /run with process 1. Other processes with the same root and their own /run are hosts of their own.
+      // The systemd unit shares /run with process 1, so those mounts are known already. Any other agent with the same
+      // root and its own /run acts as a separate host, and must ignore them.
       if (root !== '' && !isContained && path.startsWith('/run/')) return;
-      // A mount that a later one covers shows nothing, and belongs to a host around this one.
+      // A mount that a later mount hides belongs to an enclosing host, and is skipped.
       const there = inodeOrProblem(`${root}${path}`);
       if (there === inode) paths.set(inode, `${root}${path}`);
       else if (typeof there === 'object') problems.set(inode, there.problem);

@@ -1,6 +1,6 @@
 /**
- * All claims of this node with their namespaces, cheap enough for a look a minute: what a claim's record
- * says never changes, so that only attachments that changed are read again.
+ * Lists this node's claims with their namespaces, cheaply enough to run every minute. A claim's record never changes,
+ * so only the attachments whose directories changed are read again.
  */
 
 import {
@@ -27,28 +27,30 @@ export interface NamedClaim {
   readonly claim: string;
   /** '' when the caller named none. */
   readonly netns: string;
-  /** Where its ADD saw that. */
+  /** The identity of the namespace and of its directory, as the ADD observed them. */
   readonly sight?: NamespaceSight;
   readonly pool: string;
   /** When it was made, by the wall clock. */
   readonly madeMs: number;
-  /** What people call its container, where its runtime told. */
+  /** The name of its pod or container, if the runtime supplied one. */
   readonly pod?: string;
 }
 
 interface Known {
-  /** Undefined where more may have come in the same tick of the clock. */
+  /**
+   * The directory's modification time. Undefined if it was so recent that a further change could have the same time.
+   */
   readonly changedMs: number | undefined;
   readonly claims: readonly NamedClaim[];
 }
 
-/** File systems tell times no better than this. */
+/** The coarsest resolution of file times that must be expected. */
 const tickMs = 1_000;
 
 /** Lists all claims but the durable ones. Calls may overlap. */
 export type ClaimList = () => Promise<readonly NamedClaim[]>;
 
-/** The list remembers what it read for the next time. */
+/** Creates a list that caches what it has read between calls. */
 export function createClaimList(files: Files, place: RunPlace): ClaimList {
   let known = new Map<string, Known>();
   function* list(): Steps<readonly NamedClaim[]> {

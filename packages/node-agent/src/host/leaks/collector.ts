@@ -1,20 +1,22 @@
 /**
- * Frees what attachments hold whose network namespace is gone, for runtimes that call neither DEL nor GC.
+ * Releases the addresses of attachments whose network namespace is gone, for runtimes that call neither DEL nor GC.
  *
- * A wrong guess would give a running container's address away, a missed one costs an address until the next
- * boot. So a claim is freed only when all of these hold: its namespace was seen before; its name was missing
- * in two looks in a row, at least `apartMs` apart, with no look between that failed; since then one look found
- * no process in the namespace and it mounted nowhere else; and the name is still missing after the claim was
- * set aside, when no ADD can answer it any more.
+ * A wrong release duplicates a running container's address, while a missed one only costs an address until the next
+ * boot. A claim is therefore released only if all of these hold:
+ * - Its namespace was observed earlier.
+ * - Its path was missing in consecutive looks at least `apartMs` apart, with no failed look between them.
+ * - One of the looks since it went missing found the namespace without a process and without another mount.
+ * - The path is still missing after the claim was set aside, when no ADD can return it any more.
  *
- * The kernel gives the inode of a namespace that ended to the next one. Example: c1 ends without a DEL, and c2 starts
- * in a namespace with the same inode. What uses that inode from then on is c2, and c1's address must not wait for it.
+ * The kernel reuses the inodes of namespaces. If c1 ends without a DEL and c2 gets the same inode, the release of c1's
+ * address must not wait for c2 to end. See `successors.ts`.
  *
- * A name that leads to another namespace by now counts as missing. Its container may live on without a name, where nobody has seen
- * which namespace it was in: so no namespace of the machine may have its address then.
+ * A path that now leads to another namespace counts as missing. The container could still run in an unmounted namespace
+ * that was never observed, so in this case no namespace on the machine may have the address.
  *
- * A look takes time linear in the number of claims, and runs in slices. The claims are listed before any directory of namespaces is
- * read, so a container that starts meanwhile is not judged by an older reading. Freeing names the claim and is never interrupted.
+ * A look takes time linear in the number of claims, and runs in slices. It lists the claims before it reads any
+ * directory of namespaces, so a container that starts meanwhile is not judged by an older reading. A release is
+ * synchronous, and applies to one claim id, so it cannot affect a later claim of the address.
  */
 
 import { formatAddress } from '@hedgerow/core/address';
@@ -53,16 +55,16 @@ export interface CollectorOptions {
   readonly claims: ClaimList;
   /** Monotonic milliseconds. */
   readonly nowMs: () => number;
-  /** Addresses in all namespaces of the machine. Default: as they are. */
+  /** Lists the addresses in the machine's other network namespaces. Default: `addressesHere`. */
   readonly addresses?: typeof addressesHere;
 }
 
 /** Two looks must be this far apart. A little less than the minute between looks, which is not exact. */
 export const apartMs = 55_000;
-/** Freeing a claim takes dozens of file operations. */
+/** Claims to handle per turn of the event loop. Releasing one takes dozens of file operations. */
 const leaksPerTurn = 8;
 
-/** Has seen what an earlier run of the agent saw on this boot. */
+/** Creates a collector. It continues from the observations that earlier agents stored on this boot. */
 export function createCollector(options: CollectorOptions): LeakCollector {
   const collector = new Collector(options);
   let last: Promise<unknown> = Promise.resolve();
@@ -81,20 +83,20 @@ export function createCollector(options: CollectorOptions): LeakCollector {
   };
 }
 
-/** A claim whose namespace is missing under its name. */
+/** What is known about a claim whose namespace is missing from its path. */
 interface Absence {
   readonly sinceMs: number;
-  /** Nobody was in the namespace at one of the looks since then: it ended, whoever has its inode now. */
+  /** A look since `sinceMs` found the namespace unused. It has therefore ended, even if its inode is in use again. */
   readonly isOver: boolean;
   /** Claims that had an interface of the same name behind the same inode at the first look. */
   readonly namesakes: Namesakes;
 }
 
-/** A claim whose namespace is not under its name any more. */
+/** A claim whose namespace is no longer at its path. */
 interface Ended {
   readonly named: NamedClaim;
   readonly why: string;
-  /** Another is. */
+  /** True if another namespace is at that path now. */
   readonly isReplaced: boolean;
 }
 
@@ -116,7 +118,7 @@ interface Now {
 
 class Collector {
   readonly #options: CollectorOptions;
-  /** Read at the first look. */
+  /** Where each claim's namespace was last observed. Loaded from the run directory at the first look. */
   #sights: Map<string, Sight> | undefined;
   /** Claims whose namespace is missing. */
   #absences: Map<string, Absence> = new Map();
@@ -132,7 +134,7 @@ class Collector {
       reports?.push(leakReport(files, place, named, state, reason));
     };
     const claims = await this.#options.claims();
-    // Taken before any name is read: however long a look takes, it never counts as two.
+    // Take the time before reading any path, so that one slow look never counts as two.
     const lookedMs = nowMs();
     const { seen, gone, replaced } = await this.#judge(claims, (named, reason) =>
       tell(named, 'kept', reason),
@@ -232,7 +234,7 @@ class Collector {
     return failure === undefined ? report : { ...report, state: 'kept', reason: failure };
   }
 
-  /** Frees one claim. Nothing waits in here. Answers why it did not, if so. */
+  /** Releases one claim, synchronously. Returns the reason if it did not. */
   #freeOne({ named: { attachment, claim, netns }, isReplaced }: Ended): string | undefined {
     const { files, place, namespaces } = this.#options;
     const read = files.readlink(recordPath(place, attachment, claim));
@@ -258,7 +260,7 @@ function secondLook(leftMs: number): string {
   return `it will be released in ${Math.ceil(leftMs / 1000)} s if nothing changes`;
 }
 
-/** Tells of one claim what became of it. With the address that the claim holds now; call it before the claim is freed. */
+/** The report on one claim. It reads the claim's address, so call it before the release. */
 function leakReport(
   files: Files,
   place: RunPlace,
@@ -281,13 +283,10 @@ function leakReport(
   };
 }
 
-/** Why the container of an address may live, or undefined. An ADD that never got to its end has no address. */
+/** Returns why this address may still be in use, or undefined. The claim of an unfinished ADD has no address. */
 type Living = (address: string | undefined) => Promise<string | undefined>;
 
-/**
- * Whether some container of this machine has an address, wherever its namespace is kept. Looks at the machine when it is first asked, and
- * not again.
- */
+/** Creates a check for whether any namespace has an address. It inspects the machine only once, at the first call. */
 function createLiving(look: typeof addressesHere): Living {
   let found: ReturnType<typeof addressesHere> | undefined;
   return async (address) => {

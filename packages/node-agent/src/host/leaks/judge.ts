@@ -1,15 +1,15 @@
 /**
- * Whether the namespace of a claim is there, judged by its name alone.
+ * Decides from its path alone whether a claim's namespace still exists.
  *
- * `gone` takes all of these: the name was seen in this very directory before, with a namespace behind it; the
- * directory is there and can be read; the name is not in it. `replaced` is the same for a name that leads to another namespace
- * by now, as after `ip netns del web; ip netns add web`. Everything else is a reason to leave it alone.
+ * `gone` requires that a namespace was observed under this name in this same directory, that the directory is readable,
+ * and that it now lacks the name. `replaced` is the same, except that the name leads to another namespace, as after `ip
+ * netns del web; ip netns add web`. In every other case the claim must be kept.
  */
 import { posix } from 'node:path';
 import type { Sight } from './sights.ts';
 import type { Blind, NamespaceDirectory, Namespaces } from './types.ts';
 
-/** What a look at one name says. */
+/** What the path of a namespace shows. */
 export type Verdict =
   | { readonly kind: 'present'; readonly sight: Sight }
   | { readonly kind: 'gone' }
@@ -23,7 +23,7 @@ export interface Look {
   readonly directories: Map<string, NamespaceDirectory | Blind>;
 }
 
-/** `sight`: where it was seen last. */
+/** Checks the path `netns` against `sight`, the last observation of its namespace. */
 export function judge(look: Look, netns: string, sight: Sight | undefined): Verdict {
   const problem = pathProblem(netns);
   if (problem !== undefined) return { kind: 'unknown', reason: problem };
@@ -69,15 +69,15 @@ function pathProblem(netns: string): string | undefined {
   if (!netns.startsWith('/') || posix.normalize(netns) !== netns || netns.endsWith('/')) {
     return `${netns} is not a plain absolute path`;
   }
-  // The process may end while others go on in its namespace, and its number is given again.
+  // The process may exit while others remain in its namespace, and its PID may be reused.
   if (netns.startsWith('/proc/'))
     return `${netns} refers to a process, which may exit while its namespace remains`;
   return undefined;
 }
 
 /**
- * What the path says to a person who asks: `gone` only when its directory is there and the name is not. `seenIn`: identity of the directory in
- * which it was seen; in another one it says nothing that the name is missing.
+ * The state of a namespace's path, for reports and operators' commands. It is `gone` if its directory exists without
+ * the name, or its process has ended. With `seenIn`, the directory must be the one in which it was observed.
  */
 export function namespaceState(
   namespaces: Namespaces,

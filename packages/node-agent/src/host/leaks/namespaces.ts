@@ -63,13 +63,13 @@ export function inodeOrProblem(path: string): string | Blind | undefined {
 export interface Seen {
   /** The processes of each, by inode. */
   readonly members: ReadonlyMap<string, readonly string[]>;
-  /** Processes that may not be looked into. */
+  /** The PIDs of processes whose namespace this process may not read. */
   readonly closed: readonly string[];
   /** Inode of the namespace that this process is in. */
   readonly own: string | undefined;
 }
 
-/** Throws when /proc is not that of the machine that this process runs on. */
+/** Groups all processes by network namespace. Throws if /proc belongs to another PID namespace. */
 export async function namespacesOfProcesses(): Promise<Seen> {
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
   if (!pids.includes(String(process.pid))) throw new Error('it shows other processes');
@@ -84,7 +84,7 @@ export async function namespacesOfProcesses(): Promise<Seen> {
   return { members, closed, own: namespaceOf('self') };
 }
 
-/** Inode of the network namespace that a process is in; '' for one that ended; undefined if it is closed. */
+/** The inode of a process's network namespace: '' if the process has ended, and undefined if access is denied. */
 export function namespaceOf(pid: string): string | undefined {
   try {
     return inodeOf(readlinkSync(`/proc/${pid}/ns/net`));
@@ -95,8 +95,8 @@ export function namespaceOf(pid: string): string | undefined {
 }
 
 /**
- * Why a closed process may be in a namespace that no other is in, if so. /proc/PID/net/stat needs no
- * privilege, and its inode is the same for processes of one namespace.
+ * Returns a problem if an unreadable process may be in a namespace that no readable process is in. The inode of
+ * /proc/PID/net/stat needs no privilege, and is the same for all processes of one namespace.
  */
 async function unknownAmong({ members, closed }: Seen): Promise<string | undefined> {
   if (closed.length === 0) return undefined;
@@ -112,7 +112,7 @@ async function unknownAmong({ members, closed }: Seen): Promise<string | undefin
   return `the namespace of process ${unknown} cannot be read; run as root, with CAP_SYS_PTRACE`;
 }
 
-/** Equal for the processes of one namespace. */
+/** The inode of /proc/PID/net/stat, which is the same for all processes of one network namespace. */
 export function netStatOf(pid: string): number | undefined {
   try {
     return statSync(`/proc/${pid}/net/stat`).ino;

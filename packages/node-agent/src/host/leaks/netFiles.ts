@@ -1,7 +1,7 @@
 /** Reads the addresses of a network namespace from /proc/PID/net, which needs no privilege. Never throws. */
 import { readFileSync } from 'node:fs';
 
-/** A file of the network that a process is in; undefined where it cannot be read. */
+/** Reads a file in /proc/PID/net. Undefined if that fails. */
 export function readNetFile(process: string, name: string): string | undefined {
   try {
     return readFileSync(`/proc/${process}/net/${name}`, 'utf8');

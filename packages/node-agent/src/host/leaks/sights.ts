@@ -1,11 +1,11 @@
 /**
- * Where each claim's namespace was last seen, kept in the run directory so that a restart of the agent does
- * not forget it. Losing it is harmless: what was never seen is never freed.
+ * Stores where each claim's namespace was last observed, in the run directory, so that it survives a restart of the
+ * agent. Losing the file is safe, because a claim whose namespace was never observed is never released.
  */
 import { type Files, isClaimId, type RunPlace } from '@hedgerow/core/claims';
 import { eachInTurns } from '../../support/turns.ts';
 
-/** A namespace that was seen under its name. */
+/** An observation of a namespace at its path. */
 export interface Sight {
   /** Identity of the directory that its name was in. */
   readonly directory: string;
@@ -16,7 +16,7 @@ export interface Sight {
 
 const maxBytes = 16 * 1024 * 1024;
 
-/** What the file says; nothing when there is none. */
+/** Reads the stored observations, by claim id. Empty if there is no file. */
 export async function readSights(files: Files, place: RunPlace): Promise<Map<string, Sight>> {
   const sights = new Map<string, Sight>();
   await eachInTurns(readAll(files, place).split('\n'), (line) => {
@@ -26,7 +26,7 @@ export async function readSights(files: Files, place: RunPlace): Promise<Map<str
   return sights;
 }
 
-/** What the file says of one claim. The other lines are not parsed. */
+/** Reads the stored observation of one claim, without parsing the other lines. */
 export function readSight(files: Files, place: RunPlace, claim: string): Sight | undefined {
   const text = `\n${readAll(files, place)}\n`;
   const at = text.indexOf(`\n${claim} `) + 1;
@@ -45,7 +45,7 @@ function parseLine(line: string): readonly [string, Sight] | undefined {
   return [claim, { directory, inode, isDoubtful: doubt !== undefined }];
 }
 
-/** Replaces the file, unless `before` says the same of the same claims. */
+/** Replaces the file, unless `sights` equals `before`. */
 export async function writeSights(
   files: Files,
   place: RunPlace,

@@ -6,7 +6,7 @@ import { eachInTurns } from '../../support/turns.ts';
 import type { NamedClaim } from './claimList.ts';
 import type { Sight } from './sights.ts';
 
-/** The container id of each claim that has one interface name behind one inode. */
+/** The claims that share an interface name and a namespace inode, each with its container id. */
 export type Namesakes = ReadonlyMap<string, string>;
 
 const none: Namesakes = new Map();
@@ -38,10 +38,11 @@ export function isSucceeded(gone: NamedClaim, first: Namesakes, now: Namesakes):
 }
 
 /**
- * Claims whose namespace ended before anybody saw it, and whose name leads to the namespace of a later container. Example: `ip netns del
- * web; ip netns add web` right after a container began there, which is killed without a DEL. One namespace has no two interfaces of one
- * name. So of two containers with an `eth0` in `web` one is somewhere else, or nowhere. Those of the claims that a later one of another
- * container has followed, at the same path and with the same interface.
+ * The claims for which another container has a later claim with the same namespace path and interface name. A namespace
+ * cannot have two interfaces of one name, so the earlier container is elsewhere or has ended.
+ *
+ * This finds namespaces that were replaced before they were ever observed. Example: a container starts in `web` and is
+ * killed without a DEL, directly followed by `ip netns del web; ip netns add web`.
  */
 export async function outlivedOf(claims: readonly NamedClaim[]): Promise<ReadonlySet<NamedClaim>> {
   const latest = new Map<string, NamedClaim>();
@@ -70,7 +71,10 @@ function isFollowed({ attachment, madeMs }: NamedClaim, latest: NamedClaim | und
   return latest.attachment.containerId !== attachment.containerId;
 }
 
-/** Who was followed when it was first seen may have had another namespace than the one that was seen. */
+/**
+ * Marks an outlived claim's observation as doubtful, because it may show the later container's namespace. An
+ * observation from before the claim was outlived stays certain.
+ */
 export function noteDoubt(
   { claim }: NamedClaim,
   sights: Map<string, Sight>,

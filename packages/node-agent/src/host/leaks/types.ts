@@ -1,16 +1,16 @@
-/** What leak collection must know of the machine, and what it tells. */
+/** The interfaces of leak collection. */
 import type { LeakReport } from '../../contract/addresses.ts';
 
 /**
- * A directory in which names of network namespaces are kept. `id` says which directory of which file
- * system it is: a name that is not in it is in it for nobody, whatever mount namespace he looks from.
+ * A directory of mounted network namespaces. `id` is its device and inode. A name that is missing from it is missing in
+ * every mount namespace that sees the same directory.
  */
 export interface NamespaceDirectory {
   readonly id: string;
   readonly names: ReadonlySet<string>;
 }
 
-/** Why a look says nothing. */
+/** Why something could not be inspected. */
 export interface Blind {
   readonly problem: string;
 }
@@ -18,9 +18,9 @@ export interface Blind {
 /** The machine's network namespaces. */
 export interface Namespaces {
   directory(path: string): NamespaceDirectory | Blind;
-  /** Inode of the namespace that is mounted there; undefined when none is, or nobody can tell. */
+  /** The inode of the namespace mounted at the path. Undefined if there is none, or the path is unreadable. */
   inodeAt(path: string): string | undefined;
-  /** True when nothing by that name is there, for sure. */
+  /** True only if the path certainly does not exist. */
   isAbsent(path: string): boolean;
   /** Inodes of all network namespaces that a process is in, or that are mounted somewhere. */
   inUse(): Promise<ReadonlySet<string> | Blind>;
@@ -29,10 +29,10 @@ export interface Namespaces {
 /** The collector. */
 export interface LeakCollector {
   /**
-   * Looks at every attachment's namespace and frees those that are gone for two looks. `isDry` frees
-   * nothing, and tells what would be freed. Looks never overlap.
+   * Checks every attachment's namespace, and releases the claims whose namespace was gone in two looks. With `isDry`,
+   * it only reports what it would release. Looks never overlap.
    */
   look(isDry: boolean): Promise<readonly LeakReport[]>;
-  /** A look that frees, and saves the cost of the reports. */
+  /** Like `look(false)`, without the cost of building reports. */
   release(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** The addresses of this machine, and which of them others are told. */
+/** Chooses the addresses of this host to announce to other members. */
 
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { must } from '@hedgerow/core';
@@ -7,14 +7,14 @@ import { type BookPool, blockOf, bookPool, gatewayOf } from '@hedgerow/core/book
 import type { Pool } from '@hedgerow/core/pool';
 import { type Interfaces, readInterfaces } from './interfaces.ts';
 
-/** Most addresses that a node tells: each is one more that others try when it is gone. */
+/** The most addresses that a node announces. Other members try each of them while it is unreachable. */
 export const maxTold = 16;
 
 /**
- * The addresses that other hosts could reach, the best first: those of the interface with the default route, then
- * the others as the kernel lists them; IPv6 addresses that pass last. None of loopback, none that are
- * link-local, none of container interfaces. Addresses inside `pools` are pods' or their gateways', unless the pool is the
- * network of the hosts themselves.
+ * The addresses at which other hosts could reach this one, best first: those of the interface with the default route,
+ * then the others in the kernel's order, and short-lived IPv6 addresses last. Omits loopback and link-local addresses,
+ * and those of container interfaces. An address inside `pools` that looks like a pod's or a gateway's is used only if
+ * its family has no other.
  */
 export function hostAddresses(
   pools: readonly Pool[] = [],
@@ -46,7 +46,7 @@ export function hostAddresses(
   return [...new Set(told.map(({ text }) => text))].slice(0, maxTold);
 }
 
-/** What pods of every node, or of one block, have as their gateway: a bridge that leads out may have it too. */
+/** True for the gateway of the pool or of a block. A bridge that is also the uplink may have that address. */
 function isGateway(pool: BookPool, address: Address): boolean {
   return gatewayOf(pool, blockOf(pool, address))?.value === address.value;
 }
@@ -56,8 +56,8 @@ function isLinkLocal(address: string): boolean {
 }
 
 /**
- * Replaces an unspecified listening address by each of the host's; others stay. `listening` has what each became:
- * its port, where port 0 was asked for.
+ * Expands each wildcard listen address to the host's addresses, and keeps the others. Port 0 is replaced with the bound
+ * port from `listening`.
  */
 export function dialable(
   listen: readonly string[],

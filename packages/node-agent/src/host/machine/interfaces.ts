@@ -1,4 +1,4 @@
-/** What the kernel says of the interfaces of this host: which leads out, which belong to containers. */
+/** Classifies this host's interfaces: which are uplinks, and which belong to containers. */
 
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { namesIn } from '../../support/files.ts';
 
 /** The interfaces of a host, read once. */
 export interface Interfaces {
-  /** Has a default route: others are reached by it. */
+  /** True if the interface has a default route. */
   isUplink(name: string): boolean;
   /** Made by a container runtime, a CNI plugin or a hypervisor: its addresses mean nothing elsewhere. */
   isContainers(name: string): boolean;
@@ -17,20 +17,20 @@ export interface Interfaces {
   isPassing(address: string): boolean;
 }
 
-/** Names that no administrator gives to a link between hosts. */
+/** Interface names that container and VM software uses, and that never name a link between hosts. */
 const containerNames =
   /^(docker|veth|cali|cilium|lxc|flannel|cni|cbr|kube-|nodelocaldns|podman|virbr|vnet|weave|hedgerow[0-9a-f]{6}$|vxlan\.calico|tunl\d|br-[0-9a-f]{12}$)/;
-/** What hangs on a bridge of containers or virtual machines. */
+/** The names of bridge ports that lead to containers or VMs. */
 const guestPorts = /^(veth|vnet|tap|lxc|cali|fwpr|vxlan|dummy)/;
 
 /** Flags of an address in /proc/net/if_inet6: temporary, duplicate, deprecated. */
 const passingFlags = 0x01 | 0x08 | 0x20;
 /** RTF_REJECT: such a default route leads nowhere. */
 const rejects = 0x0200;
-/** Default routes come first, and other routes may be many. */
+/** The most bytes to read of a table in /proc. Default routes come first, and there may be many other routes. */
 const maxRead = 64 * 1024;
 
-/** Reads them below `root`. What cannot be read is not known: then names decide. */
+/** Reads /proc and /sys below `root`. If they are unreadable, interfaces are classified by name alone. */
 export function readInterfaces(root = '/'): Interfaces {
   const proc = join(root, 'proc/net');
   const uplinks = new Set([
@@ -52,7 +52,7 @@ export function readInterfaces(root = '/'): Interfaces {
   };
 }
 
-/** Names of the interfaces with a route to everywhere, by the columns of a table. */
+/** The interfaces that have a default route in a routing table of /proc. `at` gives the table's column numbers. */
 function uplinksOf(
   rows: readonly (readonly string[])[],
   at: Readonly<Record<'dest' | 'mask' | 'flags' | 'name', number>>,
@@ -98,7 +98,7 @@ function startOf(path: string): string {
       closeSync(file);
     }
   } catch {
-    // A kernel without that family.
+    // The file is missing if the kernel lacks that address family.
   }
   return buffer.toString('latin1', 0, length);
 }

@@ -1,4 +1,4 @@
-/** By what this machine is known: what changes when a state directory, or a whole virtual machine, is copied. */
+/** Reads the ids of this machine. A change in them reveals that a state directory or a whole VM was copied. */
 
 import { join } from 'node:path';
 import type { MachineIds } from '../../contract/agent.ts';
@@ -8,7 +8,7 @@ const machineFiles = ['etc/machine-id', 'sys/class/dmi/id/product_uuid'];
 
 /** The buses on which Linux lists the ACPI device VMGENCTR. */
 const deviceFolders = ['sys/bus/acpi/devices', 'sys/bus/platform/devices'];
-/** Kernels that show the id call it so. Mainline Linux (seen: 6.18) has the driver and shows nothing. */
+/** The files in which some kernels expose the VM generation id. Mainline Linux 6.18 has the driver, but no file. */
 const generationFiles = ['vm_gen_counter/generation_id', 'generation_id'];
 
 /** Reads the ids below `root`. */

@@ -1,27 +1,27 @@
-/** What others are told of this node: its name, and where they can dial it. */
+/** What this node announces about itself: its name, and the addresses at which others can dial it. */
 import { hostname } from 'node:os';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Pool } from '@hedgerow/core/pool';
 import { dialable, hostAddresses } from './host.ts';
 
-/** Members take no name with anything else in it, nor a longer one. */
+/** Members reject a name that has any of these characters, or is longer than `maxName`. */
 const unusual = /[^!-~]/gu;
 const maxName = 253;
 
-/** The name of this node: the one it was given, else the host's. Hosts may be called anything: `my host` is `my-host`. */
+/** The configured name, or else the host name, made valid for an announcement: `my host` becomes `my-host`. */
 export function nodeName(given: string | undefined, host: string = hostname()): string {
   return (given || host).replaceAll(unusual, '-').slice(0, maxName);
 }
 
-/** What an operator said of it, and what became of it. */
+/** This node's configured addresses, and those that it has bound. */
 export interface Reached {
   readonly advertise: readonly string[];
   readonly listen: readonly string[];
-  /** Where it listens now; it is asked for the port where `listen` leaves that open. */
+  /** The bound addresses. They supply the port if `listen` has port 0. */
   readonly listening?: readonly string[];
 }
 
-/** What the operator advertises, or each address that others can reach. Empty while this host has none. */
+/** The addresses at which to dial this node: `advertise`, or else `listen` expanded to `hosts`. May be empty. */
 export function dialOf(
   { advertise, listen, listening }: Reached,
   hosts: readonly string[],
@@ -29,7 +29,7 @@ export function dialOf(
   return advertise.length > 0 ? advertise : dialable(listen, hosts, listening);
 }
 
-/** The same for a token. On a host that nobody can reach it is good for other nodes of this host. */
+/** Like `dialOf`, for a token. Falls back to loopback, so that other nodes on an unconnected host can join. */
 export function tokenDialOf(
   reached: Reached,
   pools: readonly Pool[],
@@ -39,7 +39,7 @@ export function tokenDialOf(
   return dial.length > 0 ? dial : dialOf(reached, ['127.0.0.1', '::1']);
 }
 
-/** A place that says whom to expect there: whoever answers as somebody else is not asked. */
+/** Appends the member's id to a multiaddr, so that the dial fails if another key answers. */
 export function withMember(place: string, member: MemberId): string {
   return place.includes('/p2p/') ? place : `${place}/p2p/${member}`;
 }
