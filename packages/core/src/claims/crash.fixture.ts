@@ -1,6 +1,6 @@
 /**
- * Verbs that stop before any of their file operations, for tests, against an oracle that knows nothing but what was
- * answered.
+ * Test helpers that interrupt an operation before any of its file calls. An oracle checks the outcome, and knows only
+ * the results that callers received.
  */
 import { expect } from 'vitest';
 import { formatAddress, prefixOf } from '../address/index.ts';
@@ -10,14 +10,14 @@ import { type HeldAddress, isHeld } from './layout/entry.ts';
 import { type AddResult, createTestbed, smallPool, smallPool6, type Testbed } from './testbed.ts';
 import type { Files } from './types.ts';
 
-/** Ends a verb where it is. */
+/** Thrown to simulate a crash in the middle of an operation. */
 export class Killed extends Error {}
 
-/** Containers. */
+/** The ids of the test containers. */
 export const names = ['a', 'b', 'c'] as const;
 type Name = (typeof names)[number];
 
-/** What one caller does. Draining stands for the agent. */
+/** An operation on the run directory. `drain` simulates the agent closing a block. */
 export type Verb = `add ${Name}` | `del ${Name}` | 'sweep' | 'drain';
 
 /** The one attachment of a container. */
@@ -25,13 +25,13 @@ export function pod(containerId: string): Attachment {
   return { network: 'pods', containerId, ifname: 'eth0' };
 }
 
-/** What was answered and not deleted since: the addresses that containers may be using. */
+/** Tracks the addresses that containers may be using: those that an ADD returned and no DEL has released. */
 export class Oracle {
   readonly live = new Map<string, readonly HeldAddress[]>();
-  /** A DEL of these was killed: an ADD that was under way then may answer what that DEL has freed. */
+  /** Containers with an unfinished DEL. A concurrent ADD may return an address that this DEL has released. */
   private readonly halfDeleted = new Set<string>();
   readonly bed: Testbed;
-  /** Containers have the names of their ids, by which they get their addresses again. */
+  /** True if each container uses its id as its sticky name. */
   private readonly hasNames: boolean;
 
   constructor(bed: Testbed, hasNames = false) {
@@ -39,7 +39,7 @@ export class Oracle {
     this.hasNames = hasNames;
   }
 
-  /** Runs a verb and takes note of its answer. A DEL takes effect, for its caller, when it is called. */
+  /** Runs an operation and records its result. A container stops using its addresses when its DEL begins. */
   run(verb: Verb, files: Files = this.bed.files): void {
     const [kind, name = ''] = verb.split(' ');
     const named = this.hasNames ? { stickyName: name } : {};
@@ -62,19 +62,19 @@ export class Oracle {
       if (!this.halfDeleted.has(name)) this.live.set(name, result.value);
     } else {
       expect(result.error.code).not.toBe('io');
-      // What is held stays, whether it was answered or its ADD was killed a moment before.
+      // `held` leaves the earlier addresses allocated, even if their ADD was killed just before it returned.
       if (result.error.code === 'held') expect(this.entriesOf(name)).not.toEqual([]);
       else expect(this.entriesOf(name)).toEqual([]);
     }
   }
 
-  /** Addresses that say they are taken by this attachment. */
+  /** The paths of the address entries that name this container. */
   private entriesOf(name: string): readonly string[] {
     const end = ` -> pods/${name}:eth0`;
     return this.bed.remains().filter((path) => path.endsWith(end));
   }
 
-  /** S1 on one node: no address twice; and nobody freed what was answered. */
+  /** Asserts that no address is live twice on this node (S1), and that every live address is still allocated. */
   check(): void {
     const all = [...this.live.values()].flat();
     const addresses = all.map(({ address }) => formatAddress(address));
@@ -90,7 +90,7 @@ export class Oracle {
   }
 }
 
-/** Two blocks of IPv4 and one of IPv6, after these verbs. */
+/** A testbed with two IPv4 blocks and one IPv6 block, on which the operations in `first` have run. */
 export function small(first: readonly Verb[], countsLinks = true): Oracle {
   const pools = [smallPool('10.244.0.4/30', '10.244.0.8/30'), smallPool6('fd00::4/126')];
   const oracle = new Oracle(createTestbed({ pools, restMs: 0, countsLinks }));
@@ -108,7 +108,7 @@ export function interrupt(oracle: Oracle, verb: Verb, index: number, at: () => v
   return count > index;
 }
 
-/** The same, killed there. */
+/** Like `interrupt`, but kills `verb` before its file operation number `index`. */
 export function kill(oracle: Oracle, verb: Verb, index: number): boolean {
   try {
     return interrupt(oracle, verb, index, () => {
@@ -120,7 +120,7 @@ export function kill(oracle: Oracle, verb: Verb, index: number): boolean {
   }
 }
 
-/** What is stopped. */
+/** The operations that tests interrupt. */
 export const verbs: readonly Verb[] = ['add a', 'add b', 'del a', 'del b', 'sweep', 'drain'];
-/** What was done before. */
+/** Sequences of operations that set up the initial states. */
 export const starts: readonly (readonly Verb[])[] = [[], ['add a'], ['add a', 'add b', 'drain']];

@@ -92,7 +92,7 @@ type Attached = Result<readonly entry.HeldAddress[], AttachRefusal>;
 /** A claim id has room for this much of the id of its ADD. */
 const maxAddDigits = 60;
 
-/** Allocates one address for each wish, in their order: all or none. */
+/** Allocates one address for each request, in their order: all or none. */
 export function attach(context: allocation.AttachContext, wishes: readonly PoolWish[]): Attached;
 /** @deprecated Pass an `AttachContext`. This form takes no address in cooldown, and reports `held` as `other-held`. */
 export function attach(context: ClaimAttachContext, wishes: readonly PoolWish[]): Attached;

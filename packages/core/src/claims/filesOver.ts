@@ -1,7 +1,7 @@
 /**
- * The files of the run directory over a synchronous file system like Node's, which is passed in: agent and plugin share
- * it. Nothing follows a link in the last component, a text that is too long or no plain file is refused, and what could
- * not be written leaves nothing behind. Never throws.
+ * Implements `Files` on a synchronous file system like Node's, for the agent and the plugin. It follows no link in a
+ * path's last component, reads only regular files within the size limit, and cleans up after a failed write. Never
+ * throws.
  */
 import type { FileError, FileErrorCode, FileStat, Files } from './types.ts';
 
@@ -64,7 +64,7 @@ const known: ReadonlySet<string> = new Set<FileErrorCode>([
 export function filesOver(fs: SyncFs, pid: number, wallMs: () => number): Files {
   const nowSeconds = (): number => wallMs() / 1000;
   return {
-    // readdir follows a link, so that a planted one would lead elsewhere.
+    // `readdirSync` follows symbolic links, which could lead out of the run directory.
     readdir: (path) =>
       attempt(() => (fs.lstatSync(path).isSymbolicLink() ? 'ENOTDIR' : fs.readdirSync(path))),
     readlink: (path) => attempt(() => ({ target: fs.readlinkSync(path) })),
@@ -129,7 +129,7 @@ function readText(
 /** Readers see the old text or the new one, never a part. */
 function writeText(fs: SyncFs, prepared: string, path: string, text: string): void {
   try {
-    // Whatever lies there, a link for instance, is not written through.
+    // Remove anything at the temporary path, so that the write cannot follow a link.
     fs.rmSync(prepared, { force: true });
     fs.writeFileSync(prepared, text, { flag: 'wx', mode: 0o644 });
     fs.renameSync(prepared, path);

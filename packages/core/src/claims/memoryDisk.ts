@@ -28,7 +28,7 @@ export function directory(mtimeMs: number): Directory {
   return { kind: 'directory', children: new Map(), mtimeMs };
 }
 
-/** A symlink in the middle of a path leads nowhere: the targets of claims are texts, not paths. */
+/** Resolves a directory. Follows no symlinks, because those of claims store data and not paths. */
 function walk(disk: Disk, parts: readonly string[]): Directory | FileErrorCode {
   let at: Directory = disk.root;
   for (const part of parts) {

@@ -1,6 +1,6 @@
 /**
- * A disk in memory with the semantics of Linux, for tests and for the simulator: deterministic, and with a
- * hook before each operation where a test may kill the caller (throw), run somebody else, or look on.
+ * A deterministic in-memory file system with Linux semantics, for tests and the simulator. A hook before each operation
+ * lets a test observe it, kill the caller by throwing, or run a concurrent operation.
  */
 import { add, type Disk, directory, type Entry, find, list, remove, rename } from './memoryDisk.ts';
 import type { FileStat, Files } from './types.ts';
@@ -25,7 +25,7 @@ export interface MemoryFilesOptions {
   readonly capacity?: number;
 }
 
-/** The disk, and what tests want besides. It starts with an empty root directory. */
+/** An in-memory file system with helpers for tests. It starts with an empty root directory. */
 export interface MemoryFiles extends Files {
   /** Paths of everything, sorted; a symlink as `path -> target`. */
   tree(): readonly string[];

@@ -1,6 +1,6 @@
 /**
- * A node's run directory in memory, with the verbs that work on it, for tests: each verb may be given a
- * hook that kills it or lets others run before any of its file operations.
+ * An in-memory run directory with ADD, DEL and sweep, for tests. A hook before each file operation can kill the caller
+ * or run a concurrent operation.
  */
 
 import { formatAddress, prefixOf } from '../address/index.ts';
@@ -32,22 +32,22 @@ export interface TestbedOptions {
   readonly countsLinks?: boolean;
 }
 
-/** What an ADD of the testbed may be told. */
+/** The options of an ADD in the testbed. */
 interface AddOptions {
   readonly files?: Files;
   readonly requested?: readonly Address[];
   readonly excluded?: readonly Prefix[];
   readonly pools?: readonly string[];
-  /** Default: one for all. */
+  /** Default: the same namespace path for every container. */
   readonly netns?: string;
   /** Called when nothing is free; true to look again. Default: gives up. */
   readonly wait?: (pool: string) => boolean;
-  /** As `AttachContext` has it. */
+  /** See `AttachContext.takesResting`. */
   readonly takesResting?: boolean;
-  /** As `AttachContext` has it. */
+  /** See `AttachContext.repeat`. */
   readonly repeat?: 'refuse' | 'answer';
   readonly pod?: string;
-  /** As `AttachContext` has it. */
+  /** See `AttachContext.stickyName`. */
   readonly stickyName?: string;
   readonly isVm?: boolean;
   readonly guest?: Guest;
@@ -64,7 +64,7 @@ export interface Testbed {
   add(attachment: Attachment, options?: AddOptions): AddResult;
   del(attachment: Attachment, files?: Files): FileError;
   sweep(files?: Files): void;
-  /** Everything that claims leave, in blocks and attachments, without what rests. */
+  /** All paths that claims have left in blocks and attachments. Cooldown markers are not included. */
   remains(): readonly string[];
   /** A view of the same disk with a hook. */
   hooked(before: NonNullable<MemoryFilesOptions['before']>): MemoryFiles;
@@ -151,7 +151,7 @@ export function pod(containerId: string): Attachment {
   return { network: 'pods', containerId, ifname: 'eth0' };
 }
 
-/** What an ADD gave. Throws when it was refused. */
+/** The addresses that an ADD returned, as strings. Throws if it was refused. */
 export function texts(result: AddResult): readonly string[] {
   return must(result).map(({ address }) => formatAddress(address));
 }

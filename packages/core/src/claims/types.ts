@@ -32,12 +32,12 @@ export interface FileStat {
 }
 
 /**
- * The files that the run directory protocol needs, synchronous, implemented by Node, by QuickJS and by a
- * simulated disk in memory. Paths are absolute. Nothing follows a symbolic link in the last component, but for
- * `readdir` on QuickJS: the links of claims have texts for targets, so it finds nothing there.
+ * The synchronous file operations that the run directory needs, implemented on Node, on QuickJS and in memory. Paths
+ * are absolute. No operation follows a symbolic link in the last component, except `readdir` on QuickJS. That finds
+ * nothing behind the links of claims, whose targets are data and not paths.
  */
 export interface Files {
-  /** Names in a directory without `.` and `..`, in no order; or why not. */
+  /** The names in a directory, unordered and without `.` and `..`, or an errno. */
   readdir(path: string): readonly string[] | FileErrorCode;
   readlink(path: string): { readonly target: string } | FileErrorCode;
   lstat(path: string): FileStat | FileErrorCode;
@@ -50,7 +50,7 @@ export interface Files {
   readText(path: string, maxBytes: number): { readonly text: string } | FileErrorCode;
   /** Creates or replaces a small file (by rename). */
   writeText(path: string, text: string): FileError;
-  /** Sets a directory's mtime to now; of a symbolic link its own, if at all. */
+  /** Sets a directory's mtime to now. Never changes the target of a symbolic link. */
   touch(path: string): FileError;
   /** Appends the wall clock in milliseconds, a space and the line to an existing file of less than 4 MiB. Ignores failures. */
   appendTimed?(path: string, line: string): void;

@@ -1,5 +1,5 @@
-// The shapes of estates and of what changes them, as they travel to guardians and lie on disks. What passes
-// equals what was written, field by field: the hash that names an estate does not change on the way.
+// Schemas of estates and their changes, on the wire and on disk. Parsing preserves every field exactly, so an estate's
+// hash does not change in transit.
 import * as z from 'zod';
 import type { Order } from '../entries/order.ts';
 import type { Change, Numbered } from '../estate/changes.ts';
@@ -27,14 +27,14 @@ import {
 
 export const guardian: z.ZodType<Guardian> = z.strictObject({ member, store: nonce });
 
-/** Nobody means the owner's own store. */
+/** An empty `members` means that only the owner's database stores the register. */
 export const guardianSet: z.ZodType<GuardianSet> = z.strictObject({
   epoch: counter,
   members: z.array(guardian).max(maxGuardians),
 });
 
 const target: z.ZodType<HandoverTarget> = z.strictObject({ member, id: nonce });
-/** Of an address in a handover. */
+/** The recipient of an address that is in a handover. */
 export const promisedTo: z.ZodExactOptional<z.ZodType<HandoverTarget>> = z.exactOptional(target);
 
 const holding: z.ZodType<Holding> = z.strictObject({
@@ -49,7 +49,7 @@ const holding: z.ZodType<Holding> = z.strictObject({
 
 const numbered = { to: member, counter, record };
 const rest = z.exactOptional(z.literal(true));
-/** Of a grant or a floor. 0 is written by leaving it out. */
+/** The checkpoint generation of a grant or a floor. 0 is encoded by omitting the field. */
 export const generation: z.ZodExactOptional<z.ZodType<number>> = z.exactOptional(z.int().min(1));
 const outboxEntry: z.ZodType<OutboxEntry> = z.strictObject({
   ...numbered,
@@ -76,14 +76,14 @@ export const estate: z.ZodType<Estate> = z.strictObject({
   unpublished: z.exactOptional(z.array(record).min(1)),
 });
 
-/** An operator's word that a member is forgotten. */
+/** An operator's signed order to forget a member. */
 export const order: z.ZodType<Order> = z.strictObject({ by: member, signature });
 
 const onward: z.ZodType<Numbered & Stamped> = z.strictObject({ ...numbered, generation });
 const heir = { to: member, counter, records: z.array(record), generation };
 const block = { pool, block: prefix };
 
-/** One change of an estate. Whether it applies is `applyChange`'s question. */
+/** One change of an estate. `applyChange` checks whether it is allowed. */
 export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('boot'), bootNonce: nonce }),
   z.strictObject({ kind: z.literal('commit'), ...block }),

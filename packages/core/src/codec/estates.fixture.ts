@@ -1,4 +1,4 @@
-// Estates and their changes as fast-check draws them, for tests of what goes over the wire and to the disk.
+// fast-check generators of estates and their changes, for tests of the wire and disk encodings.
 import fc from 'fast-check';
 import { toHex } from '../crypto/index.ts';
 import type { RecordKind, SignedRecord } from '../entries/types.ts';

@@ -8,7 +8,7 @@ import type { MemberId } from '../crypto/types.ts';
 import { checkEntry } from '../entries/index.ts';
 import type { SignedRecord } from '../entries/types.ts';
 
-/** Longest message on the wire, 1 MiB. A receiver closes the stream of whoever sends more. */
+/** The longest message on the wire, 1 MiB. A receiver closes the stream of a peer that exceeds it. */
 export const maxFrameBytes: number = 1024 * 1024;
 
 /** Most bytes of an update or a vector in one message: a frame less its other fields. */
@@ -23,13 +23,13 @@ const maxCidrLength = 49;
 export const member: z.ZodType<MemberId> = z
   .string()
   .regex(/^[1-9A-HJ-NP-Za-km-z]{1,64}$/, 'a peer id');
-/** Nobody proposed what a seed carried in. */
+/** A ballot's proposer. Empty for the initial value of an epoch, which no member proposed. */
 export const proposer: z.ZodType<string> = z
   .string()
   .regex(/^[1-9A-HJ-NP-Za-km-z]{0,64}$/, 'a peer id, or empty');
 export const hash: z.ZodType<string> = z.string().regex(/^[0-9a-f]{64}$/, '64 hex digits');
 export const nonce: z.ZodType<string> = z.string().regex(/^[!-~]{1,64}$/, 'up to 64 characters');
-/** '' before the first start. */
+/** The id of an agent's last start, or '' before the first. */
 export const lastNonce: z.ZodType<string> = z
   .string()
   .regex(/^[!-~]{0,64}$/, 'up to 64 characters');

@@ -1,6 +1,6 @@
-// Direct messages as bytes. Whatever arrives, decoding ends in a message whose every field is checked
-// and bounded, or in a refusal; it never throws. Signatures are not checked here: whoever acts on a
-// record checks it. Bytes are CBOR (RFC 8949), one map a message, keys named as in `Message`.
+// Encodes and decodes direct messages, each as one CBOR map (RFC 8949) with the keys of `Message`. Decoding never
+// throws: it returns a message whose fields are all validated and bounded, or a refusal. The code that acts on a record
+// checks its signature.
 import { decode, encode } from 'cborg';
 import type { Message } from '../cluster/contract/index.ts';
 import { concat, fromHex } from '../crypto/index.ts';
@@ -10,13 +10,15 @@ import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import { maxFrameBytes } from './fields.ts';
 import { maxTextLength, messageShape } from './shapes.ts';
 
-/** What a peer did wrong. */
+/** Why a received message was rejected. */
 export type MessageFault = 'message-too-long' | 'message-malformed';
 
-/** A message that no receiver takes. What others put into registers and the set can make one so long. */
+/**
+ * A message exceeds the frame limit. Data that other members put into registers or the replicated set can cause this.
+ */
 export class TooLongError extends Error {}
 
-/** The message as one frame. Words for people are cut to fit. Throws a `TooLongError` where anything else does not fit. */
+/** Encodes a message as one frame, truncating human-readable text. Throws `TooLongError` if it still does not fit. */
 export function encodeMessage(message: Message): Uint8Array {
   const bytes = encode(plainOf(message), { ignoreUndefinedProperties: true });
   if (bytes.length <= maxFrameBytes) return bytes;
@@ -46,13 +48,13 @@ export function decodeMessage(bytes: Uint8Array): Result<Message, Refusal<Messag
   return refuse('message-malformed', `a malformed message, at ${where}: ${issue?.message}`);
 }
 
-/** An update or a vector as bytes. Those of the plain replica never leave a simulation: our bug, throws. */
+/** Returns an update or state vector as bytes. Throws for those of the plain replica, which is for simulations only. */
 export function bytesOf(data: Update | Vector): Uint8Array {
   if (data instanceof Uint8Array) return data;
   throw new Error('an update or vector of the plain replica cannot be stored or sent');
 }
 
-/** What CBOR carries: records as their own bytes, ids as one run of hashes. */
+/** Prepares a message for CBOR: records become their encoded bytes, and lists of ids one byte string. */
 function plainOf(message: Message): unknown {
   switch (message.type) {
     case 'hello':

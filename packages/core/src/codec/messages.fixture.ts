@@ -1,4 +1,4 @@
-// What proposers and acceptors say to each other, as fast-check draws it.
+// fast-check generators of the messages between proposers and acceptors.
 import fc from 'fast-check';
 import type { Errand, ErrandResult, Message } from '../cluster/contract/index.ts';
 import type { Change } from '../estate/changes.ts';

@@ -1,5 +1,5 @@
-// The shapes of what proposers and guardians of a register say to each other, and of what each keeps on
-// disk. Signatures, and whether a seed proves what it claims, are checked by whoever acts on them.
+// Schemas of the messages between a register's proposers and guardians, and of their stored state. The code that acts
+// on a message checks its signatures and proofs.
 import * as z from 'zod';
 import { type ErrandResult, maxChanges } from '../cluster/contract/index.ts';
 import { signatureLength } from '../crypto/index.ts';
@@ -33,13 +33,13 @@ export const ballot: z.ZodType<Ballot> = z.strictObject({
     .max(counterLimit - 1),
   ...named,
 });
-/** A promise is at most one above a ballot that was taken. */
+/** A promised ballot can be one above an accepted one, so its limit is one higher. */
 const promised: z.ZodType<Ballot> = z.strictObject({
   counter: z.int().min(0).max(counterLimit),
   ...named,
 });
 
-/** Nobody signs what a seed carried in. */
+/** A proposer's signature. Empty for the initial value of an epoch, which no proposer signs. */
 const proposed: z.ZodType<Uint8Array> = z
   .instanceof(Uint8Array)
   .refine((bytes) => [0, signatureLength].includes(bytes.length), `${signatureLength} bytes`);
@@ -181,10 +181,10 @@ export const answer: z.ZodType<Answer<Estate>> = z.discriminatedUnion('type', [
   z.strictObject({ ...from, type: z.literal('frozen'), proof: equivocation }),
 ]);
 
-/** The register of an owner that keeps it itself, as its database has it. */
+/** The stored form of a register that has no guardians, and is kept by its owner alone. */
 export const versioned: z.ZodType<Versioned> = z.strictObject({ ballot, estate });
 
-/** What a guardian's database has of one register and epoch. */
+/** A guardian's stored state for one register and epoch. */
 export const acceptorRecord: z.ZodType<AcceptorRecord<Estate>> = z.strictObject({
   owner: member,
   guardian,

@@ -39,7 +39,7 @@ import { answer, ask, ballot, decided } from './registerShapes.ts';
 /** Most ids in one `syncIds` message. */
 export const maxSyncIds: number = Math.floor(maxPayloadBytes / digestLength);
 
-/** Most characters of words for people. */
+/** The length limit of human-readable text in a message. */
 export const maxTextLength = 1000;
 
 const reasons = [
@@ -79,7 +79,7 @@ const ids = payload
     );
   });
 
-/** Most members that one census gives up, and most that get their registers back. */
+/** The most members that one census force-forgets, and the most whose registers it restores. */
 const maxOwners = 256;
 const stuck = z.strictObject({ member, epoch: counter, store: nonce, signature });
 const giveUpOrder = z.strictObject({ member, heir: member, by: member, signature });
@@ -129,7 +129,7 @@ export const bindingsShape: z.ZodType<readonly NameBinding[]> = z
   )
   .max(maxNames);
 
-/** Checks what CBOR gave, and makes a message of it. */
+/** Validates a decoded CBOR value, and converts it to a `Message`. */
 export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
   z.strictObject({
     type: z.literal('hello'),

@@ -1,4 +1,4 @@
-// Registers as a database gives them back: plain data, checked field by field before anything is believed.
+// Validates registers that were read from the database, field by field.
 import type * as z from 'zod';
 import type { Estate } from '../estate/types.ts';
 import type { AcceptorRecord } from '../register/judgement.ts';
@@ -8,12 +8,12 @@ import { acceptorRecord, versioned } from './registerShapes.ts';
 
 type Checked<T> = Result<T, Refusal<'register-malformed'>>;
 
-/** The register of an owner that keeps it itself. Code: `register-malformed`, with the place that is wrong. */
+/** Validates a register that its owner keeps alone. The refusal `register-malformed` names the bad field. */
 export function checkVersioned(plain: unknown): Checked<Versioned> {
   return check(versioned, plain);
 }
 
-/** What a guardian keeps for one register and epoch. Code: `register-malformed`, with the place. */
+/** Validates a guardian's state for one register and epoch. The refusal `register-malformed` names the bad field. */
 export function checkAcceptorRecord(plain: unknown): Checked<AcceptorRecord<Estate>> {
   return check(acceptorRecord, plain);
 }

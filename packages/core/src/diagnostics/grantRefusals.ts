@@ -38,7 +38,7 @@ export interface GrantRefusalArguments {
 const runbook = 'docs/runbooks/full-pool.md#why-a-donor-refuses';
 const impact = 'The requester asks other members and retries later.';
 
-/** All of them. */
+/** All reasons for which a donor refuses a request. */
 export const grantRefusals: Catalogue<GrantRefusalArguments> = {
   'no-reserve': {
     title: 'The donor has no space to grant',

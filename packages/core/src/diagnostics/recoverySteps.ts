@@ -127,7 +127,7 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
   }),
 };
 
-/** Words a remedy. `members` keeps the ids; the texts and commands have names. */
+/** Adds the instructions for an operator to a remedy. `members` keeps the ids; the texts and commands use names. */
 export function recoveryStep(remedy: Remedy, context: RecoveryContext): RecoveryStep {
   const named = remedy.members.map(context.nameOf);
   const step = { ...remedy, ...recoveryActions[remedy.action](named, context) };

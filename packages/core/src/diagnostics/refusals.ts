@@ -58,7 +58,9 @@ export interface RefusalArguments {
 
 const orOtherDirectory = 'name its run directory with --run';
 
-/** All of them. Messages of `refused` are embedded in a sentence; the others are whole sentences. */
+/**
+ * All refusals of operator commands. Messages of `refused` are embedded in a sentence; the others are whole sentences.
+ */
 export const refusals: Catalogue<RefusalArguments> = {
   refused: {
     title: 'The member was not forgotten',

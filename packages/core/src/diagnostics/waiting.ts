@@ -28,7 +28,10 @@ type Request = Shortage & {
   readonly answers: readonly (Peer & Detail & { readonly freeBlocks?: number })[];
 };
 
-/** The result of a survey. `isRestricted`: the container's network excludes addresses, which were not counted. */
+/**
+ * What the pool's owners reported about their free addresses. `isRestricted`: the container's network excludes
+ * addresses, which were not counted.
+ */
 type Surveyed = Shortage & { readonly isRestricted: boolean };
 
 type RouteArguments = {

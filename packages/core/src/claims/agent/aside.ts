@@ -1,10 +1,12 @@
 /**
- * Frees an address that its owner seems to have left, in two steps with a last look between them.
+ * Releases an address whose container seems to be gone, in two steps with a final check between them.
  *
- * `setAside` renames the entry: the address stays taken, but no ADD finds it held any more. An ADD that
- * answered it had seen it before; so had its namespace been there before, and a look after `setAside` sees
- * it. That look decides between `putBack` and `freeAside`. Whoever dies between leaves an entry aside, which
- * `putBackAll` returns at the next start: without its record it is garbage for the sweep.
+ * `setAside` renames the entry: the address stays allocated, but no ADD finds the claim any more. An ADD that returned
+ * the address saw the entry before the rename, so its namespace existed by then, and a check after `setAside` sees it.
+ * That check decides between `putBack` and `freeAside`.
+ *
+ * A crash in between leaves the entry renamed. `putBackAll` restores it at the next start, and the sweep removes it if
+ * its record is gone.
  */
 
 import { undoClaim } from '../allocation/undo.ts';
@@ -36,7 +38,7 @@ import type { FileError, FileErrorCode, Files } from '../types.ts';
 
 const ending = '.aside';
 
-/** The address that the claim held and that nobody finds held now; undefined when it held none, or an errno. */
+/** Hides the claim's entry from ADDs. Returns its address, undefined if the claim has none, or an errno. */
 export function setAside(
   files: Files,
   place: RunPlace,
@@ -53,7 +55,7 @@ export function putBack(files: Files, place: RunPlace, held: HeldAddress): FileE
   return renameEntry(files, place, held, held.claim + ending, held.claim);
 }
 
-/** Frees what was set aside, and the claim with it. On an error the record stays, for the next try. */
+/** Releases an address that was set aside, and removes its claim. After an error the record stays for a retry. */
 export function freeAside(
   files: Files,
   place: RunPlace,
@@ -81,13 +83,15 @@ export function forget(
   return undoClaim(files, place, attachment, claim) ?? removeAttachment(files, place, attachment);
 }
 
-/** Puts back whatever a killed program set aside. Only while nobody else sets aside. */
+/**
+ * Restores the entries that a killed process set aside, and counts them. No other process may set any aside meanwhile.
+ */
 export function putBackAll(files: Files, place: RunPlace): number {
   const steps = putBackSteps(files, place);
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
 }
 
-/** The same with one step per address. The caller may move blocks between steps: it still finds every entry. */
+/** `putBackAll` with one step per address. It finds every entry even if the caller moves blocks between steps. */
 export function* putBackSteps(files: Files, place: RunPlace): Generator<void, number> {
   let count = 0;
   for (const directories of takenAddresses(files, place)) {

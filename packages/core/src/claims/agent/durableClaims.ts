@@ -99,7 +99,7 @@ export function clearPrepared(files: Files, directory: string): void {
   }
 }
 
-/** Writes a claim into that directory, so that the block opens with it. */
+/** Writes a claim into the directory of a block that is not open yet, so that the block opens with it. */
 export function prepareClaim(
   { files, place }: Where,
   directory: string,

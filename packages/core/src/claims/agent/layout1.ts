@@ -23,7 +23,7 @@ export interface PoolOfLayout1 {
   readonly restMs: number;
 }
 
-/** Only while no agent runs. Answers the first error. */
+/** Converts the run directory, and returns the first error. No agent may be running. */
 export function convertLayout1(
   files: Files,
   place: RunPlace,
@@ -37,12 +37,15 @@ export function convertLayout1(
       error ??= markBlock(files, place, pool.name, block);
   }
   error ??= markAnswered(files, place) ?? completeRecords(files, place);
-  // A number above that of the new database: the agent believes the blocks that it finds.
+  // A block journal count above that of the new database makes the agent trust the blocks that it finds.
   error ??= unlessThere(files.symlink('1', notesPath(place)));
   return error ?? writeAgentFile(files, place.root, agent);
 }
 
-/** Without an ending, a repeated ADD would take the claims of a running container for those of a killed ADD, and release them. */
+/**
+ * Marks existing allocations as answered. Otherwise a repeated ADD would mistake the claims of a running container for
+ * those of a killed ADD, and release them.
+ */
 function markAnswered(files: Files, place: RunPlace): FileError {
   const listed = listAttachments(files, place);
   if (typeof listed === 'string') return listed;

@@ -1,9 +1,11 @@
 /**
- * The agent's side: pools and blocks come into the run directory and leave it.
+ * How the agent adds pools and blocks to the run directory, and withdraws them.
  *
- * Publishing a block is its mark and one `mkdir`, withdrawing it one `rename` to `draining/` and, once it is
- * empty and rested, one `rmdir`, which fails while an address is taken; then the mark goes. What must be durable before and after each of
- * them is the caller's business: a block that is missing here without the agent's intent was wiped.
+ * To publish a block, it creates the marker and then the directory. To withdraw one, it renames the directory into
+ * `draining/`, waits until it is empty and its cooldowns are over, and removes it and then the marker. The `rmdir`
+ * fails while an address is allocated.
+ *
+ * The caller persists its intent around each step: a block that is missing without such an intent counts as wiped.
  */
 import { contains, prefixOf } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
@@ -29,8 +31,8 @@ import { restLeft } from '../layout/resting.ts';
 import type { FileError, FileErrorCode, Files } from '../types.ts';
 
 /**
- * Makes what is below the run root. The root itself is made by who starts the agent. The mark of the records comes with
- * the rest and never later: whoever removes it with them must not get it back.
+ * Creates the directories of this boot; the root must exist. Creates the marker that the records are complete only in a
+ * new run directory, so that a restart cannot hide that records were deleted.
  */
 export function openPlace(files: Files, place: RunPlace): FileError {
   const isNew = files.lstat(poolsPath(place)) === 'ENOENT';
@@ -51,7 +53,10 @@ export function publishPool(files: Files, place: RunPlace, pool: Pool, restMs: n
   );
 }
 
-/** `kept/` exists while the pool is sticky. ADDs in other pools do not update its links, so none may stay for a later time. */
+/**
+ * Creates `kept/` for a sticky pool, and removes it otherwise. ADDs update its links only while the pool is sticky, so
+ * leftover links would be stale if it became sticky again.
+ */
 function publishKept(files: Files, place: RunPlace, { name, prefix, stickyMs }: Pool): FileError {
   const path = keptPath(place, name);
   if (!stickyMs) {
@@ -102,16 +107,16 @@ export function undrainBlock(
   return files.rename(blockPath(place, pool, 'draining', block), to);
 }
 
-/** How far a draining block is. */
+/** The progress of a block that is being closed. */
 export type Drained =
   | { readonly kind: 'empty' | 'absent' }
   /** Addresses that are still taken. */
   | { readonly kind: 'busy'; readonly taken: number }
-  /** Nothing is taken, but the last address was freed a moment ago. */
+  /** The block is empty, but a released address is still in cooldown. */
   | { readonly kind: 'resting'; readonly leftMs: number }
   | { readonly kind: 'failed'; readonly error: FileErrorCode };
 
-/** Looks whether a draining block may go. `wallMs`: wall clock, milliseconds since the epoch. */
+/** Checks whether a draining block can be removed. `restMs`: the cooldown. `wallMs`: milliseconds since the epoch. */
 export function drainedState(
   files: Files,
   place: RunPlace,

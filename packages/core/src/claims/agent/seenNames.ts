@@ -1,4 +1,4 @@
-/** The agent's look at the names on its own node. Changes nothing. */
+/** Reads which names use or have released sticky addresses on this node. Changes nothing. */
 import { formatPrefix } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
 import { isLauncher, lastingName } from '../allocation/lastingNames.ts';
@@ -32,7 +32,7 @@ export interface SeenName {
   readonly launcher?: { readonly vm: string; readonly network: string; readonly ifname: string };
 }
 
-/** For a pool of single-address blocks. An ADD that has not been answered does not count. */
+/** Lists the names in a pool of single-address blocks. Ignores ADDs that have not been answered. */
 export function seenNames(files: Files, place: RunPlace, pool: string): readonly SeenName[] {
   const names = new Set(areas.flatMap((area) => namesIn(files, areaPath(place, pool, area))));
   return [...names].sort().flatMap((name) => {
@@ -44,7 +44,7 @@ export function seenNames(files: Files, place: RunPlace, pool: string): readonly
 function seenIn(files: Files, place: RunPlace, pool: string, block: Prefix): SeenName | undefined {
   const address = { family: block.family, value: block.value };
   const holder = holderAt(files, place, { pool, block, address });
-  // An ADD writes its link before its ending, so the link that is read afterwards is this container's.
+  // An ADD writes its link in `kept/` before it is marked as answered, so the link read below is this container's.
   const ending =
     holder && files.readlink(endingPath(place, holder.attachment, addOf(holder.claim)));
   const isUsed = typeof ending === 'object' && ending.target === 'answered';

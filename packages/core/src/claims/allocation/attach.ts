@@ -1,11 +1,11 @@
 /**
- * ADD: one address of each pool for an attachment, all or none. An answer shows an address only after its
- * entry and its record were both seen once more, all claims made and the ADD ended (see `ending.ts`).
+ * ADD: allocates one address of each pool to an attachment, all or none. It returns them only after it has made all
+ * claims, recorded its outcome (see `ending.ts`), and checked each entry and record again.
  *
- * A repeated ADD never frees what a container may have, and never shows it again. An example why: ptp asks for an
- * address, finds that its container has an eth0 already, and takes the ADD back with a DEL. Were it answered what is
- * held, that DEL would free the address of a container that runs. So an ADD that finds an address of an answered one
- * is refused. What others hold, which were killed or are under way, is undone: nobody was told of it, nor will be.
+ * A repeated ADD never releases an address that a container may have, and by default does not return it again. For
+ * example, ptp requests an address, finds that the container already has an eth0, and rolls back with a DEL. Had that
+ * ADD succeeded, the DEL would release the address of a running container. So an ADD is refused if an earlier one was
+ * answered. Claims of killed or unfinished ADDs are undone: no caller has received their addresses, or ever will.
  */
 import { ok, type Result, refuse } from '../../result.ts';
 import { allocationLine, changesPath } from '../layout/changes.ts';
@@ -26,18 +26,21 @@ import { keepFor, nameKey } from './kept.ts';
 import { type AttachRefusal, cancelled, heldAlready, ioRefused, type Refused } from './refused.ts';
 import { undoAll, undoUnused } from './undo.ts';
 
-/** What an ADD needs from the world. */
+/** The dependencies and options of an ADD. */
 export interface AttachContext extends Omit<WishContext, 'newClaim' | 'nameKey' | 'sight'> {
-  /** An id for this ADD that none had before: 16 to 60 random hex digits. */
+  /** Returns a unique id for the ADD: 16 to 60 random hex digits. */
   readonly newAdd: () => string;
   /**
-   * What a repeated ADD gets: a refusal, or the same answer where the same is wanted. `answer` is only for callers of
-   * whom none takes an ADD back by a DEL. Default: `refuse`.
+   * Whether a repeated ADD is refused, or gets the same addresses for the same request. `answer` is safe only if no
+   * caller rolls back an ADD with a DEL. Default: `refuse`.
    */
   readonly repeat?: 'refuse' | 'answer';
-  /** What people call the container: `default/web-1`. */
+  /** The container's display name, such as `default/web-1`. */
   readonly pod?: string;
-  /** A name in its network that gets its former addresses again, where pools keep such: of one interface at a time, and of many in turn. */
+  /**
+   * The name, within its network, for which sticky pools keep the addresses. One attachment has it at a time, and its
+   * successors get the same addresses.
+   */
   readonly stickyName?: string;
   /** @internal Where the pod's VM runs. */
   readonly guest?: Guest | undefined;
@@ -46,19 +49,20 @@ export interface AttachContext extends Omit<WishContext, 'newClaim' | 'nameKey' 
 /** An ADD with its id. */
 type Claiming = AttachContext & WishContext & { readonly add: string };
 
-/** One held address for each wish, in their order. */
+/** Allocates one address for each request, in their order: all or none. */
 export function attach(
   context: AttachContext,
   wishes: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> {
   const once = () => tryOnce(context, wishes);
-  // The second may undo an ADD that was about to be answered, and still meet its link.
+  // Three attempts: the second may undo a concurrent ADD, and still collide with that ADD's `answered` link.
   return once() ?? once() ?? once() ?? cancelled();
 }
 
 /**
- * Undefined: another ADD of the container was answered meanwhile, and this one gets what comes to a later one. Or the link that says so was left by a killed
- * DEL: then it is gone with what this ADD had.
+ * One attempt at the ADD. Returns undefined if the attachment already has an `answered` link, and the caller must
+ * retry. Either a concurrent ADD won, and the retry counts as a repeat; or a killed DEL left the link, and this attempt
+ * has removed it along with its own claims.
  */
 function tryOnce(
   context: AttachContext,
@@ -82,7 +86,7 @@ function tryOnce(
   return claimAll({ ...context, ...named, ...seen, add, newClaim }, wishes);
 }
 
-/** What a former ADD was answered stays, whatever is wanted now, and whatever became of its other addresses. */
+/** Handles a repeated ADD. The earlier addresses stay allocated, even if the request differs or some were released. */
 function answerAgain(
   { attachment, repeat, pod }: AttachContext,
   former: readonly HeldAddress[],
@@ -116,7 +120,7 @@ function claimAll(
   }
   const missing = missingAddress(required.value, held);
   if (missing !== undefined) return giveBack(context, held, missing);
-  // An entry of somebody else may have been removed before ours was made.
+  // If a block has lost its marker, another container's entry for our address may have been deleted.
   const lost = held.find(({ pool, block }) => !isMarked(context.files, context.place, pool, block));
   if (lost !== undefined) {
     return giveBack(context, held, refuse('tidied', unmarkedText(lost.block)));
@@ -124,7 +128,7 @@ function claimAll(
   noteNames(context, wishes, chosen);
   const key = chosen.some(({ isSecond }) => isSecond) ? undefined : context.nameKey;
   const { files, place, attachment, add } = context;
-  // In this order: what counts as answered may be shown to a repeated ADD, and must not be given back.
+  // `beAnswered` comes first: after `endAdd`, a repeated ADD may return these addresses, so they must not be undone.
   const ending =
     beAnswered(files, place, attachment, key) ?? endAdd(files, place, attachment, add, 'answered');
   if (ending === 'EEXIST') return void giveBack(context, held, cancelled());
@@ -137,7 +141,7 @@ function claimAll(
   return giveBack(context, held, isEnded ? cancelled() : ioRefused(ending, 'finish the ADD'));
 }
 
-/** What the container is called, for lists, and which addresses are kept for a name from now on. */
+/** Records the container's display name, and binds its addresses in sticky pools to its sticky name. */
 function noteNames(
   { files, place, attachment, add, pod, nameKey }: Claiming,
   wishes: readonly PoolWish[],
@@ -152,7 +156,7 @@ function noteNames(
   }
 }
 
-/** All or none: undoes what this ADD has. */
+/** Undoes the claims of a failed ADD, and returns its refusal. */
 function giveBack(context: Claiming, held: readonly HeldAddress[], refused: Refused): Refused {
   undoUnused(context.files, context.place, context.attachment, held);
   return refused;
@@ -160,7 +164,7 @@ function giveBack(context: Claiming, held: readonly HeldAddress[], refused: Refu
 
 type Place = Pick<ClaimContext, 'files' | 'place' | 'attachment'>;
 
-/** What these claims of the attachment hold. */
+/** The addresses that these claims of the attachment hold. */
 export function heldBy(
   { files, place, attachment }: Place,
   claims: readonly string[],
@@ -169,8 +173,8 @@ export function heldBy(
 }
 
 /**
- * What is held by ADDs that were answered. All others of these claims can never be answered from now on, so that they
- * may be undone.
+ * Returns the addresses of those claims whose ADD was answered. Marks all other ADDs as undone, so that they can never
+ * be answered and their claims are safe to remove.
  */
 function answeredBefore(
   where: Place,
@@ -180,7 +184,7 @@ function answeredBefore(
   const held: HeldAddress[] = [];
   for (const add of new Set(claims.map(addOf))) {
     const ending = endAdd(files, place, attachment, add, 'undone');
-    // A DEL that came in between has removed all of it.
+    // Absent: a concurrent DEL has removed the attachment.
     if (ending === 'undone' || isAbsent(ending)) continue;
     if (ending !== 'answered') return ending;
     held.push(
@@ -190,6 +194,6 @@ function answeredBefore(
       ),
     );
   }
-  // Where one is missing a DEL may be at work, which frees the others too.
+  // If an address is missing, a concurrent DEL may be releasing the others too, so check them again.
   return held.length < claims.length ? held.filter((one) => isHeld(files, place, one)) : held;
 }

@@ -21,12 +21,12 @@ export interface Chosen {
   readonly isSecond: boolean;
 }
 
-/** The wish and its fallbacks, in order. */
+/** The request for a pool, followed by those for its fallback pools. */
 export function chainOf(wish: PoolWish): readonly PoolWish[] {
   return wish.fallbacks === undefined ? [wish] : [wish, ...wish.fallbacks];
 }
 
-/** Claims one address for the wish. A refusal names the pool that was tried last. */
+/** Claims one address from a pool or its fallbacks. A refusal names the pool that was tried last. */
 export function choose(context: WishContext, first: PoolWish): Result<Chosen, AttachRefusal> {
   const chain = chainOf(first);
   const [wish, other] = chain.filter(({ requested }) => requested !== undefined);

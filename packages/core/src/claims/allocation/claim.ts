@@ -1,7 +1,7 @@
 /**
- * One claim: a record, a preparation, and the rename of that preparation onto an address.
- * The rename of a directory onto a directory succeeds only if the target is absent or empty: that is the
- * exclusive claim. A caller that dies anywhere in here leaves a record that leads to whatever it had.
+ * Claims one address: writes a record, prepares a directory, and renames that directory to the address. The rename
+ * succeeds only if the target is absent or empty, which makes the claim exclusive. If the caller crashes at any point,
+ * its record leads to everything that it created.
  */
 import type { Address, Prefix } from '../../address/types.ts';
 import {
@@ -26,29 +26,28 @@ export interface ClaimContext {
   readonly attachment: Attachment;
   /** `CNI_NETNS`, kept in the record. */
   readonly netns: string;
-  /** Where that namespace can be seen: who looks for leaks need not have seen it. */
+  /** The identity of that namespace, so that leak collection can recognize it without having seen it before. */
   readonly sight?: NamespaceSight;
-  /** A claim id that nobody had before, of this ADD: see `claimId`. */
+  /** Returns a new, unique claim id for this ADD: see `claimId`. */
   readonly newClaim: () => string;
   /** Where the block is. Default: `blocks`. Only a handover claims in `draining`. */
   readonly area?: Area;
 }
 
 /**
- * How a claim ended.
- * - `held`: the address is ours.
- * - `taken`: every candidate belongs to somebody, or was skipped.
- * - `withdrawn`: the block is not open any more, or has lost its mark: then addresses that look free may be in use.
- * - `cancelled`: somebody undid this very claim: a DEL of this attachment came in between.
- * - `failed`: the files did not work.
- * In all cases but `held` nothing of the claim is left.
+ * The outcome of a claim. Unless it is `held`, nothing of the claim remains.
+ * - `held`: the claim has the address.
+ * - `taken`: every candidate is allocated or was skipped.
+ * - `withdrawn`: the block is no longer open, or has lost its marker, so addresses that look free may be in use.
+ * - `cancelled`: a concurrent DEL of this attachment undid the claim.
+ * - `failed`: a file operation failed.
  */
 export type ClaimOutcome =
   | { readonly kind: 'held'; readonly held: HeldAddress }
   | { readonly kind: 'taken' | 'withdrawn' | 'cancelled' }
   | { readonly kind: 'failed'; readonly error: FileErrorCode; readonly doing: string };
 
-/** Tries the candidates in order. `skip` is asked before each. */
+/** Claims the first free candidate. Calls `skip` just before it tries each one. */
 export function claimOne(
   context: ClaimContext,
   pool: string,
@@ -70,7 +69,7 @@ export function claimOne(
     : { kind: 'failed', error, doing: 'undo a claim' };
 }
 
-/** Writes the record, then the preparation with its entry. Undefined is success. */
+/** Writes the record, then the directory that will be renamed to the address. Returns undefined on success. */
 function prepare(
   context: ClaimContext,
   claim: string,
@@ -100,7 +99,7 @@ function writeRecord(context: ClaimContext, claim: string, record: ClaimRecord):
   return error;
 }
 
-/** The directory of the network is there but for its first attachment. */
+/** Creates the attachment's directory, and for a network's first attachment also that of the network. */
 function makeAttachment({ files, place, attachment }: ClaimContext): FileError {
   const path = attachmentPath(place, attachment);
   const error = files.mkdir(path);
@@ -127,7 +126,7 @@ function place(
   return { kind: 'taken' };
 }
 
-/** Entry and record are both there, after the claim. Only then may an answer show the address. */
+/** True if the claim's entry and record both still exist. An ADD must check this before it returns the address. */
 export function stillHolds(context: ClaimContext, held: HeldAddress): boolean {
   const { files, place, attachment } = context;
   const record = files.readlink(recordPath(place, attachment, held.claim));

@@ -1,6 +1,6 @@
 /**
- * One address for one wish of an ADD: any that is free, or the one that was asked for. While there is none the caller
- * may wait for a block. An address that rests is better than none: the one that was freed first comes first.
+ * Claims one address in one pool: any free one, or the requested one. While none is free, the caller may wait for a
+ * block. After that, an address in cooldown is used, starting with the one that was released first.
  */
 import { formatAddress } from '../../address/index.ts';
 import type { Address } from '../../address/types.ts';
@@ -21,25 +21,25 @@ import { search, writeCursor } from './search.ts';
 import { restrictedRefusal } from './whyNoSpace.ts';
 import { isClosing, mayOpen, whyNotHere, whyTaken } from './whyNot.ts';
 
-/** How long an ADD waits for a new block where nothing else is said, milliseconds. */
+/** How long an ADD waits for a new block by default, in milliseconds. */
 export const defaultWaitMs: number = 5_000;
 
-/** What a claim for a wish needs from the world. */
+/** The dependencies and options for claiming an address in a pool. */
 export interface WishContext extends ClaimContext {
-  /** Wall clock, milliseconds since the epoch: for resting addresses only. */
+  /** Wall clock in milliseconds since the epoch. Used only for cooldowns and sticky addresses. */
   readonly wallMs: () => number;
   /**
-   * Nothing is free for the wish, but for addresses that rest: waits a little and says true, or false to take one of
-   * these, the one that was freed first, and to give up where there is none.
+   * Called when no address is available. Waits briefly and returns true to search again. If it returns false, the ADD
+   * takes the address that has been in cooldown longest, or fails if there is none.
    */
   readonly waitForSpace: (wish: PoolWish, shortage: Shortage) => boolean;
-  /** The pool as it is after a wait: what it excludes may have changed. Default: as it was. */
+  /** Reads the pool again after a wait, because its exclusions may have changed. Default: the pool is unchanged. */
   readonly poolNow?: (pool: OpenPool) => OpenPool;
-  /** False: rather no address than one that rests. Default true. */
+  /** False: fail instead of allocating an address in cooldown. Default: true. */
   readonly takesResting?: boolean;
-  /** False: rather no address than one that follows another name. Default true. */
+  /** False: fail instead of allocating an address that is kept cluster-wide for another name. Default: true. */
   readonly takesFollowed?: boolean;
-  /** Whose former address this container gets again, where the pool keeps such: see `nameKey`. */
+  /** The hash of the container's sticky name: see `nameKey`. */
   readonly nameKey?: string;
   /** True for the pod of a VM, whose guest keeps its address: a second pod of it must not start with another. */
   readonly isVm?: boolean;
@@ -49,7 +49,7 @@ export interface WishContext extends ClaimContext {
   readonly isPausing?: () => boolean;
 }
 
-/** An address that is free but for its rest, or kept for a name. */
+/** An unallocated address that is in cooldown or kept for a name. */
 interface Resting {
   readonly address: Address;
   readonly leftMs: number;
@@ -81,7 +81,7 @@ export function claimAny(
     if (last.length > 0 && context.takesResting !== false && !context.isPausing?.()) {
       const rested = claimResting(context, pool, last);
       if (rested !== undefined) return rested;
-      // Others were faster, and took them all.
+      // Concurrent ADDs claimed all of them first.
       if (context.waitForSpace(wish, noneRests)) continue;
     }
     const message = `no free address in pool ${pool.name} on this node`;
@@ -93,7 +93,10 @@ function afterWait<W extends PoolWish>({ poolNow }: WishContext, wish: W): W {
   return poolNow === undefined ? wish : { ...wish, pool: poolNow(wish.pool) };
 }
 
-/** A claim, or all free addresses that rest: the one that was freed first before the others, and last what is kept for a name. */
+/**
+ * Claims a free address. If there is none, returns those in cooldown, oldest first, followed by those that are kept for
+ * other names.
+ */
 function searchOnce(
   context: WishContext,
   { pool, excluded }: PoolWish,
@@ -121,7 +124,9 @@ function searchOnce(
   }
 }
 
-/** Answers whether an address rests, asking the disk once for each, and lists those that do. */
+/**
+ * `check` is true for an address in cooldown or kept for another name, and caches its result. `all` lists those found.
+ */
 function restChecker(
   context: WishContext,
   pool: OpenPool,
@@ -150,7 +155,7 @@ function restChecker(
   return { check, all };
 }
 
-/** The first of these that can be had, or undefined. */
+/** Claims the first of these addresses that is still unallocated. Returns undefined if none is. */
 function claimResting(
   context: WishContext,
   pool: OpenPool,
@@ -166,15 +171,15 @@ function claimResting(
 }
 
 /**
- * An address that is taken does not rest: its mark would make it look free. In a sticky pool the mark also says how long the address
- * is kept, so `attach` removes it only when it has all addresses.
+ * Removes the cooldown marker of a claimed address, which would make it look free. In a sticky pool the marker also
+ * says how long the address is kept, so `attach` removes it only once it has all addresses.
  */
 function awake({ files, place }: WishContext, pool: OpenPool, held: HeldAddress): HeldAddress {
   if (!pool.stickyMs) endRest(files, place, held.pool, held.address);
   return held;
 }
 
-/** A requested address: it may rest, but it must be free, in a block that is open here or can be opened. */
+/** Claims a requested address, even during its cooldown. Waits for its block if the agent may be able to open it. */
 export function claimThis(
   context: WishContext,
   first: PoolWish & { readonly requested: Address },
@@ -210,7 +215,7 @@ export function claimThis(
     // The agent may have opened or closed the block between the checks above.
     const stateNow = blockState(files, place, pool.name, block);
     if (!mayCome && typeof stateNow === 'string' && stateNow !== state) continue;
-    // What may be opened a moment later can be asked for again.
+    // `no-space` invites a retry: this node owns the block, and may open it soon.
     const code = whose === 'own' ? 'no-space' : 'not-here';
     return refuseFor(pool, code, whyNotHere(files, place, pool, requested));
   }

@@ -1,6 +1,6 @@
 /**
- * GC: undoes what the runtime does not list, in one network. An attachment that was added after the runtime
- * wrote its list is not on it either: a claim younger than a minute stays.
+ * CNI GC: undoes the claims of one network's attachments that the runtime does not list. Claims younger than a minute
+ * stay, because their ADD may have run after the runtime made its list.
  */
 
 import { type Attachment, attachmentPath, recordPath } from '../layout/attachment.ts';
@@ -19,16 +19,16 @@ export const collectAfterMs = 60_000;
 export interface Collected {
   /** Claims undone. */
   readonly freed: number;
-  /** Claims that are not listed and too young. */
+  /** The number of unlisted claims that were kept because they are too recent. */
   readonly young: number;
-  /** What could not be undone; the rest was all the same. */
+  /** Claims that could not be undone. A failure does not stop the GC. */
   readonly failed: readonly { readonly attachment: Attachment; readonly error: FileErrorCode }[];
   readonly swept: Swept;
 }
 
 /**
- * Undoes the claims of attachments that are not valid, then sweeps the network. `wallMs`: wall clock. `isAlive`: true for
- * the path of a network namespace that is there: somebody may use its addresses, whoever lists them or not.
+ * Undoes the claims of attachments that are not valid, then sweeps the network. `wallMs`: wall clock. `isAlive`: true
+ * if a network namespace exists at this path. Its addresses may be in use, so they stay even if unlisted.
  */
 export function collectGarbage(
   files: Files,
@@ -65,9 +65,9 @@ interface Collectable {
 }
 
 /**
- * The age is what the record's mtime says, or that of its directory, whichever is earlier: both are no
- * earlier than the claim. One that lies ahead shows that the clock was set back: nobody knows the age, so a
- * minute begins now, at the directory.
+ * Undoes a claim that is old enough. Its age counts from the earlier mtime of the record and its directory; neither
+ * precedes the claim. A time in the future means that the clock was set back and the age is unknown, so touching the
+ * directory restarts the minute.
  */
 function collectClaim(
   files: Files,
@@ -75,7 +75,7 @@ function collectClaim(
   { attachment, claim, changedMs, wallMs }: Collectable,
 ): FileError | 'young' {
   const record = files.lstat(recordPath(place, attachment, claim));
-  // Without its record a preparation is garbage at any age, which the sweep removes.
+  // A prepared directory without a record is left to the sweep, which removes it at any age.
   if (typeof record === 'string') return isAbsent(record) ? 'young' : record;
   const sinceMs = Math.min(record.mtimeMs, changedMs);
   if (sinceMs > wallMs) files.touch(attachmentPath(place, attachment));

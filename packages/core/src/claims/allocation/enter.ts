@@ -1,6 +1,6 @@
 /**
- * The way into the run directory. Whoever claims addresses never creates its root (under a wrong mount that would be a private
- * shadow) and refuses one that somebody else could have written.
+ * Locates and checks the run directory. An allocating process never creates the root: with a wrong mount, that would be
+ * a private copy that the agent cannot see. It refuses a root that another user could have written.
  */
 import { ok, type Result } from '../../result.ts';
 import { type Attachment, attachmentPath } from '../layout/attachment.ts';
@@ -16,7 +16,7 @@ import {
 } from '../messages/host.ts';
 import type { Files } from '../types.ts';
 
-/** The place of this boot, or `absent` when there is no run directory at all. */
+/** Checks the run directory and returns its paths for this boot, or `absent` if it does not exist. */
 export function findPlace(host: Host, root: string): Result<RunPlace | 'absent', HostRefusal> {
   const stat = host.files.lstat(root);
   if (stat === 'ENOENT' || stat === 'ENOTDIR') return ok('absent');
@@ -34,10 +34,7 @@ export function findPlace(host: Host, root: string): Result<RunPlace | 'absent',
     : ok(place);
 }
 
-/**
- * Nothing on the way to what a call changes may be a symbolic link: it would lead out of the run directory.
- * What is not there is fine, here.
- */
+/** Refuses paths that exist and are not directories: a symbolic link could lead out of the run directory. */
 export function checkPlain(
   { files }: Pick<Host, 'files'>,
   paths: readonly string[],
@@ -50,8 +47,8 @@ export function checkPlain(
 }
 
 /**
- * True where there is no directory of this attachment, so that it holds nothing: also to be asked of a run directory that is not
- * safe to use, but for one of a newer version, which may keep it elsewhere.
+ * True if the attachment has no directory, and so no addresses. May be called on an unsafe run directory. Returns false
+ * for a newer layout, which may store claims elsewhere.
  */
 export function holdsNothing(host: Host, root: string, attachment: Attachment): boolean {
   const place = runPlace(root, host.bootId());
@@ -65,7 +62,7 @@ function noDirectory(path: string, kind: string): ReturnType<typeof refuseHost> 
   return refuseHost('unsafe-run-directory', `${path} is not safe to use`, advice);
 }
 
-/** Whoever removed it would put the node out of service: nobody would know any more which addresses are in use. */
+/** Refuses a run directory that other users can write. Warns against removing it, which would lose the allocations. */
 function open(root: string, uid: number, why: string): ReturnType<typeof refuseHost> {
   const owner = uid === 0 ? 'root' : uid;
   const advice = `${why}; do not remove it, because it records the allocations. Run \`chown ${owner} ${root} && chmod 755 ${root}\``;
@@ -73,8 +70,8 @@ function open(root: string, uid: number, why: string): ReturnType<typeof refuseH
 }
 
 /**
- * The agent's file; undefined when there is none. One of another version is refused. Where it cannot be read, whatever
- * is in it, the times that stand beside it do: without any nobody knows how long the agent has been silent.
+ * Reads `agent.json`. Returns undefined if it is missing, and refuses another layout version. If it is unreadable or
+ * damaged, uses the times in the heartbeat link. Fails without those, because the agent's silence cannot be measured.
  */
 export function readAgent(
   { files }: Pick<Host, 'files'>,
@@ -85,7 +82,7 @@ export function readAgent(
   const isOther = typeof read !== 'string' && !read.ok && read.error.code === 'other-layout';
   if (typeof read !== 'string' && (read.ok || isOther))
     return read.ok ? read : fileProblem(read.error);
-  // A link is not of our making.
+  // ELOOP: the file is a symbolic link, which the agent never creates.
   const times = read === 'ELOOP' ? undefined : readAgentTimes(files, place);
   if (times !== undefined) return ok(times);
   return typeof read === 'string'
@@ -93,8 +90,7 @@ export function readAgent(
     : fileProblem(read.error);
 }
 
-// Run directories of other versions. Every layout so far keeps a claim's record and entry in the same places, so this version
-// can release addresses in all older ones. It allocates in its own alone.
+// The most bytes of `agent.json` that are read to find the layout version.
 
 const maxBytes = 65_536;
 
@@ -110,7 +106,10 @@ export function layoutIn(files: Files, root: string): number | undefined {
   }
 }
 
-/** True when a later version laid it out: that one may keep claims where this one would not look. */
+/**
+ * True if a later version created the run directory, and so may store claims elsewhere. All older layouts keep records
+ * and entries where this one does, so this version can release addresses in them. It allocates only in its own.
+ */
 export function hasNewerLayout(files: Files, root: string): boolean {
   return (layoutIn(files, root) ?? 0) > layoutVersion;
 }

@@ -1,7 +1,9 @@
 /**
- * A name's own address. In a pool whose addresses follow names, the ADD requests its block like that of any requested address, and
- * waits; if it does not arrive, the name gets no other. Links in `kept/` that are newer than the agent's list take precedence over it, so
- * names keep their addresses on this node while the agent is down.
+ * Finds and claims the sticky address of a name. In a pool whose addresses follow names between nodes, the ADD requests
+ * the address's block and waits. If the block does not arrive, the ADD fails instead of taking another address.
+ *
+ * Links in `kept/` override the agent's list if they are newer, so names keep their addresses on this node while the
+ * agent is down.
  */
 import { contains, formatAddress } from '../../address/index.ts';
 import type { Address } from '../../address/types.ts';
@@ -94,7 +96,7 @@ function isAllowed({ wish: { pool, excluded }, line: { address } }: Own): boolea
   return reservedReason(pool, blockOf(pool, address), address, excluded) === undefined;
 }
 
-/** A name has addresses in two pools if it started while the first could not be used. */
+/** The name's most recently used address. It can have several if it once started while its first pool was unusable. */
 function latestOwn(context: WishContext, chain: readonly PoolWish[]): Own | undefined {
   let latest: Own | undefined;
   for (const wish of chain) {
@@ -135,7 +137,7 @@ function ownIn(context: WishContext, wish: PoolWish): Own | undefined {
   return { ...own, line: { ...line, untilMs: 0 }, runs: 'here' };
 }
 
-/** What the links in `kept/` say, unless the agent's list is newer or the block has left. */
+/** The name's address according to `kept/`. Undefined if the agent's list is newer, or the block is no longer open. */
 function localLine(
   { files, place }: WishContext,
   pool: OpenPool,

@@ -36,7 +36,7 @@ export interface HandoverRole {
   readonly vm: string;
 }
 
-/** A network's name, a namespace, a pod's name and an interface fit. */
+/** Long enough for the names of a network, a namespace, a pod and an interface. */
 export const maxVmChars = 512;
 
 /** An address of a pool in a run directory. */
@@ -47,7 +47,10 @@ interface At {
   readonly address: Address;
 }
 
-/** One interface of the VM of a launcher pod, whose last five characters are random. Two VMs may have one `nameKey`, but not this. */
+/**
+ * Identifies one interface of a VM, from its launcher pod's name without the five random characters. Unlike the hash
+ * `nameKey`, it cannot collide.
+ */
 export function vmOf({ network, ifname }: Attachment, pod: string): string {
   return `${network}/${pod.slice(0, -5)}:${ifname}`;
 }
@@ -70,7 +73,7 @@ function wishPath(at: At): string {
   return `${offerPath(at)}.wanted`;
 }
 
-/** The agent takes that note away. */
+/** For the agent: reads and removes the link that names the VM that waits for this address. */
 export function takeHandoverWish(at: At): string | undefined {
   const path = wishPath(at);
   const vm = targetOf(at.files, path);

@@ -1,11 +1,10 @@
 /**
- * Addresses that are kept for a name: a pod of a StatefulSet, a service of Compose. Two links in `kept/` of the pool, made by an
- * ADD before it answers: from the address to the name, and from the name to the address. A container of that name finds
- * its address again; others take it last for as long as the pool says after it was freed.
+ * Sticky addresses, as for a pod of a StatefulSet or a Compose service. Before it answers, an ADD creates two links in
+ * the pool's `kept/`: from the address to the name, and back. The next container of that name finds its address there.
+ * Until the pool's sticky time has passed since the release, other containers take that address last.
  *
- * Both are hints, as the cursor is. Whoever wants the address takes it by the same rename as any other, and looks elsewhere
- * where that fails. So a link that is wrong or missing costs a name its address, and never gives one to two containers. A DEL
- * knows nothing of names.
+ * The links are only hints: the address is claimed by the usual rename. A wrong or missing link can cost a name its
+ * address, but never causes a duplicate. DEL ignores names.
  */
 import { contains } from '../../address/index.ts';
 import type { Address } from '../../address/types.ts';
@@ -25,12 +24,12 @@ import type { OpenPool } from '../layout/poolFile.ts';
 import type { NameLine, NameLookup } from '../messages/namesFile.ts';
 import type { Files } from '../types.ts';
 
-/** Whatever has this name in a network: hex digits. */
+/** The hash, in hex digits, that identifies a sticky name within its network. */
 export function nameKey({ network }: Attachment, name: string): string {
   return hashOf(`${network}/${name}`);
 }
 
-/** The address belongs to this name from now on; without a name to nobody's. */
+/** Keeps the address for the name with this key from now on, or for no name if `key` is undefined. */
 export function keepFor(
   files: Files,
   place: RunPlace,
@@ -88,7 +87,7 @@ interface NameContext {
   readonly nameKey?: string;
 }
 
-/** True if a link or mark was made after the agent's last look. */
+/** True if the file at `path` changed after the agent last scanned `kept/` for its list of names. */
 export function isNewer(files: Files, path: string, { seenAtMs }: NameLookup): boolean {
   const stat = files.lstat(path);
   return typeof stat !== 'string' && stat.mtimeMs > seenAtMs;
@@ -112,7 +111,7 @@ export function followedLeft(
   return line === undefined || line.key === nameKey ? 0 : leftOf(line, pool, wallMs());
 }
 
-/** Removes links of addresses that nobody has and that are kept no longer, and those that lead to another name's. */
+/** Removes the links of unallocated addresses that are no longer kept, and of names that have lost their address. */
 export function* sweepKept(
   files: Files,
   place: RunPlace,
@@ -142,7 +141,7 @@ function isForgotten(
   return holderAt(files, place, at) === undefined;
 }
 
-/** The name that an address is kept for, or ''. */
+/** The key of the name that an address is kept for, or ''. */
 export function keyOf(files: Files, place: RunPlace, pool: string, address: Address): string {
   return targetOf(files, keptPath(place, pool, addressName(address))) ?? '';
 }

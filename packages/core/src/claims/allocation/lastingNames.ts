@@ -66,7 +66,9 @@ export function* keepRunning(
   }
 }
 
-/** Release 43d9bbca recorded only what people call a container. The plugin and the Docker driver derive the name from that. */
+/**
+ * Derives the sticky key from the display name, as the plugin and the Docker driver do. Release 43d9bbca stored no key.
+ */
 function derivedKey(owner: Attachment, pod: string | undefined): string {
   if (pod === undefined || owner.ifname === onlyInterface) return '';
   if (owner.network === 'docker') return nameKey(owner, withoutTaskId(pod));

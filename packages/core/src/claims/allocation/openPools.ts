@@ -1,4 +1,4 @@
-/** The pools that somebody names, as the run directory has them. */
+/** Reads pool definitions from the run directory. */
 import { ok, type Result } from '../../result.ts';
 import { poolFilePath, poolPath, type RunPlace } from '../layout/paths.ts';
 import { listPools, maxPoolFileBytes, type OpenPool, parsePoolFile } from '../layout/poolFile.ts';
@@ -7,7 +7,9 @@ import { notUp } from '../messages/heard.ts';
 import { fileProblem, type HostRefusal, ioProblem, refuseHost } from '../messages/host.ts';
 import type { Files } from '../types.ts';
 
-/** All of them, or why one is not there. `not-started`: the agent may yet make it. */
+/**
+ * Reads the named pools, and fails if one is missing. The code `not-started` means that the agent may still publish it.
+ */
 export function readPools(
   files: Files,
   place: RunPlace,
@@ -33,7 +35,7 @@ export function readPool(files: Files, place: RunPlace, name: string): OpenPool 
   return read.ok ? read.value[0] : undefined;
 }
 
-/** Names of all pools that addresses may be given of. */
+/** The names of all pools that have a `pool.json`, without which nothing is allocated. */
 export function openPoolNames(files: Files, place: RunPlace): readonly string[] {
   const there = listPools(files, place);
   const known = typeof there === 'string' ? [] : there;
@@ -47,7 +49,7 @@ function unknownPool(
   name: string,
   agent: AgentFile | undefined,
 ): ReturnType<typeof refuseHost> {
-  // What an agent left that was up before the machine started says nothing of now.
+  // An `agent.json` from an earlier boot is stale.
   if (agent !== undefined && `${place.root}/${agent.bootId}` !== place.boot) return notUp();
   if (agent?.wasReady !== true) {
     const why = agent?.reasons.join('; ') || 'start it with `hedgerow agent`';

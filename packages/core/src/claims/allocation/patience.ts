@@ -16,7 +16,7 @@ import { isLasting, shortageFor } from './whyNoSpace.ts';
 
 /** The wait for a free address of another node, before a fallback or a kept address is used. Milliseconds, as are the next two. */
 const otherNodeMs = 2_000;
-/** The same while the agent is down or cannot open blocks. */
+/** Replaces `otherNodeMs` while the agent is down or cannot open blocks. */
 const withoutAgentMs = 250;
 /** The wait for a name's container on another node to end. Its node reports a release within about a second. */
 const releaseMs = 3_000;
@@ -34,7 +34,7 @@ interface Step {
 export interface Pause<T> {
   /** Undefined: nothing will wake the caller, so it must poll. */
   readonly ticket: T | undefined;
-  /** Milliseconds until the wish must be repeated. */
+  /** Milliseconds until the request for a block must be repeated. */
   readonly dueInMs: number;
   /** Milliseconds until this wait ends; 0 if only one more search is left. */
   readonly leftMs: number;
@@ -42,7 +42,7 @@ export interface Pause<T> {
 
 /** The waits of one ADD. Its time counts from the construction. */
 export class Patience<T extends Ticket> {
-  /** The caller must end it. */
+  /** Requests blocks from the agent. The caller must call its `end()` after the ADD. */
   readonly asker: Asker<T>;
   /** The limit for all pools together, in milliseconds. */
   waitMs: number;
@@ -100,7 +100,7 @@ export class Patience<T extends Ticket> {
     return this.#wokeMs - this.#beganMs;
   }
 
-  /** Why no other node had a block for this wish, if the agent found that out during the wait. */
+  /** Why no other node had a block for this request, if the agent found that out during the wait. */
   shortageOf(place: RunPlace, wish: PoolWish): string | undefined {
     const step = this.#steps.get(keyOf(wish));
     return step && (step.shortage ?? shortageFor(this.#host, place, wish, step.wallMs));

@@ -1,4 +1,4 @@
-/** Why an ADD gave nothing. */
+/** The ways in which an ADD can fail. */
 import { formatAddress } from '../../address/index.ts';
 import { type Refusal, refuse } from '../../result.ts';
 import type { Attachment } from '../layout/attachment.ts';
@@ -9,9 +9,9 @@ import { errnoText } from '../layout/trial.ts';
 import type { FileErrorCode } from '../types.ts';
 import type { ClaimOutcome } from './claim.ts';
 
-/** Why nothing was found in a pool. */
+/** Describes the addresses of a pool that exist on this node but were not available to an ADD. */
 export interface Shortage {
-  /** Free addresses that still rest; the shortest rest ends after `leftMs`. */
+  /** The number of addresses in cooldown. The first cooldown ends after `leftMs`. */
   readonly resting: number;
   readonly leftMs: number;
   /** Addresses of this node that are kept for other names, in a pool whose addresses do not follow names. */
@@ -21,10 +21,15 @@ export interface Shortage {
 }
 
 /**
- * - `no-space`: nothing free in a pool. - `not-here`: the requested address is in no open block of this node.
- * - `taken`: the requested address is somebody's. - `held`: the attachment has its addresses already.
- * - `cancelled`: a DEL came in between. - `tidied`: links were removed from the run directory. - `io`: the files did not work.
- * After each of them nothing of this ADD is held; what a former ADD holds stays in case of `held`.
+ * Why an ADD failed. It leaves nothing allocated; with `held`, the addresses of the earlier ADD stay.
+ * - `no-space`: a pool has no free address.
+ * - `not-here`: the requested address is in no open block of this node.
+ * - `taken`: the requested address is in use or reserved.
+ * - `held`: the attachment already has addresses.
+ * - `cancelled`: a concurrent DEL removed the attachment.
+ * - `tidied`: links were deleted from the run directory.
+ * - `io`: a file operation failed.
+ *
  * Only the deprecated form of `attach` returns `other-held`, in place of `held`.
  */
 export type AttachRefusal = Refusal<
@@ -32,7 +37,7 @@ export type AttachRefusal = Refusal<
 > & {
   readonly pool?: string;
   readonly shortage?: Shortage;
-  /** What to do if a name's address is elsewhere. Such a refusal may pass by itself. */
+  /** What to do if a name's sticky address is unavailable. A later retry may also succeed. */
   readonly advice?: string;
 };
 
@@ -50,13 +55,13 @@ export function refuseFor(
   return { ok: false, error: shortage === undefined ? error : { ...error, shortage } };
 }
 
-/** The refusal that ends an ADD, or undefined when it may look elsewhere. */
+/** The refusal for a claim outcome that ends the ADD. Undefined if the ADD may try other addresses. */
 export function refusalOf(outcome: ClaimOutcome): Refused | undefined {
   if (outcome.kind === 'cancelled') return cancelled();
   return outcome.kind === 'failed' ? ioRefused(outcome.error, outcome.doing) : undefined;
 }
 
-/** The attachment has addresses by an ADD that was answered. `pod`: what people call its container. */
+/** Refuses an ADD because an earlier one gave the attachment addresses. `pod`: the container's display name. */
 export function heldAlready(
   attachment: Attachment,
   pod: string | undefined,
@@ -66,7 +71,7 @@ export function heldAlready(
   return refuse('held', `${calledText(attachment, pod)} already has ${addresses.join(' and ')}`);
 }
 
-/** A DEL came in between. */
+/** Refuses an ADD that a concurrent DEL has undone. */
 export function cancelled(): Refused {
   return refuse('cancelled', 'the attachment was deleted while it was being added');
 }

@@ -1,6 +1,7 @@
 /**
- * Where an ADD looks for a free address: in the block of the last one, after it and around; in other
- * blocks only when that one is full. What it yields are candidates, not promises: the rename decides.
+ * The order in which an ADD searches for a free address. It starts after the cursor (the last allocated address), wraps
+ * around in that block, and tries other blocks only when that one is full. The results are only candidates: the claim's
+ * rename decides.
  */
 import { contains, sizeOf } from '../../address/index.ts';
 import type { Address, Prefix } from '../../address/types.ts';
@@ -19,7 +20,7 @@ import { maxCandidates } from '../layout/record.ts';
 import { isFull, type SearchArea } from '../layout/usage.ts';
 import type { FileErrorCode, Files } from '../types.ts';
 
-/** Names after the cursor that are tried without looking: most of them are free. */
+/** How many addresses after the cursor are tried without listing the block. They are usually free. */
 const blindCandidates = 8;
 /** How often a search follows a cursor that other ADDs have moved, before it lists blocks. */
 const blindTries = 3;
@@ -32,14 +33,14 @@ export interface Batch {
   readonly candidates: readonly Address[];
 }
 
-/** Batches to try, each made when it is asked for. Returns an errno when the blocks cannot be read. */
+/** Yields batches of candidates lazily. Returns an errno if the blocks cannot be listed. */
 export function* search(area: SearchArea): Generator<Batch, FileErrorCode | undefined> {
   const { files, place, pool } = area;
   let cursor = readCursor(files, place, pool);
   for (let tries = 0; cursor && tries < blindTries; tries++) {
     const block = blockOf(pool, cursor);
     const taken = takenIn(area, block);
-    // Where nlink does not tell that the block is full, trying unseen names would be for nothing too often.
+    // Guess only if the link count shows that the block has room. Otherwise too many guesses would fail.
     if (typeof taken === 'number') yield blindBatch(area, block, cursor);
     // In a burst, other ADDs move on while this one waits for the CPU.
     const latest = readCursor(files, place, pool);
@@ -93,7 +94,7 @@ function* searchBlock(area: SearchArea, block: Prefix, cursor?: Address): Genera
   if (batch.length > 0) yield { block, candidates: batch };
 }
 
-/** Where the last search ended; undefined when nobody left a hint or it is none. */
+/** The address at which the last search ended. Undefined if the cursor link is missing or invalid. */
 function readCursor(files: Files, place: RunPlace, pool: OpenPool): Address | undefined {
   const read = files.readlink(cursorPath(place, pool.name));
   const address = typeof read === 'string' ? undefined : parseAddressName(read.target);
@@ -101,8 +102,8 @@ function readCursor(files: Files, place: RunPlace, pool: OpenPool): Address | un
 }
 
 /**
- * Leaves the hint for the next search: a symlink whose target is the address, replaced by rename. Best
- * effort; a preparation that a killed caller left over is removed, and this hint is lost.
+ * Stores where the next search starts, in a symlink that is replaced by rename. Best effort: if a killed caller left
+ * the temporary link behind, removes it and skips this update.
  */
 export function writeCursor(files: Files, place: RunPlace, pool: string, address: Address): void {
   const path = cursorPath(place, pool);

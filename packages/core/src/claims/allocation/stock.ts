@@ -49,8 +49,8 @@ export function blockStock(
 }
 
 /**
- * How many ADDs with this wish the open blocks can serve now, counting addresses in cooldown. For a requested address that is all
- * of them once its block is open: each gets the address or a refusal.
+ * How many ADDs with this request the open blocks can serve now, counting addresses in cooldown. For a requested
+ * address it is unlimited once the block is open: each ADD gets the address or a refusal.
  */
 export function freeForWish(files: Files, place: RunPlace, wish: SpaceWish): number {
   const pool = readPool(files, place, wish.pool);

@@ -1,10 +1,12 @@
 /**
- * Removes what killed programs left behind, and nothing that is in use. Safe at any time, by anyone.
+ * Removes what killed processes left behind, and nothing that is in use. Any process may run it at any time. It
+ * removes:
+ * - entries without a record (a record is created first and removed last, and claim ids are never reused);
+ * - empty address directories, and prepared directories without a record;
+ * - attachments without claims;
+ * - markers of expired cooldowns.
  *
- * Garbage is: an entry without its record (the record comes first and goes last, and a claim id is never
- * used twice, so no owner can come back for it); the empty directory of an address; a preparation without its
- * record; an attachment without claims; a rest that is over. A record that leads nowhere is not garbage:
- * its ADD may be on its way. GC and DEL undo those.
+ * A record without an entry stays, because its ADD may still be running. GC and DEL undo those.
  */
 
 import type { Address } from '../../address/types.ts';
@@ -44,7 +46,7 @@ export interface Swept {
   readonly leftovers: number;
 }
 
-/** What to sweep: one network (for GC), or all and the rests that are over (for the agent). */
+/** What to sweep: one network (for GC), or all networks and the expired cooldowns (for the agent). */
 export interface SweepOptions {
   readonly network?: string;
   /** Wall clock, milliseconds since the epoch. */
@@ -59,7 +61,7 @@ export function sweep(files: Files, place: RunPlace, options: SweepOptions): Swe
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
 }
 
-/** The same in small steps, between which a caller with other things to do may do them. */
+/** `sweep` in small steps, so that the caller can do other work in between. */
 export function* sweepSteps(
   files: Files,
   place: RunPlace,
@@ -112,7 +114,7 @@ function* sweepAttachments(
   return removed;
 }
 
-/** Preparations without a record, then the directory when nothing is left in it. */
+/** Removes prepared directories that have no record, then the attachment if it is empty. Returns the number removed. */
 function sweepAttachment(files: Files, place: RunPlace, attachment: Attachment): number {
   const path = attachmentPath(place, attachment);
   let removed = 0;
@@ -146,7 +148,7 @@ function* sweepResting(files: Files, place: RunPlace, wallMs: () => number): Gen
   }
 }
 
-/** What is kept for a name keeps its mark, which says since when. */
+/** True if the cooldown marker can be removed. A sticky address still needs it, because it records the release time. */
 function isRested(
   files: Files,
   place: RunPlace,

@@ -1,7 +1,6 @@
 /**
- * Undo of one claim: afterwards it holds nothing and cannot come to hold anything that an answer shows.
- * Idempotent and safe at any time, by anyone, however often, against an ADD that is still on its way:
- * that ADD finds its preparation or its record gone and answers with an error.
+ * Undoes claims. An undone claim has no address, and no ADD can return one through it. Idempotent, and safe for any
+ * process at any time: a concurrent ADD finds its prepared directory or its record gone, and fails.
  */
 import { type Attachment, attachmentPath, preparedPath, recordPath } from '../layout/attachment.ts';
 import { addOf, endingPath, removeAttachment, removeEndings } from '../layout/ending.ts';
@@ -22,7 +21,7 @@ import type { FileError, Files } from '../types.ts';
 type Places = Pick<ClaimRecord, 'pool' | 'block' | 'candidates'> & Partial<ClaimRecord>;
 
 export interface UndoOptions {
-  /** False for an address that was never answered, which need not rest. Default true. */
+  /** False skips the cooldown, for an address that no container received. Default: true. */
   readonly rest?: boolean;
   /** What the record said, for an ADD that undoes its own claim: the record itself may be gone. */
   readonly record?: Places;
@@ -30,7 +29,7 @@ export interface UndoOptions {
   readonly unplaced?: boolean;
 }
 
-/** Frees whatever the claim holds, then forgets it. On an error the record stays, for the next try. */
+/** Releases the claim's address, if any, and removes its record. After an error the record stays for a retry. */
 export function undoClaim(
   files: Files,
   place: RunPlace,
@@ -53,7 +52,7 @@ export function undoClaim(
   return isAbsent(last) ? undefined : last;
 }
 
-/** Removes `<claim>.new`. Its owner links at most once into it, so the second round is the last. */
+/** Removes `<claim>.new`. The ADD creates at most one link in it, so the loop needs only one retry. */
 function destroyPrepared(files: Files, path: string, claim: string): FileError {
   for (let round = 0; ; round++) {
     const error = files.rmdir(path);
@@ -82,18 +81,18 @@ function freeCandidates(
 }
 
 /**
- * DEL: one look at what the attachment holds, and the undo of exactly that. It does not loop: that would
- * free an attachment that was added again meanwhile. Goes on after an error and returns the first.
+ * DEL: lists the attachment's claims once, and undoes exactly those. Listing again could release the addresses of a new
+ * ADD. Continues after errors, and returns one of them.
  */
 export function detach(files: Files, place: RunPlace, attachment: Attachment): FileError {
   const names = namesOf(files, place, attachment);
   if (typeof names === 'string') return names;
-  // Nothing is held, and so nothing is written: that works where the directory is read-only, too.
+  // There is nothing to release, so succeed even on a read-only file system.
   if (names.length === 0) {
     files.rmdir(attachmentPath(place, attachment));
     return undefined;
   }
-  // First, so that an ADD after a DEL that was killed on its way undoes what is left.
+  // Remove the `answered` links first: if this DEL is killed, the next ADD then undoes the remaining claims.
   removeEndings(files, place, attachment, names);
   const first = undoAll(files, place, attachment, claimsIn(names));
   const error = files.rmdir(attachmentPath(place, attachment));
@@ -101,8 +100,8 @@ export function detach(files: Files, place: RunPlace, attachment: Attachment): F
 }
 
 /**
- * An ADD was answered, and nobody took the answer. Example: its caller was killed while it waited for an address, and the DEL that
- * followed found nothing yet.
+ * Undoes a successful ADD whose result could not be delivered. For example, its caller was killed while the ADD waited,
+ * and the DEL that followed found nothing to release yet.
  */
 export function takeBack(
   files: Files,
@@ -129,7 +128,7 @@ export function undoUnused(
   removeAttachment(files, place, attachment);
 }
 
-/** Undoes these claims, going on after an error; returns the first. */
+/** Undoes these claims. Continues after errors, and returns the last. */
 export function undoAll(
   files: Files,
   place: RunPlace,

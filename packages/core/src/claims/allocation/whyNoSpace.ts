@@ -1,4 +1,4 @@
-/** Why no address was free, with all that is known about the reason: looked up once an ADD found none. */
+/** Explains why an ADD found no free address. Runs only after the search has failed. */
 
 import { overlaps, sizeOf, subtract } from '../../address/index.ts';
 import { prefixesOf } from '../../address/spans.ts';
@@ -17,11 +17,11 @@ import { readPool } from './openPools.ts';
 import { type Refused, refuseFor } from './refused.ts';
 import { outsideZoneText, zoneAdvice } from './zones.ts';
 
-/** What mends a block whose links were removed. The agent finds it too, and says so until then. */
+/** The remedy for a block whose links were deleted. The agent also detects the loss, and reports it until then. */
 export const rebootAdvice: string =
   'stop all containers of this node, then run `hedgerow run-dir accept-loss` or reboot';
 
-/** In half sentences. `pool`: where nothing was found. `excluded`: what the caller would not take. */
+/** The reasons why `pool` had no free address, as clauses for a message. `excluded`: the network's exclusions. */
 export function whyNoSpace(
   host: Host,
   place: RunPlace,
@@ -29,10 +29,10 @@ export function whyNoSpace(
   excluded: readonly Prefix[],
 ): string {
   const { files } = host;
-  // Whatever the agent says then, no block that it can get would help.
+  // If every address is excluded, no new block would help, so the agent's reasons do not matter.
   const exclusion = whyExcluded(host, place, pool, excluded);
   if (exclusion !== undefined) return exclusion;
-  // Blocks that look free and are not given from.
+  // Blocks without a marker may look free, but nothing is allocated from them.
   const unmarked = unmarkedBlocks(files, place, pool);
   const reasons = unmarked.map((block) => `${unmarkedText(block)}: ${rebootAdvice}`);
   const agent = readAgent(host, place);
@@ -73,7 +73,10 @@ export function noSpaceMessage(
   return isBlocked ? `this node cannot open a block of pool ${pool}` : message;
 }
 
-/** What follows `noSpaceMessage`: the pools that were tried before `name`, and why a retry may help. `chains`: each wish with its fallbacks. */
+/**
+ * The text after `noSpaceMessage`: the pools that were tried before `name`, and why a retry may help. `chains`: each
+ * pool request with its fallbacks.
+ */
 export function noSpaceNotes(
   chains: readonly (readonly PoolWish[])[],
   name: string,
@@ -129,7 +132,7 @@ function hasUsable(pool: OpenPool, prefix: Prefix): boolean {
   );
 }
 
-/** True for a pool in which nothing is left for who would not take `excluded`: no block that comes would help. */
+/** True if the pool has no usable address outside `excluded`, so that no new block would help. */
 export function isAllExcluded(pool: OpenPool, excluded: readonly Prefix[]): boolean {
   const withheld = withheldSpans(pool).flatMap(prefixesOf);
   const left = subtract(pool.prefix, [...withheld, ...(pool.excluded ?? []), ...excluded]);

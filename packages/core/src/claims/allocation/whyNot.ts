@@ -1,4 +1,4 @@
-/** Why a requested address cannot be given, in words: looked up once it is refused, so it may have changed. */
+/** Explains why a requested address cannot be allocated. Reads the state after the refusal, so it may have changed. */
 import { formatAddress, formatPrefix, sizeOf } from '../../address/index.ts';
 import type { Address } from '../../address/types.ts';
 import { blockOf } from '../../book/index.ts';
@@ -10,7 +10,7 @@ import type { OpenPool } from '../layout/poolFile.ts';
 import { type OwnerLine, ownerHint, ownerLine } from '../messages/owners.ts';
 import type { Files } from '../types.ts';
 
-/** An address that another attachment of this node has. */
+/** The message for an address that another attachment on this node uses. */
 export function whyTaken(files: Files, place: RunPlace, pool: OpenPool, address: Address): string {
   const owner = takenBy(files, place, pool, address);
   const by =
@@ -30,7 +30,7 @@ export function takenBy(
   return holder && calledText(holder.attachment, podOf(files, place, holder.attachment));
 }
 
-/** Why a request for the address would be refused as things are now, or undefined. Claims nothing, and asks nobody. */
+/** Why a request for the address would be refused now, or undefined. Only reads the run directory. */
 export function whyNotGiven(
   files: Files,
   place: RunPlace,
@@ -45,8 +45,8 @@ export function whyNotGiven(
 }
 
 /**
- * Whose the block of this address is that the agent may open: in this node's reserve, or another node's, which may give it. Undefined
- * where it is neither.
+ * Where the agent could get the address's block: from this node's reserve, or by a grant from another node. Undefined
+ * if the block is already open or draining here, or cannot be inspected.
  */
 export function mayOpen(
   files: Files,
@@ -72,7 +72,7 @@ export function isClosing(
   );
 }
 
-/** The node that has the block of this address and may give it; undefined where the block is here, or nobody's. */
+/** The name of the node that could grant this address's block. Undefined if the block is here, or no owner is known. */
 export function giverOf(
   files: Files,
   place: RunPlace,
@@ -83,7 +83,7 @@ export function giverOf(
   return whose === 'from another' ? ownerHint(files, place, pool.name, address) : undefined;
 }
 
-/** An address of a block that is not open on this node. */
+/** The message for an address whose block is not open on this node. */
 export function whyNotHere(
   files: Files,
   place: RunPlace,

@@ -7,7 +7,7 @@ import type { OpenPool } from '../layout/poolFile.ts';
 /** For each address, its pool and then the fallbacks. */
 type Chains = readonly (readonly OpenPool[])[];
 
-/** What is left of an allocation on this node. */
+/** The pools and requested addresses that remain once the pools of other zones are skipped. */
 export interface ZoneChoice {
   readonly chains: Chains;
   readonly requested: readonly string[];
@@ -34,7 +34,10 @@ export function outsideZoneText(pools: readonly Pick<OpenPool, 'name' | 'outside
   return `this node ${zone ? `is in zone ${zone}` : 'has no zone'}, but ${named.join(', ')}${more}`;
 }
 
-/** Skips the pools of other zones, and addresses requested in them. Refuses if no pool is left, or no request of that family. */
+/**
+ * Skips the pools of other zones, and addresses requested in them. Refuses if no pool remains, or if a requested
+ * address is skipped and no other of its family was requested.
+ */
 export function chooseInZone(
   all: Chains,
   wanted: readonly string[],

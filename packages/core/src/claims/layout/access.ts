@@ -13,7 +13,7 @@ export function targetOf(files: Files, path: string): string | undefined {
   return typeof read === 'string' ? undefined : read.target;
 }
 
-/** The outcome of creating something that may exist already. */
+/** Treats `EEXIST` as success. */
 export function unlessThere(error: FileError): FileError {
   return error === 'EEXIST' ? undefined : error;
 }

@@ -63,7 +63,7 @@ function ifnameProblem(name: string): string | undefined {
   return undefined;
 }
 
-/** All three at once, and that container id and interface fit into one file name. */
+/** Checks all three names, and that the container id and the interface name fit into one file name. */
 export function checkAttachment(attachment: Attachment): Result<Attachment, Refusal<'bad-name'>> {
   const { network, containerId, ifname } = attachment;
   for (const check of [
@@ -84,12 +84,12 @@ export function attachmentName(attachment: Attachment): string {
   return `${attachment.containerId}:${attachment.ifname}`;
 }
 
-/** `<network>/<container id>:<ifname>`: what an entry of a taken address says. */
+/** `<network>/<container id>:<ifname>`: the target of the link that records who has an address. */
 export function ownerText(attachment: Attachment): string {
   return `${attachment.network}/${attachmentName(attachment)}`;
 }
 
-/** The attachment of a text written by `ownerText`. */
+/** The inverse of `ownerText`. Returns undefined for an invalid string. */
 export function parseOwnerText(text: string): Attachment | undefined {
   const slash = text.indexOf('/');
   const colon = text.indexOf(':', slash);
@@ -99,7 +99,7 @@ export function parseOwnerText(text: string): Attachment | undefined {
   return checkAttachment(attachment).ok ? attachment : undefined;
 }
 
-/** The interface of an attachment that only has a name. Many such may share a network namespace. */
+/** The placeholder interface of an allocation that has only a name. Many of these may share a network namespace. */
 export const onlyInterface: string = 'lib0';
 
 /** The network of durable allocations. Only the agent claims in it, and the pod link of each claim has the allocation's name. */
@@ -110,7 +110,7 @@ export function networkPath(place: RunPlace, network: string): string {
   return `${attachmentsPath(place)}/${network}`;
 }
 
-/** The directories that lead to an attachment, from the boot's on. */
+/** Each directory on the path from this boot's directory to the attachment's, inclusive. */
 export function wayToAttachment(place: RunPlace, attachment: Attachment): readonly string[] {
   return [
     place.boot,

@@ -1,11 +1,11 @@
 /**
- * How an ADD ended: a link beside its claims that is made once, by whoever comes first. The ADD itself makes it before
- * it answers, or a later ADD of the same container does, which takes the first for killed and undoes its claims. So no
- * ADD is answered whose addresses somebody frees, and none is undone that was answered.
+ * The outcome ("ending") of an ADD: a link beside its claims that only the first writer can create. The ADD writes
+ * `answered` before it returns. A later ADD of the same attachment assumes that it was killed, and writes `undone`
+ * before it undoes the claims. So an ADD is either answered or undone, never both.
  *
- * Example: an ADD claimed an IPv4 address and is slow to find an IPv6 one. A second ADD of the container comes and
- * makes the link `undone`. The first finds that link when it wants to answer, and fails. Had it been faster, the second
- * would have found `answered`, and left everything as it is, even when an operator released one of the two addresses.
+ * For example, an ADD has claimed an IPv4 address and is slow to find an IPv6 one. A second ADD writes `undone`, so the
+ * first fails when it tries to answer. Had the first been faster, the second would have found `answered` and changed
+ * nothing, even if an operator had released one of the two addresses.
  */
 
 import type { FileError, FileErrorCode, Files } from '../types.ts';
@@ -30,12 +30,12 @@ export function addOf(claim: string): string {
   return claim.slice(0, -countDigits);
 }
 
-/** Where the ending of an ADD stands. */
+/** The path of the link that records an ADD's outcome. */
 export function endingPath(place: RunPlace, attachment: Attachment, add: string): string {
   return `${attachmentPath(place, attachment)}/${add}${suffix}`;
 }
 
-/** Ends an ADD, unless it has ended. Answers how it did; an errno when nothing can be said. */
+/** Records an ADD's outcome unless it already has one. Returns the outcome that counts, or an errno. */
 export function endAdd(
   files: Files,
   place: RunPlace,
@@ -52,12 +52,13 @@ export function endAdd(
   return read.target === 'answered' ? 'answered' : 'undone';
 }
 
-/** In the place of an ADD: all of an attachment make this ending, and only the first can. */
+/** A placeholder ADD id. All ADDs of an attachment compete to create its link, and only the first succeeds. */
 const anyAdd = 'e'.repeat(16);
 
 /**
- * Of ADDs of one attachment that come at once only one is answered: the others get `EEXIST`. Example: a runtime sends an ADD twice, with ptp. Were
- * both answered, the second would find the interface of the first there and take its answer back by a DEL, which frees the addresses of both.
+ * Lets only one of an attachment's concurrent ADDs succeed: the others get `EEXIST`. For example, a runtime sends an
+ * ADD twice through ptp. If both succeeded, the second would find the first one's interface and roll back with a DEL,
+ * which releases the addresses of both.
  *
  * The link also records the key of the container's name, for a pool that becomes sticky later.
  */
@@ -80,7 +81,7 @@ export function answeredAs(
   return typeof read === 'string' ? undefined : { key: read.target.split(':')[1] };
 }
 
-/** Removes these endings, of the names that stand in the directory of an attachment. */
+/** Removes the outcome links among `names`, a listing of the attachment's directory. */
 export function removeEndings(
   files: Files,
   place: RunPlace,
@@ -103,7 +104,7 @@ export function removeAttachment(files: Files, place: RunPlace, attachment: Atta
   return isAbsent(error) || isOccupied(error) ? undefined : error;
 }
 
-/** True for the name of such a link. */
+/** True for the file name of a link that records an ADD's outcome. */
 export function isEnding(name: string): boolean {
   return name.endsWith(suffix) && isClaimId(name.slice(0, -suffix.length));
 }

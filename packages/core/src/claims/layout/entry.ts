@@ -1,8 +1,9 @@
 /**
- * The entry of a taken address: a directory named by the address, in it one symlink named by the claim.
- * Everything here names one incarnation by its claim, so a late call misses instead of freeing the next
- * owner's. A block may move from `blocks` to `draining` at any moment: looking in that order cannot overlook it. It moves back
- * only when a dispute about its addresses ends, so who has found nothing looks into `blocks` once more.
+ * The entry of an allocated address: a directory named after the address, with one symlink named after the claim.
+ * Operations name the claim, so a delayed call cannot release a later allocation of the same address.
+ *
+ * A block may move from `blocks` to `draining` at any moment, so lookups search in that order. It can also move back,
+ * as when a dispute ends, so they search `blocks` again at the end.
  */
 import type { Address, Prefix } from '../../address/types.ts';
 import type { FileError, Files } from '../types.ts';
@@ -12,10 +13,10 @@ import { type Area, addressPath, type RunPlace } from './paths.ts';
 import type { ClaimRecord } from './record.ts';
 import { markResting } from './resting.ts';
 
-/** In the order in which a block goes through them. */
+/** The directories that hold blocks, in the order in which a block passes through them. */
 export const areas: readonly Area[] = ['blocks', 'draining'];
 
-/** In this order no entry is overlooked, though its block moves meanwhile. */
+/** The search order that finds an entry even if its block moves during the search. */
 export const lookOrder: readonly Area[] = [...areas, 'blocks'];
 
 /** An address that a claim holds. */
@@ -48,8 +49,8 @@ export function isHeld(files: Files, place: RunPlace, held: HeldAddress): boolea
 }
 
 /**
- * Frees a held address: marks it resting, then removes the entry, then the directory. Idempotent. `owner`: who had it;
- * undefined for an address that need not rest.
+ * Releases an address: starts its cooldown, removes the entry, then the directory. Idempotent. `owner`: the attachment
+ * that had it, or undefined to skip the cooldown.
  */
 export function removeEntry(
   files: Files,
@@ -83,12 +84,12 @@ export function removeEmpty(
   return undefined;
 }
 
-/** Nothing by that name, or a part of the path is gone. */
+/** True for an errno that means that the path does not exist. */
 export function isAbsent(error: unknown): error is 'ENOENT' | 'ENOTDIR' {
   return error === 'ENOENT' || error === 'ENOTDIR';
 }
 
-/** A directory that is not empty. POSIX allows both names. */
+/** True for an errno that means that a directory is not empty. POSIX allows both. */
 export function isOccupied(error: FileError): boolean {
   return error === 'ENOTEMPTY' || error === 'EEXIST';
 }

@@ -1,4 +1,4 @@
-/** What is in the run directory, for `addr ls`, for GC and for the agent's own looks. Changes nothing. */
+/** Lists the contents of the run directory, for `addr ls`, GC and the agent. Changes nothing. */
 import type { Address, Prefix } from '../../address/types.ts';
 import type { FileErrorCode, Files } from '../types.ts';
 import { namesIn } from './access.ts';
@@ -40,7 +40,7 @@ export interface ListedAttachment {
   readonly claims: readonly ListedClaim[];
 }
 
-/** Entry of a taken address, whoever put it there. */
+/** An allocated address, as found in its block's directory. */
 export interface ListedEntry {
   readonly pool: string;
   readonly area: Area;
@@ -99,8 +99,8 @@ export function listClaim(
 }
 
 /**
- * Every entry of every address, from the blocks' side; an address without one (its undo was cut short)
- * comes with an empty claim. Directories that vanish meanwhile are left out.
+ * Lists all address entries by walking the blocks. An empty address directory, left by an interrupted undo, has the
+ * claim ''. Skips directories that vanish meanwhile.
  */
 export function* listEntries(files: Files, place: RunPlace): Generator<ListedEntry, void> {
   for (const pool of namesIn(files, poolsPath(place))) {
@@ -136,7 +136,7 @@ export function ownerOf(files: Files, place: RunPlace, entry: ListedEntry): Atta
   return typeof read === 'string' ? undefined : parseOwnerText(read.target);
 }
 
-/** True when the record of an entry is gone: killed programs leave such, and whoever removes records does. */
+/** True if the entry's claim record is missing, because a process was killed or the record was deleted. */
 export function hasNoRecord(files: Files, place: RunPlace, entry: ListedEntry): boolean {
   const owner = entry.claim === '' ? undefined : ownerOf(files, place, entry);
   // The register is the record of a durable address.
@@ -144,7 +144,7 @@ export function hasNoRecord(files: Files, place: RunPlace, entry: ListedEntry): 
   return owner !== undefined && isAbsent(files.lstat(recordPath(place, owner, entry.claim)));
 }
 
-/** The attachment that has this address here, with the claim that it has it by. */
+/** The attachment that has this address on this node, and its claim id. */
 export function holderAt(
   files: Files,
   place: RunPlace,

@@ -1,12 +1,12 @@
 /**
- * Marks: a symlink beside each block, made before the block comes into place and removed when its directory
- * is gone. It tells a block whose addresses are free from one whose entries somebody removed.
+ * Block markers: one symlink per block, created before the block's directory and removed after it. The marker
+ * distinguishes an empty block from one whose entries were deleted.
  *
- * Whoever tidies up the links below the run directory, all of them or the old ones, and spares directories takes
- * the mark with the entries: it is a link as they are, and at least as old as any of them. So a block without its
- * mark may look empty while containers use its addresses; nobody claims there, and it is never given away.
+ * A cleanup job that deletes all links, or all old ones, also deletes the marker: it is a link like the entries, and at
+ * least as old. A block without its marker may look empty while containers use it, so it is neither allocated from nor
+ * granted.
  *
- * A mark is looked at and never read: reading it would make it younger than the entries, for who goes by age.
+ * Check markers with `lstat` only. Reading one would update its access time, and a cleanup by age could then spare it.
  */
 import { formatPrefix } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
@@ -22,17 +22,17 @@ import {
   type RunPlace,
 } from './paths.ts';
 
-/** Makes the mark of a block that is not in place yet. One that is there is as good. */
+/** Creates a block's marker, unless it exists. Call it before creating the block's directory. */
 export function markBlock(files: Files, place: RunPlace, pool: string, block: Prefix): FileError {
   return unlessThere(files.symlink('published', markPath(place, pool, block)));
 }
 
-/** Removes the mark of a block that is gone. `ENOENT`: somebody else was at it. */
+/** Removes the marker of a withdrawn block. `ENOENT` means that another process deleted it. */
 export function unmarkBlock(files: Files, place: RunPlace, pool: string, block: Prefix): FileError {
   return files.unlink(markPath(place, pool, block));
 }
 
-/** True while no entry of the block can have been removed by a tidy-up. */
+/** True if the block has its marker, which shows that no cleanup job has deleted its entries. */
 export function isMarked(files: Files, place: RunPlace, pool: string, block: Prefix): boolean {
   const stat = files.lstat(markPath(place, pool, block));
   return typeof stat !== 'string' && stat.kind === 'symlink';
@@ -49,16 +49,16 @@ export function markedBlocks(
   return isAbsent(names) ? new Set() : names;
 }
 
-/** Blocks of a pool that are there without their mark, for messages. What cannot be read has none. */
+/** The pool's blocks that have lost their marker, for messages. Directories that cannot be read contribute none. */
 export function unmarkedBlocks(files: Files, place: RunPlace, pool: string): readonly Prefix[] {
   const names = areas.flatMap((area) => namesIn(files, areaPath(place, pool, area)));
-  // After the blocks: one that comes into place meanwhile has had its mark before.
+  // Read the markers after the blocks: a marker is created first, so a new block cannot appear to lack one.
   const marked = markedBlocks(files, place, pool);
   if (typeof marked === 'string') return [];
   return names.filter((name) => !marked.has(name)).flatMap((name) => parseBlockName(name) ?? []);
 }
 
-/** What it means that a block has lost its mark, in words. */
+/** The message for a block that has lost its marker. */
 export function unmarkedText(block: Prefix): string {
   const text =
     'links were removed from the run directory, so it is unknown which addresses of block';

@@ -14,7 +14,7 @@ import { formatAddress, parsePrefix } from '../../address/index.ts';
 import type { Address, Prefix } from '../../address/types.ts';
 import { memoized } from '../../memoized.ts';
 
-/** Version of everything here. A program refuses a run directory with another one. */
+/** The version of the run directory's layout. A program allocates only in a directory of its own version. */
 export const layoutVersion = 3;
 
 /** Longest file name on Linux, in bytes. */
@@ -67,7 +67,7 @@ export function blockName(block: Prefix): string {
   return named.name;
 }
 
-/** A claim names its block half a dozen times. */
+/** Caches the last result of `blockName`, which one claim needs about six times. */
 let named: { readonly block: Prefix; readonly name: string } | undefined;
 
 /** The block of a file name written by `blockName`. */
@@ -80,32 +80,32 @@ const readBlockName = memoized(1024, (name): Prefix | undefined => {
   return parsed.ok && blockName(parsed.value) === name ? parsed.value : undefined;
 });
 
-/** The agent's heartbeat; it outlives boots. */
+/** The path of the agent's heartbeat file. It is outside the directory of any one boot. */
 export function agentPath(root: string): string {
   return `${root}/agent.json`;
 }
 
-/** The times of the heartbeat once more: the target of a symlink. */
+/** The path of a symlink whose target repeats the times in `agent.json`. */
 export function heartbeatPath(place: RunPlace): string {
   return `${place.boot}/heartbeat`;
 }
 
-/** The directory that has one of each pool. */
+/** The directory with one subdirectory per pool. */
 export function poolsPath(place: RunPlace): string {
   return `${place.boot}/pools`;
 }
 
-/** All that belongs to a pool. */
+/** The directory of one pool. */
 export function poolPath(place: RunPlace, pool: string): string {
   return `${place.boot}/pools/${pool}`;
 }
 
-/** The directories that lead to the blocks of a pool, from the boot's on, which is left out. */
+/** Each directory on the path to a pool's open blocks, below this boot's directory. */
 export function wayToBlocks(place: RunPlace, pool: string): readonly string[] {
   return [poolsPath(place), poolPath(place, pool), areaPath(place, pool, 'blocks')];
 }
 
-/** What a plugin must know of a pool. Without it nothing of the pool is given out. */
+/** The path of the pool's definition. Without this file, the plugin allocates nothing from the pool. */
 export function poolFilePath(place: RunPlace, pool: string): string {
   return `${poolPath(place, pool)}/pool.json`;
 }
@@ -124,17 +124,17 @@ export function blockPath(place: RunPlace, pool: string, area: Area, block: Pref
   return `${place.boot}/pools/${pool}/${area}/${blockName(block)}`;
 }
 
-/** The marks of all blocks of a pool, open and draining. */
+/** The directory with the markers of a pool's blocks: see `marks.ts`. */
 export function marksPath(place: RunPlace, pool: string): string {
   return `${place.boot}/pools/${pool}/marks`;
 }
 
-/** The mark of a block, wherever its directory is: see `marks.ts`. */
+/** The path of a block's marker, whether the block is open or draining: see `marks.ts`. */
 export function markPath(place: RunPlace, pool: string, block: Prefix): string {
   return `${marksPath(place, pool)}/${blockName(block)}`;
 }
 
-/** How many notes the agent has written on this boot: the target of a symlink. */
+/** The path of a symlink whose target counts the block journal entries that the agent has written on this boot. */
 export function notesPath(place: RunPlace): string {
   return `${place.boot}/notes`;
 }
@@ -150,12 +150,12 @@ export function addressPath(
   return `${blockPath(place, pool, area, block)}/${addressName(address)}`;
 }
 
-/** The mark that an address was freed: its mtime says when. */
+/** The path of an address's cooldown marker, whose mtime is the time of the release. */
 export function restingPath(place: RunPlace, pool: string, address: Address): string {
   return `${place.boot}/pools/${pool}/resting/${addressName(address)}`;
 }
 
-/** The directory that has one of each network. */
+/** The directory with one subdirectory of attachments per network. */
 export function attachmentsPath(place: RunPlace): string {
   return `${place.boot}/attachments`;
 }
@@ -167,32 +167,35 @@ export function keptPath(place: RunPlace, pool: string, name: string = ''): stri
 }
 
 /**
- * A link beside the directories of the networks, made with the run directory of a boot. Without it somebody removed
- * records, and an entry without its record may be a living container's. No network has this name.
+ * The path of the marker that no claim records were deleted, created with this boot's directory. If it is missing, an
+ * entry without a record may belong to a running container. Its name is not a valid network name.
  */
 export function recordsMarkPath(place: RunPlace): string {
   return `${attachmentsPath(place)}/_complete`;
 }
 
-/** A link in the same place, made with the directory of a network. One of the longest names has none. */
+/**
+ * The path of the marker that a network has had a directory. Networks with the longest names have none: it would not
+ * fit.
+ */
 export function knownNetworkPath(place: RunPlace, network: string): string {
   return `${attachmentsPath(place)}/_.${network}`;
 }
 
-/** Where plugins note how long their ADDs took, a line each, while the agent wants to know: see `AddNote`. */
+/** The file to which plugins append the duration of each ADD, if the agent has created it: see `AddNote`. */
 export function addsPath(place: RunPlace): string {
   return `${place.boot}/adds`;
 }
 
-/** Where plugins leave their wishes. */
+/** The directory in which plugins request blocks from the agent. */
 export function wantedPath(place: RunPlace): string {
   return `${place.boot}/wanted`;
 }
 
-/** Where the agent and the plugin of a machine meet unless they are told otherwise. */
+/** The default run directory of the agent and the plugin. */
 export const defaultRunDir: string = '/run/hedgerow';
 
-/** A short name for a text, where two texts with one name do no harm: FNV-1a, 32 bits, in hex digits. */
+/** The 32-bit FNV-1a hash of a string, in hex. Use it only where a collision is harmless. */
 export function hashOf(text: string): string {
   let hash = 0x811c9dc5;
   for (let at = 0; at < text.length; at++)

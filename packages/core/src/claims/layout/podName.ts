@@ -1,6 +1,6 @@
 /**
- * What people call a container, where its runtime tells: a link beside the endings of its ADDs, so that whoever removes
- * those removes it too, also a version that knows nothing of names. For lists alone: nothing is decided by it.
+ * A container's display name, if its runtime passes one. The link is named like the outcome of an ADD (see
+ * `ending.ts`), so that even a version without display names removes it with the attachment.
  */
 
 import type { Files } from '../types.ts';
@@ -9,11 +9,11 @@ import { type Attachment, attachmentPath, ownerText } from './attachment.ts';
 import { type Ending, endingPath, isEnding } from './ending.ts';
 import type { RunPlace } from './paths.ts';
 
-/** Follows the id of an ADD. None has so many claims. */
+/** Appended to the ADD's id to name the link. No ADD has enough claims to reach this number. */
 const mark = 'ffff';
 const endings: ReadonlySet<string> = new Set<Ending>(['answered', 'undone']);
 
-/** Writes the name down. Without room for it the list shows the container's id. */
+/** Stores the display name. If that fails, lists show the container's id. */
 export function namePod(
   files: Files,
   place: RunPlace,
@@ -36,7 +36,7 @@ export function podOf(files: Files, place: RunPlace, attachment: Attachment): st
   for (const name of namesIn(files, path)) {
     if (!isEnding(name) || !name.includes(`${mark}.`)) continue;
     const read = files.readlink(`${path}/${name}`);
-    // One id of an ADD in 65536 looks like this too.
+    // One ADD id in 65536 also ends in `ffff`, so skip links that record an outcome.
     if (typeof read !== 'string' && !endings.has(read.target)) return read.target;
   }
   return undefined;

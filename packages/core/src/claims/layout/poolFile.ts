@@ -27,21 +27,21 @@ import { ok, type Refusal, type Result, refuse } from '../../result.ts';
 import type { FileErrorCode, Files } from '../types.ts';
 import { isPoolName, layoutVersion, poolsPath, type RunPlace } from './paths.ts';
 
-/** The file, field by field. Which addresses are reserved follows from the pool, see the book. */
+/** The content of `pool.json`. Reserved addresses are not listed: `core/book` derives them from the pool. */
 export interface PoolFile extends Pool {
   readonly layout: number;
-  /** How long a freed address is not given again: the pool's own time, or the agent's. Milliseconds, 0 to a day. */
+  /** The cooldown in milliseconds, from 0 to one day: the pool's own, or else the agent's default. */
   readonly restMs: number;
-  /** So many prefixes at the end of `exclude` are the fence of a migration. */
+  /** How many prefixes at the end of `exclude` are the fence of a migration. */
   readonly fenced?: number;
-  /** So many prefixes at the start of `exclude` stand for `range`, `static` and `disabled`. */
+  /** How many prefixes at the start of `exclude` stand for `range`, `static` and `disabled`. */
   readonly withheld?: number;
 }
 
 /** A pool as the plugin works with it. */
 export interface OpenPool extends BookPool {
   readonly restMs: number;
-  /** So long a freed address is kept for the name that had it. Default: not at all. */
+  /** How long a released address is kept for its name, in milliseconds. Default: 0. */
   readonly stickyMs?: number;
   /** The prefixes that the pool had before it grew. */
   readonly grownFrom?: readonly string[];
@@ -49,13 +49,13 @@ export interface OpenPool extends BookPool {
   readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };
 }
 
-/** A file that is not ours, or one of another version. */
+/** A file is malformed, or has another layout version. */
 export type FileRefusal = Refusal<'bad-file' | 'other-layout'>;
 
-/** At most so many bytes are read: 64 exclusions of a pool, and 512 prefixes that agents keep back, of IPv6. */
+/** The size limit of `pool.json`. It fits a pool's 64 IPv6 exclusions and 512 more that the agent adds. */
 export const maxPoolFileBytes = 32_768;
 
-/** `restMs`: for a pool that has no time of its own. */
+/** Serializes `pool.json`. `restMs`: the cooldown, unless the pool sets its own. */
 export function formatPoolFile(pool: Pool, restMs: number): string {
   const file: PoolFile = { layout: layoutVersion, restMs, ...pool };
   const book = bookPool(pool);
@@ -215,7 +215,7 @@ export function parseLayoutFile(
   );
 }
 
-/** Names of the pools that have something there, published or not. */
+/** The names of all pool directories, including those without a `pool.json`. */
 export function listPools(files: Files, place: RunPlace): readonly string[] | FileErrorCode {
   const names = files.readdir(poolsPath(place));
   return typeof names === 'string' ? names : [...names].sort();

@@ -1,7 +1,9 @@
 /**
- * A claim's record: where its entry may be, written before the entry exists, so that whoever finds the
- * record can free what it led to. The target of one symlink: `<pool> <block> <address>,... <netns>`, and before the path of the namespace, where
- * one could be seen there, `<device>:<inode>:<inode of the namespace> `.
+ * A claim's record lists the addresses that the claim may have. It is written before the address's entry, so any
+ * process that finds it can undo the claim.
+ *
+ * It is a symlink with the target `<pool> <block> <address>,... <netns>`. If a namespace was mounted at `<netns>`,
+ * `<device>:<inode>:<inode of the namespace> ` precedes that path.
  */
 import type { Address, Prefix } from '../../address/types.ts';
 import type { Files } from '../types.ts';
@@ -21,13 +23,13 @@ export interface ClaimRecord {
   readonly candidates: readonly Address[];
   /** `CNI_NETNS` of the ADD, or '': tells later whether the container is still there. */
   readonly netns: string;
-  /** Where the ADD saw that namespace. */
+  /** The identity of the namespace that the ADD found at `netns`. */
   readonly sight?: NamespaceSight;
 }
 
 /** A network namespace that is mounted under a name. */
 export interface NamespaceSight {
-  /** `device:inode` of the directory that has the name: it is the same one for all, whatever they have mounted. */
+  /** `device:inode` of the mount point's parent directory, which is the same in every mount namespace. */
   readonly directory: string;
   /** Inode of the namespace. */
   readonly inode: string;
@@ -41,7 +43,7 @@ export function formatRecord(record: ClaimRecord): string {
   return `${record.pool} ${blockName(record.block)} ${names} ${seen}${netns}`;
 }
 
-/** What can be seen of a namespace at this path. Nothing where a plain file lies there, or nothing does. */
+/** Identifies the network namespace that is mounted at this path. Undefined if nothing is mounted there. */
 export function sightOf(files: Files, netns: string): NamespaceSight | undefined {
   const slash = netns.lastIndexOf('/');
   if (slash < 1) return undefined;
@@ -49,7 +51,7 @@ export function sightOf(files: Files, netns: string): NamespaceSight | undefined
   if (typeof there === 'string' || typeof around === 'string') return undefined;
   const [device, inode] = there.id?.split(':') ?? [];
   const directory = around.id;
-  // What is mounted is of another file system.
+  // A mounted namespace has a different device than its parent directory.
   if (inode === undefined || directory === undefined || directory.startsWith(`${device}:`))
     return undefined;
   return { directory, inode };

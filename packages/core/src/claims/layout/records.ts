@@ -1,8 +1,10 @@
 /**
- * Whether all records are there: one that is missing may be garbage's, or a living container's whose record somebody removed.
+ * Detects deleted claim records. An entry without a record is normally garbage, but after such a deletion it may belong
+ * to a running container.
  *
- * Two links tell. One stands beside the directories of the networks since the run directory of this boot was made, and goes with them. The other
- * says that a network has had a directory: nothing removes one, so where it is missing somebody did, and the first link goes too.
+ * Two markers tell the cases apart. `_complete` is created with this boot's directory, beside the networks, and is lost
+ * if they are all deleted. `_.<network>` says that a network has had a directory. Hedgerow never removes such a
+ * directory, so if one is missing, it removes `_complete` too.
  */
 
 import type { FileError, Files } from '../types.ts';
@@ -12,22 +14,22 @@ import { listEntries, ownerOf } from './list.ts';
 import { knownNetworkPath, type RunPlace, recordsMarkPath } from './paths.ts';
 
 /**
- * From now on an address without its record is garbage. Only for a new directory, or on an operator's word that no
- * container lives whose record was removed: see `giveUpRecords`.
+ * Declares the records complete, so that an entry without one is garbage. Only for a new run directory, or after an
+ * operator confirms that no running container has lost its record: see `giveUpRecords`.
  */
 export function completeRecords(files: Files, place: RunPlace): FileError {
   return unlessThere(files.symlink('published', recordsMarkPath(place)));
 }
 
-/** True while no record of a claim can have been removed by anybody but its owner. */
+/** True if there is no sign that claim records were deleted from outside Hedgerow. */
 export function areRecordsComplete(files: Files, place: RunPlace): boolean {
   return files.lstat(recordsMarkPath(place)) !== 'ENOENT';
 }
 
-/** The same as far as one network goes, and for all from now on where that is not so. */
+/** Like `areRecordsComplete`, but first marks the records as incomplete if this network's directory is missing. */
 export function hasAllRecords(files: Files, place: RunPlace, network: string): boolean {
   if (files.lstat(networkPath(place, network)) === 'ENOENT') missRecords(files, place);
-  // Looked for last: who removes the records removes the mark with them.
+  // Check the marker last: a concurrent deletion of the records removes it too.
   return areRecordsComplete(files, place);
 }
 
@@ -40,7 +42,9 @@ export function openNetwork(files: Files, place: RunPlace, network: string): Fil
   return undefined;
 }
 
-/** No container lives whose record was removed: all those records are given up, and their addresses are garbage. */
+/**
+ * Accepts the loss of deleted records, so that the sweep releases their addresses. Their containers must have stopped.
+ */
 export function giveUpRecords(files: Files, place: RunPlace): FileError {
   const owners = [...listEntries(files, place)].map((entry) => ownerOf(files, place, entry));
   for (const network of new Set(owners.flatMap((owner) => owner?.network ?? []))) {

@@ -1,7 +1,7 @@
 /**
- * The rest of a freed address: a directory whose mtime says when it was freed, and beside it a link that says by
- * whom. Best effort, against peers that still have the old neighbour in their tables; safety never depends on it. So
- * an address that rests is the last to be given, not one that is not given, and none rests for who had it.
+ * The cooldown of a released address: a directory whose mtime is the release time, and a link that identifies the last
+ * attachment. It gives stale neighbour table entries time to expire, and safety never depends on it. So an address in
+ * cooldown is still allocated as a last resort, and its last attachment may have it back at once.
  */
 import type { Address } from '../../address/types.ts';
 import { isResting } from '../../book/index.ts';
@@ -12,10 +12,7 @@ import { hashOf, poolPath, type RunPlace, restingPath } from './paths.ts';
 
 const ownerSuffix = '.of';
 
-/**
- * Milliseconds until the address may be given again; 0 when it may. `wallMs`: wall clock. `asker`: an attachment whose
- * own former address does not rest.
- */
+/** The remaining cooldown in milliseconds, or 0. It is 0 if `asker` had the address last. `wallMs`: wall clock. */
 export function restLeft(
   files: Files,
   place: RunPlace,
@@ -32,7 +29,7 @@ export function restLeft(
   return Math.max(1, pool.restMs - Math.max(0, wallMs - stat.mtimeMs));
 }
 
-/** Begins the rest of an address that `owner` had. */
+/** Starts the cooldown of an address that `owner` had. */
 export function markResting(
   files: Files,
   place: RunPlace,
@@ -49,14 +46,14 @@ export function markResting(
   files.symlink(target, path + ownerSuffix);
 }
 
-/** Ends the rest of an address. */
+/** Ends the cooldown of an address. */
 export function endRest(files: Files, place: RunPlace, pool: string, address: Address): void {
   const path = restingPath(place, pool, address);
   files.unlink(path + ownerSuffix);
   files.rmdir(path);
 }
 
-/** What `markResting` left of an address whose rest ended while somebody marked it again. */
+/** Removes an owner link that has no cooldown marker, which a race between `markResting` and `endRest` can leave. */
 export function removeStrayOwner(files: Files, place: RunPlace, pool: string, name: string): void {
   if (!name.endsWith(ownerSuffix)) return;
   const path = `${poolPath(place, pool)}/resting/${name}`;

@@ -2,17 +2,15 @@
 import type { FileError, FileErrorCode, Files } from '../types.ts';
 import { attachmentsPath, poolsPath, type RunPlace } from './paths.ts';
 
-/** Directories and links that an ADD makes before it answers, beside those for each pool. */
+/** How many directories and links an ADD creates, not counting those per pool. */
 const always = 4;
 
 const forEachPool = 3;
 
-/** As long as a record may well be: some file systems keep short targets without taking space. */
+/** As long as a typical claim record, because some file systems store short link targets without using space. */
 const target: string = 'x'.repeat(200);
 
-/**
- * Makes as much as an ADD does and removes it; the errno when that does not work. Several at once do each other no harm.
- */
+/** Creates as many files as an ADD does, and removes them. Returns the errno on failure. Safe to run concurrently. */
 export function tryWriting(files: Files, place: RunPlace, pools: number = 1): FileError {
   const path = `${place.boot}/trial`;
   const links = Array.from({ length: always + forEachPool * pools }, (_, at) => `${path}/${at}`);
@@ -20,17 +18,17 @@ export function tryWriting(files: Files, place: RunPlace, pools: number = 1): Fi
     for (const link of links) if (files.unlink(link) === 'ENOENT') break;
     return files.rmdir(path);
   };
-  // Of a read-only file system also this says so, whatever a killed caller left there.
+  // Clearing first detects a read-only file system even if a killed caller left its files here.
   let error = realError(clear()) ?? realError(files.mkdir(path));
   for (const link of links) error ??= realError(files.symlink(target, link));
-  // These may be mounts of their own. To remove what is not there changes nothing, and fails where nothing may change.
+  // These may be separate mounts. Removing a missing directory changes nothing, but fails on a read-only mount.
   for (const part of [attachmentsPath(place), poolsPath(place)])
     error ??= realError(files.rmdir(`${part}/_trial`));
   clear();
   return error;
 }
 
-/** Others may be at it. */
+/** Ignores the errors that a concurrent trial can cause. */
 function realError(error: FileError): FileError {
   const isOthers = error === 'ENOENT' || error === 'EEXIST' || error === 'ENOTEMPTY';
   return isOthers ? undefined : error;
@@ -50,7 +48,7 @@ export function errnoText(error: FileErrorCode): string {
   return why === undefined ? error : `${error}, ${why}`;
 }
 
-/** What it means for a run directory that an operation failed so, in words. */
+/** The message for a write to the run directory that failed with this errno. */
 export function unwritableText(error: FileErrorCode): string {
   const why = whys[error] ?? 'its file system failed';
   return `the run directory is not writable, so this node cannot allocate addresses: ${why} (${error})`;

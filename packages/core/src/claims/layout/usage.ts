@@ -1,4 +1,7 @@
-/** How full the published blocks are. Cheap: one `lstat` a block where directories count their links, and one look at the marks. */
+/**
+ * Counts the allocated addresses of blocks. Costs one listing of the markers, and one `lstat` per block on file systems
+ * whose link counts include subdirectories.
+ */
 
 import { sizeNumber } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
@@ -24,7 +27,7 @@ export interface PublishedBlock {
   readonly area: Area;
   /** Taken addresses. */
   readonly used: number;
-  /** False: entries may have been removed, so that more addresses are in use than are taken. See `marks.ts`. */
+  /** False if entries may have been deleted, so that `used` may be too low. See `marks.ts`. */
   readonly isMarked: boolean;
 }
 
@@ -46,13 +49,13 @@ export function blockUsage(
       if (block !== undefined && used !== undefined) found.set(name, { block, area, used });
     }
   }
-  // After the blocks: one that comes into place meanwhile has had its mark before.
+  // Read the markers after the blocks: a marker is created first, so a new block cannot appear to lack one.
   const marked = markedBlocks(files, place, pool);
   if (typeof marked === 'string') return marked;
   return [...found].map(([name, block]) => ({ ...block, isMarked: marked.has(name) }));
 }
 
-/** Taken addresses of a block's directory, or undefined when it is not there (any more). */
+/** The number of allocated addresses in a block's directory. Undefined if the directory cannot be read. */
 function usedIn(files: Files, path: string): number | undefined {
   const stat = files.lstat(path);
   if (typeof stat === 'string') return undefined;
@@ -61,19 +64,19 @@ function usedIn(files: Files, path: string): number | undefined {
   return typeof names === 'string' ? undefined : names.length;
 }
 
-/** What a search looks through. */
+/** The pool in which an ADD searches for a free address. */
 export interface SearchArea {
   readonly files: Files;
   readonly place: RunPlace;
   readonly pool: OpenPool;
-  /** Addresses that this network must not give. */
+  /** Addresses that this network must not allocate. */
   readonly excluded: readonly Prefix[];
 }
 
-/** Blocks where every block looks alike: with the same number of reserved addresses. */
+/** Caches the capacity per block of pools whose blocks all reserve the same number of addresses. */
 const alike = new WeakMap<OpenPool, number>();
 
-/** The same as the book's `usableCount`. */
+/** `usableCount`, cached where all blocks of the pool have the same capacity. */
 function capacityOf(pool: OpenPool, block: Prefix, excluded: readonly Prefix[]): number {
   if (
     pool.subnet === 'pool' ||
@@ -86,10 +89,10 @@ function capacityOf(pool: OpenPool, block: Prefix, excluded: readonly Prefix[]):
   return known;
 }
 
-/** Network, gateway, broadcast, and where a router may be: no block has more that pods may not have, unless some are excluded. */
+/** The most reserved addresses in a block, exclusions aside: network, gateway, broadcast and a possible router. */
 const mostReserved = 4;
 
-/** What the number of taken addresses tells of a block. Cheap enough for every block on every search. */
+/** Judges from the allocation count alone whether a block is full. Cheap enough for every block in every search. */
 export function fullnessBy(
   taken: number,
   block: Prefix,
@@ -105,8 +108,8 @@ export function fullnessBy(
 }
 
 /**
- * True when no address of an open block is left to pods. Where some are kept from them the number of those that are taken does not
- * tell: another network may have what this one excludes, or a container what the pool excludes since yesterday.
+ * True if an open block has no address left for this network. With exclusions the count may not decide that, because
+ * excluded addresses can be allocated: by another network, or before the pool excluded them.
  */
 export function isFull(area: SearchArea, block: Prefix, taken: number): boolean {
   const fullness = fullnessBy(taken, block, area);

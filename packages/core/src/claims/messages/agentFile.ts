@@ -1,8 +1,7 @@
 /**
- * `agent.json`: the agent's heartbeat, and what it has to tell to a plugin that found nothing.
- *
- * The times stand in a link beside it once more, so that a plugin finds them whatever became of the file: no address
- * depends on words, and none is given where nobody knows how long the agent has been silent.
+ * `agent.json`: the agent's heartbeat, and its explanations for a plugin that finds no free address. A symlink repeats
+ * the times, so that a damaged file does not stop allocation. If neither can be read, the plugin cannot tell how long
+ * the agent has been silent, and allocates nothing.
  */
 
 import { ok, type Result } from '../../result.ts';
@@ -16,7 +15,7 @@ import {
 import { type FileRefusal, parseLayoutFile } from '../layout/poolFile.ts';
 import type { FileErrorCode, Files } from '../types.ts';
 
-/** The file, field by field. */
+/** The content of `agent.json`. */
 export interface AgentFile {
   readonly layout: number;
   /** Peer id and name of this node. */
@@ -28,8 +27,8 @@ export interface AgentFile {
   /** Heartbeat: `/proc/uptime` when this was written, in seconds. Comparable within one boot only. */
   readonly uptimeSeconds: number;
   /**
-   * The same for the last time that the agent knew whose the open blocks are: not before its start has read the register
-   * of its node. 0: never on this boot.
+   * `/proc/uptime` when the agent last confirmed that this node owns its open blocks. A starting agent must first read
+   * its register. 0: never on this boot.
    */
   readonly confirmedSeconds: number;
   readonly ready: boolean;
@@ -37,10 +36,7 @@ export interface AgentFile {
   readonly wasReady: boolean;
   /** Why it is not ready, or what it waits for, in words. */
   readonly reasons: readonly string[];
-  /**
-   * How long blocks of a forgotten member rest before others use them. Milliseconds. Where the agent has not confirmed
-   * its blocks for half of that a plugin gives no new addresses.
-   */
+  /** The hold-down in milliseconds. The plugin stops allocating once the blocks are unconfirmed for half of it. */
   readonly forgetRestMs: number;
   /**
    * Set while offline blocks serve unconfirmed. `confirmedSeconds` and `forgetRestMs` then encode when they expire, so that plugins of
@@ -56,7 +52,7 @@ export interface AgentFile {
   readonly wakesWaiters?: boolean;
   /** True if the agent tells the ADD of a VM's pod where that VM runs. */
   readonly findsVms?: boolean;
-  /** By pool name. `reason`: why there is no free block now, such as who was asked and has how much. */
+  /** By pool name. `reason` says why no block is free, for example which donors refused. */
   readonly pools: Readonly<Record<string, PoolNote>>;
 }
 
@@ -81,15 +77,15 @@ interface PoolShortage {
   readonly wish: string;
 }
 
-/** At most so many bytes are read. What is written stays far below, however much there is to say. */
+/** The size limit for reading `agent.json`. The writer shortens the reasons to stay far below it. */
 const maxAgentFileBytes = 65_536;
-/** The first reasons say what is wrong; with hundreds of members in vain there are hundreds. */
+/** The first reasons are enough to show what is wrong. Hundreds of unreachable members would produce hundreds. */
 const maxReasons = 8;
 const maxReasonChars = 300;
-/** For the reasons of all pools together: each names those who were asked. */
+/** The length limit for the reasons of all pools together. Each may list many donors. */
 const maxPoolChars = 6_000;
 
-/** Replaces the file. Of many reasons it has the first and their number, of long ones the beginning. */
+/** Replaces `agent.json`. Keeps only the first reasons and their total count, and shortens long ones. */
 export function writeAgentFile(
   files: Files,
   root: string,
@@ -132,11 +128,11 @@ function writeTimes(
   const path = heartbeatPath(place);
   files.unlink(`${path}.new`);
   const error = files.symlink(target, `${path}.new`) ?? files.rename(`${path}.new`, path);
-  // Before the directories of this boot are made there is no place for it.
+  // ENOENT: this boot's directory does not exist yet.
   return error === 'ENOENT' ? undefined : error;
 }
 
-/** The times alone, for who cannot read the file; undefined where no agent has left any on this boot. */
+/** Reads the heartbeat link, the fallback for `agent.json`. Undefined if no agent has written it on this boot. */
 export function readAgentTimes(files: Files, place: RunPlace): AgentFile | undefined {
   const read = files.readlink(heartbeatPath(place));
   if (typeof read === 'string') return undefined;
@@ -158,7 +154,7 @@ export function readAgentTimes(files: Files, place: RunPlace): AgentFile | undef
   };
 }
 
-/** The file, checked; or the errno; fields of the wrong type read as their empty values. */
+/** Reads and validates `agent.json`, or returns the errno. Fields of the wrong type read as empty. */
 export function readAgentFile(
   files: Files,
   root: string,

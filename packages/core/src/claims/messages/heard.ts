@@ -1,25 +1,25 @@
 /**
- * Does the agent know whose the blocks are? Those of a member that was forgotten rest before others use them. A node
- * whose agent has not confirmed its blocks for half of that time may be such a member, and gives no new addresses.
+ * Checks that the agent has confirmed its blocks recently. After half the hold-down without confirmation, the node
+ * stops allocating: it may have been forgotten, and other nodes reuse its blocks when the hold-down ends.
  */
 import { ok, type Result } from '../../result.ts';
 import type { AgentFile } from './agentFile.ts';
 import { type Host, type HostRefusal, refuseHost } from './host.ts';
 
-/** An agent writes its heartbeat every few seconds; after this it is not running. */
+/** The agent writes a heartbeat every few seconds. After this much silence it counts as stopped. */
 const silenceSeconds = 15;
 
 type Clock = Pick<Host, 'bootId' | 'uptimeSeconds'>;
 
-/** True while the agent writes heartbeats, whatever it knows. */
+/** True while the agent writes heartbeats, even if it has not confirmed its blocks. */
 export function isRunning(clock: Clock, agent: AgentFile | undefined): boolean {
   const silent = silentSeconds(clock, agent);
   return silent !== undefined && silent <= silenceSeconds;
 }
 
 /**
- * Seconds since the agent's last heartbeat on this boot, or since it last confirmed its blocks; undefined when it has not
- * been up on it. A time that lies ahead was written on another boot, whatever the boot id says: it is no sign of life.
+ * Seconds since the agent's last heartbeat, or since it last confirmed its blocks. Undefined if it has not run on this
+ * boot. A time in the future must come from another boot, even if the boot id matches.
  */
 function silentSeconds(
   clock: Clock,
@@ -31,7 +31,7 @@ function silentSeconds(
   return seconds < -1 ? undefined : Math.max(0, seconds);
 }
 
-/** Refuses where new addresses may be those of others. Codes: `not-started`, `silent`. */
+/** Refuses allocation if this node's blocks may now belong to other nodes. Codes: `not-started`, `silent`. */
 export function checkHeard(
   clock: Clock,
   agent: AgentFile | undefined,

@@ -1,16 +1,16 @@
 /**
- * The run directory as a program on the machine finds it: is it safe to use, does its agent know whose the blocks are, which
- * pools are there. The plugin and the allocator ask the same questions, so they give the same answers.
+ * The host interface and the refusals for checks of the run directory: whether it is safe, whether its blocks are
+ * confirmed, and which pools it has. The plugin and the library's allocator share them, so both report the same errors.
  */
 import type { Refusal } from '../../result.ts';
 import type { FileRefusal } from '../layout/poolFile.ts';
 import { errnoText } from '../layout/trial.ts';
 import type { FileErrorCode, Files } from '../types.ts';
 
-/** What such a program needs of its machine. */
+/** What an allocating process needs from its machine. */
 export interface Host {
   readonly files: Files;
-  /** Wall clock, milliseconds since the epoch. For resting addresses only. */
+  /** Wall clock in milliseconds since the epoch, as for cooldowns. The heartbeat does not use it. */
   wallMs(): number;
   /** `/proc/uptime` in seconds: the clock that the agent's heartbeat uses. */
   uptimeSeconds(): number;
@@ -23,9 +23,13 @@ export interface Host {
 }
 
 /**
- * - `unsafe-run-directory`: somebody else could have written it. - `other-layout`: another version did. - `io`: it cannot be
- * read. - `not-started`: no agent has been up since the machine started. - `silent`: none has confirmed for long whose the
- * blocks are. - `unknown-pool`: there is no such pool.
+ * Why the run directory cannot be used.
+ * - `unsafe-run-directory`: another user could have written it.
+ * - `other-layout`: a version with another layout created it.
+ * - `io`: it cannot be read.
+ * - `not-started`: no agent has been ready since the machine booted.
+ * - `silent`: the agent has not confirmed its blocks for too long.
+ * - `unknown-pool`: there is no such pool.
  */
 export type HostRefusal = Refusal<
   'unsafe-run-directory' | 'other-layout' | 'io' | 'not-started' | 'silent' | 'unknown-pool'
@@ -51,7 +55,7 @@ export function ioProblem(doing: string, code: FileErrorCode): Refused {
   );
 }
 
-/** A file of ours that cannot be used. */
+/** The refusal for a file in the run directory that is damaged, or has another layout version. */
 export function fileProblem({ code, message }: FileRefusal): Refused {
   return code === 'other-layout'
     ? refuseHost(code, 'another version of Hedgerow created the run directory', message)

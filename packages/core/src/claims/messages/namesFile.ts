@@ -26,7 +26,7 @@ export interface NameLine {
   readonly key: string;
   /** When the name loses the address, by the wall clock. 0 while a container may use it. */
   readonly untilMs: number;
-  /** What keeps the address where it is. `released`: nothing does. */
+  /** Why the address cannot move to another node, or `released` if it can. */
   readonly state: (typeof states)[number];
   /** The node that owns the address. */
   readonly node: string;

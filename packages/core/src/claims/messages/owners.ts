@@ -1,7 +1,9 @@
 /**
- * `owners`: which node has which addresses of a pool, as its agent last knew. A hint for messages, nothing
- * is decided by it: text, a line `<prefix> <node>` each, the agent leaves out what does not fit. The first matching line counts.
- * A third word says why a requested block has not arrived, and the rest of the line gives details; older plugins ignore them.
+ * `owners`: which node owns which prefixes of a pool, as the agent last knew. It is a hint for messages, and safety
+ * does not depend on it.
+ *
+ * Each line is `<prefix> <node>`, and the first match counts. The agent omits lines beyond the size limit. A third word
+ * says why a requested block has not arrived, and the rest of the line gives details; older plugins ignore both.
  */
 import { contains, formatPrefix, parsePrefix } from '../../address/index.ts';
 import type { Address, Prefix } from '../../address/types.ts';
@@ -32,11 +34,11 @@ export interface Obstacle {
     | 'refused'
     | 'requester'
     | 'own';
-  /** Half a sentence, which may come from another member. */
+  /** A clause for the message. It may come from another member. */
   readonly detail?: string;
 }
 
-/** At most so many bytes are written and read: some 2,000 prefixes. */
+/** The size limit of the file: about 2,000 prefixes. */
 export const maxOwnersBytes = 65_536;
 
 /** Replaces the hints of a pool. Names are cut and stripped of what would break a line. */
@@ -76,7 +78,7 @@ export function ownerHint(
 /** One line of the file. `obstacle` and `detail` may be empty. */
 export type OwnerLine = Readonly<Record<'name' | 'obstacle' | 'detail', string>>;
 
-/** The same, with the `Obstacle` if the agent knows it. A later agent may write others. */
+/** The first line that covers the address. A later agent may write obstacles that this version does not know. */
 export function ownerLine(
   files: Files,
   place: RunPlace,

@@ -17,7 +17,7 @@ export function ticketsPath(place: RunPlace): string {
 /** What the name of a ticket says. */
 export interface TicketName {
   readonly name: string;
-  /** The name of its wish in `wanted/`. */
+  /** The file name of its block request in `wanted/`. */
   readonly wish: string;
   /** When the ADD began to wait, in wall-clock milliseconds. */
   readonly sinceMs: number;
@@ -52,11 +52,11 @@ interface TicketHost<T extends Ticket> {
 interface Asked<T> {
   /** Undefined: nothing will wake the caller, so it must poll. */
   readonly ticket: T | undefined;
-  /** Milliseconds until the wish must be repeated. */
+  /** Milliseconds until the request for a block must be repeated. */
   readonly dueInMs: number;
 }
 
-/** The wishes and the ticket of one ADD. */
+/** Manages the block requests and the ticket of one waiting ADD. */
 export class Asker<T extends Ticket> {
   readonly #host: TicketHost<T>;
   readonly #dueAtMs = new Map<string, number>();
@@ -77,14 +77,14 @@ export class Asker<T extends Ticket> {
     const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
     const asked = { excluded: near, requested, isFreeOnly };
     const name = wishName(pool.name, asked);
-    // The ticket comes first: the wish makes the agent count tickets.
+    // Create the ticket first, because the request makes the agent count tickets.
     const isNew = sinceMs !== undefined && this.#hold(`${ticketsPath(place)}/${name}@${sinceMs}`);
     const ticket = this.#held?.ticket;
     const nowMs = host.nowMs();
     let dueAtMs = this.#dueAtMs.get(name) ?? nowMs;
     if (isNew || nowMs >= dueAtMs) {
       askForBlock(host.files, place, pool.name, asked);
-      // The agent repeats the wishes of tickets by itself.
+      // The agent itself repeats requests that have a ticket.
       const isRepeated = ticket && (!requested || wish.isMoving);
       dueAtMs = nowMs + (isRepeated ? renewWishMs : renewMsOf(pool));
       this.#dueAtMs.set(name, dueAtMs);
@@ -101,7 +101,7 @@ export class Asker<T extends Ticket> {
     this.#host.files.unlink(held.path);
   }
 
-  /** Returns true if it created a ticket: the first, one for another wish, or one that the agent has removed. */
+  /** Ensures that this request has a ticket. Returns true if it had to create one. */
   #hold(stem: string): boolean {
     const host = this.#host;
     if (host.openTicket === undefined) return false;

@@ -42,7 +42,7 @@ function directoryOf(place: RunPlace): string {
   return `${place.boot}/vms`;
 }
 
-/** The plugin asks. Safe to repeat. */
+/** For the plugin: asks the agent where a VM runs. Safe to repeat. */
 export function askAboutVm(files: Files, place: RunPlace, { id, key, vm }: VmQuestion): void {
   files.mkdir(directoryOf(place));
   files.symlink(`${key} ${vm}`, `${directoryOf(place)}/${id}`);

@@ -1,9 +1,10 @@
 /**
- * Wishes: what a plugin that found nothing free leaves in `wanted/`, which the agent watches and takes away.
+ * Block requests ("wishes"). A plugin that finds no free address leaves one in `wanted/`, which the agent watches and
+ * empties.
  *
- * A directory with the pool's name says that somebody waits for any address. A link `<pool>:<hash>` says more: its
- * target is the requested address, or the prefixes that the network excludes, so that no block is opened in vain. A target that ends in
- * `-free` rules out addresses that are kept for names; older agents ignore that word.
+ * A directory named after the pool requests any address. A link `<pool>:<hash>` has as its target the requested address
+ * or the network's exclusions, so that the agent opens a block that helps. A target that ends in `-free` rules out
+ * addresses that are kept for names; older agents ignore that suffix.
  */
 import {
   bitsOf,
@@ -17,28 +18,28 @@ import { hashOf, isPoolName, type RunPlace, wantedPath } from '../layout/paths.t
 import type { OpenPool } from '../layout/poolFile.ts';
 import type { FileError, FileErrorCode, Files } from '../types.ts';
 
-/** What somebody waits for. */
+/** The address that a waiting ADD needs. */
 export interface SpaceWish {
   readonly pool: string;
-  /** What it must not lie in. */
+  /** Prefixes that the address must not be in. */
   readonly excluded?: readonly Cidr[];
-  /** This one address, as a prefix that has no other. */
+  /** A specific address, as a /32 or /128 prefix. */
   readonly requested?: Cidr;
   /** The container has other pools to try, so the agent takes no kept address from its name. */
   readonly isFreeOnly?: boolean;
 }
 
-/** A wish as it lies there, with the name to take it away by. */
+/** A request found in `wanted/`, with the file name to pass to `clearWanted`. */
 export interface FoundWish extends SpaceWish {
   readonly name: string;
 }
 
-/** A wish is renewed this often, in case that the agent restarted and forgot it. Milliseconds. */
+/** How often a block request is repeated, in case the agent has restarted and lost it. Milliseconds. */
 export const renewWishMs = 1_000;
-/** The same where a block has so few addresses that other containers may take all of one that arrives. */
+/** Replaces `renewWishMs` for blocks so small that other containers may use up a new one at once. */
 const renewInTinyMs = 100;
 
-/** How often a wish in this pool is renewed. Milliseconds. */
+/** How often a request for a block of this pool is repeated. Milliseconds. */
 export function renewMsOf({
   prefix,
   blockLength,
@@ -46,22 +47,22 @@ export function renewMsOf({
   return bitsOf(prefix.family) - blockLength <= 4 ? renewInTinyMs : renewWishMs;
 }
 
-/** So long an agent may take to open a block before an address is given that rests. It mostly takes a few milliseconds. */
+/** How long an ADD waits for a new block before it takes an address in cooldown. Opening one usually takes a few ms. */
 export const newBlockMs = 100;
 
-/** So much fits into the target of a link. Of more prefixes the largest are told. */
+/** The length limit of a link's target. If the exclusions do not fit, the largest prefixes are kept. */
 const maxTargetChars = 3_000;
 
 const freeOnly = '-free';
 
-/** What an ADD asks for beside an address. Of the excluded prefixes only those that lie in the pool say anything. */
+/** The constraints of a block request. Only exclusions that overlap the pool matter. */
 interface AskedFor {
   readonly excluded?: readonly Prefix[];
   readonly requested?: Address | undefined;
   readonly isFreeOnly?: boolean | undefined;
 }
 
-/** Asks for a block. A wish that nobody has taken note of yet is renewed, which wakes the watcher. */
+/** Asks the agent for a block. If the request is still pending, renews it, which wakes the agent's watcher. */
 export function askForBlock(
   files: Files,
   place: RunPlace,
@@ -80,7 +81,7 @@ export function askForBlock(
   return files.symlink(target, path);
 }
 
-/** The name of a wish in `wanted/`. Equal wishes have one name. */
+/** The file name of a request in `wanted/`. Equal requests have the same name. */
 export function wishName(pool: string, more: AskedFor): string {
   return nameOf(pool, targetOf(more));
 }
@@ -94,7 +95,7 @@ function targetOf({ excluded = [], requested, isFreeOnly }: AskedFor): string {
   return excludedText(excluded) + (isFreeOnly ? freeOnly : '');
 }
 
-/** A short name for what a wish excludes, the same in the plugin and in the agent. */
+/** A hash of a request's exclusions, by which the plugin recognizes the agent's answer to it. */
 export function wishId(excluded: readonly Prefix[]): string {
   return hashOf(excludedText(excluded));
 }
@@ -105,7 +106,7 @@ function textOf(address: Address): string {
 
 function excludedText(excluded: readonly Prefix[]): string {
   let text = '';
-  // Neighbours together say the same in fewer words.
+  // Merging adjacent prefixes shortens the list.
   for (const prefix of mergePrefixes(excluded).sort((a, b) => a.length - b.length)) {
     const next = `-${formatPrefix(prefix)}`;
     if (text.length + next.length > maxTargetChars) break;
@@ -114,7 +115,7 @@ function excludedText(excluded: readonly Prefix[]): string {
   return text;
 }
 
-/** What somebody waits for. Wishes that cannot be read say that somebody waits for any address of the pool. */
+/** Lists the pending block requests. An unreadable one counts as a request for any address of its pool. */
 export function readWanted(files: Files, place: RunPlace): readonly FoundWish[] | FileErrorCode {
   const names = files.readdir(wantedPath(place));
   if (typeof names === 'string') return names;
@@ -139,23 +140,23 @@ function parseTarget(target: string): Omit<SpaceWish, 'pool'> {
   return target.startsWith('=') ? { requested: first } : { excluded: prefixes };
 }
 
-/** Takes note of a wish. Do it before looking for space, so that a later wish is seen again. */
+/** Removes a block request. Call it before looking for space, so that a request made meanwhile is not lost. */
 export function clearWanted(files: Files, place: RunPlace, name: string): FileError {
   const path = `${wantedPath(place)}/${name}`;
   const error = name.includes(':') ? files.unlink(path) : files.rmdir(path);
   return error === 'ENOENT' ? undefined : error;
 }
 
-/** What is wanted of one pool. */
+/** A request for one address from one pool. */
 export interface PoolWish {
   readonly pool: OpenPool;
-  /** Addresses that this network must not give. */
+  /** Addresses that this network must not allocate. */
   readonly excluded: readonly Prefix[];
-  /** This address or none. Whether it may be given at all was checked before. */
+  /** Allocate exactly this address, or fail. The caller must have checked that the network may use it. */
   readonly requested?: Address;
   /** @deprecated Use a sticky pool and `stickyName`. This address if it is free on this node, even in its cooldown. */
   readonly preferred?: Address;
-  /** Wishes for the pools that are used, in turn, when this one has no free address. */
+  /** Requests for the pools to try, in order, if this one has no free address. */
   readonly fallbacks?: readonly PoolWish[];
   /** Set by `attach` while it has other pools to try: an address that is kept for a name will not do. */
   readonly isFreeOnly?: boolean;
