@@ -91,7 +91,7 @@ function newestGlibc(file: Buffer): number {
 
 // Paths of the host, for a process in a container that sees the host's root directory elsewhere.
 
-/** As many as Linux follows. */
+/** The most symbolic links that Linux follows in one path. */
 const mostLinks = 40;
 
 /** Where `path` leads below `root`. The kernel would follow an absolute link into this container's own files. */

@@ -66,7 +66,7 @@ export async function untilJoined<T>(trying: Trying<T>): Promise<Result<T>> {
   }
 }
 
-/** Adds the flag that says how long to try. */
+/** Adds `--wait`, the time for which a join is retried. */
 export function waitOption(command: Command): void {
   command.option(
     '--wait <time>',

@@ -113,7 +113,7 @@ export class AllocationLog {
     }
   }
 
-  /** Logs a line, unless it is a repetition or undoes a failed ADD. False if it is malformed. */
+  /** Logs one line of the queue, unless it is a repetition or undoes a failed ADD. Returns false if it is malformed. */
   record(line: string, inferred?: true): boolean {
     const change = parseChange(line);
     if (change === undefined) return false;

@@ -1,6 +1,6 @@
 /**
- * The root of the run directory: a real directory of our own that nobody else may write to. The plugin
- * trusts what it finds there, so anything else is refused with what to do about it.
+ * Checks the root of the run directory. The plugin trusts its contents, so it must be a real directory that this user
+ * owns and no other user can write to.
  */
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { uptime } from 'node:os';

@@ -35,7 +35,7 @@ interface Seen {
   wokenMs: number;
   /** When its request for one address was last repeated. */
   repeatedMs?: number;
-  /** The last kind of shortage for which it was woken. */
+  /** The last kind of shortage for which its waiter was woken. */
   shortage?: string;
 }
 

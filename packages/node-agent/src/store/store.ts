@@ -98,7 +98,7 @@ function limitSize(database: DatabaseSync, maxBytes: number): void {
   database.exec(`PRAGMA max_page_count = ${Math.max(1, Math.floor(maxBytes / pageSize))}`);
 }
 
-/** A value of an earlier epoch, or of an earlier ballot of the same one. A new epoch begins at ballot 0. */
+/** True if `one` has an earlier epoch, or an earlier ballot in the same epoch. Each epoch begins at ballot 0. */
 function isBefore(one: Versioned, other: Versioned): boolean {
   const epochs = one.estate.guardians.epoch - other.estate.guardians.epoch;
   return epochs === 0 ? one.ballot.counter < other.ballot.counter : epochs < 0;

@@ -280,8 +280,8 @@ function keyReport({ preSharedKeys, env, state }: Parts): KeyChangeReport {
 }
 
 /**
- * Takes the key out of a token of the member's own cluster. Its agent must not run. False where it had that key already. Codes: those of a token and of a state
- * directory, and `token-network`.
+ * Adds the pre-shared key of a token to a stopped member of the same cluster. Returns false if it already had that key.
+ * Codes: those of a token and of a state directory, and `token-network`.
  */
 export function renewMember(stateDir: string, token: string): Result<boolean> {
   const read = decodeToken(token);

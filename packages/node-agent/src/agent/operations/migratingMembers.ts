@@ -166,7 +166,7 @@ async function ask(parts: Parts, member: MemberId): Promise<Answer | undefined> 
   return bytes && decodeAnswer(shape, bytes);
 }
 
-/** Codes: `not-imported`, `blind`, and those of the step itself. */
+/** Refuses to end a migration unless each member finds no stray address. Codes: `not-imported`, `blind`. */
 export async function checkEnd(
   parts: Parts,
   asked: Extract<MigrationStep, { step: 'end' }>,

@@ -1,4 +1,7 @@
-/** One step of a migration: checked, stated, and for `begin` and `undo` confirmed by the other members before it returns. */
+/**
+ * Takes one step of a migration: checks it, publishes a fence statement and, for `begin` and `undo`, waits for the
+ * other members to confirm it.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import {

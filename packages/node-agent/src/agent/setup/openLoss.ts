@@ -19,7 +19,10 @@ export interface OpenedLoss {
   readonly close: () => void;
 }
 
-/** Refusals: those of the state directory, `storage-busy` while an agent runs on it, and `run-directory`. */
+/**
+ * Opens the state directory to report or accept a loss. Refusals: those of the state directory, `storage-busy` while an
+ * agent runs on it, and `run-directory`.
+ */
 export function openLoss(
   options: Pick<AgentOptions, 'stateDir' | 'runDir' | 'bootId'>,
 ): Result<OpenedLoss> {

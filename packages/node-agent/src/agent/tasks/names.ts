@@ -15,7 +15,7 @@ import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { namesNote } from '../setup/start.ts';
 
-/** The table is stored at most this often. A crash loses what peers can send again. Milliseconds. */
+/** The least time between writes of the table of sticky names. Peers resend what a crash loses. Milliseconds. */
 const storeMs = 500;
 
 /** Does nothing before the first call. */

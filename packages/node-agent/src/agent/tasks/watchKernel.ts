@@ -23,9 +23,15 @@ import { every, inSequence } from './schedule.ts';
 
 /** Between two looks while addresses are held. Milliseconds. */
 const lookEveryMs = 3_000;
-/** A DEL may remove the claim this much before the interface, and an ADD may read the pool's file this much before its blocks. Milliseconds. */
+/**
+ * How long to wait for running plugin calls to finish. A DEL may remove a claim this long before the interface, and an
+ * ADD may read the pool's file this long before it allocates. Milliseconds.
+ */
 const settleMs = 100;
-/** A burst of block changes shares one reading for up to `mostReuseMs`. It ends with a pause of `pauseFactor` times what the reading took. */
+/**
+ * A burst of block changes shares one reading of the namespaces, for up to `mostReuseMs`. The burst is over after a
+ * pause of `pauseFactor` times the duration of that reading.
+ */
 const [pauseFactor, mostReuseMs] = [4, 1_000];
 /** Any process with a network namespace of its own can give itself addresses, so their number needs a bound. */
 const maxHeld = 1_024;
@@ -185,6 +191,6 @@ function needsHold(parts: Parts, pool: Pool, address: Address): boolean {
   const place = placeOf(parts);
   const holder = holderAt(nodeFiles, place, { pool: pool.name, block, address });
   if (holder === undefined) return true;
-  // The next sweep releases an entry without a record.
+  // An allocation without a record does not protect the address, because the next sweep releases it.
   return typeof nodeFiles.lstat(recordPath(place, holder.attachment, holder.claim)) === 'string';
 }

@@ -50,7 +50,7 @@ export function watchHeld(parts: Parts): Tasks['migrationHolds'] {
       parts.shell.dispatch({ type: 'migration', pool: pool.name, step: { step: 'release', held } });
     }
   }
-  // The operator has said that a container which cannot be seen from here may still run.
+  // Turning leak collection off means that a container which this agent cannot see may still run.
   if (parts.options.leakCollection === 'off') return { problem: () => undefined };
   return { ...every(lookEveryMs, unlessRunning(check)), problem: () => problem };
 }

@@ -29,7 +29,7 @@ export function disputesText({ disputes, total, waitsFor }: DisputesReport): str
   return [titled([...titles, 'ALSO GRANTED TO'], rows), ...more, ...waits].join('\n');
 }
 
-/** What `dispute end` says in the end. */
+/** The message that `dispute end` prints on success. */
 export function ruledText({ disputes, waitsFor }: RulingPlan): string {
   const what = `${plural(disputes, 'dispute')} resolved: the members that accepted the addresses keep them, and the donor cannot grant them again.`;
   return waitsFor.length === 0 ? what : `${what}\n${waitsText(waitsFor)}`;

@@ -151,7 +151,7 @@ export function revocationPlanText({ member, name, admitted }: RevocationPlan): 
   ].join('\n');
 }
 
-/** What `member revoke` says in the end. */
+/** The message that `member revoke` prints on success. */
 export function revokedText({ member, name }: RevocationPlan): string {
   if (name === '') return `${shortId(member)} is revoked. It never started, so it owned nothing.`;
   return `${name} is revoked. Power it off, then reclaim its address space with: hedgerow forget ${memberWord(name, member)}`;

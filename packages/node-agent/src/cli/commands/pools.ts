@@ -160,7 +160,7 @@ function totalsLines(pools: readonly ListedPool[]): readonly string[] {
   ];
 }
 
-/** What `pool set` says in the end. */
+/** The message that `pool set` prints on success. */
 export function changedPoolText({ before, after, warnings }: PoolPlan): string {
   const changes = poolProperties.flatMap((property) => {
     const [was, is] = [before, after].map(
