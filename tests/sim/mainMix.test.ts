@@ -2,7 +2,9 @@
 import {
   action,
   type CheckOptions,
+  type ClusterOptions,
   check,
+  defaultPools,
   faultNames,
   type Machine,
   simulate,
@@ -64,6 +66,27 @@ it('with --forget-after, forgets a node that is cut off, which stops allocating'
   expect(apart?.containers.running).toEqual([]);
 });
 
+it('starts with one node in some seeds, and with two in others', () => {
+  expect(seeds.map((seed) => mainMix(seed).script.nodes)).toEqual(expect.arrayContaining([1, 2]));
+});
+
+it('allocates an address that two nodes request at once to one of them', () => {
+  const actions = [1, 2].map((node) => ({
+    atMs: 60_000,
+    name: 'requestAddress',
+    args: [node, 0, 1, 9],
+  }));
+  const events = { faults: {}, workload: {}, actions };
+  const { runDir, faultEvents } = mainMix(1).options as Required<ClusterOptions>;
+  const options = { runDir, faultEvents, pools: defaultPools, untilMs: 70_000, isTraced: true };
+  const { cluster, violation } = simulate({ seed: 1, nodes: 3, lastsMs: 600_000, events }, options);
+  const [, requested] = /on n1 requests (\S+)/.exec(cluster.history.lines.join('\n')) ?? [];
+  const running = cluster.nodes.flatMap(({ containers }) => containers.running);
+  expect(violation).toBe(undefined);
+  expect(running).toHaveLength(1);
+  expect(running[0]?.addresses.map((each) => cluster.space.textOf(each))).toContain(requested);
+});
+
 it("adds the caller's events to the preset's, and takes the caller's pools", () => {
   const seen = new Set<string>();
   const { coverage } = check({
@@ -98,6 +121,11 @@ it("repeats a failure from its script, with the options of the script's seed", (
   const { script, violation } = failure({ seeds: [9] });
   expect(violation.message).toBe('10.96.0.0/32');
   expect(failure({ script }).violation).toEqual(violation);
+});
+
+it("drops the preset's actions that lie after the caller's end of the run", () => {
+  const late = seeds.filter((seed) => featuresOf(seed).includes('requestedAddresses'));
+  expect(check({ ...calm, seeds: late.slice(0, 1) }).runs).toBe(1);
 });
 
 it('refuses a preset that is given as a string', () => {

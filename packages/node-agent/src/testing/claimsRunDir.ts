@@ -53,6 +53,7 @@ import { DurableAddresses } from '../rundir/durable.ts';
 import { vmWaiting } from '../rundir/handover.ts';
 import { type BlockKeeper, createBlockKeeper } from '../rundir/keeper.ts';
 import { acceptLost, lostBlocks } from '../rundir/loss.ts';
+import { withRequest } from './requests.ts';
 
 /** Operations that change something. */
 const changes: ReadonlySet<string> = new Set(['mkdir', 'rmdir', 'rename', 'unlink', 'symlink']);
@@ -241,9 +242,11 @@ export class ClaimsRunDir implements RunDir {
     report?: VmReport,
   ): readonly number[] | undefined {
     this.isDirty = true;
-    const wishes = [...this.pools.values()]
+    const plain = [...this.pools.values()]
       .filter(({ name }) => pools.includes(name))
       .map((pool) => ({ pool: readBy(container, pool, this.files, this.place), excluded: [] }));
+    const wishes = withRequest(plain, this.parts.space, more?.requested);
+    if (wishes === undefined) return undefined;
     const isRepeated = this.held(container).length > 0;
     const call = (files: Files): ReturnType<typeof attach> =>
       attach(

@@ -22,6 +22,7 @@ import { claimsRunDir } from './claimsRunDir.ts';
 import { durableKept, durableNames } from './durable.ts';
 import { forgetAfter } from './forgetAfter.ts';
 import { answeredStaysHeld, forgetRunningNode, probedHoldDownMs } from './probes.ts';
+import { requestActions, requestAddress } from './requests.ts';
 import { acceptLossAtStart, slowLookActions, slowLooks } from './slowLooks.ts';
 import { hasZonedPools, zoneActions, zoneEvents } from './zones.ts';
 
@@ -45,7 +46,7 @@ const shares = {
 };
 
 /** The same for features that add scripted actions. They have their own random streams. */
-const scriptedShares = { smallStart: 0.2, forgottenWhileRunning: 0.2 };
+const scriptedShares = { smallStart: 0.2, forgottenWhileRunning: 0.2, requestedAddresses: 0.4 };
 
 type Feature = keyof typeof shares | keyof typeof scriptedShares | 'zonedPools';
 
@@ -75,6 +76,7 @@ const faultEvents: readonly FaultEvent[] = [
   forgetAfter,
   ...zoneEvents,
   durableNames,
+  requestAddress,
   slowLooks,
   acceptLossAtStart,
 ];
@@ -128,22 +130,30 @@ export function mainMix(seed: number): ReturnType<Preset> {
     ...(has('yjsReplica') && { replica: createYjsReplica, encoding: yjsEncoding }),
   };
   const lastsMs = 600_000;
-  const zoning = has('zonedPools') ? zoneActions(seed, lastsMs) : [];
   const { nodes, joins } = startOf(has, new Random(seed, 62), size);
-  const forgetting = has('forgottenWhileRunning')
-    ? forgetRunningNode(new Random(seed, 63), size)
-    : [];
   const events = {
     faults: faultsOf(new Random(seed, 33)),
     actions: [
       ...actions,
-      ...zoning,
+      ...scriptedActions(has, seed, size, lastsMs),
       ...slowLookActions(seed, nodes, lastsMs),
       ...joins,
-      ...forgetting,
     ],
   };
   return { script: { seed, nodes, lastsMs, events }, options };
+}
+
+function scriptedActions(
+  has: (feature: Feature) => boolean,
+  seed: number,
+  size: number,
+  lastsMs: number,
+): readonly Action[] {
+  return [
+    ...(has('zonedPools') ? zoneActions(seed, lastsMs) : []),
+    ...(has('forgottenWhileRunning') ? forgetRunningNode(new Random(seed, 63), size) : []),
+    ...(has('requestedAddresses') ? requestActions(new Random(seed, 64), lastsMs) : []),
+  ];
 }
 
 /** A small start has one or two nodes. Two thirds of those clusters grow to `size` while faults strike. */

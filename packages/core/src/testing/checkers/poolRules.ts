@@ -50,6 +50,7 @@ export function withinRanges(): Checker {
         );
       const known = `${node.name} allocates ${text}, although it knows that`;
       if (pool.disabled === true) return `${known} ${pool.name} is disabled`;
+      if (isIn(pool.static) && node.containers.isRequested?.(address)) return undefined;
       if (isIn(pool.static)) return `${known} it is in the static area of ${pool.name}`;
       if (pool.range === undefined || isIn(pool.range)) return undefined;
       return `${known} ${pool.name} has only ${pool.range.join(', ')}`;

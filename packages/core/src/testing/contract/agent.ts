@@ -69,6 +69,10 @@ export interface Containers {
   find(id: string): Container | undefined;
   /** ADD for a new container. Where no address is free it waits up to 5 s of virtual time for a block, then fails. `name`: its sticky name; one that begins with `virt-launcher-` is a VM's. */
   add(name?: string): void;
+  /** @internal ADD for a new container that requests this address. The built-in model of the run directory ignores the request. */
+  request?(address: number): void;
+  /** @internal For `Checker.claimed`: true if the container requested this address. */
+  isRequested?(address: number): boolean;
   /** Repeats the ADD of a running container. It is refused, and the container keeps its addresses. */
   addAgain(pick: number): void;
   /** DEL of a running container. Returns its id, or undefined if none is running. */

@@ -103,6 +103,8 @@ export interface RunDir {
     more?: {
       /** The container's sticky name. */
       readonly name: string | undefined;
+      /** @internal The address that the container requests. */
+      readonly requested?: number | undefined;
       /** The ADD will not be tried again. */
       readonly isLast: boolean;
       /** The run directory adds the addresses that the container waits for. */

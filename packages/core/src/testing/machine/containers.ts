@@ -19,6 +19,8 @@ export class SimContainers implements Containers {
   private readonly byId = new Map<string, Container>();
   /** The containers that wait for any address, if the agent counts them. */
   private readonly waiting: Set<string> | undefined;
+  /** The requested address, while the checkers judge its claim. */
+  private requested: number | undefined;
   private count = 0;
 
   /** @internal */
@@ -33,9 +35,23 @@ export class SimContainers implements Containers {
   }
 
   add(name?: string): void {
+    this.start(name);
+  }
+
+  /** @internal */
+  request(address: number): void {
+    this.start(undefined, address);
+  }
+
+  /** @internal */
+  isRequested(address: number): boolean {
+    return this.requested === address;
+  }
+
+  private start(name?: string, requested?: number): void {
     if (this.node.isDead || this.isTakenOff) return;
     const id = `${this.node.name}-c${this.count++}`;
-    this.attempt(id, this.node.cluster.nowMs + waitMs, name);
+    this.attempt(id, this.node.cluster.nowMs + waitMs, name, requested);
   }
 
   addAgain(pick: number): void {
@@ -89,17 +105,24 @@ export class SimContainers implements Containers {
     return this.node.isLeaving && !this.node.neglect.keepsContainers;
   }
 
-  private attempt(id: string, untilMs: number, name?: string): void {
+  private attempt(id: string, untilMs: number, name?: string, requested?: number): void {
     const { node } = this;
     const { cluster } = node;
     const { isTakenOff } = this;
     const mayGet = !isTakenOff && this.confirmation.isFresh(node);
     const pools = this.networkOf(id);
     const awaited: SpaceWish[] = [];
-    const more = { name, isLast: cluster.nowMs >= untilMs, awaited, lacking: '', isAsking: false };
+    const more = {
+      name,
+      requested,
+      isLast: cluster.nowMs >= untilMs,
+      awaited,
+      lacking: '',
+      isAsking: false,
+    };
     const addresses = mayGet ? node.run.add(id, pools, cluster.nowMs, more) : undefined;
     this.waiting?.delete(id);
-    if (addresses !== undefined) return this.got(id, addresses, name);
+    if (addresses !== undefined) return this.got(id, addresses, name, requested);
     node.look?.();
     const counted = this.waiting === undefined ? {} : { count: this.waiting.size + 1 };
     const tried = pools.slice(0, pools.indexOf(more.lacking) + 1 || undefined);
@@ -114,7 +137,7 @@ export class SimContainers implements Containers {
     if (awaited.length === 0 && !more.isAsking) this.waiting?.add(id);
     const { boots } = this;
     cluster.after(lookAgainMs, () => {
-      if (boots === this.boots) this.attempt(id, untilMs, name);
+      if (boots === this.boots) this.attempt(id, untilMs, name, requested);
     });
   }
 
@@ -129,9 +152,11 @@ export class SimContainers implements Containers {
 
   private boots = 0;
 
-  private got(id: string, addresses: readonly number[], name?: string): void {
+  private got(id: string, addresses: readonly number[], name?: string, requested?: number): void {
     const { node } = this;
+    this.requested = requested;
     for (const address of addresses) node.cluster.claimed(node, address, name);
+    this.requested = undefined;
     const container = { id, addresses, ...(name === undefined ? {} : { name }) };
     this.running.push(container);
     this.byId.set(id, container);

@@ -90,10 +90,11 @@ export function check(options: CheckOptions = {}): Checked {
   return { runs, steps, simulatedMs, coverage };
 
   function scriptOf(drawn: ReturnType<Preset>['script']): Script {
+    const kept = drawn.events.actions?.filter(({ atMs }) => atMs <= (lastsMs ?? atMs));
     const events: ByChance = {
       ...drawn.events,
       ...(faults && { faults }),
-      ...(actions && { actions: [...(drawn.events.actions ?? []), ...actions] }),
+      ...((kept ?? actions) && { actions: [...(kept ?? []), ...(actions ?? [])] }),
       ...(workload && { workload }),
     };
     return { ...drawn, nodes: nodes ?? drawn.nodes, lastsMs: lastsMs ?? drawn.lastsMs, events };

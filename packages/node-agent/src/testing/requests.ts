@@ -1,0 +1,66 @@
+/** Containers that request a fixed address, in the main mix. */
+import { checkRequested } from '@hedgerow/core/book';
+import type { PoolWish } from '@hedgerow/core/claims';
+import {
+  type Action,
+  type FaultEvent,
+  nodeAt,
+  type Random,
+  type Space,
+} from '@hedgerow/core/testing';
+
+const pick = { least: 0, most: 1023 };
+
+/** A container requests an address of some node's space. The address may be in use, in cooldown or in hold-down. */
+export const requestAddress: FaultEvent = {
+  name: 'requestAddress',
+  args: [
+    { name: 'node', says: 'where the container starts', ...pick },
+    { name: 'owner', says: 'whose space the address lies in', ...pick },
+    { name: 'holding', says: 'which of its prefixes', ...pick },
+    { name: 'address', says: 'which address of the first block', ...pick },
+  ],
+  hourly: () => 0,
+  draw: (random) => Array.from({ length: 4 }, () => random.below(1024)),
+  play(cluster, [at, owner, which = 0, offset = 0]) {
+    const { space } = cluster;
+    const { holdings } = nodeAt(cluster, owner).disk.register.estate;
+    const holding = holdings[which % holdings.length];
+    if (holding === undefined) return undefined;
+    const addresses = space.addressesOf(space.range(holding.pool, holding.prefix).from);
+    const address = addresses[offset % addresses.length];
+    if (address === undefined) return undefined;
+    const { containers, name } = nodeAt(cluster, at);
+    containers.request?.(address);
+    return `a container on ${name} requests ${space.textOf(address)}`;
+  },
+};
+
+/** Between 5 and 24 requests. For a third of them, the next node requests the same address at the same time. */
+export function requestActions(random: Random, lastsMs: number): readonly Action[] {
+  const { name, draw } = requestAddress;
+  return Array.from({ length: 5 + random.below(20) }).flatMap(() => {
+    const atMs = random.below(lastsMs);
+    const [node = 0, ...address] = draw(random);
+    const nodes = random.chance(1 / 3) ? [node, node + 1] : [node];
+    return nodes.map((each) => ({ atMs, name, args: [each, ...address] }));
+  });
+}
+
+/** Adds a requested address to the request for its pool. Undefined if the plugin would refuse the address. */
+export function withRequest(
+  wishes: readonly PoolWish[],
+  space: Space,
+  address: number | undefined,
+): readonly PoolWish[] | undefined {
+  if (address === undefined) return wishes;
+  const checked = checkRequested(
+    wishes.map(({ pool }) => pool),
+    [space.textOf(address)],
+  );
+  if (!checked.ok) return undefined;
+  const [place] = checked.value;
+  return wishes.map((wish) =>
+    wish.pool.name === place?.pool.name ? { ...wish, requested: place.address } : wish,
+  );
+}
