@@ -1,8 +1,8 @@
 /**
- * Owns: this node's blocks in the run directory, their rests, what a dispute closes, and what a ruling opens or takes.
+ * Owns: this node's blocks in the run directory, their hold-downs, and the effects of disputes and their resolutions.
  * May call: writes.
  * Tells by: nothing.
- * Never: open a block without the proof of a durable write, or its offline mark.
+ * Never: open a block without the proof of a durable write, unless it is an offline block.
  */
 
 export { closeContradicted, watchDisputes } from './disputes.ts';

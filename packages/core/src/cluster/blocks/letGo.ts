@@ -1,9 +1,9 @@
 /**
- * What lies in the run directory and is not this node's: blocks that others took over, or that an earlier life of this
- * node left there, or another member on this machine.
+ * Closes blocks in the run directory that this node does not own: those that others reclaimed, or that an earlier start
+ * or another member on this machine left there.
  *
- * Guarantee: as soon as the decided estate is known, every block that is not in it closes. Until then a run directory
- * that survived goes on serving.
+ * Guarantee: as soon as the decided estate is known, every block that is not in it closes. Until then, plugins keep
+ * allocating from a run directory that survived the restart.
  */
 
 import { alarm } from '../../diagnostics/index.ts';
@@ -21,7 +21,7 @@ import {
 import { quarantine } from './quarantine.ts';
 import { shut } from './shut.ts';
 
-/** Notes what lay in the run directory when the agent started. */
+/** Records the blocks that were in the run directory when the agent started. */
 export function noteFound({ state, env }: Turn, found: readonly BlockUsage[]): void {
   for (const { pool, prefix, used, isBorrowed } of found) {
     sliceOf(state, 'blocks').blocks.set(blockKey(pool, prefix), {
@@ -55,7 +55,7 @@ export function letGo(turn: Turn, estate: Estate): void {
 }
 
 /**
- * An alarm stands as long as containers live in blocks that are not this node's. Called when their use may have
+ * Keeps the alarm `strays` raised while containers use blocks that this node does not own. Called when usage may have
  * changed.
  */
 export function watchStrays(turn: Turn): void {
@@ -70,15 +70,18 @@ export function watchStrays(turn: Turn): void {
 }
 
 /**
- * This node's register is sealed. Either it left, and nothing of it is in the run directory any more, or others have
- * everything.
+ * Reacts to the seal of this node's register. Unless the node left and has no blocks, it was forgotten and quarantines
+ * itself.
  */
 function letGoOfAll(turn: Turn): void {
   if (turn.state.isLeaving && !hasBlocks(turn.state)) return;
   quarantine(turn, '', alarm('forgotten', 'forgotten', {}));
 }
 
-/** At a start, before anybody was asked: what the disk and the set say of a seal is true for ever. */
+/**
+ * Closes blocks at startup, before any guardian has answered. A stored seal needs no confirmation, because it is
+ * permanent.
+ */
 export function letGoAtStart(turn: Turn): void {
   const { state } = turn;
   const estate = estateOf(state);
@@ -86,7 +89,7 @@ export function letGoAtStart(turn: Turn): void {
   else learnSeal(turn);
 }
 
-/** The set proves that this node's register is sealed. That is certain, though no guardian may be in reach. */
+/** Acts on a proof in the replicated set that this node's register is sealed. That needs no guardian to confirm it. */
 export function learnSeal(turn: Turn): void {
   const { state, env } = turn;
   const { registers } = env.replica;

@@ -1,4 +1,4 @@
-/** How blocks of this node open in the run directory, and what they offer. */
+/** Opens this node's blocks in the run directory, and counts their free addresses. */
 import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
@@ -21,12 +21,12 @@ import { requestBlock } from './requests.ts';
 import { isPromised, lend, reopenShared } from './shared.ts';
 
 /**
- * A block that is not open after this time is not counted on. An earlier life of this agent may have been draining it,
- * and its containers may stay for ever. Milliseconds.
+ * A block that has not opened after this time no longer counts as free space. An earlier start may have been draining
+ * it, and its containers may never end. Milliseconds.
  */
 export const openingMs = 2_000;
 
-/** True where this node has a block of the pool that gives addresses out, or will in a moment. */
+/** True if this node has a block of the pool that is open or opening. */
 export function hasOpen({ blocks }: NodeState, { name }: Pool): boolean {
   for (const { pool, phase } of blocks.values())
     if (pool === name && (phase === 'open' || phase === 'opening')) return true;
@@ -46,9 +46,9 @@ export function freeCommitted(state: NodeState, pool: Pool): number {
 }
 
 /**
- * Opens a committed block for new addresses. `isNew`: it was committed just now, and is empty; the use of others is
- * known from the start of the agent on. Opens nothing while it is in doubt what this node owns, nor what a ruling takes from it:
- * either may have begun while the write was under way.
+ * Opens a committed block for allocation. `isNew`: it was just committed, so it is empty; other blocks keep the usage
+ * found at startup. Does nothing if this node's ownership is in doubt, or it is yielding the block after a dispute
+ * resolution: either may have begun during the write.
  */
 export function openBlock(turn: Turn, _: Durable, pool: Pool, prefix: Cidr, isNew: boolean): void {
   open(turn, pool, prefix, isNew);
@@ -60,7 +60,10 @@ export function openAgain(turn: Turn, { pool: name, prefix }: Piece): void {
   if (pool !== undefined) open(turn, pool, prefix, true);
 }
 
-/** Opens an offline block before this start has booted. Like a block that was found, it serves until the register says whose it is. */
+/**
+ * Opens an offline block before this start has booted. Like a block found at startup, it is used until the register has
+ * been read.
+ */
 export function openUnconfirmed(turn: Turn, { pool: name, prefix }: Piece): void {
   const { state, env } = turn;
   const pool = state.pools.get(name);
@@ -85,7 +88,8 @@ function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
   const key = blockKey(pool.name, prefix);
   const { blocks } = sliceOf(state, 'blocks');
   const found = blocks.get(key);
-  // It is being withdrawn, from a time when it was not this node's: that ends first, then it goes back to reserve.
+  // The block is still being withdrawn, from when this node did not own it. Let that finish; it then returns to the
+  // reserve.
   if (found?.phase === 'lost') {
     found.phase = 'withdrawing';
     return;
@@ -109,7 +113,9 @@ function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
   requestBlock(turn, { type: 'publishBlock', pool: pool.name, prefix, isNew });
 }
 
-/** Opens every committed block after a start. What is disputed closes at once: nothing new in the set will say so. */
+/**
+ * Opens every committed block after a start. Closes disputed ones again at once, since no new record will trigger that.
+ */
 export function openAll(turn: Turn, durable: Durable): void {
   for (const pool of turn.state.pools.values()) {
     for (const { prefix } of ofUse(estateOf(turn.state).holdings, pool.name, 'committed')) {
@@ -120,8 +126,8 @@ export function openAll(turn: Turn, durable: Durable): void {
 }
 
 /**
- * Opens committed blocks that this start did not commit as far as it knows. Example: a write got no quorum in time and
- * was taken for lost; then another guardian built upon it, and so it was decided all the same.
+ * Opens committed blocks that this start does not remember committing. Example: a write got no quorum in time and
+ * seemed lost, but a guardian later built on it, which decided it after all.
  */
 export function openMissing(turn: Turn, durable: Durable): void {
   const { state } = turn;
@@ -134,7 +140,7 @@ export function openMissing(turn: Turn, durable: Durable): void {
   }
 }
 
-/** Stops counting on blocks that should be open by now. */
+/** Marks blocks that have not opened within `openingMs` as `late`, so that they no longer count as free space. */
 export function openingDue(turn: Turn): void {
   const { state, env } = turn;
   for (const block of sliceOf(state, 'blocks').blocks.values()) {

@@ -1,8 +1,9 @@
 /**
- * What an authority ruled about addresses that somebody gave away more than once, as far as this node has to do with it.
+ * This node's part in dispute resolutions ("rulings"), by which an authority decides who keeps addresses that were
+ * granted twice.
  *
- * Guarantee: who has to give way signs the ruling only once none of these addresses is in its register, in its run directory, or on
- * its way from here to others. Before that the ruling does not count, and nobody else uses them.
+ * Guarantee: a member that must yield signs the resolution only once none of these addresses is in its register, its
+ * run directory or its outbox. Until then the resolution has no effect, and no other member uses them.
  */
 import { overlaps, prefixOf } from '../../address/index.ts';
 import { signRuling } from '../../entries/index.ts';
@@ -16,7 +17,10 @@ import { watchStrays } from './letGo.ts';
 import { requestBlock } from './requests.ts';
 import { shut } from './shut.ts';
 
-/** Lets go of what is others', and opens what is this node's again. Called in every step: most clusters have no ruling. */
+/**
+ * Yields the space that resolutions assign to others, and reopens what this node keeps. Called in every step; returns
+ * at once if there is no resolution.
+ */
 export function rulingsDue(turn: Turn): void {
   const { state, env } = turn;
   const { standing, waiting } = env.replica.rulings;
@@ -28,7 +32,7 @@ export function rulingsDue(turn: Turn): void {
   if (standing.length > 0 && !state.isLeaving) reopen(turn);
 }
 
-/** What this node holds by records that fell: a ruling that nobody asked it about. */
+/** The holdings whose records were overruled by a resolution that did not need this node's signature. */
 function fallen({ state, env }: Turn): readonly Piece[] {
   return estateOf(state).holdings.filter(
     ({ record }) => env.replica.view.status(record) === 'fallen',
@@ -39,7 +43,8 @@ function giveWay(turn: Turn, body: RulingBody): void {
   const { state, env } = turn;
   const { holdings, outbox } = estateOf(state);
   const { view } = env.replica;
-  // What stands, or what this node has by, may still be on its way here: until it has come nobody can tell what has to go.
+  // The winning records, or those of this node's holdings, may not have arrived yet. Until then it cannot tell what to
+  // yield.
   const statuses = body.stands.map((id) => view.status(id));
   let isClear = !statuses.includes(undefined) && !statuses.includes('pending');
   const lost = (pool: string, held: Parameters<typeof view.lostTo>[1]): readonly Piece[] => {
@@ -56,7 +61,7 @@ function giveWay(turn: Turn, body: RulingBody): void {
   });
   if (held.length > 0) return giveUp(turn, held);
   if (!isClear) return;
-  // A grant that is being written may be one of those that lose.
+  // Wait for pending acceptances too: they may bring space that this node must yield.
   if (given.length > 0 || isChangeOnItsWay(state, 'accept')) return;
   const isSigning = isEntryOnItsWay(
     state,
@@ -65,7 +70,10 @@ function giveWay(turn: Turn, body: RulingBody): void {
   if (!isSigning) intend(turn, { kind: 'publish', entries: [signRuling(env.signer, body)] });
 }
 
-/** Blocks close and leave once their containers have ended; then the register lets go. Nothing goes on to others. */
+/**
+ * Yields these prefixes. Their blocks close, and are withdrawn once their containers have ended; then the register
+ * drops them, without a grant.
+ */
 function giveUp(turn: Turn, pieces: readonly Piece[]): void {
   if (pieces.length === 0) return;
   for (const { pool, prefix } of pieces) {
@@ -83,7 +91,7 @@ function giveUp(turn: Turn, pieces: readonly Piece[]): void {
   watchStrays(turn);
 }
 
-/** Blocks that a dispute had closed take new addresses again, also those that a restart has kept from it. */
+/** Reopens the blocks that a resolved dispute had closed, including those that stayed closed through a restart. */
 function reopen(turn: Turn): void {
   const { state, env } = turn;
   const blocks = [...state.blocks.values()];

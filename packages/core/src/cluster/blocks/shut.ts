@@ -1,15 +1,15 @@
 /**
- * The one way in which a block stops giving addresses out. Why it does says how:
+ * The only way in which allocation from a block stops. The cause determines how:
  *
- *  1. `doubt`: its addresses are disputed, or what this node owns is not certain. It closes and stays where it is.
- *  2. `foreign`: the decided estate does not have it, or an authority ruled that it is others'. It closes, and leaves the run
- *     directory once it is empty.
- *  3. `leaving`: this node leaves. The same, but it goes back to reserve then, to be handed on.
- *  4. `spare`: enough is at hand without it, or somebody else needs it more. It leaves when it is empty; should a container come
- *     first, it stays open.
- *  5. `moved`: the same for an address that follows its name to another node, but without the cooldown.
+ * 1. `doubt`: the block is disputed, or this node's ownership is uncertain. It closes, and stays in the run directory.
+ * 2. `foreign`: the decided estate lacks it, or a dispute resolution assigned it to another member. It closes, and is
+ *   withdrawn from the run directory once it is empty.
+ * 3. `leaving`: this node is leaving. The same, but it then returns to the reserve, to be granted.
+ * 4. `spare`: this node has enough free addresses without it, or another node needs it more. It is withdrawn if it is
+ *   empty, and stays open if a container gets an address first.
+ * 5. `moved`: the same for a sticky address that moves to another node, but without the cooldown.
  *
- * Closed comes before withdrawn: a block in use is not withdrawn, and would go on giving addresses out.
+ * Closing comes before withdrawing, because withdrawal alone leaves a block that is in use open.
  */
 import type { Cidr } from '../../address/types.ts';
 import type { Piece } from '../contract/index.ts';
@@ -26,7 +26,7 @@ import {
 } from '../state/index.ts';
 import { requestBlock } from './requests.ts';
 
-/** Why a block is shut. */
+/** Why allocation from a block stops. The top of this file describes each cause. */
 export type Cause = 'doubt' | 'foreign' | 'leaving' | 'spare' | 'moved';
 
 interface Way {
@@ -40,7 +40,8 @@ const inRunDirectory: readonly BlockPhase[] = ['found', 'opening', 'late', 'open
 
 const ways: Readonly<Record<Cause, Way>> = {
   doubt: { from: inRunDirectory, to: 'closed', effects: ['closeBlock'] },
-  // One that closed in doubt may turn out to be somebody else's: its containers must be counted, and it must not be used.
+  // Includes `closed`: a block in doubt may turn out to be another member's. Its allocations must then count as
+  // orphaned, and it must not be reused.
   foreign: {
     from: [...inRunDirectory, 'closed', 'lent'],
     to: 'lost',
@@ -55,7 +56,7 @@ const ways: Readonly<Record<Cause, Way>> = {
   moved: { from: ['open', 'lent'], to: 'withdrawing', effects: ['withdrawBlock'] },
 };
 
-/** Shuts one block. */
+/** Closes or withdraws one block, as the cause requires. */
 export function shut(turn: Turn, cause: Cause, pool: string, prefix: Cidr): void {
   const block = sliceOf(turn.state, 'blocks').blocks.get(blockKey(pool, prefix));
   const { from, to, effects } = ways[cause];
@@ -67,15 +68,18 @@ export function shut(turn: Turn, cause: Cause, pool: string, prefix: Cidr): void
 }
 
 /**
- * Shuts the block of a pool that is empty for longest. Of those that were opened for a container only what has been open for `openMs`. The
- * last one stays: it moves only when a requester names it (`isClosable`).
+ * Withdraws the pool's block that has been empty longest. One that was opened for a waiting container must have been
+ * open for `openMs`. The last open block stays: it moves only when a requester names it (`isClosable`).
  */
 export function shutEmptiest(turn: Turn, pool: string, openMs: number): void {
   const [first] = emptyOf(turn, pool, openMs).sort((a, b) => a.emptySinceMs - b.emptySinceMs);
   if (first !== undefined && countOpen(turn, pool) > 1) shut(turn, 'spare', pool, first.prefix);
 }
 
-/** Shuts this one block in the same way. `isReplaced`: there is reserve, so it may be the last one. */
+/**
+ * Withdraws this block, under the conditions of `shutEmptiest`. `isReplaced`: the node has reserve, so even its last
+ * open block may go.
+ */
 export function shutEmpty(
   turn: Turn,
   { pool, prefix }: { readonly pool: string; readonly prefix: Cidr },
@@ -118,7 +122,7 @@ function emptyOf({ state, env }: Turn, pool: string, openMs: number) {
   });
 }
 
-/** Shuts every block. */
+/** Closes or withdraws every block, as the cause requires. */
 export function shutAll(turn: Turn, cause: Cause): void {
   for (const { pool, prefix } of turn.state.blocks.values()) shut(turn, cause, pool, prefix);
 }
@@ -136,14 +140,14 @@ export function isServing({ blocks }: NodeState): boolean {
   return [...blocks.values()].some(({ phase }) => !closed.has(phase));
 }
 
-/** True for a block with a held address. */
+/** True for a block with an address that is live on this host without a claim. */
 export function isHeld({ held }: State, pool: string, prefix: Cidr): boolean {
   return held.has(blockKey(pool, prefix));
 }
 
 /**
- * Another node requests this block. If it is kept and unused, it closes at once, and is granted on the next request. False if it
- * must stay for a container that waits on this node.
+ * Another node requests this block. If its address is kept for a sticky name and unused, it closes at once, and is
+ * granted on the next request. False if it must stay for a container that waits on this node.
  */
 export function yieldKept(turn: Turn, { pool, prefix }: Piece): boolean {
   const { state } = turn;

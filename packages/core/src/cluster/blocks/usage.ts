@@ -1,12 +1,12 @@
-/** What the run directory says of this node's blocks. */
+/** Handles the run directory's reports about this node's blocks. */
 import type { Cidr } from '../../address/types.ts';
 import type { BlockUsage } from '../contract/index.ts';
 import { type BlockPhase, blockKey, lower, sliceOf, type Turn } from '../state/index.ts';
 import { watchStrays } from './letGo.ts';
 
 /**
- * Notes how many addresses are in use; a block that is not listed is empty. Returns how many were taken since the count
- * before, by pool. A first count may be about containers of an earlier start: it says nothing of the pace.
+ * Records how many addresses each block has in use; one that is not listed is empty. Returns the increase since the
+ * last count, by pool. A block's first count is left out, because it may include containers from before this start.
  */
 export function noteUse(turn: Turn, usages: readonly BlockUsage[]): ReadonlyMap<string, number> {
   const { state, env } = turn;
@@ -25,7 +25,10 @@ export function noteUse(turn: Turn, usages: readonly BlockUsage[]): ReadonlyMap<
   return taken;
 }
 
-/** A block is open in the run directory. True the first time; false when it came into use again and stays open. */
+/**
+ * The run directory reports a block as open. True if it has just opened; false if it merely stays open after an
+ * attempted withdrawal.
+ */
 export function noteOpened({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
   const block = sliceOf(state, 'blocks').blocks.get(blockKey(pool, prefix));
   if (block?.isPublishing) block.isPublishing = false;
@@ -37,8 +40,8 @@ export function noteOpened({ state, env }: Turn, pool: string, prefix: Cidr): bo
 }
 
 /**
- * A block of this node is lost in the run directory: it offers nothing any more. It counts as on its way out, which goes on once
- * an operator vouches for its containers.
+ * A block was wiped from the run directory, so it no longer counts as free space. It stays `withdrawing` until an
+ * operator accepts the loss.
  */
 export function noteWiped({ state }: Turn, pool: string, prefix: Cidr): void {
   const block = sliceOf(state, 'blocks').blocks.get(blockKey(pool, prefix));
@@ -57,8 +60,8 @@ export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
   const block = blocks.get(key);
   if (block === undefined) return false;
   const { quarantined, booted } = turn.state;
-  // In quarantine nothing is given up: another process may use what is in the register, or it is others' already. Nor
-  // before this start is confirmed, which opens what is this node's.
+  // Release nothing in quarantine: a clone may be using the block, or it may belong to others already. Nor before the
+  // boot, which reopens this node's blocks.
   if (quarantined || !booted || block.phase === 'lost' || block.phase === 'borrowed') {
     blocks.delete(key);
     watchStrays(turn);
@@ -68,7 +71,7 @@ export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
   return true;
 }
 
-/** The register has a withdrawn block in reserve again: it is no block of the run directory any more. */
+/** Stops tracking a withdrawn block, which the register has returned to the reserve. */
 export function noteReleased({ state }: Turn, pool: string, prefix: Cidr): void {
   const { blocks } = sliceOf(state, 'blocks');
   const key = blockKey(pool, prefix);

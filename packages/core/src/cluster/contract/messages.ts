@@ -1,4 +1,4 @@
-/** What members say to each other directly. */
+/** The messages that members send each other directly. */
 
 import type { Cidr } from '../../address/types.ts';
 import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
@@ -15,7 +15,7 @@ import type { Stuck } from '../../register/stuck.ts';
 import type { Ballot, Vote } from '../../register/types.ts';
 import type { Update, Vector } from '../../replica/types.ts';
 
-/** What a donor tells with every answer: all the free-space knowledge there is. */
+/** A donor's hint about where free space is, sent with every refusal. */
 export interface FreeHint {
   /** Blocks of the pool that the donor has in reserve (a count, capped at 2^53 - 1). */
   readonly left: number;
@@ -23,7 +23,7 @@ export interface FreeHint {
   readonly better: readonly MemberId[];
 }
 
-/** Why a donor gave nothing. */
+/** Why a donor refused a request. */
 export type RefusalReason =
   | 'no-reserve'
   | 'too-fast'
@@ -37,14 +37,14 @@ export interface Stock {
   /** Blocks that it would grant: from its reserve, and open ones that no container uses. */
   readonly reserve: readonly Cidr[];
   readonly idle: readonly Cidr[];
-  /** In empty blocks that are being opened or closed. */
+  /** Free addresses in empty blocks that are being opened or closed. */
   readonly moving: number;
-  /** In empty blocks that are in cooldown. The first of these blocks can move after `cooldownMs`. */
+  /** Free addresses in empty blocks that are in cooldown. The first of these blocks can move after `cooldownMs`. */
   readonly cooling: number;
   readonly cooldownMs: number;
-  /** In blocks that containers use. */
+  /** Free addresses in blocks that containers use. */
   readonly stranded: number;
-  /** In offline or disputed blocks, in the hold-down, or anywhere while the owner cannot grant. */
+  /** Free addresses in offline or disputed blocks, in hold-down, or anywhere while the owner cannot grant. */
   readonly held: number;
   /** All addresses of the pool that it owns, free or not. */
   readonly owned: number;
@@ -56,60 +56,78 @@ export const maxOffers = 16;
 /** Most prefixes that one `survey` excludes. */
 export const maxSurveyExcluded = 512;
 
-/** Messages of the direct protocol. Receivers check every field; a stranger's never arrive. */
+/**
+ * Messages of the direct protocol. Receivers check every field. From non-members they accept only `hello` and the
+ * checkpoint messages.
+ */
 export type Message =
   /** First on every connection, both ways. */
   | {
       readonly type: 'hello';
       readonly network: NetworkId;
       readonly bootNonce: string;
-      /** See `Replica.mark`. */
+      /** The hash of the sender's replicated set; see `Replica.mark`. */
       readonly hash: string;
-      /** What I know of the receiver: it was restored from the past when it knows less. */
+      /** What the sender knows about the receiver. A receiver that knows less may have been rolled back. */
       readonly about: {
-        /** The highest epoch of its register that I have proof of; 0: none. */
+        /** The highest epoch of the receiver's register that the sender has proof of; 0 if none. */
         readonly epoch: number;
-        /** Grants that I accepted from it, and grants of mine that it acknowledged. */
+        /**
+         * How many grants the sender accepted from the receiver (`taken`), and how many the receiver acknowledged
+         * (`given`).
+         */
         readonly taken: number;
         readonly given: number;
-        /** The `serial` of the durable addresses that it announced last. */
+        /** The `serial` of durable addresses in the receiver's last announcement. */
         readonly durableSerial?: number;
       };
-      /** What the sender's log begins with: it shows that the sender is a member. Founders need none. */
+      /** The first entries of the sender's log, which prove its membership. Founders need none. */
       readonly proof?: Update;
-      /** The sender knows of few members, and stays connected to all: its set is not worth waiting for. */
+      /** The sender's cluster is small and fully connected, so a joining node need not wait for its replicated set. */
       readonly isSmall?: true;
-      /** The sender still waits for a greeting of the receiver, and wants one: the first was lost. */
+      /** Asks the receiver to send its `hello` again, because the first may have been lost. */
       readonly asks?: true;
       /** The id of the sender's checkpoint, once it has one. Likewise in the messages that compare sets. */
       readonly checkpoint?: string;
     }
-  /** B asks A for space: nothing durable, safe to repeat. `length`: prefix length wanted; 128: see `oneAddress` in the exchange. */
+  /**
+   * Requests space from a donor. The requester stores nothing, and may repeat it. `length` is the wanted prefix length;
+   * for 128, see `oneAddress`.
+   */
   | {
       readonly type: 'request';
       readonly pool: string;
       readonly length: number;
-      /** True: B has no block left to commit. False: B fills up its reserve, and A keeps its own. */
+      /**
+       * True if the requester has no block left to open. False if it only refills its reserve; the donor then keeps its
+       * own.
+       */
       readonly needed: boolean;
-      /** B's `in[A]`. */
+      /** How many grants the requester has accepted from this donor. */
       readonly inCounter: number;
       /**
-       * "You say that I acknowledged this many, and I know of fewer": proves a rollback of B. A low
-       * `inCounter` alone does not, a request may be old.
+       * The number of acknowledged grants that the donor claimed and the requester denies, which proves the requester's
+       * rollback. A low `inCounter` alone does not, because a request may be old.
        */
       readonly denies?: number;
-      /** This very block: somebody there wants an address of it. */
+      /** Requests this specific block instead of any space. */
       readonly block?: Cidr;
-      /** With `block`: a container waits for it. If it is open and unused, A closes it and grants it without another request. */
+      /**
+       * With `block`: a container waits for it. If it is open and unused, the donor closes it and grants it without
+       * another request.
+       */
       readonly isWaiting?: true;
       /** With `isWaiting`: the container requests an address of this block, so no other block would do. */
       readonly isRequested?: true;
-      /** B can accept no grant of an earlier generation from A. */
+      /** The requester can accept no grant of an earlier generation from this donor. */
       readonly floor?: number;
     }
   /** To the guardians of this block's owner, which does not answer: a container requests an address of it. Answered only by a `refusal`. */
   | { readonly type: 'handOut'; readonly pool: string; readonly block: Cidr }
-  /** A container waits on B for an address outside `excluded`: what could A spare? Changes nothing. */
+  /**
+   * Asks an owner which blocks it could spare for a container that waits for an address outside `excluded`. Changes
+   * nothing.
+   */
   | {
       readonly type: 'survey';
       readonly pool: string;
@@ -120,13 +138,13 @@ export type Message =
   | ({ readonly type: 'stock'; readonly pool: string; readonly id: number } & Stock)
   | {
       readonly type: 'grant';
-      /** That of its outbox entry. */
+      /** The checkpoint generation in which the donor wrote the grant. */
       readonly generation?: number;
       readonly record: SignedRecord;
       readonly counter: number;
-      /** That of its outbox entry. */
+      /** Present if the grant fulfils the promise of a handover. */
       readonly promisedTo?: HandoverTarget;
-      /** The giver leaves: do not give it back. */
+      /** The donor is leaving, so the recipient must not grant it space. */
       readonly isLeaving?: true;
     }
   | {
@@ -135,16 +153,16 @@ export type Message =
       readonly reason: RefusalReason;
       readonly message: string;
       readonly hint: FreeHint;
-      /** With `rolled-back`: how many grants the asker had acknowledged. */
+      /** With `rolled-back`: how many grants the requester had acknowledged. */
       readonly acknowledged?: number;
-      /** That of the request: it says nothing of what else the sender has. */
+      /** The specific block that was requested. The refusal then says nothing about the sender's other space. */
       readonly block?: Cidr;
       /** With `block`: which of the reason's causes applies. */
       readonly cause?: string;
     }
   /**
-   * B accepted everything up to `counter`; `update` is B's published entry of it, for A to pass on. `isLeaving`: B hands over all that it has, so A
-   * gives it no more.
+   * The recipient has accepted all grants up to `counter`. `update` is its published entry, for the donor to spread.
+   * `isLeaving`: the recipient is leaving, so the donor grants it no more.
    */
   | {
       readonly type: 'ack';
@@ -152,9 +170,9 @@ export type Message =
       readonly update?: Update;
       readonly isLeaving?: true;
     }
-  /** B misses grants: send again those after `after`. */
+  /** The recipient has missed grants, and asks for those after the counter `after`. */
   | { readonly type: 'resend'; readonly after: number }
-  /** Anti-entropy: what `Replica.mark` says first, vectors only where they differ, ids only where vectors are equal. */
+  /** Anti-entropy: peers compare hashes first, vectors only if those differ, and ids only if the vectors are equal. */
   | { readonly type: 'syncHash'; readonly hash: string; readonly checkpoint?: string }
   | {
       readonly type: 'syncVector';
@@ -198,15 +216,24 @@ export type Message =
   /** A proposer asks a guardian about a register. */
   | { readonly type: 'register'; readonly ask: Ask<Estate, Change> }
   | { readonly type: 'registerAnswer'; readonly answer: Answer<Estate> }
-  /** To my guardians only, once a minute: I live. `isLast`: I stop cleanly now. */
+  /** From an owner to its guardians, once per `heartbeatMs`. `isLast`: the agent is stopping cleanly. */
   | { readonly type: 'heartbeat'; readonly bootNonce: string; readonly isLast: boolean }
-  /** From a guardian: the start of yours that I heard last. Another one than yours is a clone. */
+  /** From a guardian: a start of the receiver that it was recently in contact with. An unknown one indicates a clone. */
   | { readonly type: 'heartbeatReply'; readonly bootNonce: string }
-  /** Something for you waits in the register of `owner`, who is silent or gone: fetch it. */
+  /**
+   * Tells the receiver to fetch a transfer that waits for it in the register of `owner`, which is silent or has
+   * departed.
+   */
   | { readonly type: 'collect'; readonly owner: MemberId }
-  /** From a guardian of `owner`, once an interval: it is gone, and I am connected to it. What it had must go on resting. */
+  /**
+   * From a guardian of the departed `owner`, once per heartbeat: it is still in contact with that member, so hold-downs
+   * must continue.
+   */
   | { readonly type: 'stillHeard'; readonly owner: MemberId }
-  /** To the owner of this block, once an interval: containers on my machine live in it, from when it was another member. It must go on resting. */
+  /**
+   * To a block's owner, once per heartbeat: containers of an earlier member on the sender's machine still use it, so
+   * its hold-down must continue.
+   */
   | { readonly type: 'stillUsed'; readonly pool: string; readonly prefix: Cidr }
   /** To the guardians of `owner`: how long its blocks remain in hold-down. `record` is the first 16 digits of a holding's record id. */
   | {
@@ -215,15 +242,15 @@ export type Message =
       readonly blocks: readonly { readonly record: string; readonly leftMs: number }[];
     }
   /**
-   * From a member that does not keep the register of `owner`, to a guardian that does: what it wants done there. Safe to
+   * A request about the register of `owner`, forwarded to one of its guardians by a member that is not one. Safe to
    * repeat.
    */
   | { readonly type: 'errand'; readonly owner: MemberId; readonly errand: Errand }
-  /** The guardian's answer. */
+  /** The guardian's answer to an `errand`. */
   | { readonly type: 'errandDone'; readonly owner: MemberId; readonly result: ErrandResult }
   /**
-   * To every living member: these owners are given up, tell what you have. Safe to repeat. `orders`: one for each owner at least,
-   * with the sender as the heir.
+   * To every remaining member: these owners are being force-forgotten, so report your space. Safe to repeat. `orders`
+   * has at least one per owner, with the sender as the heir.
    */
   | ({ readonly type: 'census'; readonly orders: readonly GiveUpOrder[] } & CensusOf)
   | ({ readonly type: 'censusAnswer' } & CensusAnswer)
@@ -264,11 +291,14 @@ export interface NameBinding extends Piece {
   readonly isHeldDown?: true;
 }
 
-/** What somebody who keeps no copy of a register may want of one who does. */
+/** A request that a member forwards to a guardian, about a register that it does not guard itself. */
 export type Errand =
-  /** Read it to me. `accepted`: I have taken everything up to this counter that was on its way to me there. */
+  /** Read the register. `accepted`: the sender has accepted the owner's transfers up to this counter. */
   | { readonly want: 'read'; readonly accepted: number }
-  /** An operator says here that its owner is off for good. `now`: nothing rests. `anyway`: no guardian could take at once what it owned. */
+  /**
+   * Forget the owner, for an operator on the sender. `now` skips the hold-down. `anyway`: proceed even if this guardian
+   * cannot accept the space yet, because no other could either.
+   */
   | {
       readonly want: 'forget';
       readonly now: boolean;
@@ -278,9 +308,9 @@ export type Errand =
       readonly anyway?: true;
     };
 
-/** How an errand ended. */
+/** The outcome of a forwarded request. */
 export type ErrandResult =
-  /** What is decided, with the votes of a quorum, for the asker to check. */
+  /** The decided value, with a quorum's votes for the requester to verify. */
   | {
       readonly outcome: 'read';
       readonly epoch: number;
@@ -288,7 +318,7 @@ export type ErrandResult =
       readonly cell: Cell<Estate>;
       readonly votes: readonly Vote[];
     }
-  /** `heir`: who has everything now. */
+  /** The owner is forgotten, and `heir` has its space. */
   | { readonly outcome: 'forgotten'; readonly heir?: MemberId }
   /** The owner is not forgotten, and no other guardian would do it. `cause`: one of the refusal `refused`, if any applies. */
   | { readonly outcome: 'refused'; readonly message: string; readonly cause?: string }
@@ -297,9 +327,14 @@ export type ErrandResult =
 
 /** Whom a census is about. */
 export interface CensusOf {
-  /** Given up for good: nothing is taken from them from now on, and their registers are not kept any more. */
+  /**
+   * The members being force-forgotten. From now on their grants are refused, and no guardian votes on their registers.
+   */
   readonly owners: readonly MemberId[];
-  /** They live, but owners that are given up were their guardians: their registers end in this epoch. */
+  /**
+   * Running members that lose their quorum with the `owners`, which were their guardians. Each one's current epoch
+   * ends.
+   */
   readonly stuck: readonly Stuck[];
 }
 
@@ -309,56 +344,64 @@ export interface Piece {
   readonly prefix: Cidr;
 }
 
-/** What the sender and another member gave each other, as the sender has it. */
+/** The sender's counters of the grants between itself and another member. */
 export interface Dealings {
   readonly member: MemberId;
-  /** Grants that the sender gave to it, those of them that it acknowledged, and those taken from it. */
+  /**
+   * Grants to that member (`out`), how many of those it acknowledged (`given`), and grants accepted from it (`taken`).
+   */
   readonly out: number;
   readonly given: number;
   readonly taken: number;
 }
 
-/** A pool that one of the owners put into its register, as a guardian of that register has it. */
+/** A pool addition in a guardian's copy of the register of a member that is being force-forgotten. */
 export interface KeptAddition {
   /** The record of the keystone that names the pool, signed by the owner. */
   readonly record: SignedRecord;
-  /** When that register took it: of several the last counts, as it knows what was decided before. */
+  /**
+   * The epoch and ballot in which the guardian accepted it. The latest of several counts, since it builds on all
+   * decided writes.
+   */
   readonly epoch: number;
   readonly ballot: Ballot;
 }
 
-/** Most changes of one write: each guardian works all of them out, and does nothing else meanwhile. */
+/** The limit on changes in one write. Each guardian applies them all without interruption. */
 export const maxChanges = 256;
 
-/** Most pieces, and most members, that one answer names: with more it would not fit a message. */
+/** The limit on pieces, and on members, in one census answer, so that it fits into a message. */
 export const maxCounted = 2048;
 
 /** The most blocks that one `holdDown` message lists. */
 export const maxHoldDowns = 1024;
 
 /**
- * With so many holdings a member takes no more grants. These, and counters of as many partners as there can be, still fit into a register that its
- * guardians take.
+ * A member with this many holdings accepts no more grants. Together with the most counters that it can have, they still
+ * fit the guardians' size limit for a register.
  */
 export const mostHoldings = 3584;
 
-/** What one living member answers to a census. All that it says is durable. */
+/** One member's answer to a census. Everything that it reports is already stored. */
 export interface CensusAnswer extends CensusOf {
-  /** True once the owners are shut out of the sender's register: nothing of theirs can come to it any more. */
+  /** True once the sender's register refuses the owners' grants, so none of their space can reach it any more. */
   readonly isShut: boolean;
-  /** The sender cannot write: so many of its guardians are among the owners, or gone. */
+  /**
+   * Present if the sender has lost its own quorum, because too many of its guardians are among the owners or have
+   * departed.
+   */
   readonly own?: Stuck;
-  /** With `own`, where that is one of `stuck`: it goes on with its own store. See `signConsent`. */
+  /** The sender's consent to store its register alone, once `stuck` lists its `own`. See `signConsent`. */
   readonly consent?: Uint8Array;
   readonly held: readonly Piece[];
-  /** On its way from the sender to others. */
+  /** The sender's unacknowledged grants. */
   readonly leaving: readonly (Piece & { readonly to: MemberId })[];
-  /** Pools that owners had added, where the sender keeps their registers: those may be in no set. */
+  /** Possibly unpublished pool additions, from the sender's copies of the owners' registers. */
   readonly additions: readonly KeptAddition[];
-  /** Where `stuck` are concerned. */
+  /** The sender's grant counters that involve a `stuck` member. */
   readonly dealings: readonly Dealings[];
-  /** Hash of who lives, and of what the owners and the stuck own, as the sender's set has it. */
+  /** A hash of the member list and of the space of `owners` and `stuck`, according to the sender's replicated set. */
   readonly owned: string;
-  /** Why the sender takes no part: the census must end. */
+  /** Why the sender refuses to take part. The census then fails. */
   readonly problem?: string;
 }

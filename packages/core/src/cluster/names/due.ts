@@ -1,4 +1,7 @@
-/** The inputs and timers of the table. A node without a pool that follows names has no table, and sends nothing. */
+/**
+ * The inputs and timers of the table of sticky names. A node has no table, and sends nothing, unless a pool's addresses
+ * follow names between nodes.
+ */
 
 import { prefixOf } from '../../address/index.ts';
 import type { SeenName } from '../../claims/agent/seenNames.ts';
@@ -140,12 +143,15 @@ function rebound({ bindings }: Names, at: Piece, use: Use): NameBinding {
   return { pool: at.pool, prefix: at.prefix, version, key, sinceMs, ...released };
 }
 
-/** No name has the address from now on. */
+/** The fields of a binding that keeps the address for no name from now on. */
 function unnamed(turn: Turn): Use {
   return { key: '', sinceMs: wallOf(turn), releasedAtMs: wallOf(turn) };
 }
 
-/** Undefined while this node cannot tell: it does not know what it owns, or its run directory was lost. */
+/**
+ * New bindings for this node's addresses where the table disagrees with the run directory. Undefined while the node
+ * does not know what it owns, or its run directory is lost.
+ */
 function corrections(turn: Turn, names: Names): readonly NameBinding[] | undefined {
   if (names.seen === undefined || !mayOpen(turn.state) || turn.state.quarantined) return undefined;
   const seen = new Map(names.seen.addresses.map((each) => [keyOf(each), each]));
@@ -177,7 +183,10 @@ function isHandedOver({ state, env }: Turn, { pool, prefix }: Piece): boolean {
   return isGranted && env.replica.view.lookup(pool, prefix)?.owner === state.member;
 }
 
-/** An address in its hold-down may still be in use on the forgotten node, so the time of its name does not run. */
+/**
+ * Marks a binding as in hold-down. The address may still be in use on the forgotten node, so its sticky time does not
+ * run.
+ */
 function heldDown(names: Names, known: NameBinding | undefined): readonly NameBinding[] {
   if (known === undefined || known.key === '' || known.isHeldDown) return [];
   const { key, sinceMs } = known;

@@ -1,4 +1,4 @@
-/** Which room an input, or a message of another member, is for. */
+/** Routes each input, and each message from another member, to its module. */
 
 import type { MemberId } from '../../crypto/types.ts';
 import {
@@ -91,7 +91,7 @@ import {
 import { introduce, onConnected, onDisconnected, onHello } from './connections.ts';
 import { registersDue } from './timetable.ts';
 
-/** Gives an input to the room that it is for. */
+/** Passes an input to the module that handles it. */
 export function route(turn: Turn, input: Input): void {
   switch (input.type) {
     case 'start':
@@ -162,7 +162,7 @@ function onHostInput(turn: Turn, input: Input): void {
     case 'wiped':
       return onWiped(turn, input);
     case 'probed':
-      // See `dueForProbe`.
+      // Ignore a probe without a quorum: silence may then mean that this node is cut off.
       return canTake(turn.state) ? onProbed(turn, input) : undefined;
     case 'lossAccepted':
       return endWiped(turn);
@@ -181,10 +181,7 @@ function onAcceptorWritten(turn: Turn, input: Extract<Input, { epoch: number }>)
   feed(turn, keptKey(input.owner, input.epoch), { type });
 }
 
-/**
- * Delivers what this node's own proposers and acceptors have to say to each other. It never leaves the node, so it is
- * done before the step ends.
- */
+/** Delivers the messages between this node's own proposers and acceptors, within the current step. */
 export function workOff(turn: Turn): void {
   for (let next = turn.local.shift(); next !== undefined; next = turn.local.shift()) {
     onRegister(turn, turn.state.member, next);
@@ -329,7 +326,8 @@ function onTick(turn: Turn): void {
   compareDue(turn);
   tellAllDue(turn);
   if (!booted) {
-    // No quorum may be left to start with. Who gives up the lost waits until all that live know the same.
+    // Sync even without booting: the quorum may be lost, and a census waits until all remaining members have the same
+    // view.
     if (turn.env.nowMs - startedAtMs >= tuning.syncMs) syncNow(turn);
     return;
   }
@@ -341,7 +339,7 @@ function onTick(turn: Turn): void {
   tellOnDue(turn);
 }
 
-/** An update came over gossip. What no member passes on is not read. */
+/** Handles a gossiped update. One that a non-member forwarded is not read. */
 function onGossip(turn: Turn, input: Extract<Input, { type: 'gossip' }>): void {
   const verdict = judge(turn, input);
   if (verdict !== undefined) turn.effects.push(verdict);

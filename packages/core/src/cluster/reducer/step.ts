@@ -1,13 +1,13 @@
 /**
- * The reducer: one input in, the next state and what to do out. The way of a step:
+ * The reducer: takes one input, and returns the next state and the effects. A step has four parts:
  *
- *  1. The input goes to the room that it is for.
- *  2. The stages follow, in the order of the table below. Most have nothing to do.
- *  3. All that was queued on the way is committed together.
- *  4. The next tick is asked for.
+ * 1. The input goes to its module.
+ * 2. The stages run, in the order of the table below. Most have nothing to do.
+ * 3. All queued intents are committed together.
+ * 4. The next tick is requested.
  *
- * The state is changed in place and returned; the caller keeps no copy. The only things outside are in `env`. Effects
- * are carried out in order; see `Effect` for what their order promises.
+ * The state is changed in place and returned; the caller keeps no copy. Everything external comes from `env`. Effects
+ * are carried out in order; see `Effect` for what that order guarantees.
  */
 
 import { alarm } from '../../diagnostics/index.ts';
@@ -40,13 +40,13 @@ import { hear } from './happenings.ts';
 import { route, workOff } from './routes.ts';
 import { nextWakeMs } from './timetable.ts';
 
-/** What a step leads to. */
+/** The state after a step, and the effects for the shell to carry out. */
 export interface StepResult {
   readonly state: NodeState;
   readonly effects: readonly Effect[];
 }
 
-/** Carries one input through the node. Never throws for bad input; throws when our own code is wrong. */
+/** Processes one input. Never throws for bad input, only for a bug in Hedgerow. */
 export function step(state: NodeState, input: Input, env: Env): StepResult {
   const turn: Turn = { state: stateOf(state), env, effects: [], local: [], happens: hear };
   if (isStaleAnswer(turn.state, input)) return { state, effects: [] };
@@ -58,7 +58,7 @@ export function step(state: NodeState, input: Input, env: Env): StepResult {
   return { state, effects: turn.effects };
 }
 
-/** Something that every step does after its input; `because` says why it stands where it stands. */
+/** Work that every step does after its input. `because` explains its position in the order. */
 interface Stage {
   readonly does: (turn: Turn, input: Input) => void;
   /** Default: in every step. */
@@ -160,8 +160,8 @@ const stages: readonly Stage[] = [
 ];
 
 /**
- * Starts writes until nothing new comes of them. Where this node is a guardian of its own register, its vote comes
- * within the step and may decide a write: so the loop.
+ * Starts the queued writes. It loops because this node may be a guardian of its own register, whose vote arrives within
+ * the step and may decide a write.
  */
 function commit(turn: Turn): void {
   flush(turn);
@@ -181,8 +181,8 @@ function setTimer(turn: Turn, input: Input): void {
 }
 
 /**
- * True for inputs that may change how many addresses are at hand here. Traffic does not: what it leads to is a write,
- * and its `persisted` is such an input.
+ * True for inputs that may change this node's free addresses. Messages do so only through a write, whose `persisted` is
+ * such an input.
  */
 function needsUpkeep(input: Input): boolean {
   return input.type !== 'gossip' && input.type !== 'message' && input.type !== 'disconnected';
@@ -196,11 +196,11 @@ function upkeep(turn: Turn): void {
   leaveDue(turn);
 }
 
-// An authority took this node out of the cluster.
+// Revocation of this node by an authority.
 
 /**
- * It stops, since nobody listens to it any more: what it owns will go to others once it is forgotten. Called in every
- * step: a node may read of it at its start, or hear of it at any time.
+ * Quarantines a revoked node: members ignore it, and its space goes to others once it is forgotten. Called in every
+ * step, because the revocation may be on disk at startup or arrive at any time.
  */
 function revokedDue(turn: Turn): void {
   const { state, env } = turn;

@@ -1,8 +1,8 @@
 /**
- * Owns: the shape of a node's state and of one step in the making, the alarms, and who was called in vain.
+ * Owns: the types of a node's state and of a running step, the alarms, and the unanswered on-demand dials.
  * May call: contract.
  * Tells by: the event `alarm`.
- * Never: change the slice of a room: that is for the room alone.
+ * Never: change another module's slice.
  */
 
 export type {

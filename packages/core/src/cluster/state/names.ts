@@ -15,7 +15,7 @@ interface Awaited extends Piece {
   askAtMs: number;
   /** It is kept for another name, and the pool has no other. */
   readonly isLastResort: boolean;
-  /** What the container of a last resort cannot use. */
+  /** Only with `isLastResort`: the prefixes that the waiting container cannot use. */
   readonly excluded?: readonly Cidr[] | undefined;
 }
 
@@ -31,7 +31,7 @@ export interface VmLookup {
   report?: VmReport;
 }
 
-/** Maps of addresses are keyed by `blockKey`. */
+/** The table of sticky names, with its timers. Maps of addresses are keyed by `blockKey`. */
 export interface Names {
   /** The latest binding of every address that has had a name. */
   readonly bindings: Map<string, NameBinding>;
@@ -44,7 +44,7 @@ export interface Names {
   readonly awaited: Map<string, Awaited>;
   /** @internal By the id of the question. */
   lookups?: ReadonlyMap<string, VmLookup>;
-  /** When an owner last refused each last resort for a lasting reason. */
+  /** For each sticky address requested as a last resort: when its owner last refused it for a lasting reason. */
   readonly refusedAtMs?: Map<string, number>;
   /** Since when no block has arrived for containers that wait for any address, the first request since then, and the last request. By pool. */
   readonly shortages: Map<

@@ -66,15 +66,15 @@ export interface Slices extends PublicSlices {
     zoneGrantsAtMs: number;
   };
   readonly recovery: PublicSlices['recovery'] & {
-    /** By `blockKey`. */
+    /** The blocks that this guardian was asked to reclaim for requested addresses, by `blockKey`. */
     readonly handOuts: Map<string, HandOut>;
   };
   readonly requests: {
-    /** By `blockKey`. */
+    /** The blocks of requested addresses that containers here wait for, by `blockKey`. */
     readonly requests: Map<string, AddressRequest>;
   };
   readonly handover: {
-    /** Absent until this node first takes part in one. */
+    /** Absent until this node first takes part in a handover. */
     handovers?: Handovers;
   };
 }
@@ -91,35 +91,38 @@ export interface PublicSlices {
   readonly state: {
     /** By `code subject`. */
     readonly alarms: Map<string, Alarm>;
-    /** Members that were sent something while they were not connected, and are not yet. Empty where all are connected. */
+    /** Members that were dialled on demand and have not connected yet. Empty in a fully connected cluster. */
     readonly called: Map<MemberId, Call>;
   };
   readonly writes: {
-    /** What wants to be written. */
+    /** The pending writes, in order. */
     queue: Intent[];
   };
   readonly members: {
-    /** What this node says of itself. */
+    /** This node's announcement, as the shell supplied it. */
     announcement: Extract<Input, { type: 'announce' }>['body'] | undefined;
-    /** The feature level to publish with it. */
+    /** The feature level to publish with the announcement. */
     level?: number;
-    /** When it last told that before it had booted. */
+    /** When this start last published its announcement without having booted. */
     toldEarlyMs: number;
     /** When this start last announced a change of its durable addresses. */
     toldDurableMs?: number;
     /** In the order in which this node met them. */
     readonly peers: Map<MemberId, Peer>;
-    /** Connected, and no members as far as this node knows: nothing that they say counts. */
+    /** Connected peers that this node does not know as members. Their messages are ignored. */
     readonly strangers: Set<MemberId>;
-    /** Members that were taken out and came to the door, and when last: they run, though nobody listens to them. */
+    /**
+     * Revoked or retired members that tried to connect, with the time of the last attempt. It shows that they still
+     * run.
+     */
     readonly knocks: Map<MemberId, number>;
   };
   readonly pools: {
-    /** As this node acts on them. */
+    /** The pools, with the properties that this node currently applies. */
     pools: PoolsByName;
   };
   readonly fences: {
-    /** As this node obeys them. */
+    /** The migration fences that this node currently applies. */
     fences?: FencesByPool;
     /** The pools that existed when this node last confirmed `fences`; undefined until it has. */
     confirmedFor?: PoolsByName | undefined;
@@ -127,24 +130,30 @@ export interface PublicSlices {
   readonly blocks: {
     /** By `pool prefix`. */
     readonly blocks: Map<string, BlockState>;
-    /** When resting holdings may be used, by `pool prefix`. */
+    /** When each hold-down ends, by `pool prefix`. */
     readonly rests: Map<string, number>;
     /** Addresses that other machines use, by pool. Replaced at each change; absent until the first. */
     withheld?: ReadonlyMap<string, readonly Prefix[]>;
     quarantined: boolean;
-    /** More than a lost run directory is wrong: what is owned here is not certain, or is others'. No word ends that. */
+    /**
+     * The node is quarantined because its space is uncertain or belongs to others, not just for a wiped run directory.
+     * Accepting a loss does not end that.
+     */
     isInDoubt: boolean;
   };
   readonly replication: {
     /** When hashes are compared next. */
     syncAtMs: number;
-    /** This node has just joined: it has the set of nobody yet, so it does not know who owns what. */
+    /** This node has just joined and has not synced with any member, so it does not know who owns what. */
     isNew: boolean;
     /** When each peer was last asked for what this node lacks. */
     readonly diffsAskedAtMs: Map<MemberId, number>;
-    /** How many places this node's own log had when it compared vectors with each peer last. */
+    /** The length of this node's own log when it last compared vectors with each peer. */
     readonly shared: Map<MemberId, number>;
-    /** The peer that is sending what this node lacks, since when, or has sent the whole of it, and until when others wait. */
+    /**
+     * The peer whose turn it is to sync: when the turn began, until when other peers wait, and whether it has sent
+     * everything.
+     */
     diffFrom:
       | {
           readonly peer: MemberId;
@@ -153,13 +162,16 @@ export interface PublicSlices {
           readonly isWhole: boolean;
         }
       | undefined;
-    /** Peers whose sets were others, by the hash that they told: they are asked next. */
+    /** The peers that are queued for a sync, each with the differing hash that it reported. */
     readonly differing: Map<MemberId, string>;
-    /** Of this node's own log others have been told so many places. */
+    /** How many positions of this node's own log have been gossiped. */
     toldPlaces: number;
-    /** The last update that was published while nobody was connected, until it is told. */
+    /** The last update that was published while no member was connected, until it is gossiped. */
     untold: Update | undefined;
-    /** Peers are told what came by comparing sets: when next, if anything did; at the latest; and when last. */
+    /**
+     * The timer for notifying peers of entries that arrived by sync: the next time, if any; its deadline; and the
+     * previous time.
+     */
     tellOn: {
       readonly atMs: number | undefined;
       readonly lastMs: number;
@@ -167,13 +179,13 @@ export interface PublicSlices {
     };
   };
   readonly guarding: {
-    /** Registers kept here, by `owner epoch`. */
+    /** The acceptors of the registers that this node guards, by `owner epoch`. */
     readonly acceptors: Map<string, AcceptorState<Estate, Change>>;
-    /** The epochs of each owner that are kept here, the latest first. An owner that lies may choose any numbers. */
+    /** The epochs that this node stores for each owner, the latest first. A Byzantine owner may choose any numbers. */
     readonly keptEpochs: Map<MemberId, readonly number[]>;
-    /** Since when nothing is left to do for registers of members that are gone, the oldest first. */
+    /** For each departed member, since when its register has needed no more work. The oldest comes first. */
     readonly endedAtMs: Map<MemberId, number>;
-    /** How many more registers of each owner may begin here, as of when. */
+    /** Each owner's remaining allowance of new epochs on this node, and when it was computed. */
     readonly begun: Map<MemberId, { readonly left: number; readonly atMs: number }>;
     /** Hold-down reports by owner, as local deadlines. `inherited`: the same by the records of a seal that this node proposed. */
     holdDowns?: Map<
@@ -184,12 +196,15 @@ export interface PublicSlices {
         readonly inherited?: ReadonlyMap<string, number>;
       }
     >;
-    /** With what registers began here lately, by `owner epoch`: until when somebody else may publish the proof. */
+    /**
+     * Recently received initial values of epochs, by `owner epoch`. At `dueMs`, this node publishes the proof unless
+     * another member has.
+     */
     readonly seeds: Map<
       string,
       { readonly owner: MemberId; readonly seed: Seed<Estate>; readonly dueMs: number }
     >;
-    /** Owners that asked this store to keep their registers before the proof of who kept them had come. */
+    /** `enlist` requests that wait for the proof of their owner's current guardians, by owner. */
     readonly early: Map<
       MemberId,
       {
@@ -201,24 +216,24 @@ export interface PublicSlices {
   };
   readonly register: {
     readonly register: OwnRegister;
-    /** This start's boot nonce, and those that this store may have written before. */
+    /** This start's boot nonce, and those of this state directory's earlier starts. */
     bootNonce: string;
     nonces: readonly string[];
     startedAtMs: number;
     heartbeatAtMs: number;
-    /** Another member must confirm that the disk is not from the past before this start may write. */
+    /** Another member must confirm that the disk was not rolled back before this start may write. */
     needsConfirmation: boolean;
-    /** A start that knows nobody listens until then for somebody who knows it. */
+    /** A start that knows no other member waits until then for one to connect. */
     listensUntilMs: number;
     /** Set once the boot nonce of this start is in the register. */
     booted: boolean;
   };
   readonly peering: {
-    /** Whom this node stays connected to, and since when; undefined: everybody. */
+    /** The members that this node stays connected to, and since when. Undefined means all members. */
     stayConnectedTo: ReadonlyMap<MemberId, number> | undefined;
-    /** Those of them that were drawn at random, the oldest first. */
+    /** The members of `stayConnectedTo` that were drawn at random, the oldest first. */
     neighbours: readonly MemberId[];
-    /** When the next one is drawn. */
+    /** When the oldest neighbour is next replaced. */
     renewAtMs: number;
     /** Something changed that may change whom this node stays connected to. */
     arePeersStale: boolean;
@@ -236,11 +251,14 @@ export interface PublicSlices {
   readonly supply: {
     /** Absent on a node that neither wants nor has offline blocks. */
     offline?: Offline;
-    /** Pools in which somebody found nothing free, and no block was opened since. */
+    /** Pools in which an ADD found no free address, and no block has opened since. */
     readonly wanted: Set<string>;
-    /** What the last of them cannot use, by pool. */
+    /** The exclusions of the latest waiting ADD, by pool. */
     readonly wishes: Map<string, Wish>;
-    /** Blocks of requested addresses that others have, by `blockKey`, and when they were asked for. `donor` offered it in a survey. */
+    /**
+     * Specific blocks that this node has requested from other members, by `blockKey`. `donor` is set if it offered the
+     * block in a survey.
+     */
     readonly sought: Map<
       string,
       {
@@ -250,30 +268,32 @@ export interface PublicSlices {
         readonly donor?: MemberId;
       }
     >;
-    /** By pool: how many more blocks the waiting ADDs needed at the last wish, if several. */
+    /** By pool: how many more blocks the waiting ADDs needed at their last request, if several. */
     readonly backlogs?: Map<string, { readonly blocks: number; readonly atMs: number }>;
-    /** By pool and exclusions. */
+    /** The searches for waiting containers' addresses, by pool and exclusions. */
     readonly searches?: Map<string, Search>;
     /** The small pools, each with the number of free addresses that this node keeps open by default. */
     readonly small?: Map<string, number>;
     /** Pools of which this node needs no block to be ready. */
     readonly onDemand?: Set<string>;
-    /** How fast addresses are taken, by pool. */
+    /** The recent allocation rate, by pool. */
     readonly paces: Map<string, Pace>;
   };
   readonly recovery: {
-    /** What is being done about registers of others, by owner. */
+    /** The open recovery cases on other members' registers, by owner. */
     readonly recoveries: Map<MemberId, RecoveryCase>;
-    /** What guardians of others are asked to do for this node, by owner. */
+    /** The requests that this node has forwarded to other members' guardians, by owner. */
     readonly errands: Map<MemberId, ErrandCase>;
     nextRecovery: number;
-    /** How the registers of members that are gone ended, as far as it was needed. */
+    /** The final state of the departed members' registers that this node has had to read. */
     readonly endedRegisters: Map<MemberId, EndedRegister>;
-    /** What the registers of silent members, as they were last read, said of what they had accepted. It only grows. */
+    /** Each silent member's counters of accepted grants, as last read from its register. The counters only grow. */
     readonly accepted: Map<MemberId, Estate['in']>;
-    /** What this node has seen of the registers of others, and can prove to their guardians of that epoch. */
+    /**
+     * The last value that this node saw of each other member's register, and can prove to the guardians of that epoch.
+     */
     readonly seen: Map<MemberId, { readonly epoch: number; readonly seen: Seen<Estate> }>;
-    /** Members whose last try to be forgotten failed, though a quorum of their guardians may seem to be in reach. */
+    /** Members whose last `forget` failed, although a quorum of their guardians may seem reachable. */
     readonly failedForgets: Set<MemberId>;
   };
   readonly names: {
@@ -287,7 +307,9 @@ export interface PublicSlices {
   readonly census: { readonly censuses: Censuses };
   readonly leaving: {
     isLeaving: boolean;
-    /** Until then the reserve waits for blocks that fall empty: together they are few pieces. */
+    /**
+     * Until then, a leaving node waits for its blocks to become empty, so that it can grant its space in few prefixes.
+     */
     gathersUntilMs: number;
     hasLeft: boolean;
   };

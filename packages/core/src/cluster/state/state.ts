@@ -1,6 +1,6 @@
 /**
- * The state of one node, changed in place by the rooms of the reducer alone. The estate inside is an immutable value: the
- * last one that the register decided.
+ * The state of one node, which only the reducer's modules change, in place. The estate in it is immutable: the last
+ * value that the register decided.
  */
 import type { Cidr, Prefix } from '../../address/types.ts';
 import type { MemberId, NetworkId } from '../../crypto/types.ts';
@@ -23,13 +23,13 @@ interface Fixed {
   readonly network: NetworkId;
   readonly genesis: Genesis;
   readonly tuning: Tuning;
-  /** What of it this node was told itself: that goes before what a pool says. */
+  /** The tuning that was set explicitly on this node. It overrides pool properties. */
   readonly said: Partial<Tuning>;
-  /** The store that registers are kept in. */
+  /** The random id of this node's database, which identifies it as a guardian together with the member id. */
   readonly store: string;
 }
 
-/** All that a node knows: to read for everybody, and to write by the rooms that own it. */
+/** A node's state. Any code may read it; only the reducer's modules write it, each its own slice. */
 export interface NodeState extends Fixed, ReadOnly<Joined<PublicSlices>> {}
 
 /** A `NodeState` with its private fields. No public type may refer to it. */
@@ -51,20 +51,23 @@ export function sliceOf<Module extends keyof Slices>(
   return state as NodeState & Slices[Module];
 }
 
-/** What a node needs to exist. */
+/** The options of `createNode`. */
 export interface NodeOptions {
   readonly member: MemberId;
   readonly genesis: Genesis;
-  /** As the set has them. Default: as the cluster was born with. */
+  /** The current pools from the replicated set. Default: those of the genesis. */
   readonly pools?: PoolsByName;
   /** The register as the database has it. */
   readonly register: Versioned;
-  /** The store that keeps registers: random, made with the database. */
+  /** The id of the node's database, chosen at random when that is created. */
   readonly store: string;
   readonly tuning?: Partial<Tuning>;
   /** The node's zone until its first `announce` input. Default: none. */
   readonly zone?: string;
-  /** Default: rules of this node's own. Several nodes in one process may share what these remember. */
+  /**
+   * The register rules, which nodes in one process may pass in to share their caches. Default: the node creates its
+   * own.
+   */
   readonly rules?: Rules<Estate, Change> | undefined;
 }
 
@@ -147,7 +150,7 @@ function nothingTraded({ pools }: Genesis): Slices['exchange'] {
   };
 }
 
-/** Nobody wants any addresses yet. */
+/** The initial supply state, with no waiting ADD. */
 function noWishes(): Slices['supply'] {
   return {
     wanted: new Set(),
@@ -162,7 +165,7 @@ function noWishes(): Slices['supply'] {
   };
 }
 
-/** A node keeps no register of others yet. */
+/** The initial guardian state, with no registers. */
 function nothingKept(rules: Rules<Estate, Change> | undefined): Slices['guarding'] {
   return {
     acceptors: new Map(),
@@ -181,7 +184,7 @@ function smallCluster(): Slices['peering'] {
   return { stayConnectedTo: undefined, neighbours: [], renewAtMs: 0, arePeersStale: true };
 }
 
-/** What is remembered of others. */
+/** The initial state of peers and replication, before any contact. */
 function nobodyMet(): Slices['members'] & Slices['replication'] {
   return {
     announcement: undefined,
@@ -225,7 +228,7 @@ function ownRegister(value: Versioned): OwnRegister {
   };
 }
 
-/** Nothing was asked for yet. */
+/** The state of a pool before any request for space. */
 export function newDemand(): Demand {
   return {
     round: undefined,
@@ -260,8 +263,8 @@ export function watermarksOf(
 }
 
 /**
- * True where the cluster is so large that this node stays connected to some members only. The others may live though it hears
- * nothing of them: a message connects the two.
+ * True if the cluster is so large that this node stays connected to only some members. The others are dialled on
+ * demand, so their silence means nothing.
  */
 export function isLargeCluster({ stayConnectedTo }: Pick<NodeState, 'stayConnectedTo'>): boolean {
   return stayConnectedTo !== undefined;
@@ -307,7 +310,10 @@ export function markedOffline({ offline }: Pick<NodeState, 'offline'>): readonly
   return [...(offline?.stored?.blocks ?? []), ...(offline?.writing?.blocks ?? [])];
 }
 
-/** True for one of those blocks. It must stay among the register's open blocks. */
+/**
+ * True if the disk records this block as an offline block, or is about to. It must then stay among the register's open
+ * blocks.
+ */
 export function isMarkedOffline(state: NodeState, pool: string, prefix: Cidr): boolean {
   if (state.offline === undefined) return false;
   return markedOffline(state).some((each) => each.pool === pool && each.prefix === prefix);

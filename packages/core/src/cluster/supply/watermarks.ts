@@ -1,11 +1,11 @@
 /**
- * How much a node keeps at hand: commits a block when few free addresses are left, asks for more when
- * the reserve runs low, withdraws blocks that stay empty.
+ * Keeps a node's spare space between its watermarks: opens a block when few free addresses are left, requests space
+ * when the reserve runs low, and withdraws blocks that stay empty.
  *
- * Guarantees: a wish leads to one write with enough blocks for the ADDs that wait, however often it is repeated; a block is withdrawn only while
- * `highFree` free addresses and the low mark remain without it, or it has no usable address, or another node waits for scarce space (`exchange/scarce.ts`).
- * The pace of ADDs raises the low mark, up to `highFree`, for blocks that are at hand in reserve; others are asked for no more than
- * without it.
+ * Guarantees: a plugin's request leads to one write with enough blocks for the waiting ADDs, however often it is
+ * repeated; a block is withdrawn only while `highFree` free addresses and the low mark remain without it, or it has no
+ * usable address, or another node waits for scarce space (`exchange/scarce.ts`). The rate of ADDs raises the low mark
+ * up to `highFree`, but only for opening reserve blocks: it causes no additional requests to other members.
  */
 import { prefixOf } from '../../address/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
@@ -47,7 +47,7 @@ import { seekConfined, seekUnfenced, soughtDue } from './sought.ts';
 import { excludedOf, freeFor, helps, isCommitting, noteBacklog, noteWish } from './wishes.ts';
 import { zonesDue } from './zones.ts';
 
-/** A wish that arrives this soon after a block was opened has not seen that block yet. */
+/** A plugin's request that arrives this soon after a block opened is assumed to predate that block. */
 const freshMs = 1_000;
 
 /** Executes the plan for one pool, unless the node cannot open a block or is already opening one. */
@@ -76,7 +76,10 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   askForSpace(turn, pool, { needed, isChoosy: needed && excluded.length > 0 });
 }
 
-/** `ensureSpace` for every pool, and what certain addresses need. */
+/**
+ * Runs all supply work: `ensureSpace` for every pool, requests for specific blocks, searches, and grants to other
+ * zones.
+ */
 export function ensureAll(turn: Turn): void {
   smallPoolsDue(turn);
   soughtDue(turn);
@@ -163,7 +166,10 @@ export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn
   keepPromise(turn, input, isOwn);
 }
 
-/** Somebody wiped the run directory, or links in it, while containers may live: that block stops, and the alarm says so. */
+/**
+ * A block or its entries were wiped from the run directory while containers may run: stops using it, and raises the
+ * alarm.
+ */
 export function onWiped(turn: Turn, input: Extract<Input, { type: 'wiped' }>): void {
   noteWiped(turn, input.pool, input.prefix);
   const { pool, prefix, lost } = input;
