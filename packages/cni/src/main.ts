@@ -26,7 +26,7 @@ interface KnownVerb {
   readonly run: Verb;
   /** The first version of the specification that has it. */
   readonly since: CniVersion;
-  /** True where the last entry of a chain has nothing to do. */
+  /** True if the verb does nothing when the plugin runs as the last entry of a chain. */
   readonly isChained?: boolean;
 }
 
@@ -68,11 +68,11 @@ function fail(port: Port, version: CniVersion, error: CniError): number {
   return 1;
 }
 
-/** What a call has come to. */
+/** State that `runVerb` fills in for `main`. */
 interface Call {
-  /** That of the answer. */
+  /** The CNI version in which to answer. */
   version: CniVersion;
-  /** Frees what an answer would have shown. */
+  /** Releases the allocated addresses if the result cannot be written. */
   undo: () => void;
 }
 
@@ -114,7 +114,7 @@ function answerVersion({ cniVersion }: JsonObject): CniResult<JsonObject> {
   return asked.ok ? ok(versionAnswer(asked.value ?? '0.1.0')) : asked;
 }
 
-/** The version that a call speaks. DEL, which answers nothing, takes any: what was refused for its version must go, too. */
+/** The request's CNI version. DEL prints no result and accepts any, so that cleanup after a refused ADD succeeds. */
 function readVersion({ cniVersion }: JsonObject, command: string): CniResult<CniVersion> {
   const asked = readText(cniVersion, 'cniVersion');
   const checked = asked.ok ? checkVersion(asked.value) : asked;

@@ -1,4 +1,4 @@
-/** What the run directory refuses, as CNI writes errors. */
+/** Converts the run directory's refusals to CNI errors. */
 import type { Result } from '@hedgerow/core';
 import { type FileErrorCode, type HostRefusal, ioProblem } from '@hedgerow/core/claims';
 import { type CniResult, cniError, type errorCode } from './contract/errors.ts';
@@ -14,7 +14,7 @@ const usual: Codes = {
   'unknown-pool': 'config',
 };
 
-/** The same outcome in the words of CNI. `codes`: where a verb has others than ADD. */
+/** Converts a refusal to a CNI error. `codes` overrides the default codes, which are those of ADD. */
 export function inCni<T>(result: Result<T, HostRefusal>, codes: Partial<Codes> = {}): CniResult<T> {
   if (result.ok) return result;
   const { code, message, advice } = result.error;

@@ -30,7 +30,7 @@ export interface TestNode {
   readonly place: RunPlace;
   /** Milliseconds that have passed: wall clock and uptime. */
   readonly clock: { passedMs: number };
-  /** False: nobody reads what the plugin answers. */
+  /** False simulates a caller that has closed the plugin's standard output. */
   isHeard: boolean;
   /** Called at each sleep of the plugin, after its time has passed. */
   onSleep: () => void;

@@ -1,4 +1,4 @@
-/** The page: what is chosen, which moment is shown, and the parts that show it. */
+/** The root component: holds the selection and the displayed time, and lays out the panels. */
 import type { Prefix } from '@hedgerow/core/address';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Snapshot } from '../src/api/map/snapshot.ts';
@@ -18,7 +18,7 @@ import type { Choice } from './types.ts';
 import { MapPanel } from './view/mapPanel.tsx';
 import type { Found } from './words/find.ts';
 
-/** `tick` is another one whenever the feed has told something. */
+/** `tick` changes with each update of the feed, to force a render. */
 export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   const [atMs, setAtMs] = useState<number>();
   const [wish, setWish] = useState('');
@@ -30,7 +30,7 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   const { pools, pieces, blocks } = snapshot;
   const isPast = atMs !== undefined;
   const own = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, blocks, pool]);
-  // How others used theirs is not kept.
+  // The history does not record the usage of other members' blocks.
   const scene = useMemo(() => own && (isPast ? own : withOthers(own, told)), [own, told, isPast]);
   const colours = useColours(now, snapshot);
   const healths = Object.values(now.members).map(({ health }) => health);
@@ -90,7 +90,7 @@ function useColours(now: Snapshot, shown: Snapshot): Colours {
   );
 }
 
-/** So that a tab in the background says when somebody should look. */
+/** Puts the number of alarms into the title, so that a background tab shows it. */
 function useTitle({ members, notices }: Snapshot): void {
   const alarms = Object.values(notices).filter(({ kind }) => kind === 'alarm').length;
   const here = Object.values(members).find(({ health }) => health === 'here');

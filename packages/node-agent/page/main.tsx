@@ -1,4 +1,4 @@
-/** The live map of one agent. All that is shown comes from its feed, and is rendered anew when that tells something. */
+/** The entry point of the live map. Renders the page again whenever the agent's feed changes. */
 import { render } from 'preact';
 import { App } from './app.tsx';
 import { Feed } from './feed/feed.ts';

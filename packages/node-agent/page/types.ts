@@ -1,4 +1,4 @@
-/** What the parts of the page hand to each other. */
+/** Types that the page's components share. */
 import type { Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Snapshot } from '../src/api/map/snapshot.ts';
@@ -6,7 +6,7 @@ import type { Fresh } from './feed/feed.ts';
 import type { Colours } from './map/colours.ts';
 import type { Scene } from './map/scene.ts';
 
-/** What somebody points at with a click or a key: a place of the map, a member, or nothing. */
+/** The user's selection: a prefix on the map, a member, or nothing. */
 export interface Choice {
   readonly place?: Prefix;
   readonly member?: MemberId;
@@ -20,7 +20,7 @@ export interface MapProps {
   readonly fresh: readonly Fresh[];
   readonly choice: Choice;
   readonly onChoose: (choice: Choice) => void;
-  /** Another object each time that the map should go there. */
+  /** The prefix to zoom to. Each new object triggers a zoom, even to the same prefix. */
   readonly flight: Prefix | undefined;
   readonly isPast: boolean;
 }

@@ -10,11 +10,11 @@ import type { IpamConfig, Route } from './ipam.ts';
 import { linkEntry } from './subnets.ts';
 import { atLeast, type CniVersion, supportedVersions } from './versions.ts';
 
-/** An address with the pool that says how it looks. */
+/** An allocated address, and the pool that determines its prefix length and gateway. */
 export interface Given {
   readonly held: HeldAddress;
   readonly pool: OpenPool;
-  /** That pool and those that could have stood in for it, if there are any. */
+  /** That pool and its alternatives (fallbacks, and pools of other zones), if there are any. */
   readonly chain?: Chain | undefined;
 }
 

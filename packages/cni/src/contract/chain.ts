@@ -1,15 +1,15 @@
 /**
- * The plugin as the last entry of a chain, beside its place in the `ipam` of the main plugin. Main plugins do not pass
- * GC on, so this is how it arrives. The addresses are the main plugin's business there: what it was answered goes
- * through as it is, and a DEL, which comes here first, frees nothing while the interface is still up.
+ * Supports the plugin as the last entry of a CNI chain, in addition to its use as the main plugin's `ipam`. Main
+ * plugins do not forward GC, so this is how GC arrives. In that position ADD passes the previous result through, and
+ * DEL releases nothing, because it runs first, while the interface is still up.
  */
 import { isObject, type JsonObject } from './fields.ts';
 
 const ownType = 'hedgerow-ipam';
 
 /**
- * The result of the plugins before, or undefined for a call that is about addresses. `verb`: results of our own come back
- * in CHECK and DEL where somebody runs the plugin alone; they have no interfaces, and those of a chain do.
+ * Returns `prevResult` if the plugin runs as a chain entry, and undefined if it runs as an IPAM plugin. A standalone
+ * CHECK or DEL also has a `prevResult`, but only that of a chain lists interfaces.
  */
 export function chainedResult(config: JsonObject, verb: string): JsonObject | undefined {
   const { type, prevResult } = config;

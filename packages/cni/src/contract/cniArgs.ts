@@ -6,15 +6,14 @@ import type { Port } from '../port.ts';
 import { type CniResult, cniError } from './errors.ts';
 import { type JsonObject, readObject, readText } from './fields.ts';
 
-/** `CNI_ARGS`: pairs that a runtime adds. Keys that are not known here are no error. */
 
-/** One pair. */
+/** One `KEY=VALUE` pair of `CNI_ARGS`. */
 interface CniArg {
   readonly key: string;
   readonly value: string;
 }
 
-/** One ADD reads the same string several times. */
+/** Caches the last result of a parser, because one ADD parses the same string several times. */
 function remembered<T>(parse: (text: string) => T): (text: string) => T {
   let last: { readonly text: string; readonly value: T } | undefined;
   return (text) => {
@@ -37,8 +36,8 @@ function parseArgs(text: string): readonly CniArg[] | undefined {
 }
 
 /**
- * What people call the container: `namespace/pod` in Kubernetes; Podman says its name by the same key, without a
- * namespace. Undefined where the runtime does not tell, or what it tells is no name.
+ * The container's display name in `CNI_ARGS`: `namespace/pod` in Kubernetes, or the bare name that Podman passes under
+ * the same key. Undefined if it is missing or invalid.
  */
 export const podIn: (text: string) => string | undefined = remembered(parsePod);
 
@@ -62,7 +61,7 @@ function nomadName(text: string): Names {
   return { pod: (names.join('/') + (region ? `@${region}` : '')).slice(0, 512) };
 }
 
-/** `stickyName`: gets its address again where the pool keeps addresses for names. */
+/** A container's names: `pod` for display, and `stickyName`, for which a sticky pool keeps its address. */
 type Names = Pick<AttachContext, 'pod' | 'stickyName' | 'isVm'>;
 
 /** `ipam.stickyName` takes precedence over the runtime's name, and always counts as a lasting name. */

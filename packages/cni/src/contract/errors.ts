@@ -28,7 +28,7 @@ export const errorCode = {
   held: 105,
 } as const;
 
-// A program that lists the codes sees each once.
+// Hide the deprecated alias, so that a program that lists the codes sees each once.
 Object.defineProperty(errorCode, 'newerLayout', { enumerable: false });
 
 /** A CNI error, which the runtime displays. docs/reference/cni.md lists the codes. */

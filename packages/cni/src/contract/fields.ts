@@ -39,7 +39,7 @@ export function readObject(value: unknown, field: string): CniResult<JsonObject>
   return isObject(value) ? ok(value) : badField(field, 'an object');
 }
 
-/** A list of texts; a missing one and null read as undefined. */
+/** A list of strings. A missing value and null read as undefined. */
 export function readTexts(value: unknown, field: string): CniResult<readonly string[] | undefined> {
   if (value === undefined || value === null) return ok(undefined);
   const texts = Array.isArray(value) ? value.filter((item) => typeof item === 'string') : [];
@@ -47,18 +47,18 @@ export function readTexts(value: unknown, field: string): CniResult<readonly str
   return badField(field, 'a list of strings');
 }
 
-/** A text; a missing one, null and '' read as undefined. */
+/** A string. A missing value, null and '' read as undefined. */
 export function readText(value: unknown, field: string): CniResult<string | undefined> {
   if (value === undefined || value === null || value === '') return ok(undefined);
   return typeof value === 'string' ? ok(value) : badField(field, 'a string');
 }
 
-/** `range_start`, `rangeStart` and `RangeStart` mean one thing. */
+/** Normalizes a key, so that `range_start`, `rangeStart` and `RangeStart` are equal. */
 export function plain(key: string): string {
   return key.toLowerCase().replaceAll(/[-_]/g, '');
 }
 
-/** True when the texts are equal, or one letter is missing, too many, wrong, or changed places with the next. */
+/** True if the strings are equal or differ by one typo: a missing, extra, wrong or transposed letter. */
 export function isSlip(text: string, right: string): boolean {
   if (Math.abs(text.length - right.length) > 1) return false;
   let at = 0;

@@ -43,12 +43,12 @@ export function readConfig(port: Port, mayBeEmpty: boolean = false): CniResult<J
   return cniError('decode', 'standard input is not a JSON object', 'it must be an object');
 }
 
-/** Which of the CNI variables a verb cannot do without. `CNI_PATH` is none of them. */
+/** The extra CNI variables that a verb requires. No verb requires `CNI_PATH`. */
 export interface Needs {
   readonly netns: boolean;
 }
 
-/** The attachment that the environment and the network's name say. */
+/** Reads and validates the attachment, from the CNI variables and the network's name. */
 export function readAttachment(
   port: Port,
   config: JsonObject,

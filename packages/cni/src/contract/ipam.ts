@@ -30,7 +30,9 @@ export interface Route {
 }
 
 export interface IpamConfig {
-  /** One address of each, in this order, where neither the pod nor its namespace has others: see `choosePools`. */
+  /**
+   * A container gets one address from each, in order, unless its pod or namespace selects others: see `choosePools`.
+   */
   readonly pools: readonly string[];
   readonly routes: readonly Route[];
   readonly dns: JsonObject;
@@ -134,7 +136,7 @@ function readRoutes(value: unknown): CniResult<readonly Route[]> {
   return ok(routes);
 }
 
-/** As the specification has it. The main plugin would stop at something else, and say it in words of Go. */
+/** Validates `ipam.dns`. Otherwise the main plugin would fail on it with an obscure Go decoding error. */
 function readDns(value: unknown): CniResult<JsonObject> {
   const dns = readObject(value, 'ipam.dns');
   if (!dns.ok) return dns;
@@ -160,11 +162,11 @@ function readExcluded(value: unknown): CniResult<readonly Prefix[]> {
   if (!texts.ok) return texts;
   const parsed = parseExcluded(texts.value ?? []);
   if (!parsed.ok) return cniError('config', 'ipam.exclude is not valid', parsed.error.message);
-  // Each address that is looked at is compared with all of them.
+  // Merge them, because the search compares each candidate with every exclusion.
   return ok(mergePrefixes(parsed.value));
 }
 
-/** `CNI_ARGS` counts only where `args` does not say the same: CNI conventions, "args in network config". */
+/** Reads the requested addresses. `args.cni.ips` overrides `CNI_ARGS`: CNI conventions, "args in network config". */
 function readRequested(port: Port, config: JsonObject): CniResult<readonly string[]> {
   const runtime = readObject(config.runtimeConfig, 'runtimeConfig');
   if (!runtime.ok) return runtime;

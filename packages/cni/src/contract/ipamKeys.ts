@@ -1,6 +1,6 @@
 /**
- * Keys that are not ours, or not in their place, and say where addresses come from: in the words of other plugins, or by a slip
- * of the pen. Were they ignored, a container would come up with an address of another network.
+ * Rejects keys about addressing that belong to other plugins, are misspelled or are misplaced. Ignoring them could give
+ * a container an address of the wrong network.
  */
 import { ok } from '@hedgerow/core';
 import { type CniResult, cniError } from './errors.ts';
@@ -28,8 +28,9 @@ const poolsInstead = 'addresses come from the pools in `ipam.pools`';
 const requestInstead = 'request an address with the `ips` capability or `args.cni.ips`';
 
 /**
- * Keys of host-local, whereabouts, static, Calico and Spiderpool, as `plain` has them; what to write instead. Plugins in Go take
- * keys in any case. The first that fits counts; slips in our own keys that begin like `pools` or `allowedPools` are told as such.
+ * Patterns for the keys of host-local, whereabouts, static, Calico and Spiderpool, each with what to write instead.
+ * They match keys normalized by `plain`, because Go plugins ignore case. The first match counts. Keys that begin like
+ * `pools` or `allowedPools` are left to the check for typos.
  */
 const others: readonly (readonly [RegExp, string])[] = [
   [/^(exclud|omit)/, 'write `exclude`'],
@@ -42,7 +43,7 @@ const others: readonly (readonly [RegExp, string])[] = [
   [/^(?!pools|allowed).*(range|subnet|cidr|pool)/, poolsInstead],
 ];
 
-/** Of our keys those that no main plugin has: beside `ipam` nobody reads them. */
+/** Keys of `ipam` that no main plugin has, so they would be ignored outside `ipam`. */
 const onlyInside = [
   'pools',
   'poolsByNamespace',
@@ -52,9 +53,9 @@ const onlyInside = [
   'fallbackPools',
 ] as const;
 
-/** Refuses the first key that would be ignored to the harm of whoever wrote it. */
+/** Refuses the first key that it would be harmful to ignore. */
 export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
-  // The main plugin reads it, whatever its letters, and so runs this one: with nothing of what stands there.
+  // A Go main plugin accepts `IPAM` in any letter case, and would call this plugin, which would see no settings.
   const shouted = Object.keys(config).find((key) => key !== 'ipam' && plain(key) === 'ipam');
   if (shouted !== undefined)
     return cniError('config', `hedgerow-ipam does not read ${shouted}`, 'write `ipam`');
@@ -63,7 +64,7 @@ export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
   const outside = onlyInside.find((key) => config[key] !== undefined);
   if (outside !== undefined)
     return cniError('config', `${outside} is outside ipam`, `move it into \`ipam\``);
-  // CNI conventions: for host-local, where the network has this capability.
+  // By the CNI conventions, a runtime passes `ipRanges` for host-local if the network has that capability.
   if (isObject(config.runtimeConfig) && config.runtimeConfig.ipRanges !== undefined)
     return cniError(
       'config',
@@ -82,7 +83,7 @@ export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
   return ok(undefined);
 }
 
-/** Any other key about routing, unless it is off, a comment, or also stands beside `ipam` for the main plugin. */
+/** Advice for an unknown routing key in `ipam`. None if it is off, a comment, or repeated outside `ipam`. */
 function routingAdvice(key: string, value: unknown, config: JsonObject): string | undefined {
   const isRouting = /^(?!.*(comment|note))(?=[a-z]).*(gateway|gw$|route|masq)/i.test(key);
   if (!isRouting || !value || String(value) === '' || config[key] === value) return undefined;

@@ -1,6 +1,7 @@
 /**
- * Which pools a container gets addresses of: those that its pod asks for, else those of its namespace, else those of the network.
- * Kubernetes is asked nothing: runtimes hand over names in `CNI_ARGS`, and containerd annotations to plugins with that capability.
+ * Selects a container's pools: those in its pod's annotation, else those of its namespace, else those of the network.
+ * It never calls the Kubernetes API. Runtimes pass names in `CNI_ARGS`, and containerd passes annotations to plugins
+ * that declare the capability.
  */
 import { ok } from '@hedgerow/core';
 import { isPoolName } from '@hedgerow/core/claims';
@@ -9,14 +10,14 @@ import { podIn } from './cniArgs.ts';
 import { type CniResult, cniError } from './errors.ts';
 import { badField, isObject, type JsonObject, readObject, readText, readTexts } from './fields.ts';
 
-/** containerd's name for the capability, and for what comes of it in `runtimeConfig`. */
+/** containerd's name for the pod annotations capability, and their key in `runtimeConfig`. */
 const annotationsKey = 'io.kubernetes.cri.pod-annotations';
 const poolsKey = 'hedgerow.dev/pools';
 
-/** Pools, and who chose them, for messages. */
+/** The selected pools, and for messages the setting that selected them. */
 export interface PoolChoice {
   readonly pools: readonly string[];
-  /** Where they are named: `ipam.pools`. */
+  /** The setting that names the pools, such as `ipam.pools`. */
   readonly by: string;
   /** `namespace/pod`, where the runtime tells it. */
   readonly pod?: string;
@@ -34,7 +35,7 @@ export function hasChoice({ ipam }: JsonObject): boolean {
   return keys.ok && (keys.value.poolsByNamespace ?? keys.value.allowedPools) !== undefined;
 }
 
-/** The pools of all groups of containers that a network may have, each with where it is named. `usual`: `ipam.pools`. */
+/** Each pool list of `ipam.poolsByNamespace`, followed by `usual`, the value of `ipam.pools`. */
 export function allChoices(
   config: JsonObject,
   usual: readonly string[],
@@ -52,7 +53,7 @@ export function allPoolNames(config: JsonObject, usual: readonly string[]): read
   return [...new Set([...named, ...((allowed.ok && allowed.value) || [])])];
 }
 
-/** The pools of this container. Refuses what a pod may not have, by its name. */
+/** Selects this container's pools. Refuses an annotation that names a pool outside `ipam.allowedPools`. */
 export function choosePools(
   port: Port,
   config: JsonObject,
@@ -76,7 +77,7 @@ function choiceOf({ pattern, pools }: Group): PoolChoice {
   return { pools, by: `ipam.poolsByNamespace["${pattern}"]` };
 }
 
-/** What the pod's annotation names, all of it or nothing. */
+/** Selects the pools in the pod's annotation. Refuses if any of them is not allowed. */
 function chooseWanted(
   config: JsonObject,
   text: string,
@@ -111,7 +112,7 @@ function readWanted({ runtimeConfig }: JsonObject): CniResult<string | undefined
   return text === '' ? ok(text) : readText(text, `${field}["${poolsKey}"]`);
 }
 
-/** `ipam.poolsByNamespace`, in its order: but JSON puts names of digits alone before all others. */
+/** Reads `ipam.poolsByNamespace` in its written order, except that JavaScript puts numeric keys first. */
 function readGroups(config: JsonObject): CniResult<readonly Group[]> {
   const ipam = readObject(config.ipam, 'ipam');
   if (!ipam.ok) return ipam;
@@ -126,7 +127,7 @@ function readGroups(config: JsonObject): CniResult<readonly Group[]> {
   return ok(groups);
 }
 
-/** What must be where `isPoolList` is false. */
+/** Completes "must be" in the error for a list that fails `isPoolList`. */
 export const poolList = 'a list of one or more distinct lowercase pool names';
 
 /** Reads a field that must pass `isPoolList`. */
@@ -142,7 +143,7 @@ export function isPoolList(names: readonly string[]): boolean {
   return names.length > 0 && names.every(isPoolName) && new Set(names).size === names.length;
 }
 
-/** True for a text of this pattern. */
+/** True if `text` matches the pattern, in which `*` stands for any characters. */
 export function fits(pattern: string, text: string): boolean {
   const [first = '', ...others] = pattern.split('*');
   const last = others.pop();

@@ -78,7 +78,7 @@ function take(
   return found;
 }
 
-/** The value that all of them have. */
+/** The common value of these synonymous fields. Refuses if they differ. */
 function agreed([first, ...others]: readonly Found[]): CniResult<unknown> {
   const other = others.find(([, value]) => value !== first?.[1]);
   if (first === undefined || other === undefined) return ok(first?.[1]);

@@ -1,4 +1,4 @@
-/** What readers of the contract are given in tests, and what they say: a value, or an error in one line. */
+/** Test helpers for the parsers of a CNI request. */
 import type { Result } from '@hedgerow/core';
 import { createMemoryFiles } from '@hedgerow/core/claims';
 import type { Port } from '../port.ts';

@@ -1,4 +1,6 @@
-/** A network of Podman as CNI has it: a main plugin with our IPAM plugin, and what must follow it for one container. */
+/**
+ * Translates a Podman network into a CNI chain: a main plugin with `hedgerow-ipam`, then those that a container needs.
+ */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { JsonObject } from '../contract/fields.ts';
 import { type Connection, type Network, textIn } from './said.ts';
@@ -8,7 +10,7 @@ export interface PluginConfig extends JsonObject {
   readonly type: string;
 }
 
-/** What `-o` may say, and for which main plugins. */
+/** The `-o` options of `podman network create`, each with the main plugins that support it. */
 const known: Readonly<Record<string, readonly string[]>> = {
   type: ['ptp', 'bridge', 'macvlan'],
   pools: ['ptp', 'bridge', 'macvlan'],
@@ -19,7 +21,7 @@ const known: Readonly<Record<string, readonly string[]>> = {
   mode: ['macvlan'],
 };
 
-/** The main plugins of CNI 1.0.0 take this, and so do all later ones. */
+/** The specification version that the standard CNI plugins support from their release 1.0.0 on. */
 const cniVersion = '1.0.0';
 
 /** The main plugin of a network. Codes: `options`, `route`. */
@@ -65,7 +67,7 @@ function addressKeys({ pools = 'default', fallback, exclude }: Network['options'
   };
 }
 
-/** Whether connections of its containers to the world get the host's address. */
+/** True if the network masquerades its containers' outbound connections. */
 export function isMasked({ options, isInternal }: Network): boolean {
   return options['type'] !== 'macvlan' && !isInternal && options['masquerade'] !== 'false';
 }
@@ -84,10 +86,10 @@ export function chainOf(connection: Connection): Result<readonly PluginConfig[]>
   const common = { cniVersion: version, name };
   const runtimeConfig = { ips, ...(mac === '' ? {} : { mac }) };
   const chain: PluginConfig[] = [{ ...main.value, runtimeConfig }];
-  // This one gives each container a MAC address of its own making.
+  // ptp always generates a MAC address, so the tuning plugin must set the requested one.
   if (type === 'ptp' && mac !== '') chain.push({ ...common, type: 'tuning', runtimeConfig });
   const portMappings = connection.ports.flatMap(mappingsOf);
-  // A container with an address on the LAN needs none, and the host could not reach it.
+  // macvlan needs no port mapping: its containers are on the LAN, and the host cannot reach them.
   if (type !== 'macvlan' && portMappings.length > 0)
     chain.push({ ...common, type: 'portmap', runtimeConfig: { portMappings } });
   return ok(chain);

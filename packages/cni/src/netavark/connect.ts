@@ -8,9 +8,9 @@ import type { DriverPort } from './port.ts';
 import { type Connection, objectsIn, textIn } from './said.ts';
 
 /**
- * Adds one plugin after the other. Where one fails, it and those before it take back what they did: nobody else does, and `ptp` leaves an
- * interface behind that has an address which is free again. But a DEL after a refused ADD would cut off a container that runs with this
- * very interface.
+ * Runs ADD for each plugin in turn. If one fails, runs DEL for it and those before it: Podman does not clean up, and
+ * `ptp` would leave an interface with a released address. Skips that if the main plugin fails and the interface may
+ * have existed before, because the DEL would disconnect a running container.
  */
 export function setUp(port: DriverPort, connection: Connection, netns: string): Result<JsonObject> {
   const chain = chainOf(connection);
@@ -37,12 +37,12 @@ export function setUp(port: DriverPort, connection: Connection, netns: string): 
   return masked;
 }
 
-/** What `hedgerow-ipam` says where this interface of this container has an address. */
+/** The error code of `hedgerow-ipam` for an attachment that already has an address. */
 const heldAlready = 'cni-105';
 
 const enterers = ['/usr/bin/nsenter', '/bin/nsenter', '/usr/local/bin/nsenter'];
 
-/** True where the container has this interface before the driver makes it, or nobody can tell. */
+/** True if the namespace already has this interface, or if that cannot be checked. */
 function mayHave(port: DriverPort, netns: string, interfaceName: string): boolean {
   const nsenter = enterers.find((path) => port.isProgram(path));
   if (nsenter === undefined) return true;
@@ -56,7 +56,7 @@ function ownerOf({ containerId, interfaceName }: Connection): string {
   return `${containerId}:${interfaceName}`;
 }
 
-/** Goes on after a failure, so that nothing stays that could go, and tells the last one. */
+/** Disconnects a container. Continues after failures to remove as much as possible, and returns the last. */
 export function tearDown(
   port: DriverPort,
   connection: Connection,
@@ -70,7 +70,7 @@ export function tearDown(
   return removed.ok ? unmasked : removed;
 }
 
-/** In the other order. */
+/** Runs DEL for each plugin, in reverse order. */
 function removeAll(
   port: DriverPort,
   chain: readonly PluginConfig[],
@@ -87,7 +87,7 @@ function removeAll(
 function remove(port: DriverPort, config: PluginConfig, subject: Subject): Result<undefined> {
   const removed = callPlugin(port, 'DEL', config, subject);
   if (removed.ok) return ok(undefined);
-  // It would set back an interface that is about to go, and cannot where that is gone.
+  // tuning only restores the settings of an interface that is being removed, and fails if it is already gone.
   if (config.type === 'tuning') return ok(undefined);
   port.log(`hedgerow: ${removed.error.message}`);
   return removed;

@@ -8,7 +8,7 @@ import { callPlugin } from './plugins.ts';
 import type { DriverPort } from './port.ts';
 import { objectsIn, readConnection, readNetwork, textIn } from './said.ts';
 
-/** More than the longest list of ports that Podman takes. */
+/** Enough for the longest list of ports that Podman accepts. */
 const maxInputBytes = 16 * 1024 * 1024;
 
 /** Returns the exit status: 0, or 1 with `{"error":"text"}` as the answer. */
@@ -20,7 +20,7 @@ export function drive(port: DriverPort): number {
     const why = error instanceof Error ? error.message : String(error);
     result = refuse('internal', `The driver failed; please report it: ${why}`);
   }
-  // Podman takes no other keys beside this one.
+  // Podman rejects an error object with any key other than `error`.
   if (!result.ok) port.answer(`${JSON.stringify({ error: result.error.message })}\n`);
   else if (result.value !== undefined) port.answer(`${JSON.stringify(result.value)}\n`);
   return result.ok ? 0 : 1;
@@ -44,7 +44,7 @@ function answer(port: DriverPort): Result<object | undefined> {
   return verb === 'setup' ? setUp(port, value, netns) : tearDown(port, value, netns);
 }
 
-/** Podman's own word for a user namespace that it made for somebody who is not root. */
+/** The variable that Podman sets inside the user namespace of a rootless user. */
 const userNamespace = '_CONTAINERS_USERNS_CONFIGURED';
 
 function isRootless(port: DriverPort): boolean {
@@ -76,14 +76,14 @@ function create(port: DriverPort, said: unknown): Result<JsonObject> {
   const pools = checkPools(port, network.value.name, main.value['ipam']);
   if (!pools.ok) return pools;
   const { subnets: _, ...kept } = all;
-  // With these Podman keeps no addresses itself, and starts no server of names.
+  // These settings turn off Podman's own address allocation and its DNS server.
   return ok({ ...kept, dns_enabled: false, ipam_options: { driver: 'none' } });
 }
 
-/** What the IPAM plugin says of a wrong configuration, such as a pool that is not there: see `errorCode`. */
+/** The errors that reject a network: the IPAM plugin is missing, or reports a bad configuration (see `errorCode`). */
 const wrong: ReadonlySet<string> = new Set(['no-plugin', 'cni-7']);
 
-/** Asks the IPAM plugin. That this node has no addresses just now, or no agent, is no reason to refuse a network. */
+/** Validates the pools with a STATUS call. A full node or a stopped agent is no reason to refuse the network. */
 function checkPools(port: DriverPort, name: string, ipam: unknown): Result<void> {
   const type = 'hedgerow-ipam';
   const config = { cniVersion: '1.1.0', name, type, ipam };

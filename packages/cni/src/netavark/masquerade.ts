@@ -1,6 +1,6 @@
 /**
- * Connections of containers to the world get the host's address. The standard plugins see to that by a dozen calls of iptables for
- * each container, and the kernel takes its time for each of them. This is one transaction of nftables: a set names the containers.
+ * Masquerades the outbound connections of containers, with one nftables transaction that adds a container to a set. The
+ * standard CNI plugins need about a dozen slow iptables calls per container for this.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
@@ -16,13 +16,13 @@ import { objectsIn, textIn } from './said.ts';
 
 const table = 'inet hedgerow';
 
-/** By family: how nftables calls it, and what goes to many at once. */
+/** For each address family: its names in nftables, and its multicast range. */
 const families = {
   4: { ip: 'ip', type: 'ipv4_addr', multicast: '224.0.0.0/4' },
   6: { ip: 'ip6', type: 'ipv6_addr', multicast: 'ff00::/8' },
 } as const;
 
-/** `cidrs`: a container's addresses with the prefix length of their pool, whose other addresses see them as they are. */
+/** Masquerades a container. `cidrs`: its addresses with their pool's prefix length. Traffic within a pool is exempt. */
 export function mask(port: DriverPort, cidrs: readonly string[], owner: string): Result<undefined> {
   const lines = [`add table ${table}`, chain, `flush chain ${table} postrouting`];
   for (const [family, { ip, type, multicast }] of Object.entries(families)) {
@@ -41,7 +41,7 @@ export function mask(port: DriverPort, cidrs: readonly string[], owner: string):
     const [masked, one] = [`${table} masked${family}`, formatAddress(address.value)];
     lines.push(
       `add element ${table} inside${family} { ${formatPrefix(pool)} }`,
-      // One that somebody left there has another comment.
+      // Replace any stale element, whose comment names another owner. The first `add` keeps `delete` from failing.
       `add element ${masked} { ${one} }`,
       `delete element ${masked} { ${one} }`,
       `add element ${masked} { ${one} comment "${commentOf(owner)}" }`,
@@ -52,10 +52,10 @@ export function mask(port: DriverPort, cidrs: readonly string[], owner: string):
 
 const chain = `add chain ${table} postrouting { type nat hook postrouting priority srcnat; }`;
 
-/** Takes back what was done for this owner, who need not have anything. */
+/** Stops masquerading this owner's addresses, if it has any. */
 export function unmask(port: DriverPort, owner: string): Result<undefined> {
   const listed = nft(port, ['-j', 'list', 'table', ...table.split(' ')], '');
-  // Whoever empties the firewall has taken it away already.
+  // If the firewall was flushed, the table is gone and there is nothing to remove.
   if (listed === undefined || listed.status !== 0) return ok(undefined);
   const all: unknown = JSON.parse(listed.output);
   const sets = objectsIn(isObject(all) ? all : {}, 'nftables').flatMap(({ set }) =>
@@ -76,12 +76,12 @@ function elementsOf(set: JsonObject, owner: string): readonly string[] {
     .map((one) => textIn(one, 'val'));
 }
 
-/** An interface may be called almost anything, and what nftables reads is text. */
+/** Escapes the owner for an nftables script, because an interface name can contain almost any character. */
 function commentOf(owner: string): string {
   return owner.replace(/[^\w:.-]/g, (one) => `%${one.charCodeAt(0).toString(16)}`);
 }
 
-/** All lines or none. Code: `nft`. */
+/** Applies the nftables commands as one transaction. Code: `nft`. */
 function change(port: DriverPort, lines: readonly string[]): Result<undefined> {
   const ended = nft(port, ['-f', '-'], `${lines.join('\n')}\n`);
   if (ended?.status === 0) return ok(undefined);

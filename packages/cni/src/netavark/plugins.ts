@@ -5,7 +5,7 @@ import type { PluginConfig } from './chain.ts';
 import type { DriverPort } from './port.ts';
 import { type Connection, textIn } from './said.ts';
 
-/** Where Debian, Fedora, Kubernetes and we put them. */
+/** Where Debian, Fedora, Kubernetes and Hedgerow install CNI plugins. */
 const folders = [
   '/opt/cni/bin',
   '/usr/lib/cni',
@@ -19,7 +19,7 @@ export type Subject = Pick<Connection, 'containerId' | 'containerName' | 'interf
   readonly netns: string;
 };
 
-/** One call. Codes: `no-plugin`, and `cni-7` and the like, by the plugin's own code. */
+/** Runs one CNI plugin. Codes: `no-plugin`, or `cni-N` with the plugin's error code. */
 export function callPlugin(
   port: DriverPort,
   verb: 'ADD' | 'DEL' | 'STATUS',
@@ -33,7 +33,7 @@ export function callPlugin(
   const { status, output } = port.run([path], variables, JSON.stringify(config));
   const answer = parseObject(output);
   if (status === 0) return ok(answer);
-  // A CNI file with this network's name belongs to another runtime.
+  // Drop the file path from the error: a CNI file with this network's name belongs to another runtime.
   const said = [textIn(answer, 'msg'), textIn(answer, 'details')]
     .filter((text) => text !== '')
     .map((text) => text.replace(/(\(network [\w.-]+), in [^)]*/, '$1'));
@@ -48,7 +48,7 @@ function variablesOf(subject: Subject | undefined): Readonly<Record<string, stri
     CNI_CONTAINERID: containerId,
     CNI_IFNAME: interfaceName,
     CNI_NETNS: netns,
-    // By this key all runtimes say what people call the container.
+    // Runtimes pass the container's name as `K8S_POD_NAME`, even outside Kubernetes.
     CNI_ARGS: `IgnoreUnknown=1;K8S_POD_NAME=${containerName}`,
   };
 }

@@ -1,8 +1,8 @@
 import type { Port } from '../port.ts';
 
-/** What a program left behind. */
+/** The result of a finished child process. */
 export interface Ended {
-  /** Exit status; another one than 0 is a failure. */
+  /** The exit status; 0 means success. */
   readonly status: number;
   /** All of its standard output. */
   readonly output: string;
@@ -10,10 +10,10 @@ export interface Ended {
 
 /** What the driver needs of the machine that it runs on. All calls are synchronous. */
 export interface DriverPort extends Pick<Port, 'env' | 'readInput' | 'answer' | 'log' | 'uid'> {
-  /** Words of the command line after the name of the program. */
+  /** The command-line arguments, without the program's name. */
   words(): readonly string[];
   /** True for a file that may be run. */
   isProgram(path: string): boolean;
-  /** Runs a program, the first word, with these variables beside those of this process; its standard error is ours. */
+  /** Runs the command `words`, with `variables` added to the environment. It inherits standard error. */
   run(words: readonly string[], variables: Readonly<Record<string, string>>, input: string): Ended;
 }

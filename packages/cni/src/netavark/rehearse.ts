@@ -1,4 +1,6 @@
-/** A call before the first one, when the executable is built: what the engine makes at first use is there from then on. */
+/**
+ * Warms up the driver at build time, so that what QuickJS creates on first use is part of the executable's snapshot.
+ */
 import { drive } from './driver.ts';
 import type { DriverPort } from './port.ts';
 
@@ -10,7 +12,7 @@ const given = {
   ips: [{ address: '192.0.2.2/24', gateway: '192.0.2.1' }],
 };
 
-/** Throws when a call does not succeed: then it rehearsed something else. */
+/** Runs `setup` and `teardown` on a fake port. Throws if one fails, because that would warm up the wrong code. */
 export function rehearse(): void {
   for (const verb of ['setup', 'teardown']) {
     const port: DriverPort = {

@@ -1,36 +1,35 @@
 /**
- * What Podman says of a network and of a container, as far as the driver reads it:
- * https://github.com/containers/netavark/blob/main/plugin-API.md
+ * Parses the network and container that Podman passes: https://github.com/containers/netavark/blob/main/plugin-API.md
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { isObject, type JsonObject } from '../contract/fields.ts';
 
-/** A network, with all that Podman keeps of it. */
+/** A Podman network. */
 export interface Network {
   readonly name: string;
-  /** What `podman network create` had after `-o`. */
+  /** The `-o` options of `podman network create`. */
   readonly options: Readonly<Record<string, string>>;
-  /** What it had after `--interface-name`. */
+  /** The value of `--interface-name`. */
   readonly interfaceName: string;
   readonly isInternal: boolean;
   readonly routes: readonly JsonObject[];
-  /** As it came: what the driver does not know goes back unchanged. */
+  /** The original JSON, so that unknown fields return to Podman unchanged. */
   readonly all: JsonObject;
 }
 
-/** A container that is connected to a network, or cut off from it. */
+/** The input of `setup` and `teardown`: one container on one network. */
 export interface Connection {
   readonly network: Network;
   readonly containerId: string;
   readonly containerName: string;
   readonly interfaceName: string;
   readonly addresses: readonly string[];
-  /** '' for any. */
+  /** The requested MAC address, or '' for any. */
   readonly mac: string;
   readonly ports: readonly JsonObject[];
 }
 
-/** Code: `said`. */
+/** Parses Podman's JSON for a network. Refuses malformed input with the code `said`. */
 export function readNetwork(value: unknown): Result<Network> {
   if (!isObject(value) || textIn(value, 'name') === '') return strange('a network with a name');
   const options = Object.entries(isObject(value.options) ? value.options : {});
@@ -44,7 +43,7 @@ export function readNetwork(value: unknown): Result<Network> {
   });
 }
 
-/** Code: `said`. */
+/** Parses the input of `setup` or `teardown`. Refuses malformed input with the code `said`. */
 export function readConnection(value: unknown): Result<Connection> {
   const said = isObject(value) ? value : {};
   const wish = isObject(said.network_options) ? said.network_options : {};
@@ -71,13 +70,13 @@ function strange(wanted: string): ReturnType<typeof refuse> {
   return refuse('said', `Standard input must be ${wanted}. ${means}.`);
 }
 
-/** '' for what is missing, and for null. */
+/** The string in field `name`, or '' if it is missing or not a string. */
 export function textIn(said: JsonObject, name: string): string {
   const value = said[name];
   return typeof value === 'string' ? value : '';
 }
 
-/** Objects of a list; none where there is no list. */
+/** The objects in the list in field `name`. Empty if it is not a list. */
 export function objectsIn(said: JsonObject, name: string): readonly JsonObject[] {
   const value = said[name];
   return Array.isArray(value) ? value.filter(isObject) : [];

@@ -6,7 +6,7 @@ import type { Port } from '../port.ts';
 import { nodeFiles } from './files.ts';
 
 const chunkBytes = 65_536;
-/** Standard input that is too long is read to its end up to here, so that its writer sees no broken pipe. */
+/** Oversized input is read and discarded up to this limit, so that its writer gets no broken pipe. */
 const drainBytes = 64 * 1024 * 1024;
 
 function readInput(maxBytes: number): string | undefined {

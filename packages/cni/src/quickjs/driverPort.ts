@@ -4,12 +4,12 @@ import * as std from 'quickjs:std';
 import type { DriverPort, Ended } from '../netavark/port.ts';
 import { quickjsPort, readBytes } from './port.ts';
 
-/** A command line has a verb and a path. */
+/** Enough for the driver's command line: a verb and a path. */
 const maxWordsBytes = 8192;
 
 export const quickjsDriverPort: DriverPort = {
   ...quickjsPort,
-  // Those that the engine knows are of the moment when this executable was built.
+  // Read them from /proc, because the engine's own arguments date from when the executable was built.
   words: () =>
     String.fromCharCode(...readBytes('/proc/self/cmdline', maxWordsBytes))
       .split('\0')
@@ -25,7 +25,7 @@ export const quickjsDriverPort: DriverPort = {
     const pid = os.exec(words, { block: false, usePath: false, env, stdin: forIt, stdout: byIt });
     os.close(forIt);
     os.close(byIt);
-    // A program that ends before it has read all must not end this one.
+    // Ignore SIGPIPE, in case the child exits before it has read its input.
     os.signal(os.SIGPIPE, undefined);
     const writer = std.fdopen(toIt, 'w');
     writer?.puts(input);
@@ -44,7 +44,7 @@ function pipe(): readonly [number, number] {
   return made;
 }
 
-/** See wait(2): the exit status, or 128 and the signal that ended it, as shells have it. */
+/** Decodes a wait(2) status as shells do: the exit status, or 128 plus the signal number. */
 function statusOf(status: number): Ended['status'] {
   const signal = status & 0x7f;
   return signal === 0 ? (status >> 8) & 0xff : 128 + signal;

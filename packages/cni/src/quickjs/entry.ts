@@ -1,6 +1,6 @@
 /**
- * Entry of the executable. All but `run` happens once, when it is built, and is kept: nothing that is done while
- * a module is loaded may depend on the machine.
+ * The entry point of the executable. Everything except `run` executes at build time and is kept in a snapshot, so no
+ * module may depend on the machine while it loads.
  */
 import * as std from 'quickjs:std';
 import { main } from '../main.ts';

@@ -8,7 +8,7 @@ import * as std from 'quickjs:std';
 import type { FileErrorCode, FileStat, Files } from '@hedgerow/core/claims';
 import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
 
-/** errno of Linux by number, the same on all its processors that matter here. */
+/** Linux errno names by number, which are the same on all supported architectures. */
 const codes: Readonly<Record<number, FileErrorCode>> = {
   1: 'EPERM',
   2: 'ENOENT',

@@ -70,11 +70,11 @@ declare module 'quickjs:os' {
   export function rename(from: string, to: string): number;
   export function utimes(path: string, atimeMs: number, mtimeMs: number): number;
   export function sleep(ms: number): number;
-  /** `undefined` ignores the signal, `null` lets it do what it does by itself. */
+  /** `undefined` ignores the signal, and `null` restores its default action. */
   export function signal(signal: number, handler: undefined | null): void;
-  /** Ends for reading and for writing. */
+  /** Returns the read and write descriptors of a new pipe. */
   export function pipe(): readonly [number, number] | null;
-  /** The process id. File descriptors other than the three are closed in the child. */
+  /** Starts a process and returns its id. The child inherits only the three standard descriptors. */
   export function exec(
     words: readonly string[],
     options: {

@@ -5,7 +5,7 @@ import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
 import type { Port, PortTicket } from '../port.ts';
 import { quickjsFiles } from './files.ts';
 
-/** Standard input that is too long is read to its end up to here, so that its writer sees no broken pipe. */
+/** Oversized input is read and discarded up to this limit, so that its writer gets no broken pipe. */
 const drainBytes = 64 * 1024 * 1024;
 
 const hexDigits = '0123456789abcdef';
@@ -61,7 +61,7 @@ export const quickjsPort: Port = {
     return undefined;
   },
   answer(text) {
-    // Without this the signal would end the process before it can take anything back.
+    // Otherwise SIGPIPE would kill the process before it could release the undelivered addresses.
     os.signal(os.SIGPIPE, undefined);
     std.out.puts(text);
     std.out.flush();

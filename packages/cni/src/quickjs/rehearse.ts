@@ -1,7 +1,7 @@
 /**
- * A call before the first one, when the executable is built: QuickJS makes built-in functions, regular
- * expressions and shapes of objects at their first use, and all that is in the picture then. Its port
- * answers from here and asks nothing of the machine; nothing that a call leaves behind is kept.
+ * Warms up the plugin at build time. QuickJS creates built-in functions, regular expressions and object shapes on first
+ * use, so this puts them into the executable's snapshot. The port is a fake that never touches the machine and stores
+ * nothing.
  */
 import { layoutVersion } from '@hedgerow/core/claims';
 import { main } from '../main.ts';
@@ -66,7 +66,7 @@ function portFor(verb: string): Port {
   };
 }
 
-/** Throws when a call does not succeed: then it rehearsed something else. */
+/** Runs ADD and DEL on the fake port. Throws if one fails, because that would warm up the wrong code. */
 export function rehearse(): void {
   for (const verb of ['ADD', 'DEL'])
     if (main(portFor(verb)) !== 0) throw new Error(`the rehearsal of ${verb} failed`);

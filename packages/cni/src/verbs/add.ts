@@ -60,10 +60,10 @@ function announce(
     port.sleepMs(pauseMs);
 }
 
-/** For each address of an ADD, the wishes that are tried in turn. */
+/** For each address of an ADD, the pool requests that are tried in turn. */
 type Chains = readonly (readonly PoolWish[])[];
 
-/** The wishes of an ADD, and the network's pools that serve other zones. */
+/** The pool requests of an ADD, and the network's pools that serve other zones. */
 interface Wishes {
   readonly chains: Chains;
   readonly skipped: readonly OpenPool[];
@@ -139,7 +139,7 @@ function refused(
   return refusalOf(port, place, error, chains, shortage);
 }
 
-/** For each chosen pool its wish, then those of its fallbacks. */
+/** Validates the configuration against the pools, and builds a request for each chosen pool and its fallbacks. */
 function makeWishes(
   { port, config }: Request,
   { place, agent }: Entered,
@@ -203,13 +203,13 @@ function wishesOf(
   );
 }
 
-/** A gateway that the configuration names is nobody's address. */
+/** The configured gateway as an exclusion, so that no container gets its address. */
 function gatewayOf({ gateway }: IpamConfig): readonly Prefix[] {
   if (gateway === undefined || gateway === 'none') return [];
   return [enclosingPrefix(gateway, gateway.family === 4 ? 32 : 128)];
 }
 
-/** Tells the agent how long an ADD took, where it wants to know: one short write, or one open that fails. */
+/** Logs the ADD's duration for the agent's metrics. Costs one short write, or one failed open if they are off. */
 function noteAdd(
   { port, beganMs }: Pick<Request, 'port' | 'beganMs'>,
   place: RunPlace,

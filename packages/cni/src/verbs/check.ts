@@ -1,6 +1,6 @@
 /**
- * CHECK: the attachment holds what the result says that the runtime keeps. Which pools its network names by now does not matter.
- * What is in none of its pools is somebody else's.
+ * CHECK: verifies that the attachment has the addresses in `prevResult`, even if the network now names other pools.
+ * Ignores addresses outside its pools, which come from another allocator.
  */
 import { ok } from '@hedgerow/core';
 import { type Address, contains, formatAddress } from '@hedgerow/core/address';
@@ -41,7 +41,7 @@ export const check: Verb = (request) => {
   const held = heldBy({ files: port.files, place, attachment: attachment.value }, claims);
   if (held.length === 0) {
     const now = readPools(port, place, { pools: ipam.value.pools, by: 'ipam.pools' }, agent);
-    // A pool that is unknown by now has nothing to say; one that cannot be read does.
+    // Report a pool that cannot be read. For an unknown pool, report the missing address instead.
     const isUnreadable = !now.ok && now.error.code !== errorCode.config;
     return isUnreadable ? now : mismatch('it has no address');
   }
@@ -49,7 +49,7 @@ export const check: Verb = (request) => {
   const all = { pools: [...new Set(names)], by: 'ipam.pools' };
   const pools = readPools(port, place, all, agent);
   if (!pools.ok) return pools;
-  // Whatever the network, or the pod, would get now: it has what it was given.
+  // Check the pools that the attachment was allocated from, even if an ADD would choose others now.
   const concerned = pools.value.filter(({ name, prefix }) => {
     const isNamed = hasChoice(config) || ipam.value.pools.includes(name);
     const isExpected = expected.value.some((address) => contains(prefix, address));

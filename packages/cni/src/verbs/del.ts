@@ -1,7 +1,7 @@
 /**
- * DEL: frees what the attachment holds. Needs the network's name and the run directory, nothing else: no
- * agent, no pools, no namespace, no former result. Deleting what is not there is a success, and so is whatever
- * no ADD can have given: a runtime repeats a DEL that fails, and its container never goes.
+ * DEL: releases the attachment's addresses. Needs only the network's name and the run directory: no agent, pools,
+ * namespace or previous result. Succeeds if nothing is allocated, and for input that no ADD would have accepted: a
+ * runtime retries a failed DEL, and never removes the container.
  */
 import { ok } from '@hedgerow/core';
 import {
@@ -20,7 +20,7 @@ import type { Request, Verb } from './request.ts';
 export const del: Verb = (request) => {
   const { port, config } = request;
   const attachment = readAttachment(port, config, { netns: false });
-  // Without a name this is no configuration of a network: nobody has read it before.
+  // Input without a name is not a network configuration that any runtime has used, so report the error.
   if (!attachment.ok)
     return config.name === undefined ? attachment : unlessMiswritten(request, attachment.error);
   const freed = free(request, attachment.value);
@@ -40,8 +40,8 @@ function free(request: Request, attachment: Attachment): CniResult<undefined> {
 }
 
 /**
- * With such a configuration, or such names, no ADD gives anything. Where the configuration was spoilt later, the agent frees what its
- * container had.
+ * Turns an error about an invalid configuration or name into success, because no ADD allocates with such input. If the
+ * configuration broke after the ADD, the agent releases the container's addresses.
  */
 function unlessMiswritten({ port }: Request, error: CniError): CniResult<undefined> {
   const isNamed = ['CNI_CONTAINERID', 'CNI_IFNAME'].every((name) => (port.env(name) ?? '') !== '');
@@ -51,7 +51,7 @@ function unlessMiswritten({ port }: Request, error: CniError): CniResult<undefin
   return ok(undefined);
 }
 
-/** Nothing is changed in a run directory that is not safe to use, and nothing needs to be for who has nothing there. */
+/** Lets a DEL succeed in an unsafe run directory, which it must not change, if the attachment has nothing there. */
 function unlessNothing(
   { port, config }: Request,
   attachment: Attachment,

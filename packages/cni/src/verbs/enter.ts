@@ -1,4 +1,4 @@
-/** The way into the run directory, for every verb: that of this boot, and what its agent says there. */
+/** Opens this boot's run directory and reads `agent.json`, for every verb. */
 import { ok } from '@hedgerow/core';
 import {
   type AgentFile,
@@ -22,8 +22,8 @@ export interface Entered {
 }
 
 /**
- * Enters the run directory; `absent` where there is none. One of another layout is refused: that may keep things where
- * this version would not look. A caller that only releases goes `without` a readable agent file, and into older layouts too.
+ * Opens the run directory, or returns `absent`. Refuses another layout version, which may store claims elsewhere. A
+ * caller that only releases passes `without`, and also accepts older layouts and an unreadable `agent.json`.
  */
 export function enter(
   { port, config }: Pick<Request, 'port' | 'config'>,
@@ -50,9 +50,9 @@ interface HeardCodes {
 }
 
 /**
- * The same for who needs addresses: there must be a run directory, and an agent that knows whose its blocks are. One that
- * runs and does not know it yet mostly learns it in a moment: `waitMs` is how long that may take. Example: on a machine
- * that is up for days an agent is started for the first time, and a container right after it.
+ * `enter` for verbs that need addresses: the run directory must exist, and the agent must have confirmed its blocks.
+ * Waits up to `waitMs` for a running agent to confirm them, as when a container starts right after the agent's first
+ * start on a machine that has been up for days.
  */
 export function enterServed(
   request: Request,

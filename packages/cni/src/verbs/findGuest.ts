@@ -44,7 +44,8 @@ export function findGuest(
       files.mkdir(namesChangedPath(place));
       return readVmReport(files, place, id);
     }
-    // An agent of 0.2.0 takes no questions. It dates its lists once it has reached its guardians.
+    // An agent of 0.2.0 answers no VM lookups. A timestamp in its list of names shows that it has reached its
+    // guardians.
     const isListed = pools.some((pool) => readNames(files, place, pool)?.seenAtMs);
     return isListed ? { addresses: [] } : undefined;
   };

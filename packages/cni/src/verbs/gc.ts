@@ -23,7 +23,7 @@ import type { Verb } from './request.ts';
 /** CNI specification 1.1, section "GC", and the key of its earlier text, which libcni writes too. */
 const keys = ['cni.dev/valid-attachments', 'cni.dev/attachments'] as const;
 
-/** So many failures are told one by one. */
+/** How many failures the error lists individually. */
 const shownFailures = 5;
 
 export const gc: Verb = (request) => {
@@ -57,9 +57,9 @@ export const gc: Verb = (request) => {
 };
 
 /**
- * A container whose namespace is there may be another runtime's, which has a network of the same name: its addresses stay.
- * Namespaces are mounted as files that everybody may read and nobody write; what is left when one is gone looks otherwise.
- * Where the path leads to another namespace by now, the agent finds it out: that takes a look at all namespaces of the machine.
+ * True if a network namespace exists at this path. GC keeps its addresses, because it may belong to another runtime's
+ * network of the same name. A mounted namespace is a file with mode 0444, and a leftover mount point is not. If the
+ * path now leads to a different namespace, the agent detects that by scanning all of them.
  */
 function isNamespace({ files }: Port, path: string): boolean {
   if (path === '') return false;

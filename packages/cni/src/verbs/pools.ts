@@ -10,7 +10,7 @@ import type { PoolChoice } from '../contract/podPools.ts';
 import type { Port } from '../port.ts';
 import { inCni } from '../runDirectory.ts';
 
-/** All that were chosen, or why one is not there. `whileStarting`: the code when the agent may yet make it. */
+/** Reads the chosen pools, and fails if one is missing. `whileStarting`: the code if the agent may still publish it. */
 export function readPools(
   port: Port,
   place: RunPlace,

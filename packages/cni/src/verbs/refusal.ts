@@ -1,4 +1,4 @@
-/** Why an ADD found no address, in the words of CNI and with all that is known about the reason. */
+/** Converts the refusal of an ADD to a CNI error, with everything that is known about the cause. */
 import {
   type Attachment,
   type AttachRefusal,
@@ -18,8 +18,8 @@ import type { Port } from '../port.ts';
 type Refused = { readonly ok: false; readonly error: CniError };
 
 /**
- * Who has addresses is told that, whatever is wrong with what it asks for now: pools of its namespace, or its annotation, may have
- * changed since.
+ * Replaces a refusal with `held` if the attachment already has addresses. The request may have become invalid only
+ * since then, through a change of the namespace's pools or the pod's annotation.
  */
 export function orHeld(
   port: Port,
@@ -38,7 +38,10 @@ export function orHeld(
   );
 }
 
-/** `chains`: each wish with its fallbacks. `shortage`: what the agent found on other nodes. */
+/**
+ * The CNI error of a failed ADD. `chains`: each pool request with its fallbacks. `shortage`: what the agent found on
+ * other nodes.
+ */
 export function refusalOf(
   port: Port,
   place: RunPlace,

@@ -10,9 +10,9 @@ export interface Request {
   readonly config: JsonObject;
   /** When the call began, by `port.nowMs`. */
   readonly beganMs: number;
-  /** What is to be undone where nobody takes the answer. */
+  /** Registers a function to run if the result cannot be written to standard output. */
   ifUnheard(undo: () => void): void;
 }
 
-/** A verb gives what to print, or undefined for nothing; or the error. */
+/** Handles one CNI command. Returns the JSON to print, undefined to print nothing, or an error. */
 export type Verb = (request: Request) => CniResult<JsonObject | undefined>;

@@ -1,4 +1,4 @@
-/** The gateway of an answer must not be a container: the packets of all others would end there. */
+/** Checks that no container has the gateway's address, because it would receive the traffic of all others. */
 import { ok } from '@hedgerow/core';
 import {
   type Address,
@@ -17,8 +17,8 @@ import type { IpamConfig } from '../contract/ipam.ts';
 import type { Port } from '../port.ts';
 
 /**
- * Refused while a container of this node has it. A network may name such an address, and so may a pool: its gateway can change
- * while containers run.
+ * Refuses if a container on this node has the address of the network's or the pool's gateway. That can happen because a
+ * gateway can change while containers run.
  */
 export function checkRouter(
   { files }: Port,
@@ -62,12 +62,12 @@ export function bridgeAddresses(
   });
 }
 
-/** With a subnet for each block each has a gateway of its own, which never changes. */
+/** The pool-wide gateway. With `subnet=block` each block has a fixed gateway of its own, which needs no check. */
 function routerOf(pool: OpenPool): Address | undefined {
   return pool.gateway === 'none' ? undefined : gatewayOf(pool);
 }
 
-/** Only the pool can keep the address from all networks on all nodes. */
+/** The error for a gateway in use. It advises `pool set`, because only a pool can reserve an address everywhere. */
 function taken(pool: string, what: string, owner: string, router: string): CniResult<undefined> {
   return cniError(
     'config',

@@ -1,7 +1,7 @@
 /**
- * STATUS: can this node give addresses? Polled every few seconds; an error makes a whole Kubernetes node not ready, and
- * after some minutes its pods are evicted. So a node that is merely full, or gets its blocks on demand, is fine unless `notReadyWhenFull` says otherwise,
- * and so is one whose agent is down for a while: it gives addresses all the same.
+ * STATUS: can this node allocate? The runtime polls it every few seconds. An error makes a Kubernetes node not ready,
+ * and its pods are evicted after some minutes. So a node that is full or gets its blocks on demand passes, unless
+ * `notReadyWhenFull` is set. So does one whose agent is briefly down, because it still allocates.
  */
 import { ok } from '@hedgerow/core';
 import {
@@ -32,7 +32,7 @@ import { type Entered, enterServed } from './enter.ts';
 import { readPools } from './pools.ts';
 import type { Verb } from './request.ts';
 
-/** `50`: no new pods. `51`: and those that run may lose their addresses. */
+/** CNI code 50 means that no pod can start. Code 51 adds that running pods may lose their addresses. */
 const codes = { never: 'notAvailable', silent: 'limited' } as const;
 
 export const status: Verb = (request) => {
@@ -62,11 +62,11 @@ export const status: Verb = (request) => {
     return cniError('notAvailable', 'this node cannot allocate addresses', unwritableText(error));
   const options = { ...ipam.value, notReadyWhenFull: notReadyWhenFull.value };
   const checked = choices.value.map((choice) => checkChoice(port, entered.value, choice, options));
-  // Pods of one namespace that find nothing are no reason to evict all others.
+  // One usable choice of pools is enough: a shortage in one namespace must not evict all other pods.
   return checked.find((each) => each.ok) ?? checked[0] ?? ok(undefined);
 };
 
-/** Other verbs have a code of their own for a run directory that nobody may use. Here it is one more reason for no addresses. */
+/** Reports an unsafe run directory as "not available", instead of with the code that other verbs use. */
 function inStatus<T>(result: CniResult<T>): CniResult<T> {
   if (result.ok || result.error.code !== errorCode.unsafeRunDirectory) return result;
   return { ok: false, error: { ...result.error, code: errorCode.notAvailable } };
@@ -122,7 +122,7 @@ function checkPool(
   agent: AgentFile | undefined,
   options: CheckOptions,
 ): CniResult<undefined> {
-  // What the pool itself excludes an operator may be changing: that evicts nobody.
+  // The pool's own restrictions may be temporary, so by default they must not evict pods.
   const unfenced = withoutFence(pool);
   if (allocatesNothing(unfenced)) {
     if (!options.notReadyWhenFull) return ok(undefined);

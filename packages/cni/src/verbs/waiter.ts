@@ -1,4 +1,6 @@
-/** Waiting for space: leaves a wish and a ticket for the agent, and sleeps until the agent wakes it. Without a ticket it polls. */
+/**
+ * Waits for space: leaves a block request and a ticket, and sleeps until the agent wakes it. Without a ticket it polls.
+ */
 import {
   type AgentFile,
   areaPath,
@@ -15,7 +17,7 @@ const firstPauseMs = 2;
 const longestPauseMs = 50;
 /** An ADD that the agent will wake searches again after this time, in case the agent has died. */
 const longestSleepMs = 5_000;
-/** So many waiting ADDs are a burst, which can keep the agent from the CPU for seconds. */
+/** This many waiting ADDs count as a burst, which can starve the agent of CPU for seconds. */
 const burstSize = 32;
 /** How long an ADD of a burst waits if the network sets no `waitMs`. */
 const burstWaitMs = 30_000;
@@ -27,7 +29,7 @@ export interface Waiting {
   readonly agent: AgentFile | undefined;
   /** True if the network sets no `waitMs`, so that the wait may be longer in a burst. */
   readonly mayExtend?: boolean;
-  /** Set at the first wait, so that an ADD that finds an address pays nothing for it. The caller ends the asker. */
+  /** Created at the first wait, so that other ADDs pay nothing for it. The caller must call `patience.asker.end()`. */
   patience?: Patience<PortTicket>;
 }
 

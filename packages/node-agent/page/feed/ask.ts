@@ -11,10 +11,10 @@ export async function ask<T>(path: string): Promise<T | undefined> {
   }
 }
 
-/** Who walks over the map by keys passes many places: only where somebody stays is asked. */
+/** Debounces requests, because keyboard navigation passes over many places. */
 const pauseMs = 120;
 
-/** The answer of `GET path`, undefined until it is there; `when` makes it ask again. Asks nothing without a path. */
+/** The response to `GET path`, or undefined until it arrives. Refetches when `when` changes. Idle without a path. */
 export function useAnswer<T>(path: string | undefined, when: unknown): T | undefined {
   const [answer, setAnswer] = useState<{ readonly path: string; readonly value: T | undefined }>();
   useEffect(() => {

@@ -1,4 +1,4 @@
-/** The addresses in blocks of the node that answers: asked for while they are on the screen, and now and then again. */
+/** Fetches and refreshes the addresses of the local node's blocks while they are on screen. */
 import {
   addressAt,
   formatAddress,
@@ -12,17 +12,17 @@ import type { Block } from '../map/scene.ts';
 import type { Cell } from '../paint/picture.ts';
 import { ask } from './ask.ts';
 
-/** How old what is shown may be, and what part of its time the agent may spend on it; after a pause it is asked all the same. */
+/** The refresh interval, the share of the agent's time that requests may take, and the longest pause between them. */
 const [maxAgeMs, share, maxPauseMs] = [2000, 0.02, 3000];
 
 interface Known {
   readonly cells: readonly Cell[];
   readonly atMs: number;
-  /** So many were used when it was asked for. */
+  /** The block's number of used addresses at the time of the request. */
   readonly used: number;
 }
 
-/** See the head of this file. */
+/** A cache of the addresses in the visible blocks of the local node. */
 export class Cells {
   readonly #known = new Map<string, Known>();
   readonly #tell: () => void;
@@ -30,24 +30,24 @@ export class Cells {
   #seen = new Map<string, number>();
   #isAsking = false;
 
-  /** `tell` is called when more is known. */
+  /** `tell` is called after each response. */
   constructor(tell: () => void) {
     this.#tell = tell;
   }
 
-  /** A new frame: only blocks that are in it are asked for from now on. */
+  /** Starts a frame. From now on, only the blocks that it draws are fetched. */
   startFrame(): void {
     this.#seen = new Map();
   }
 
-  /** Those of a block in address order; undefined while they are not known. */
+  /** Marks a block as visible, and returns its addresses in order. Undefined until they are fetched. */
   in({ cidr, used }: Pick<Block, 'cidr' | 'used'>): readonly Cell[] | undefined {
     this.#seen.set(cidr, used);
     void this.#ask();
     return this.#known.get(cidr)?.cells;
   }
 
-  /** One question at a time, and the longer an answer takes the longer the pause. */
+  /** Fetches due blocks one at a time, and pauses in proportion to the response time. */
   async #ask(): Promise<void> {
     if (this.#isAsking) return;
     this.#isAsking = true;
@@ -65,7 +65,7 @@ export class Cells {
     if (this.#seen.size > 0) setTimeout(() => this.#ask(), maxAgeMs);
   }
 
-  /** First those of which it is known that they are out of date, then the oldest. */
+  /** The next block to fetch: first those that are new or whose usage has changed, then the stalest. */
   #next(): string | undefined {
     const dueMs = performance.now() - maxAgeMs;
     const ages = [...this.#seen].map(([cidr, used]) => {

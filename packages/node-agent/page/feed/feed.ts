@@ -1,4 +1,4 @@
-/** What the agent tells as it happens. It is told everything anew after each pause, so nothing is ever missed. */
+/** The agent's event stream. Each connection begins with the whole history, so a reconnection misses nothing. */
 
 import { covers, enclosingPrefix, formatPrefix, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -14,15 +14,15 @@ import type { JournalEntry } from '../../src/contract/journal.ts';
 import type { UseTold } from '../../src/contract/status.ts';
 import type { Told } from '../map/others.ts';
 
-/** What went to another member, and until when that is shown. */
+/** A recent transfer, and the time until which the map highlights it. */
 export type Fresh = Move & { readonly untilMs: number };
 
-/** How long it is shown. */
+/** How long a transfer is highlighted. */
 const freshMs = 6000;
-/** A page that nobody looks at costs the agent nothing after this time. */
+/** A hidden tab closes its stream after this time, to spare the agent. */
 const patienceMs = 60_000;
 
-/** See the head of this file. */
+/** The cluster's state and history, kept current from the agent's event stream. */
 export class Feed {
   #history = new History();
   #entries: JournalEntry[] = [];
@@ -63,12 +63,12 @@ export class Feed {
     return this.#entries;
   }
 
-  /** What went to another member a moment ago. */
+  /** The recent transfers between members. */
   get fresh(): readonly Fresh[] {
     return this.#fresh;
   }
 
-  /** What other members said of their blocks last: another map after each answer. */
+  /** The latest block usage that each other member reported. Each report replaces the Map object. */
   get told(): ReadonlyMap<MemberId, Told> {
     return this.#told;
   }
@@ -78,7 +78,7 @@ export class Feed {
     return this.#isHeard;
   }
 
-  /** By the clock of the agent. */
+  /** The current time on the agent's clock. */
   get nowMs(): number {
     return Date.now() + this.#aheadMs;
   }
@@ -107,7 +107,7 @@ export class Feed {
     });
     source.addEventListener('error', () => {
       this.#isHeard = false;
-      // A browser gives up where an answer was no stream, as that of a proxy whose agent is away.
+      // EventSource stops reconnecting after a response that is not a stream, such as a proxy's error page.
       if (source.readyState === EventSource.CLOSED) setTimeout(() => this.#reopen(), 3000);
       this.#soon();
     });

@@ -3,7 +3,7 @@ import { bitsOf, type Prefix } from '@hedgerow/core/address';
 import { type Rect, rectOf } from './hilbert.ts';
 import type { Scene } from './scene.ts';
 
-/** Pixels of CSS. */
+/** A size in CSS pixels. */
 export interface Size {
   readonly width: number;
   readonly height: number;
@@ -22,7 +22,7 @@ export interface Point {
   readonly y: number;
 }
 
-/** Where the whole pool lies before anybody zooms. */
+/** The position and scale of the whole pool before any zoom. */
 export interface Frame {
   readonly left: number;
   readonly top: number;
@@ -31,19 +31,19 @@ export interface Frame {
 }
 
 const margin = 10;
-/** A cell that can be pointed at. */
+/** The side, in pixels, of the smallest selectable cell. */
 const minCell = 12;
-/** An address never gets larger. */
+/** The side, in pixels, of one address at the maximum zoom. */
 const maxCell = 140;
 
-/** The pool as large as it fits. */
+/** Centres the pool on the screen, at the largest scale that fits. */
 export function frameOf(pool: Prefix, { width, height }: Size): Frame {
   const shape = rectOf(pool, pool);
   const unit = Math.max(1, Math.min(width - 2 * margin, (height - 2 * margin) / shape.height));
   return { left: (width - unit) / 2, top: (height - unit * shape.height) / 2, unit };
 }
 
-/** A place of the map on the screen. */
+/** Converts a rectangle from map units to screen pixels. */
 export function onScreen({ left, top, unit }: Frame, { x, y, k }: Transform, rect: Rect): Rect {
   return {
     x: (left + rect.x * unit) * k + x,
@@ -58,7 +58,7 @@ export function isVisible({ x, y, width, height }: Rect, size: Size): boolean {
   return x < size.width && y < size.height && x + width > 0 && y + height > 0;
 }
 
-/** A point of the screen on the map. */
+/** Converts a point from screen pixels to map units. */
 export function onMap(
   { left, top, unit }: Frame,
   { x, y, k }: Transform,
@@ -68,7 +68,7 @@ export function onMap(
   return { x: ((atX - x) / k - left) / unit, y: ((atY - y) / k - top) / unit };
 }
 
-/** The transform that puts a place in the middle and lets it fill this part of the screen. */
+/** The transform that centres `rect` and makes it fill the fraction `part` of the screen, up to the scale `most`. */
 export function closeUp(
   frame: Frame,
   size: Size,
@@ -95,7 +95,7 @@ export function maxScale({ pool }: Scene, { unit }: Frame): number {
   return Math.max(1, maxCell / (sideOf(pool, bitsOf(pool.family)) * unit));
 }
 
-/** Length of the prefixes that can be pointed at: parts of the pool, then blocks, then addresses. */
+/** The prefix length that is selectable at this zoom: parts of the pool, then blocks, then addresses. */
 export function lengthAt({ pool, blockLength }: Scene, { unit }: Frame, scale: number): number {
   const bits = bitsOf(pool.family);
   const isSeen = (length: number): boolean => sideOf(pool, length) * unit * scale >= minCell;

@@ -52,7 +52,7 @@ export function colourOf(colours: Colours, member: MemberId, theme: Theme): stri
   return `oklch(${isLighter ? lighter : darker} 0.11 ${25 + ((colour % hues) * 360) / hues})`;
 }
 
-/** FNV-1a with the last step of MurmurHash3: ids differ in few places, colours should differ in all. */
+/** FNV-1a with the finalizer of MurmurHash3, so that similar ids get unrelated hashes. */
 function hashOf(text: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < text.length; at++) {

@@ -67,7 +67,7 @@ function around({ x, y, u, v }: Turtle): Rect {
   };
 }
 
-/** The prefix of this length that lies there; undefined beside the pool. */
+/** The prefix of this length at a point of the map. Undefined outside the pool. */
 export function prefixAt(pool: Prefix, x: number, y: number, length: number): Prefix | undefined {
   if (!isInside(rectOf(pool, pool), x, y)) return undefined;
   const { family } = pool;
@@ -97,7 +97,7 @@ export function neighbour(pool: Prefix, prefix: Prefix, dx: number, dy: number):
   return prefixAt(pool, toX, toY, prefix.length) ?? prefix;
 }
 
-/** True for one prefix of a pool, and for none. */
+/** True if both are the same prefix of one pool, or both are undefined. */
 export function isSamePrefix(one: Prefix | undefined, other: Prefix | undefined): boolean {
   return one?.value === other?.value && one?.length === other?.length;
 }

@@ -1,20 +1,20 @@
-/** How other members use their blocks, as they told, in the measures of the map. Pure. */
+/** Lays out the block usage that other members report, in map units. Pure. */
 import { prefixOf, sizeNumber } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { PoolUse } from '../../src/contract/status.ts';
 import { rectOf } from './hilbert.ts';
 import type { Block, Scene } from './scene.ts';
 
-/** What one member said of its blocks, and when, by the clock of this page. */
+/** One member's report of its block usage, and its time on the browser's clock. */
 export interface Told {
   readonly atMs: number;
   readonly pools: readonly PoolUse[];
 }
 
-/** An answer is laid out once, however many others come after it. */
+/** Caches the layout of each report, so that a new report does not recompute the others. */
 const known = new WeakMap<PoolUse, readonly Block[]>();
 
-/** The scene with their blocks in it, beside those of the node that answers. */
+/** Adds the blocks that other members report to the scene of the local node. */
 export function withOthers(scene: Scene, told: ReadonlyMap<MemberId, Told>): Scene {
   const reportedUse = new Map<MemberId, number>();
   const others = [...told].flatMap(([member, { atMs, pools }]) =>
@@ -33,7 +33,7 @@ function blocksOf({ pool }: Scene, { blocks }: PoolUse, told: Block['told']): re
   return blocks.map(({ prefix: cidr, use, closed: isClosed = false, used: said }) => {
     const prefix = prefixOf(cidr);
     const size = sizeNumber(prefix);
-    // Whoever says more would fill what lies beside its block.
+    // Clamp the count: a false report must not be drawn outside its block.
     const used = Math.min(said, size);
     return { prefix, cidr, rect: rectOf(pool, prefix), use, isClosed, used, size, told };
   });

@@ -1,4 +1,4 @@
-/** What one pool looks like, in the measures of the map. Pure. */
+/** The layout of one pool, in map units. Pure. */
 import {
   bitsOf,
   comparePrefix,
@@ -11,37 +11,37 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { placeOf, type Snapshot } from '../../src/api/map/snapshot.ts';
 import { type Rect, rectOf } from './hilbert.ts';
 
-/** Addresses that one member owns: a piece of the partition. */
+/** One piece of the ownership view, and its place on the map. */
 export interface Area {
   readonly prefix: Prefix;
   readonly rect: Rect;
   readonly owner: MemberId;
   readonly isDisputed: boolean;
-  /** Pieces that follow each other and have one owner share it: on the map they touch. */
+  /** An id shared by consecutive pieces with the same owner, which touch on the map. */
   readonly run: number;
 }
 
 /** A holding: one block that is or was in use, or a piece in reserve. */
 export interface Block {
   readonly prefix: Prefix;
-  /** As it is written. */
+  /** `prefix` as a string. */
   readonly cidr: string;
   readonly rect: Rect;
   readonly use: 'reserve' | 'committed' | 'resting';
-  /** It gives out no new addresses. */
+  /** True if the block allocates no new addresses. */
   readonly isClosed: boolean;
   readonly used: number;
   readonly size: number;
-  /** Which other member said so, and when; undefined for those of the node that answers. */
+  /** The member that reported the block, and when. Undefined for the local node's blocks. */
   readonly told?: { readonly member: MemberId; readonly atMs: number } | undefined;
 }
 
-/** A pool. */
+/** Everything that the map draws of one pool. */
 export interface Scene {
   readonly name: string;
   readonly pool: Prefix;
   readonly blockLength: number;
-  /** By owner, so that each colour is set once. */
+  /** Sorted by owner, so that the painter sets each colour once. */
   readonly areas: readonly Area[];
   readonly blocks: readonly Block[];
   /** The addresses in use that other members reported. A total also covers blocks that did not fit into the report. */
@@ -98,7 +98,7 @@ function areaOf({ width, height }: Rect): number {
   return width * height;
 }
 
-/** The areas that a prefix has a part in. */
+/** The areas that overlap a prefix. */
 export function areasAt({ areas }: Scene, place: Prefix): readonly Area[] {
   return areas.filter(({ prefix }) => overlaps(prefix, place));
 }

@@ -1,4 +1,4 @@
-/** Draws how blocks are used, and from near by each address in those of the node that answers. */
+/** Draws the usage of blocks and, when zoomed in, each address in the local node's blocks. */
 import { isVisible, onScreen } from '../map/camera.ts';
 import type { Rect } from '../map/hilbert.ts';
 import { type Block, cellsOf } from '../map/scene.ts';
@@ -6,12 +6,12 @@ import { ink } from './look.ts';
 import { belowLabel } from './names.ts';
 import type { Cell, Picture } from './picture.ts';
 
-/** Sides in pixels from which these are drawn. */
+/** The minimum side, in pixels, at which each detail is drawn. */
 const from = { level: 9, address: 7, edge: 12, label: 30, holder: 76 } as const;
 
 const free = 'oklch(1 0 0 / 0.35)';
 
-/** See the head of this file. */
+/** Draws each visible block as a dot, a fill level or single addresses, depending on its size on screen. */
 export function paintBlocks(context: CanvasRenderingContext2D, picture: Picture): void {
   const { scene, frame, camera, size, look } = picture;
   for (const block of scene.blocks) {
@@ -34,13 +34,13 @@ export function paintBlocks(context: CanvasRenderingContext2D, picture: Picture)
   context.globalAlpha = 1;
 }
 
-/** Somebody else is pointed at. */
+/** True if a member other than the block's owner is selected. */
 function isFaded({ chosen, isHere }: Picture, { told }: Block): boolean {
   if (chosen === undefined) return false;
   return told === undefined ? !isHere(chosen) : told.member !== chosen;
 }
 
-/** From afar: darker where more is used, and never so small that nobody finds it. */
+/** Draws a small block as a dot of at least 2 pixels. The fuller it is, the darker. */
 function paintDot(
   context: CanvasRenderingContext2D,
   { used, size }: Block,
@@ -51,7 +51,7 @@ function paintDot(
   context.fillRect(x + gap, y + gap, Math.max(width - 2 * gap, 2), Math.max(height - 2 * gap, 2));
 }
 
-/** A vessel that fills: a block in use has an edge, also when it is empty. A closed one is struck out. */
+/** Draws a block as an outlined box that fills from the bottom. A closed block is struck through. */
 function paintLevel(
   context: CanvasRenderingContext2D,
   { used, size, isClosed }: Block,
@@ -99,7 +99,7 @@ function paintAddresses(
   }
 }
 
-/** What nobody may have is struck out. */
+/** Draws the diagonal line that marks a reserved address or a closed block. */
 function strike(
   context: CanvasRenderingContext2D,
   { x, y, width, height }: Rect,

@@ -1,7 +1,7 @@
 /** Colours and patterns of the map, as the style sheet has them. */
 import type { Theme } from '../map/colours.ts';
 
-/** See the head of this file. */
+/** The map's colours, font and patterns in the current theme. */
 export interface Look {
   readonly theme: Theme;
   readonly ground: string;
@@ -9,13 +9,13 @@ export interface Look {
   readonly alarm: string;
   readonly mark: string;
   readonly font: string;
-  /** Over a member's colour: lines for what rests, a lattice for what is disputed, dots for who is not heard. */
+  /** Patterns over a member's colour: lines for cooldown or hold-down, a lattice for disputes, dots for unreachable. */
   readonly resting: CanvasPattern | string;
   readonly disputed: CanvasPattern | string;
   readonly silent: CanvasPattern | string;
 }
 
-/** What is drawn over a member's colour, in both themes. */
+/** The dark overlay colour of both themes, with the given opacity. */
 export const ink = (strength: number): string => `oklch(0.2 0.02 260 / ${strength})`;
 
 /** Reads the style sheet as it is now. */
@@ -75,7 +75,7 @@ function patternOf(
   draw(tile);
   tile.stroke();
   const pattern = context.createPattern(canvas, 'repeat');
-  // The context is scaled as well.
+  // Undo the tile's scaling, because the target context also scales by the device pixel ratio.
   pattern?.setTransform(new DOMMatrix().scale(1 / scale));
   return pattern ?? colour;
 }

@@ -1,4 +1,4 @@
-/** Writes into what is large enough: names of members into their areas, and from near by prefixes into blocks. */
+/** Draws the map's labels where they fit. */
 import { formatPrefix } from '@hedgerow/core/address';
 import { onMap, onScreen, type Size, sideOf } from '../map/camera.ts';
 import { prefixAt, type Rect, rectOf } from '../map/hilbert.ts';
@@ -8,7 +8,7 @@ import { useText } from '../words/place.ts';
 import { ink } from './look.ts';
 import type { Picture, Seen } from './picture.ts';
 
-/** Pixels: what an area needs for a name, and a block for its prefix. */
+/** In pixels: the width and height that an area needs for a name, and the side that a block needs for its prefix. */
 const [room, line, named] = [50, 20, 110];
 /** Pixels for the three lines of a block's label. */
 const labelHeight = 60;
@@ -19,7 +19,7 @@ export function belowLabel(at: Rect, { told }: Block): Rect {
   return { ...at, y: at.y + labelHeight, height: at.height - labelHeight };
 }
 
-/** See the head of this file. */
+/** Labels areas with their owners' names or, when zoomed in, blocks with their prefixes. */
 export function paintNames(
   context: CanvasRenderingContext2D,
   picture: Picture,
@@ -71,7 +71,7 @@ function paintName(
   return true;
 }
 
-/** What is on the screen of it. */
+/** The visible part of a rectangle. */
 function clip({ x, y, width, height }: Rect, size: Size): Rect {
   const [left, top] = [Math.max(x, 0), Math.max(y, 0)];
   const right = Math.min(x + width, size.width);
@@ -85,7 +85,7 @@ function fitted(context: CanvasRenderingContext2D, text: string, width: number):
   return `${text.slice(0, Math.max(part, 1))}…`;
 }
 
-/** Blocks in use on this node have numbers in them, and need no more words. */
+/** Labels visible blocks with prefix, owner and usage. Skips this node's open blocks, which show their addresses. */
 function paintPrefixes(context: CanvasRenderingContext2D, picture: Picture, side: number): void {
   const { scene, frame, camera, size } = picture;
   const inUse = scene.blocks.filter(({ use }) => use === 'committed');
@@ -110,7 +110,7 @@ function paintPrefixes(context: CanvasRenderingContext2D, picture: Picture, side
   }
 }
 
-/** The first one is the title. */
+/** Draws lines of text, the first in bold. */
 function paintLines(
   context: CanvasRenderingContext2D,
   { look }: Picture,

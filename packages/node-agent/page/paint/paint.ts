@@ -1,4 +1,4 @@
-/** Draws the map. Small things are left out from afar, so that a frame takes as long at 10,000 blocks as at 10. */
+/** Draws the map. Omits details when zoomed out, so that frames stay fast with 10,000 blocks. */
 import { isVisible, onScreen } from '../map/camera.ts';
 import { colourOf } from '../map/colours.ts';
 import { type Rect, rectOf } from '../map/hilbert.ts';
@@ -9,10 +9,10 @@ import type { Picture, Seen } from './picture.ts';
 
 /** How long before its end a mark begins to fade. */
 const fadeMs = 3000;
-/** Pixels between two lines of the grid. */
+/** The smallest spacing, in pixels, at which the grid is drawn. */
 const minStep = 12;
 
-/** Draws everything anew. `scale`: pixels of the screen for one of CSS. */
+/** Redraws the whole map. `scale`: device pixels per CSS pixel. */
 export function paint(context: CanvasRenderingContext2D, picture: Picture, scale: number): void {
   const { size, look } = picture;
   context.setTransform(scale, 0, 0, scale, 0, 0);
@@ -37,8 +37,8 @@ function seenAreas({ scene, frame, camera, size }: Picture): readonly Seen[] {
 }
 
 /**
- * Each owner first gets a ground that is a little larger, then its colour: so there is a line between two owners, and none
- * between two pieces of one.
+ * Fills each owner's areas with the background, slightly enlarged, and then with its colour. That leaves a border
+ * between two owners, and none between the pieces of one.
  */
 function paintAreas(
   context: CanvasRenderingContext2D,
@@ -62,12 +62,12 @@ function paintAreas(
   }
 }
 
-/** Small areas have a thin line, or it would be all that is seen of them. */
+/** The width of an area's border. It is thinner for small areas, which it would otherwise hide. */
 function lineOf({ width, height }: Rect): number {
   return Math.min(1.5, Math.min(width, height) / 8);
 }
 
-/** `more`: on each side. */
+/** Fills a rectangle, enlarged by `more` pixels on each side. */
 function fill(
   context: CanvasRenderingContext2D,
   { x, y, width, height }: Rect,
@@ -119,7 +119,7 @@ function paintMarks(
   for (const { rect, kind, untilMs = Number.POSITIVE_INFINITY } of marks) {
     const at = onScreen(frame, camera, rect);
     context.globalAlpha = Math.min(1, Math.max(0, (untilMs - Date.now()) / fadeMs));
-    // Seen on every colour: a light line within a dark one, or the other way round.
+    // Two contrasting lines, one within the other, are visible on every colour.
     context.strokeStyle = look.ground;
     context.lineWidth = kind === 'pointer' ? 3 : 5;
     outline(context, at, 0);
@@ -130,7 +130,7 @@ function paintMarks(
   context.globalAlpha = 1;
 }
 
-/** At least so large that it can be found. */
+/** Outlines a rectangle, at a size of at least 4 pixels so that it stays visible. */
 function outline(context: CanvasRenderingContext2D, at: Rect, inset: number): void {
   const [width, height] = [Math.max(at.width - inset, 4), Math.max(at.height - inset, 4)];
   context.strokeRect(at.x + inset / 2, at.y + inset / 2, width, height);

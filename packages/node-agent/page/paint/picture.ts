@@ -15,24 +15,24 @@ export interface Picture {
   readonly size: Size;
   readonly frame: Frame;
   readonly camera: Transform;
-  /** What people call a member. */
+  /** A member's display name. */
   nameOf(member: MemberId): string;
   isSilent(member: MemberId): boolean;
-  /** It is the node that answers. */
+  /** True for the node whose agent serves the page. */
   isHere(member: MemberId): boolean;
-  /** Each address of a block; undefined while they are not known, as those of other nodes never are. */
+  /** The addresses of a block. Undefined until they are fetched, and always for other nodes' blocks. */
   cellsIn(block: Block): readonly Cell[] | undefined;
-  /** Whoever is pointed at: all others fade. */
+  /** The selected member. All others are faded. */
   readonly chosen: MemberId | undefined;
   readonly marks: readonly Mark[];
 }
 
 /** An address as it is drawn. */
 export interface Cell {
-  /** The end of the address. */
+  /** The last octet or group of the address. */
   readonly label: string;
   readonly state: BlockAddress['state'] | 'free';
-  /** Who has it, as people call it; '' for nobody. */
+  /** The name of the pod or container that has the address, or ''. */
   readonly holder: string;
 }
 
@@ -45,8 +45,8 @@ export interface Seen {
 /** An outline. */
 export interface Mark {
   readonly rect: Rect;
-  /** `fresh`: it went to another member a moment ago. */
+  /** `pointer`: under the mouse. `cursor`: selected. `fresh`: just transferred to another member. */
   readonly kind: 'pointer' | 'cursor' | 'fresh';
-  /** It fades until then. */
+  /** The time at which the outline has faded out. */
   readonly untilMs?: number;
 }

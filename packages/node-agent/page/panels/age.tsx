@@ -1,8 +1,8 @@
-/** How old the word of another member is, as time goes by. */
+/** Shows the age of another member's report, updated every second. */
 import { useEffect, useState } from 'preact/hooks';
 import type { Block } from '../map/scene.ts';
 
-/** Nothing where this node speaks for itself. */
+/** Renders nothing for the local node's own data. */
 export function Age({ told }: Pick<Block, 'told'>) {
   const [nowMs, setNowMs] = useState(Date.now);
   useEffect(() => {

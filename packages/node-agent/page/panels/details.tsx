@@ -1,4 +1,4 @@
-/** What is known of what was chosen: a place of the map, or a member. */
+/** The details panel for the selection: a prefix on the map, or a member. */
 import { bitsOf, type Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
@@ -12,10 +12,10 @@ import { Swatch } from './swatch.tsx';
 
 type Props = Pick<MapProps, 'scene' | 'snapshot' | 'choice' | 'onChoose' | 'isPast'>;
 
-/** So many owners are named. */
+/** The most owners that the panel lists. */
 const most = 8;
 
-/** Why nobody can say how a place is used. */
+/** Explains why no usage is shown for a prefix. */
 function whyNotKnown({ members }: Snapshot, owners: readonly MemberId[], isPast: boolean): string {
   if (owners.every((owner) => members[owner]?.health === 'here')) return 'No open blocks.';
   if (isPast) return 'Unknown: the timeline does not record the usage of other nodes.';

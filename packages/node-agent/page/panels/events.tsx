@@ -1,4 +1,4 @@
-/** What happened, newest first. */
+/** The list of events, newest first. */
 import { prefixOf } from '@hedgerow/core/address';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import type { JournalEntry } from '../../src/contract/journal.ts';
@@ -7,13 +7,13 @@ import { clockText } from '../words/names.ts';
 
 interface Props {
   readonly entries: readonly JournalEntry[];
-  /** Only what was before that; undefined for all. */
+  /** Show only the events up to this time. Undefined shows all. */
   readonly untilMs: number | undefined;
   readonly snapshot: Snapshot;
   readonly onGo: (found: Found) => void;
 }
 
-/** So many are shown. */
+/** The most events that the list shows. */
 const most = 100;
 
 const signs: Readonly<Record<JournalEntry['level'], string>> = { info: '', warn: '▲', error: '■' };
@@ -40,7 +40,7 @@ export function Events({ entries, untilMs = Number.POSITIVE_INFINITY, snapshot, 
   );
 }
 
-/** An entry about a place leads there. */
+/** An event's message. If it concerns a prefix, a click shows that prefix on the map. */
 function Words({
   entry,
   snapshot,

@@ -1,4 +1,4 @@
-/** Who has addresses in a block of this node, or one address of any node. */
+/** Shows the containers in a block of this node, or the holder of one address on any node. */
 import type { BlockReport } from '../../src/contract/addresses.ts';
 import type { ClusterAddressDetail } from '../../src/contract/clusterView.ts';
 import { missingText } from '../../src/contract/clusterWords.ts';

@@ -1,4 +1,4 @@
-/** What the signs on the map mean. Blocks of a member that does not say how it uses them are plain. */
+/** The map's legend. Blocks whose owner reports no usage are drawn plain. */
 
 const signs = [
   ['used', 'in use'],

@@ -1,4 +1,4 @@
-/** All members: how they are, who keeps their registers, and what part of the pool they own. */
+/** The table of members: their status, their guardians, and their share of the pool. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { useMemo } from 'preact/hooks';
 import type { MemberRow, Snapshot } from '../../src/api/map/snapshot.ts';
@@ -90,7 +90,7 @@ function Health({ member }: { readonly member: MemberRow | undefined }) {
   );
 }
 
-/** Who cannot reach a quorum can neither take nor give space. */
+/** Shows how many of a member's guardians this node reaches. Without a quorum, a member cannot transfer space. */
 function Guardians({
   snapshot,
   member,
@@ -113,13 +113,16 @@ function Guardians({
 
 function isHeard({ members }: Snapshot, member: MemberId): boolean {
   const health = members[member]?.health;
-  // Nobody looks whether one lives that this node need not hear.
+  // This node does not monitor members that are not its direct peers (`apart`), so they count as reachable.
   return health === 'heard' || health === 'here' || health === 'apart';
 }
 
 const ranks: readonly MemberRow['health'][] = ['here', 'silent', 'gone', 'heard', 'apart'];
 
-/** This node, then those who need a look, then all others by name. Owners that are no members any more are listed too. */
+/**
+ * Sorts this node first, then unreachable and removed members, then the rest by name. Includes owners that are no
+ * longer members.
+ */
 function inOrder(snapshot: Snapshot, owners: readonly MemberId[]): readonly MemberId[] {
   const rank = (member: MemberId): string =>
     `${ranks.indexOf(snapshot.members[member]?.health ?? 'gone')} ${nameOf(snapshot, member)} ${member}`;

@@ -1,4 +1,4 @@
-/** What somebody should look at, with what to do: alarms and a lost quorum first, then the recovery steps, who is not heard, and what is waited for. */
+/** The notices panel. In order: alarms, a lost quorum, recovery steps, unreachable members, and waiting codes. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { adviceFor, waits } from '@hedgerow/core/internal/diagnostics';
 import type { NoticeRow, Snapshot } from '../../src/api/map/snapshot.ts';
@@ -16,7 +16,7 @@ export function Notices({ snapshot }: { readonly snapshot: Snapshot }) {
   const silent = Object.keys(snapshot.members).filter(
     (member) => snapshot.members[member]?.health === 'silent',
   );
-  // Why somebody cannot be reached stands where it is said who is not heard.
+  // Connection errors appear inside the notice about unreachable members.
   const isReason = ({ code }: Notice): boolean => code === 'connection' && silent.length > 0;
   const reasons = notices.flatMap(([, notice]) => (isReason(notice) ? [notice.message] : []));
   const others = notices.filter(
@@ -107,7 +107,7 @@ function withCommands(text: string) {
   return text.split('`').map((part, at) => (at % 2 === 0 ? part : <kbd key={at}>{part}</kbd>));
 }
 
-/** So many are named, and so many reasons given. */
+/** The most member names and connection errors that the notice shows. */
 const [mostNames, mostReasons] = [6, 2];
 
 interface UnheardProps {
@@ -118,7 +118,7 @@ interface UnheardProps {
   readonly hasSteps: boolean;
 }
 
-/** Who is silent is off, or on the other side of a partition: from here nobody can tell. */
+/** The notice about unreachable members. This node cannot tell whether they are off or partitioned from it. */
 function Unheard({ snapshot, silent, reasons, hasSteps }: UnheardProps) {
   const { members } = snapshot;
   const heard = Object.values(members).filter(({ health }) => health === 'heard').length;

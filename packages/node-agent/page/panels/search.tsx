@@ -1,4 +1,4 @@
-/** One field that finds everything: `/` goes there from anywhere. A combobox as WAI-ARIA has it. */
+/** The search field, a WAI-ARIA combobox. The `/` key focuses it. */
 import { useRef, useState } from 'preact/hooks';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import { listed } from '../../src/support/text.ts';
@@ -92,7 +92,7 @@ function Hits({ found, chosen, note, onGo }: HitsProps) {
           id={`found-${at}`}
           aria-selected={at === chosen}
           tabIndex={-1}
-          // The field would lose the focus first, and this list with it.
+          // Otherwise the field would lose focus, and hide this list before the click.
           onPointerDown={(event) => event.preventDefault()}
           onClick={() => onGo(each)}
         >

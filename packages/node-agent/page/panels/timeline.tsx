@@ -1,4 +1,4 @@
-/** The last hour: how much changed in each minute, and any moment of it to go back to. */
+/** The timeline of the last hour: shows the changes per minute, and lets the user view any past moment. */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { keptMs } from '../../src/api/map/history.ts';
 import type { Past } from '../../src/api/map/snapshot.ts';
@@ -14,7 +14,7 @@ interface Props {
 
 const minuteMs = 60_000;
 const minutes = keptMs / minuteMs;
-/** An hour in half a minute. */
+/** The replay speed (one hour in 30 s), and the interval between its frames. */
 const [pace, stepMs] = [120, 80];
 
 export function Timeline({ past, nowMs, atMs, onAt }: Props) {
@@ -69,7 +69,7 @@ export function Timeline({ past, nowMs, atMs, onAt }: Props) {
   );
 }
 
-/** One bar a minute, as high as the logarithm of what changed: one grant is seen beside the start of a cluster. */
+/** One bar of changes per minute. The scale is logarithmic, so that one grant is visible beside a cluster's start. */
 function Bars({ past, endMs }: { readonly past: Past; readonly endMs: number }) {
   const endMinute = Math.floor(endMs / minuteMs);
   const { changes } = past;

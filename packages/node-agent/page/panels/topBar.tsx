@@ -1,4 +1,4 @@
-/** Who answers and how it is, the pools, and the search. */
+/** The top bar: this node's name and state, the pool selector, and the search. */
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import type { Found } from '../words/find.ts';
 import { Search } from './search.tsx';

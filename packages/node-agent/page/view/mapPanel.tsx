@@ -1,4 +1,4 @@
-/** The map with its line of words, its legend and its keys. */
+/** The map with its status line, legend and keyboard shortcuts. */
 import type { Prefix } from '@hedgerow/core/address';
 import { useEffect, useState } from 'preact/hooks';
 import { Age } from '../panels/age.tsx';
@@ -55,7 +55,7 @@ export function MapPanel(props: MapProps) {
       <footer>
         <output aria-live="polite">
           {words || `${scene.name}  /${scene.pool.length} in blocks of /${scene.blockLength}`}
-          {/* Whoever listens would hear each second. */}
+          {/* Hidden from screen readers, which would announce the age every second. */}
           <span aria-hidden="true">
             <Age told={place && blockAt(scene, place)?.told} />
           </span>

@@ -1,4 +1,4 @@
-/** The canvas with its hands: what is pointed at, zoomed into, walked over by keys. It draws only when something changed. */
+/** The map's canvas, with hovering, zooming and keyboard navigation. */
 import { bitsOf, type Prefix } from '@hedgerow/core/address';
 import { select } from 'd3-selection';
 import { type ZoomBehavior, zoom, zoomIdentity } from 'd3-zoom';
@@ -20,15 +20,15 @@ import { isSamePrefix, neighbour, prefixAt, rectOf } from '../map/hilbert.ts';
 import { paint } from '../paint/paint.ts';
 import type { Picture } from '../paint/picture.ts';
 
-/** What the map shows; where it lies is the map's own business. */
+/** The content of the map. `MapView` adds the size and the camera. */
 export type Shown = Omit<Picture, 'size' | 'frame' | 'camera'>;
 
-/** What the map tells. */
+/** The callbacks of a `MapView`. */
 interface Told {
-  /** Under the pointer, or under the cursor of the keys; undefined beside the pool. */
+  /** Called with the prefix under the pointer, or with undefined outside the pool. */
   readonly point: (place: Prefix | undefined) => void;
   readonly choose: (place: Prefix) => void;
-  /** Before each frame. */
+  /** Called before each frame is drawn. */
   readonly frame: () => void;
 }
 
@@ -36,7 +36,7 @@ const flightMs = 450;
 const fadeStepMs = 100;
 const stillness = matchMedia('(prefers-reduced-motion: reduce)');
 
-/** See the head of this file. */
+/** Controls the map's canvas and camera. Redraws only after a change. */
 export class MapView {
   readonly #canvas: HTMLCanvasElement;
   readonly #context: CanvasRenderingContext2D;
@@ -77,7 +77,7 @@ export class MapView {
     this.#watch.disconnect();
   }
 
-  /** Shows this from the next frame on. Another pool, or one that has grown, is seen as a whole at first. */
+  /** Sets the content for the next frame. Resets the zoom if the pool is a different one or has grown. */
   show(shown: Shown): void {
     const before = this.#shown?.scene;
     this.#shown = shown;
@@ -86,7 +86,7 @@ export class MapView {
     this.draw();
   }
 
-  /** Brings a place so near that what is in it can be seen. */
+  /** Zooms to a prefix, close enough to show its contents. */
   flyTo(place: Prefix): void {
     const { scene } = this.#shown ?? {};
     if (scene === undefined) return;
@@ -96,12 +96,12 @@ export class MapView {
     this.#move(closeUp(this.#frame, this.#size, rectOf(scene.pool, place), part, most));
   }
 
-  /** The whole pool. */
+  /** Zooms out to the whole pool. */
   flyOut(): void {
     this.#move(zoomIdentity);
   }
 
-  /** So much nearer, or with less than 1 further away. What was in the middle stays there, or `place` comes there. */
+  /** Multiplies the zoom by `factor`. Centres on `place` if given, and otherwise keeps the centre. */
   zoomBy(factor: number, place?: Prefix): void {
     const { scene } = this.#shown ?? {};
     if (scene === undefined) return;
@@ -109,7 +109,10 @@ export class MapView {
     this.#move(centred(this.#frame, this.#size, this.#middle(place), k));
   }
 
-  /** The place beside one, of the size that can be pointed at now; from another size it is the one that lies there. */
+  /**
+   * The neighbour of `place`. If `place` is not of the size selectable at this zoom, the selectable prefix at its
+   * centre.
+   */
   beside(place: Prefix | undefined, dx: number, dy: number): Prefix | undefined {
     const { scene } = this.#shown ?? {};
     if (scene === undefined) return undefined;
@@ -119,7 +122,7 @@ export class MapView {
     return prefixAt(scene.pool, x, y, length);
   }
 
-  /** Moves as little as it takes to have a place on the screen. */
+  /** Centres the map on a prefix, unless it is already fully visible. */
   reveal(place: Prefix): void {
     const { scene } = this.#shown ?? {};
     if (scene === undefined) return;
@@ -144,7 +147,7 @@ export class MapView {
     });
   }
 
-  /** On the map. Without a place: what is in the middle of the screen. */
+  /** The centre of `place`, or else of the screen, in map units. */
   #middle(place: Prefix | undefined): Point {
     const { scene } = this.#shown ?? {};
     if (scene !== undefined && place !== undefined) {
@@ -183,7 +186,7 @@ export class MapView {
     this.#canvas.width = Math.round(width * devicePixelRatio);
     this.#canvas.height = Math.round(height * devicePixelRatio);
     this.#lay();
-    // What was looked at is still there.
+    // Keep the previous centre and zoom.
     if (k > 1) this.#move(centred(this.#frame, this.#size, middle, k), true);
     this.draw();
   }

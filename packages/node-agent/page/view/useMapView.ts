@@ -12,7 +12,7 @@ import { MapView, type Shown } from './mapView.ts';
 
 const darkness = matchMedia('(prefers-color-scheme: dark)');
 
-/** `point` is told what is under the pointer. */
+/** Creates a `MapView` for a canvas, and keeps it updated. Calls `point` with the prefix under the pointer. */
 export function useMapView(
   props: MapProps,
   pointed: Prefix | undefined,
@@ -59,7 +59,7 @@ function shownOf(props: MapProps, look: Look, cells: Cells, pointed: Prefix | un
     nameOf: (member) => nameOf(snapshot, member),
     isHere: (member) => snapshot.members[member]?.health === 'here',
     isSilent: (member) => snapshot.members[member]?.health === 'silent',
-    // Of single addresses only this node knows, and only how they are used now.
+    // Single addresses are known only for the local node, and only for the present.
     cellsIn: (block) => (isPast || block.told !== undefined ? undefined : cells.in(block)),
     chosen: choice.member,
     marks: marksOf(props, pointed),

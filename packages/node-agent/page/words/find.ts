@@ -6,7 +6,7 @@ import type { ClusterAddress } from '../../src/contract/clusterView.ts';
 import { matchesName, withLength } from '../../src/support/addresses.ts';
 import { nameOrId } from '../../src/support/text.ts';
 
-/** Something that can be gone to. */
+/** A search result: a member or a prefix to navigate to. */
 export interface Found {
   readonly title: string;
   readonly about: string;
@@ -16,7 +16,7 @@ export interface Found {
 
 const most = 8;
 
-/** At most 8, the surest first. `held`: allocations on any node. */
+/** Up to 8 results: an address or prefix, then members, then containers. `held`: allocations on any node. */
 export function find(
   text: string,
   snapshot: Pick<Snapshot, 'pools' | 'members'>,

@@ -1,8 +1,8 @@
-/** What people call things, in few letters. Pure. */
+/** Short display forms of members, times and percentages. Pure. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 
-/** The start of an id, which commands take as well. */
+/** The first 12 characters of a member id, which commands also accept. */
 function shortId(member: MemberId): string {
   return member.slice(0, 12);
 }
@@ -12,14 +12,14 @@ export function nameOf({ members }: Pick<Snapshot, 'members'>, member: MemberId)
   return members[member]?.name || shortId(member);
 }
 
-/** `14:03`, or with seconds; in the time zone of whoever reads it. */
+/** `14:03`, optionally with seconds, in the browser's time zone. */
 export function clockText(time: number | string, hasSeconds = false): string {
   const at = new Date(time);
   const parts = [at.getHours(), at.getMinutes(), ...(hasSeconds ? [at.getSeconds()] : [])];
   return parts.map((part) => `${part}`.padStart(2, '0')).join(':');
 }
 
-/** `12.5 %`, and never 0 for what is there. */
+/** Formats a share as `12.5 %`. Never rounds a positive share to 0. */
 export function percentText(share: number): string {
   if (share > 0 && share < 0.001) return '< 0.1 %';
   const percent = share * 100;

@@ -5,7 +5,7 @@ import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import { areasAt, type Block, type Scene } from '../map/scene.ts';
 import { nameOf } from './names.ts';
 
-/** An address without a length, all else as a prefix. */
+/** Formats a prefix, and omits the length for a single address. */
 export function placeText(place: Prefix): string {
   return place.length === bitsOf(place.family) ? formatAddress(place) : formatPrefix(place);
 }
@@ -15,7 +15,7 @@ export function ownersAt(scene: Scene, place: Prefix): readonly MemberId[] {
   return [...new Set(areasAt(scene, place).map(({ owner }) => owner))];
 }
 
-/** The block there, or around it; undefined when the place is larger, or nobody said how it is used. */
+/** The block that contains `place`. Undefined if `place` is larger than a block, or no usage was reported for it. */
 export function blockAt({ blocks }: Scene, place: Prefix): Block | undefined {
   return blocks.find(({ prefix }) => covers(prefix, place));
 }
@@ -27,7 +27,7 @@ export function useText({ use, isClosed, used, size }: Block): string {
   return `${isClosed ? 'closed' : 'open'}, ${used} of ${size} in use`;
 }
 
-/** `40 of 192 addresses in use, in 3 blocks`, or '' where it is not known of any. */
+/** `40 of 192 addresses in use, in 3 blocks`, or '' if none of the blocks is open. */
 export function sumText(blocks: readonly Block[]): string {
   const inUse = blocks.filter(({ use }) => use === 'committed');
   if (inUse.length === 0) return '';

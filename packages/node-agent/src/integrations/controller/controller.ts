@@ -1,6 +1,9 @@
 /**
- * `hedgerow controller`: forgets members whose Nodes are gone, through the agent of its own node, and has those leave whose Nodes say so.
- * It also reports alarms as Events. Several replicas may run, and one is active. It records each order before sending it, so the rate limit survives a failover.
+ * `hedgerow controller`: through its own node's agent, it forgets members whose Nodes were deleted, and orders members
+ * to leave whose Nodes are annotated for that. It also reports alarms as Events.
+ *
+ * Several replicas may run, and one is active. It records each order before sending it, so the rate limit survives a
+ * failover.
  */
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
@@ -22,9 +25,9 @@ export interface ControllerOptions {
   readonly client: KubernetesClient;
   /** Run directory of the agent of this node. */
   readonly runDir: string;
-  /** Name of the Lease in its own namespace. It must be there. */
+  /** The name of an existing Lease in the controller's namespace. */
   readonly lease: string;
-  /** For so long a Node must be gone. */
+  /** How long a Node must be gone before its member is forgotten. */
   readonly afterMs: number;
   readonly lookMs: number;
   /** Where to serve `/healthz` and `/readyz`. */
@@ -32,7 +35,7 @@ export interface ControllerOptions {
   readonly hasEvents: boolean;
   /** Stops the controller. The client must have the same one. */
   readonly signal: AbortSignal;
-  /** What the agent takes beside the name of a member: nothing, where its own word counts. */
+  /** Signs an order to forget a member or to make it leave. Returns no order if the agent's own role suffices. */
   readonly order: (
     member: MemberId,
     what: 'forget' | 'leave',
@@ -40,17 +43,17 @@ export interface ControllerOptions {
   readonly log: Log;
 }
 
-/** A member that others still hear is ordered to be forgotten no more often than this. */
+/** The interval between orders to forget the same member, which guardians refuse while they can reach it. */
 const againMs = 300_000;
-/** A controller that is gone is replaced after so many looks. */
+/** The duration of the Lease, in poll intervals. After that, another replica takes over. */
 const looksHeld = 3;
 /** Every call has a deadline, so a loop that makes no progress for this long is stuck. */
 const stuckMs = 300_000;
-/** A series of Events is written at most once in so many looks. */
+/** The minimum time between writes of one series of Events, in poll intervals. */
 const looksQuiet = 4;
 const noNodes = 'the Kubernetes Nodes are not known: no watch is open';
 
-/** What one controller keeps from look to look. */
+/** The controller's state between polls. */
 interface Run {
   readonly options: ControllerOptions;
   readonly lease: Lease;
@@ -58,9 +61,9 @@ interface Run {
   readonly say: (problems: readonly string[]) => void;
   /** When it last ordered to forget a member. */
   readonly ordered: Map<MemberId, number>;
-  /** The agent's status at the last look, while this controller holds the Lease. */
+  /** The agent's status at the last poll, while this controller holds the Lease. */
   acting: Status | undefined;
-  /** Why the last look failed. */
+  /** Why the last poll failed. */
   failure: string | undefined;
   progressMs: number;
 }
@@ -98,7 +101,7 @@ async function keepLooking(run: Run): Promise<void> {
   let lastMs: number | undefined;
   while (!signal.aborted) {
     const nowMs = performance.now();
-    // A process that was suspended did not look meanwhile.
+    // Cap the elapsed time, because a suspended process observed nothing meanwhile.
     const passedMs = lastMs === undefined ? 0 : Math.min(nowMs - lastMs, looksHeld * lookMs);
     const looked = await look(run, passedMs);
     if (signal.aborted) return;
@@ -106,7 +109,7 @@ async function keepLooking(run: Run): Promise<void> {
     run.acting = looked.ok ? looked.value : undefined;
     run.failure = looked.ok ? undefined : looked.error.message;
     lastMs = run.acting && nowMs;
-    // The watch logs its own failures, and a look without Nodes sends no request.
+    // Without Nodes, retry soon and quietly: such a poll sends no request, and the watch logs its own failures.
     const isBlind = run.failure === noNodes;
     if (!isBlind) sayFailure(run.failure === undefined ? [] : [run.failure]);
     await pause(isBlind ? Math.min(lookMs, 1_000) : lookMs, signal);
@@ -139,7 +142,9 @@ async function keepReporting(run: Run): Promise<void> {
 const eventsAdvice =
   'The controller needs get, list, create and update on Events in the namespace default.';
 
-/** Returns the agent's status while this controller is the one that acts. */
+/**
+ * One poll: renews the Lease and sends the orders that are due. Returns the agent's status if this replica is active.
+ */
 async function look(run: Run, passedMs: number): Promise<Result<Status | undefined>> {
   const { options, lease } = run;
   const { runDir, afterMs, signal } = options;
@@ -167,7 +172,7 @@ async function look(run: Run, passedMs: number): Promise<Result<Status | undefin
     run.progressMs = performance.now();
     if (!signal.aborted) await order();
   }
-  // Last, as another controller goes on then: this one's agent orders nothing any more.
+  // This node leaves last, because a leaving agent gives no more orders. Another replica then takes over.
   const left = decided.leavesHere ? await callAgent(runDir, 'POST /v1/leave') : ok(undefined);
   return left.ok ? status : left;
 }
@@ -205,7 +210,7 @@ async function haveLeave(
   else log.info({ member, name }, `ordered ${name} to leave, as its Node requests`);
 }
 
-/** Tells each problem when it begins. */
+/** Returns a function that logs each problem once, when it first appears. */
 function sayOnce(log: Log): (problems: readonly string[]) => void {
   let said: readonly string[] = [];
   return (problems) => {

@@ -12,12 +12,12 @@ import {
 import type { PeerStatus } from '../../contract/status.ts';
 import type { Nodes } from '../kubernetes/index.ts';
 
-/** One look. */
+/** What the controller observed in one poll. */
 export interface Look extends Observation {
   readonly nodes: Nodes;
 }
 
-/** What comes of it. */
+/** The members to forget, and those to order to leave. */
 export interface Decision extends ReturnType<typeof dueToForget> {
   readonly leave: readonly PeerStatus[];
   /** The node of this controller's own agent is to leave too. */
@@ -40,7 +40,7 @@ export function decide(memory: Memory, look: Look): Decision {
   const isLeaving = (name: string): boolean => nodes.get(name)?.isLeaving === true;
   return {
     ...verdict,
-    // The order itself connects to a member that is apart.
+    // `apart` members have no standing connection to this node; sending the order opens one.
     leave: peers.filter(({ name, connected, apart }) => (connected || apart) && isLeaving(name)),
     leavesHere: !shared.has(status.name) && isLeaving(status.name),
   };

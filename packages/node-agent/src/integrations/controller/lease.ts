@@ -1,6 +1,6 @@
 /**
- * Which of several controllers acts: who holds a Lease, as other controllers of Kubernetes do it. What a controller must know of the ones
- * before it is kept in the same object, so that it is written by the holder alone.
+ * Leader election among controllers, with a Kubernetes Lease. The state that a successor needs is stored in the same
+ * object, so only the leader writes it.
  */
 import { ok, type Result } from '@hedgerow/core';
 import type { Memory } from '../../agent/forgetting/policy.ts';
@@ -26,15 +26,15 @@ const memoryKey = 'hedgerow.dev/memory';
 /** The Lease as one controller sees it. */
 export interface Lease {
   /**
-   * What is remembered, if this controller holds the Lease or may take it; undefined while another one holds it. Nothing is written
-   * yet. Codes: those of the client.
+   * Reads the Lease. Returns the stored state if this controller holds it or may take it, and undefined while another
+   * holds it. Codes: those of the client.
    */
   look(): Promise<Result<Memory | undefined>>;
-  /** Holds it for some time from now on, with this memory. False where another controller was faster. */
+  /** Acquires or renews the Lease, and stores `memory` in it. False if another controller wrote it first. */
   hold(memory: Memory): Promise<Result<boolean>>;
 }
 
-/** `holder`: a name that no other controller has. `forMs`: how long it is held without another word. */
+/** `holder`: this controller's unique name. `forMs`: how long the Lease lasts without renewal. */
 export function openLease(
   client: KubernetesClient,
   name: string,
@@ -43,7 +43,7 @@ export function openLease(
 ): Lease {
   const path = `/apis/coordination.k8s.io/v1/namespaces/${client.namespace}/leases/${name}`;
   let seen: LeaseObject = {};
-  /** By the clock of this process: those of others may be wrong. */
+  /** Measure expiry on this process's clock, because the holder's clock may be wrong. */
   let unchanged = { text: '', sinceMs: 0 };
   return {
     async look() {
@@ -83,7 +83,7 @@ export function openLease(
   };
 }
 
-/** What somebody else wrote there counts as nothing: then every Node is seen anew. */
+/** Parses the stored state. A malformed annotation reads as empty, so tracking of all Nodes starts again. */
 function memoryIn(text = ''): Memory {
   try {
     const { gone, forgotten } = JSON.parse(text) as Partial<Record<keyof Memory, unknown>>;

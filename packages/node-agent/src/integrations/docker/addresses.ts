@@ -1,6 +1,6 @@
 /**
- * `RequestAddress` and `ReleaseAddress`. Docker 28 and older name neither container nor network. A MAC address comes with those that are
- * for a container, and with no others: it tells `--ip` from `--aux-address`.
+ * Docker's `RequestAddress` and `ReleaseAddress`. Docker 28 and older name neither container nor network. Only requests
+ * for containers carry a MAC address, which distinguishes `--ip` from `--aux-address`.
  */
 import { randomBytes } from 'node:crypto';
 import { ok, type Result, refuse } from '@hedgerow/core';
@@ -21,15 +21,15 @@ import { isOfRelease, type PoolId, parsePoolId } from './poolId.ts';
 import { gatewayLabel } from './pools.ts';
 import { partIn, type Said, textIn } from './said.ts';
 
-/** What calls work with. */
+/** The state that the handlers of Docker's calls share. */
 export interface DriverState {
   readonly allocator: Allocator;
   readonly kept: Kept;
-  /** Whether the last container was refused because the agent was not there, or knew too little. */
+  /** True if the last allocation failed because the agent was not started, or had not confirmed its blocks. */
   isAgentMissing: boolean;
 }
 
-/** Under this name all that Docker has stands in the run directory. */
+/** The network name of all Docker allocations in the run directory. */
 export const networkName = 'docker';
 
 const macOption = 'com.docker.network.endpoint.macaddress';
@@ -38,7 +38,7 @@ const nameOption = 'com.docker.network.endpoint.name';
 /** An address as Docker wants it. */
 type Answer = Result<{ readonly Address: string; readonly Data: object }>;
 
-/** See the head of this file. */
+/** Allocates an address for a container, reserves a gateway or auxiliary address, or returns the pool's gateway. */
 export async function requestAddress(state: DriverState, said: Said): Promise<Answer> {
   const idText = textIn(said, 'PoolID');
   if (idText === '') return refuse('no-content', lostContent);
@@ -74,7 +74,7 @@ function gatewayOf({ allocator }: DriverState, { pool, prefix }: PoolId): Answer
   return refuse('no-gateway', `Pool ${pool} has no gateway: specify one with --gateway`);
 }
 
-/** Answers what was asked for and claims nothing: every host is asked for the same. */
+/** Reserves a gateway or auxiliary address on this host. Makes no claim, because every host requests the same one. */
 function keep({ allocator, kept }: DriverState, id: PoolId, address: Address): Answer {
   const { prefix, network } = id;
   const text = formatAddress(address);
@@ -144,21 +144,24 @@ async function allocateInSubnet(
 }
 
 /**
- * Of a name that was never used: two endpoints with one MAC address, as `--mac-address` may make them, never share an address.
- * An interface's name has room for both halves.
+ * A unique attachment, so that two endpoints with the same `--mac-address` never share an address. Its interface name
+ * is the network's id and a random suffix, which just fit the limit of 15 bytes.
  */
 function attachmentOf({ network }: PoolId, mac: string): Exclude<Wish['attachment'], string> {
   const interfaceName = `${network}.${randomBytes(3).toString('hex')}`;
   return { container: mac.replaceAll(':', '-'), interface: interfaceName };
 }
 
-/** What an agent that starts will mend by itself. */
+/** The refusals that clear once the agent has started. */
 const later: ReadonlySet<string> = new Set(['not-started', 'silent']);
 
 /** A machine's first containers may come before its agent is up. */
 const agentWaitMs = 25_000;
 
-/** Docker starts the containers of a network one after the other: where no agent comes, only the first waits for it. */
+/**
+ * Allocates, and waits for the agent if necessary. Docker starts a network's containers in sequence, so if the agent
+ * stays down, only the first one waits.
+ */
 async function allocateWithAgent(
   state: DriverState,
   wish: Wish,
@@ -174,8 +177,8 @@ async function allocateWithAgent(
 }
 
 /**
- * Frees what that network reserves, or a container of it holds. After a reboot Docker gives back addresses of before: others may have them by
- * now, and keep them.
+ * Releases an address only if this network or one of its containers has it. After a reboot, Docker releases addresses
+ * of the previous boot, which others may have by now.
  */
 export function releaseAddress({ allocator, kept }: DriverState, said: Said): Result<object> {
   const id = parsePoolId(textIn(said, 'PoolID'));
@@ -203,6 +206,6 @@ const generatedMac = '02:42:';
 function stickyNameOf(id: PoolId, name: string, mac: string): string | undefined {
   if (name !== '') return withoutTaskId(name);
   if (mac.startsWith(generatedMac)) return undefined;
-  // That release kept addresses per network, and its containers must find theirs after an upgrade.
+  // Release 45f18412 kept addresses per network, and its containers must find theirs after an upgrade.
   return isOfRelease(id) ? `${id.network}/${mac}` : mac;
 }

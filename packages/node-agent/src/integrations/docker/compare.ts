@@ -1,7 +1,7 @@
 /**
- * Frees what Docker has no more. Each call to a driver that is down is lost, and no container has a namespace by a name that
- * the agent could look for. So claims are compared with Docker's endpoints: what none has in two looks is free. While Docker
- * does not answer nothing is.
+ * Releases addresses that Docker has leaked. Calls to a stopped driver are lost, and Docker names no namespace that the
+ * agent could check. So the driver compares its claims with Docker's endpoints, and releases an address that is missing
+ * in two consecutive polls. It releases nothing while Docker does not answer.
  */
 
 import type { Result } from '@hedgerow/core';
@@ -9,17 +9,17 @@ import type { Allocator, Held } from '../../allocator/index.ts';
 import type { Seen } from './engine.ts';
 import { addressOf, type Kept } from './kept.ts';
 
-/** What is held and kept, and what became of it. */
+/** The result of comparing allocations and reservations with Docker's state. */
 export interface Comparison {
-  /** Held, and by no endpoint twice. */
+  /** Allocations that no endpoint had in two consecutive polls. */
   readonly left: readonly Held[];
-  /** Entries of `Kept` whose address no network named in two looks. */
+  /** Entries of `Kept` whose address no network named in two consecutive polls. */
   readonly unnamed: readonly string[];
-  /** For the next look: what was missing in this one. */
+  /** What was missing in this poll, to pass to the next. */
   readonly missing: ReadonlySet<string>;
 }
 
-/** `held` and `kept` must be older than `seen`: what comes meanwhile is none of this look's business. */
+/** Read `held` and `kept` before `seen`, so that an address added in between does not look leaked. */
 export function compare(
   held: readonly Held[],
   kept: Iterable<string>,
@@ -35,21 +35,21 @@ export function compare(
   };
 }
 
-/** No other claim ever had this name. */
+/** A key that is unique to one allocation, because the interface name is random. */
 function keyOf({ attachment, address }: Held): string {
   return `${attachment.container} ${attachment.interface} ${address}`;
 }
 
-/** What looks need. */
+/** The dependencies of the leak check. */
 interface Ground {
   readonly allocator: Allocator;
   readonly kept: Kept;
   readonly ask: () => Promise<Result<Seen>>;
-  /** Told when it changes: what was freed, and why a look said nothing. */
+  /** Logs each released address, and each new reason why a check was skipped. */
   readonly tell: (message: string) => void;
 }
 
-/** Each call is one look. */
+/** Returns a function that runs one leak check per call. */
 export function createLook({ allocator, kept, ask, tell }: Ground): () => Promise<void> {
   let missing: ReadonlySet<string> = new Set();
   let trouble = '';

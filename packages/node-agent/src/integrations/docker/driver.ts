@@ -1,4 +1,4 @@
-/** The driver as a whole: calls are answered at once, and looks at Docker go on beside them. */
+/** Runs the Docker driver: serves Docker's calls, and polls Docker for leaked addresses in the background. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result } from '@hedgerow/core';
 import type { Log } from '../../agent/index.ts';
@@ -12,22 +12,22 @@ import { releasePool, requestPool } from './pools.ts';
 import type { Said } from './said.ts';
 import { createCallServer, isHanded, listen } from './serve.ts';
 
-/** Where things are. */
+/** The driver's paths and timing. */
 export interface DriverOptions {
   /** The run directory of the machine's agent, which need not be there yet. */
   readonly runDir: string;
-  /** Keeps the files that must outlive the next start of the machine. */
+  /** The directory for files that must survive a reboot. */
   readonly stateDir: string;
-  /** Where Docker calls. Default: the socket that systemd hands over; without one, `defaultSocket`. */
+  /** The socket to listen on. Default: the one that systemd passes, or else `defaultSocket`. */
   readonly socket?: string | undefined;
   /** The socket of Docker's API. */
   readonly engine: string;
-  /** From one look at Docker to the next, milliseconds. */
+  /** The interval between checks for leaked addresses, in milliseconds. */
   readonly lookMs: number;
   readonly log: Log;
 }
 
-/** Runs the driver until `untilStopped` says why it ends. Codes: those of `startDriver`. */
+/** Runs the driver until `untilStopped` resolves with the reason. Codes: those of `startDriver`. */
 export async function runDriver(
   options: DriverOptions,
   untilStopped: () => Promise<string>,
@@ -42,7 +42,7 @@ export async function runDriver(
 
 /** A driver that runs. */
 export interface Driver {
-  /** Answers what was asked, and ends. What is held stays held. */
+  /** Finishes pending calls and stops. Allocated addresses stay allocated. */
   close(): Promise<void>;
 }
 
@@ -117,7 +117,7 @@ const calls: ReadonlyMap<string, Call> = new Map<string, Call>([
   ['/IpamDriver.ReleaseAddress', releaseAddress],
 ]);
 
-/** Undefined where there is no such call. */
+/** Handles one call from Docker, and returns the response body. Undefined for an unknown path. */
 async function answerCall(
   state: DriverState,
   path: string,

@@ -5,9 +5,9 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, type Prefix, parseAddress } from '@hedgerow/core/address';
 import { parseMasked } from './said.ts';
 
-/** Addresses as canonical texts, of all networks, whoever gave them. */
+/** The addresses in all Docker networks, whatever their IPAM driver, as canonical strings. */
 export interface Seen {
-  /** Those of endpoints. */
+  /** The addresses of endpoints. */
   readonly inUse: ReadonlySet<string>;
   /** Gateways and auxiliary addresses that networks name. */
   readonly named: ReadonlySet<string>;
@@ -54,10 +54,10 @@ interface Endpoint {
   readonly IPv6Address?: string;
 }
 
-/** While Docker starts it takes connections and does not answer. */
+/** The request timeout. A starting Docker accepts connections but does not answer. */
 const patienceMs = 10_000;
 
-/** Asks for each network: only then Docker names the endpoints. Code: `engine`, also when one answer of them is missing. */
+/** Reads each network separately, because Docker's list omits the endpoints. Code: `engine`, if any request fails. */
 export async function readNetworks(socket: string): Promise<Result<Seen>> {
   try {
     const listed = (await get(socket, '/networks')) as readonly Network[];
@@ -146,7 +146,7 @@ function maskedPrefix(text: string): Prefix {
   return prefix.value;
 }
 
-/** With or without a prefix length; empty ones are left out. */
+/** Adds the valid addresses among `texts`, without their prefix lengths. */
 function addTo(addresses: Set<string>, texts: readonly (string | undefined)[]): void {
   for (const text of texts) {
     const parsed = parseAddress(text?.split('/')[0] ?? '');
@@ -154,7 +154,7 @@ function addTo(addresses: Set<string>, texts: readonly (string | undefined)[]): 
   }
 }
 
-/** Undefined for what is gone meanwhile. */
+/** A GET request to Docker's API. Returns undefined for 404, and throws on other failures. */
 async function get(socketPath: string, path: string): Promise<unknown> {
   const signal = AbortSignal.timeout(patienceMs);
   const [status, text] = await new Promise<[number | undefined, string]>((resolve, reject) => {

@@ -1,6 +1,6 @@
 /**
- * Addresses that networks name for others: gateways, and what `--aux-address` names. Docker asks for them on every host and
- * says so only once, so they are nobody's claim, and stand in a file that outlives the machine's next start.
+ * Addresses that Docker networks reserve with `--gateway` and `--aux-address`. Docker requests the same ones on every
+ * host, so they cannot be claims. It requests them only once, so they are stored in a file that survives a reboot.
  */
 
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
@@ -19,7 +19,7 @@ export interface Kept {
   entries(): readonly string[];
   /** Durable once it returns. Code: `kept-io`. */
   add(entry: string): Result<undefined>;
-  /** The same. */
+  /** Durable once it returns. Code: `kept-io`. */
   remove(entries: readonly string[]): Result<undefined>;
 }
 
@@ -81,7 +81,7 @@ function readAddresses(path: string): Result<readonly string[]> {
   );
 }
 
-/** The old file or the new one, never a part: the name changes once the bytes are on the disk. */
+/** Replaces the file atomically and durably. */
 function write(path: string, kept: ReadonlySet<string>): Result<undefined> {
   const next = `${path}.new`;
   try {

@@ -1,10 +1,10 @@
-/** Where things are, and how often they are looked at, unless somebody says otherwise. */
+/** The default sockets and poll interval of the Docker driver. */
 
-/** The driver's socket: packages have a file for Docker that names it. */
+/** The driver's socket. The packages install a file that points Docker to it. */
 export const defaultSocket = '/run/hedgerow-docker.sock';
 
 /** The socket of Docker's own API. */
 export const defaultEngine = '/run/docker.sock';
 
-/** From one look at Docker to the next. */
+/** The default interval between checks for leaked addresses. */
 export const defaultLookMs = 60_000;

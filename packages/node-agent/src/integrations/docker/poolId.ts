@@ -1,6 +1,6 @@
 /**
- * What Docker remembers of a network's pool for us, and says again in each later call: all that the driver must know of
- * it, so that it needs no memory of its own, and no agent.
+ * The `PoolID` string, which Docker stores with a network and repeats in each call. It encodes all the network's
+ * settings, so the driver needs neither storage nor an agent for them.
  */
 import { randomBytes } from 'node:crypto';
 import { formatPrefix, type Prefix, parseCidr } from '@hedgerow/core/address';
@@ -21,7 +21,7 @@ export interface PoolId {
 /** Begins the id of each network that this version creates. Release 45f18412 drew all eight digits at random. */
 const currentMark = 'ff';
 
-/** A name that no network had before. */
+/** A random id for a new network. */
 export function newNetwork(): string {
   return currentMark + randomBytes(3).toString('hex');
 }

@@ -18,8 +18,8 @@ import { parseMasked, partIn, type Said, textIn } from './said.ts';
 export const gatewayLabel = 'com.docker.network.gateway';
 
 /**
- * Without a subnet it is refused in words: Docker would throw away each answer that overlaps one of its bridges, and ask again,
- * for ever.
+ * Finds the pool for a new network. Requires `--subnet`: otherwise Docker would discard each answer that overlaps one
+ * of its bridges, and retry forever.
  */
 export function requestPool(
   { allocator }: { readonly allocator: Allocator },
@@ -57,7 +57,7 @@ export function requestPool(
   return ok({ PoolID: formatPoolId(id), Pool: wanted, Data });
 }
 
-/** Ends what the network reserved. Docker releases its containers' addresses one by one. */
+/** Removes the network's reserved addresses. Docker releases its containers' addresses one by one. */
 export function releasePool({ kept }: { readonly kept: Kept }, said: Said): Result<object> {
   const id = parsePoolId(textIn(said, 'PoolID'));
   if (id === undefined) return ok({});

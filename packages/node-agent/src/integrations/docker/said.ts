@@ -1,17 +1,17 @@
 import { ok, type Result } from '@hedgerow/core';
 import { enclosingPrefix, type Prefix, parseAddress, parsePrefix } from '@hedgerow/core/address';
-/** What Docker says in a call, read without trust in its shape. */
+/** Reads fields of Docker's request bodies, without assuming their types. */
 
 /** The body of a call, or a part of it. */
 export type Said = Readonly<Record<string, unknown>>;
 
-/** The text of this name; '' where there is none. */
+/** The string in field `name`, or '' if it is missing or not a string. */
 export function textIn(said: Said, name: string): string {
   const value = said[name];
   return typeof value === 'string' ? value : '';
 }
 
-/** The object of this name; an empty one where there is none, or `null`, as Docker writes it. */
+/** The object in field `name`. Empty if it is missing or `null`, which Docker sends for no options. */
 export function partIn(said: Said, name: string): Said {
   const value = said[name];
   return typeof value === 'object' && value !== null ? { ...value } : {};

@@ -4,22 +4,22 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { clearSocket, listenPrivately } from '../../api/socket.ts';
 import type { Said } from './said.ts';
 
-/** Undefined where there is no such call. */
+/** Handles one call, and returns the response body. Undefined for an unknown path. */
 export type Answer = (path: string, said: Said) => Promise<object | undefined>;
 
 const contentType = 'application/vnd.docker.plugins.v1.2+json';
-/** No call of Docker has more than a few hundred. */
+/** The size limit of a request body. Docker's have a few hundred bytes. */
 const maxBytes = 64 * 1024;
 
-/** Serves `answer`; what it throws is told to Docker, and to `onBug`. */
+/** Serves `answer` over HTTP. Reports its exceptions to Docker and to `onBug`. */
 export function createCallServer(answer: Answer, onBug: (error: unknown) => void): Server {
   return createServer(async (request, response) => {
     const { status, body } = await replyTo(request, answer).catch((error: unknown) => {
       onBug(error);
       return { status: 200, body: { Error: `internal error in the driver: ${error}` } };
     });
-    // Docker would keep the connection. When a call meets one that has ended, as with a driver that is started anew, Docker repeats the
-    // call without its content.
+    // Prevent connection reuse. If a reused connection turns out to be closed, as after a restart of the driver, Docker
+    // retries the call without its body.
     response.writeHead(status, { 'content-type': contentType, connection: 'close' });
     response.end(JSON.stringify(body));
   });
@@ -47,7 +47,7 @@ async function read(request: IncomingMessage): Promise<Result<Said>> {
     const value: unknown = JSON.parse(text);
     if (typeof value === 'object' && value !== null) return ok({ ...value });
   } catch {
-    // told below
+    // Refused below.
   }
   return refuse('no-json', 'The request body must be a JSON object.');
 }
@@ -55,7 +55,7 @@ async function read(request: IncomingMessage): Promise<Result<Said>> {
 /** sd_listen_fds(3): the first socket that systemd hands over. */
 const firstHanded = 3;
 
-/** True where systemd, or somebody like it, has opened the socket for this very process. */
+/** True if socket activation, as by systemd, has passed a socket to this process. */
 export function isHanded(env: Readonly<Record<string, string | undefined>>, pid: number): boolean {
   return Number(env.LISTEN_PID) === pid && Number(env.LISTEN_FDS) >= 1;
 }

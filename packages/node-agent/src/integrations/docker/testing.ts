@@ -32,7 +32,7 @@ export const bodies = {
   container: (PoolID: string, mac: string, Address = ''): object => {
     return { PoolID, Address, Options: { 'com.docker.network.endpoint.macaddress': mac } };
   },
-  /** Docker 29 and later, by its source. */
+  /** A request with the container's name, as Docker 29 and later send according to their source code. */
   named: (PoolID: string, mac: string, name: string): object => {
     const endpoint = 'com.docker.network.endpoint';
     const Options = { [`${endpoint}.macaddress`]: mac, [`${endpoint}.name`]: name };
@@ -43,7 +43,7 @@ export const bodies = {
 
 /** Docker's API, with one network. */
 export interface FakeEngine {
-  /** What its endpoints have, with prefix lengths. */
+  /** The addresses of the network's endpoints, with prefix lengths. */
   addresses: readonly string[];
   /** What the network names by `--aux-address`. */
   auxiliary: readonly string[];

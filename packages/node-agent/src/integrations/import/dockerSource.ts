@@ -96,7 +96,10 @@ function inRanges(
   };
 }
 
-/** The driver and the agent would release the removed network's addresses within minutes, but its successor requests them now. */
+/**
+ * Plans to release the addresses of a removed network. The driver and the agent would do so within minutes, but the
+ * network that replaces it needs them now.
+ */
 async function planRemoved(
   site: Site,
   name: string,
@@ -175,7 +178,7 @@ function planNetwork(site: Site, name: string, old: DockerNetwork, known: Known)
   };
 }
 
-/** What the pools would refuse to the network that replaces this one. */
+/** Notes on the addresses that the pools would refuse to the network that replaces this one. */
 function poolNotes(cluster: ClusterState, old: DockerNetwork): readonly string[] {
   const reserved = old.reserved.flatMap((each) => addressIn(each) ?? []).map(single);
   const ranges = rangesIn(

@@ -70,7 +70,7 @@ export function hostLocalFolder({ name, ipam }: Pick<NetworkFile, 'name' | 'ipam
   return join(textOf(named?.[1]) || defaultDataDir, name);
 }
 
-/** What a file says: two lines, for a container and its interface. Before 0.8 there was only one. */
+/** The content of a host-local lease file: the container id and the interface. Before 0.8 it had only the id. */
 export function ownerFile({ container, interface: ifname }: Foreign): string {
   return `${container}\r\n${ifname}`;
 }
@@ -114,7 +114,9 @@ function unlessGone<T>(path: string, read: () => T): Result<T | undefined> {
   }
 }
 
-/** What host-local makes of a file. `given`: this node's subnets, where the file takes them from elsewhere. Code: `input`. */
+/**
+ * Interprets a network file as host-local does. `given`: this node's subnets, if the file omits them. Code: `input`.
+ */
 export function hostLocalSettings(file: Source, given: readonly Prefix[]): Result<Settings> {
   const { path } = file;
   const read = readAs(section, file.ipam, path, 'ipam');

@@ -15,7 +15,7 @@ import {
 import { entryFor, type RuntimeCache, readRuntimeCache } from './runtimeCache.ts';
 import type { Foreign, Step } from './types.ts';
 
-/** One look at this machine. */
+/** A snapshot of this machine's containers and their addresses. */
 export interface Machine {
   /** Addresses on the interfaces of containers, each with a path of its namespace or ''. */
   readonly here: ReadonlyMap<string, string>;

@@ -214,14 +214,14 @@ export function isRewritable(path: string): boolean {
   return !isAlias && statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }
 
-/** Where the file of a network is kept as it was: runtimes read no file with such an ending. */
+/** The path of the backup of a network's file. Runtimes ignore files with this suffix. */
 export function keptPath(path: string): string {
   return `${path}.before-hedgerow`;
 }
 
 /**
- * The file as it was before its network was taken over, if it was: containers may have come by it since. Codes: those of
- * `readNetworkFile`.
+ * Reads the network's original file: the backup, if an import has already rewritten it. A later run needs it, because
+ * containers may still have started with the old configuration. Codes: those of `readNetworkFile`.
  */
 export function readFormerFile(
   path: string,

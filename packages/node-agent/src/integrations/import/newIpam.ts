@@ -42,7 +42,7 @@ interface Placed extends Range {
   readonly pool: OpenPoolInfo;
 }
 
-/** For a file that is older than any version that hedgerow-ipam supports. */
+/** The `cniVersion` for a file whose own is older than hedgerow-ipam supports. */
 const raisedVersion = '0.3.1';
 
 /** hedgerow-ipam rejects these beside `ipam`. */
@@ -59,7 +59,7 @@ const onlyInside = [
 const routingKey =
   /^((default[-_]?)?(gw|gateway|via|next[-_]?hop|router)[-_]?(ip|addr|address|v?[46])?|routes?)$/i;
 
-/** Main plugins that are known to ignore them too. */
+/** Main plugins that are known to ignore the keys that `routingKey` matches. */
 const standardPlugins: readonly unknown[] = [
   'bridge',
   'ptp',
@@ -69,7 +69,7 @@ const standardPlugins: readonly unknown[] = [
   'host-device',
 ];
 
-/** Changes nothing. Codes: those of `Allocator.pools`. */
+/** Builds the network's new file, without writing it. Codes: those of `Allocator.pools`. */
 export function newIpam(
   allocator: Pick<Allocator, 'pools' | 'probe' | 'runDir'>,
   old: OldNetwork,
@@ -136,7 +136,7 @@ function staticEntry({
   };
 }
 
-/** How the pools of one set serve it. One that serves nothing is no reason to object while another does. */
+/** Checks the pools of one set of ranges. A pool that can serve no container is acceptable if another one can. */
 function fitsOf(
   old: OldNetwork,
   set: readonly Placed[],
@@ -174,8 +174,9 @@ function withoutEmpty(fields: Fields): Fields {
 }
 
 /**
- * With ptp, a node's plain subnet was only its static share of the pool, which Hedgerow replaces with blocks. Any other
- * subnet belongs to a link, a bridge or another program's routes, and stays.
+ * True if the new network uses the whole pool instead of the old subnet. With ptp, a node's plain subnet was only its
+ * static share of the pool, which blocks replace. Any other subnet belongs to a link, a bridge or another program's
+ * routes, and stays.
  */
 function isWidened(
   { source, file, routes }: OldNetwork,

@@ -23,13 +23,13 @@ import type { Leases } from './ranges.ts';
 import { entryFor, isOfOldAllocator, oldAllocator } from './runtimeCache.ts';
 import type { Plan, Site, Source } from './types.ts';
 
-/** A sign of another network. */
+/** Evidence that another network uses an old allocator. */
 export interface Sign {
   readonly name: string;
   /** Where it allocates. Missing where that could not be read. */
   readonly space?: readonly Prefix[] | undefined;
   readonly evidence: string;
-  /** The sign is an allocation, which outlasts the import of its network. */
+  /** True if the evidence is an allocation, which remains after its network is imported. */
   readonly isPast?: boolean;
 }
 
@@ -62,7 +62,7 @@ export function writeRecord(site: Site, path: string, record: object): Result<vo
   return site.placeFile(path, Buffer.from(JSON.stringify(record)), 0o600);
 }
 
-/** For an undo. Code: `io`. */
+/** Removes the record of a network's import, for `--undo`. Code: `io`. */
 export function forgetImport(site: Site, name: string): Result<void> {
   try {
     return ok(rmSync(recordPath(site, name), { force: true }));
@@ -110,7 +110,9 @@ export function otherNetworks(
   );
 }
 
-/** A directory or entry that exists and cannot be read is a sign itself. */
+/**
+ * Collects evidence from each entry of a folder. An unreadable path counts as evidence, since it may hide a network.
+ */
 function inFolder(
   folder: string,
   read: (path: string, name: string) => readonly Sign[],

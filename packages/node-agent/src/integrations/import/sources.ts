@@ -100,7 +100,9 @@ function withCached(old: OldNetwork, leases: Leases, { machine, allocator }: Kno
   return { ...leases, held: [...leases.held, ...unlisted] };
 }
 
-/** Without the IPPools, nothing tells the address of a sandbox that neither the cache nor an interface explains. */
+/**
+ * Objects if the IPPools were not given and a sandbox exists whose address neither the cache nor an interface shows.
+ */
 function withoutData({ where }: Leases, { machine, allocator }: Known): readonly string[] {
   if (where !== '') return [];
   const unknown = { address: '', network: '', container: '', interface: '' };
@@ -188,7 +190,9 @@ function dataNotes(old: OldNetwork, leases: Leases, { cache }: Machine): readonl
   ];
 }
 
-/** One sandbox that nothing identifies makes this node hold the addresses of all other nodes. */
+/**
+ * Objects if there are too many addresses to fence. One unidentified sandbox makes this node fence those of all nodes.
+ */
 function tooManyHeld(steps: readonly Step[]): readonly string[] {
   const held = steps.filter(({ state }) => state === 'hold' || state === 'held');
   const paths = held.find(({ isUncertain }) => isUncertain)?.sandboxes?.map(({ path }) => path);

@@ -121,7 +121,7 @@ async function secure(
   if (!last.ok) return last;
   const isNew = (address: string): boolean =>
     wanted.some((step) => step.address === address && step.state === 'adopt');
-  // One that may have ended is held in place of its allocation, which no DEL would release.
+  // If a container may have ended, its address is fenced instead of allocated, because no DEL would release it.
   const isEnded = ({ state, isUncertain }: Step): boolean =>
     state === 'gone' || (isUncertain === true && state !== 'adopted');
   const seen = new Set(last.value.steps.map(({ address }) => address));

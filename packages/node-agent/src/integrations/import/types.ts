@@ -8,7 +8,7 @@ import type { Sandbox } from '../../host/leaks/index.ts';
 export interface Foreign {
   /** Canonical text. */
   readonly address: string;
-  /** The network that its release will name. */
+  /** The network name that the runtime will pass when it releases the address. */
   readonly network: string;
   /** '' where the owner is unknown. */
   readonly container: string;
@@ -78,7 +78,7 @@ export interface Site {
   readonly stateDir: string;
   /** Networks that the operator has confirmed not to allocate in the fenced range. */
   readonly ignoredNetworks?: readonly string[] | undefined;
-  /** Its allocators pass the fence. */
+  /** Opens an allocator for a network. It may allocate fenced addresses. */
   readonly allocatorOf: (network: string) => Result<Allocator>;
   /** Replaces a file atomically. */
   readonly placeFile: (path: string, contents: Uint8Array, mode: number) => Result<void>;

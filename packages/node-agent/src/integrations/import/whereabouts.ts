@@ -88,7 +88,7 @@ export interface PoolNaming {
   readonly isSliced: boolean;
 }
 
-/** What whereabouts makes of a file. Code: `input`. */
+/** Interprets a network file as whereabouts does. Code: `input`. */
 export function whereaboutsSettings(
   file: Pick<NetworkFile, 'path' | 'ipam' | 'main'>,
 ): Result<Settings & { readonly naming: PoolNaming }> {

@@ -21,7 +21,7 @@ const defaultTiming = {
   patienceMs: 60_000,
   /** The server ends a watch after this time, and the next watch shows that it is still there. */
   watchMs: 60_000,
-  /** After the first failure. */
+  /** The pause after the first failure. */
   backoffMs: 1_000,
 };
 
@@ -38,7 +38,7 @@ const codes: Readonly<Record<number, string>> = {
 
 /** The API, as seen from a pod. */
 export interface KubernetesClient {
-  /** Of this pod. */
+  /** The namespace of this pod. */
   readonly namespace: string;
   /**
    * Repeats a request that got 429, and a GET that got 5xx or no answer, for up to a minute. Codes: `kubernetes-down` (no answer),
@@ -57,7 +57,7 @@ export interface KubernetesClient {
 interface ClientOptions {
   /** Ends all requests and pauses. */
   readonly signal?: AbortSignal;
-  /** Of the service account. */
+  /** The directory with the service account's credentials. */
   readonly folder?: string;
   readonly timing?: Partial<typeof defaultTiming>;
 }
@@ -141,7 +141,7 @@ function createClient(
   };
 }
 
-/** The server did nothing if it answered 429. Any other write may have counted although it failed here. */
+/** True if a retry is safe. After 429 the server did nothing; any other failed write may still have taken effect. */
 function mayRepeat(method: string, reply: Result<Reply>): boolean {
   if (!reply.ok) return method === 'GET' && reply.error.code === 'kubernetes-down';
   return reply.value.status === 429 || (method === 'GET' && reply.value.status >= 500);

@@ -2,12 +2,12 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { backoffMs, type KubernetesClient, pause } from './client.ts';
 
-/** What of a Node matters to its member. */
+/** The properties of a Kubernetes Node that the controller acts on. */
 export interface NodeFacts {
   readonly uid: string;
-  /** Somebody vouches that the machine is off, by the taint `node.kubernetes.io/out-of-service`. */
+  /** The Node has the taint `node.kubernetes.io/out-of-service`, which asserts that the machine is off. */
   readonly isOut: boolean;
-  /** Somebody wants its member to leave, by an annotation. */
+  /** The Node has the annotation `hedgerow.dev/leave`, which asks its member to leave. */
   readonly isLeaving: boolean;
 }
 
@@ -45,7 +45,7 @@ interface Listed {
 const outTaint = 'node.kubernetes.io/out-of-service';
 const leaveAnnotation = 'hedgerow.dev/leave';
 
-/** Some hundred bytes to some thousand each. */
+/** Nodes per page of a list. Each takes from a few hundred to a few thousand bytes. */
 const pageSize = 200;
 /** A watch that lasted this long resets the backoff. */
 const steadyMs = 30_000;

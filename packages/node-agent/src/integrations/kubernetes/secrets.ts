@@ -13,12 +13,12 @@ export interface Secret {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-/** One of this pod's namespace. */
+/** Reads a Secret in this pod's namespace. */
 export function readSecret(client: KubernetesClient, name: string): Promise<Result<Secret>> {
   return client.ask('GET', pathOf(client, name));
 }
 
-/** What it has under this key; undefined for nothing. */
+/** The decoded value of a key. Undefined if it is missing or empty. */
 export function valueIn({ data }: Secret, key: string): Buffer | undefined {
   const value = data?.[key];
   return value ? Buffer.from(value, 'base64') : undefined;
@@ -32,7 +32,7 @@ export async function openSecret(client: KubernetesClient, name: string): Promis
   return client.ask('PATCH', `${pathOf(client, name)}?fieldManager=hedgerow`, empty);
 }
 
-/** Sets one key. Refused as `conflict` where somebody changed the Secret since it was read. */
+/** Sets one key. Refused as `conflict` if the Secret has changed since it was read. */
 export async function writeValue(
   client: KubernetesClient,
   secret: Secret,

@@ -80,7 +80,7 @@ export function joinAsFounder(
 export function importedHere(stateDir: string): boolean {
   const path = databasePath(stateDir);
   if (!existsSync(keptPath(stateDir)) || !existsSync(path)) return false;
-  // An agent may hold the lock, so the schema is read from the header (sqlite.org/fileformat.html, "user version").
+  // An agent may hold the lock, so read the schema from the header (sqlite.org/fileformat.html, "user version").
   const [file, version] = [openSync(path, 'r'), Buffer.alloc(4)];
   try {
     readSync(file, version, { position: 60 });
@@ -149,7 +149,10 @@ function fill(staging: string, { exported, bootId, place }: OldNode): Result<unk
   }
 }
 
-/** What this node did not have as blocks or reserve may be live on a machine that is taken for off, and is held down. */
+/**
+ * Splits a holding into open blocks, reserve and hold-down. Space that was neither this node's blocks nor its reserve
+ * goes into hold-down, because it may be live on a machine that is only believed to be off.
+ */
 function byUse(holding: Holding, exported: NodeExport): readonly Holding[] {
   const whole = prefixOf(holding.prefix);
   const blocks = prefixesIn(holding.pool, exported.blocks).filter((block) => covers(whole, block));
@@ -187,7 +190,7 @@ function otherCluster({ member }: NodeExport): Result<never> {
 function replaceDatabase(staging: string, { stateDir, database }: OldNode): Result<void> {
   const path = databasePath(stateDir);
   try {
-    // The write-ahead log goes by the name of the file, and would be taken for that of the new database. The lock stays.
+    // Leave WAL mode: the log is found by file name, and would be applied to the new database. The lock is kept.
     database.exec('PRAGMA journal_mode = MEMORY');
     rmSync(keptPath(stateDir), { force: true });
     linkSync(path, keptPath(stateDir));

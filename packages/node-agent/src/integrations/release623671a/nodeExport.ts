@@ -36,7 +36,7 @@ export interface NodeExport {
   readonly holdDown: readonly Part[];
   /** Unused space, with grants that were not acknowledged. Others may have reclaimed or accepted some of it. */
   readonly reserve: readonly Part[];
-  /** Every member that it has heard of. */
+  /** Every member that the node knows of. */
   readonly members: readonly {
     readonly member: string;
     readonly name: string;

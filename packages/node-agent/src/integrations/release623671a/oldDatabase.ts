@@ -1,4 +1,4 @@
-/** The database of the release 623671a (schema 2), read by shapes of its own: today's may change. */
+/** Reads the database of release 623671a (schema 2). It has its own validators, because the current ones may change. */
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
@@ -62,7 +62,7 @@ function readStored(database: DatabaseSync): NodeExport {
   const estate = readEstate(database, member);
   const updates = all('SELECT bytes FROM updates').map((row) => bytes.parse(row['bytes']));
   const { names, gone } = must(membersOf623671a(updates));
-  // The set is stored late, so after a crash the registers may know members that it lacks.
+  // The replicated set is stored lazily, so after a crash the registers may know members that it lacks.
   const known = new Set([
     member,
     ...names.keys(),
@@ -102,7 +102,10 @@ function readEstate(database: DatabaseSync, member: string): z.infer<typeof esta
   return estateShape.parse(JSON.parse(text).estate);
 }
 
-/** A note is named `block POOL PREFIX` and says `PHASE BOOT-ID`. */
+/**
+ * Reads this boot's blocks from the block journal. A row has the name `block POOL PREFIX` and the value `PHASE
+ * BOOT-ID`.
+ */
 function readPublished(database: DatabaseSync, bootId: string): readonly Part[] {
   const notes = database.prepare(`SELECT name, value FROM notes WHERE name LIKE 'block %'`).all();
   return notes.flatMap(({ name, value }) => {

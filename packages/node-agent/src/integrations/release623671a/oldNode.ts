@@ -18,13 +18,13 @@ import type { NodeExport } from './nodeExport.ts';
 import { readOldState } from './oldDatabase.ts';
 import { readOldClaims } from './oldRunDirectory.ts';
 
-/** Where the node keeps its things. */
+/** The node's directories. */
 export interface Places {
   readonly stateDir: string;
   readonly runDir: string;
 }
 
-/** The open node. */
+/** A node of 623671a whose database is open and locked. */
 export interface OldNode {
   readonly stateDir: string;
   readonly bootId: string;
@@ -34,11 +34,14 @@ export interface OldNode {
   /** True once no agent can start on its database. */
   readonly isExported: boolean;
   readonly exported: NodeExport;
-  /** How many are live. */
+  /** The number of allocated addresses. */
   readonly addresses: number;
 }
 
-/** Does the work on the open node. Codes: `not-623671a`, `agent-running`, `gone`, and those of the two directories. */
+/**
+ * Opens and locks the node, runs `work`, and closes it. Codes: `not-623671a`, `agent-running`, `gone`, and those of the
+ * two directories.
+ */
 export async function withOldNode<T>(
   places: Places,
   work: (node: OldNode) => Result<T> | Promise<Result<T>>,

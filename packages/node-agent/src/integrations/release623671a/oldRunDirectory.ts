@@ -71,7 +71,10 @@ export function readOldClaims(place: RunPlace, { stored, published }: OldState):
   return unusable(place, why, 'Otherwise stop the containers that have them.');
 }
 
-/** From then on today's plugin allocates there, and that of 623671a refuses. Does nothing the second time. Code: `run-directory`. */
+/**
+ * Converts the run directory, so that the current plugin allocates there and that of 623671a refuses. Idempotent. Code:
+ * `run-directory`.
+ */
 export function convertRunDirectory(place: RunPlace, { pools }: NodeExport): Result<void> {
   const agent = readJson(agentPath(place.root), agentShape);
   const isDone = layoutIn(nodeFiles, place.root) === layoutVersion;
@@ -82,7 +85,7 @@ export function convertRunDirectory(place: RunPlace, { pools }: NodeExport): Res
   });
   const error = convertLayout1(nodeFiles, place, withCooldown, {
     ...agent,
-    // The plugin stops as long after the old agent's last heartbeat as the old plugin would have.
+    // Count from the old agent's last heartbeat, so that allocation stops when the old plugin would have stopped.
     confirmedSeconds: agent.uptimeSeconds,
     ready: false,
     reasons: ['this node is being imported from 623671a: finish with `hedgerow import 623671a`'],
