@@ -50,6 +50,18 @@ export const alarmExamples: Examples<AlarmArguments> = {
   forgotten: { forgotten: [{}], 'force-forgotten': [{}] },
   isolated: { 'no-quorum': [{ afterMs: 3_600_000 }] },
   abstains: { 'unknown-start': [{ start: '731d' }] },
+  duplicate: {
+    'other-machine': [
+      {
+        address: '192.0.2.7',
+        pool: 'lan',
+        container: 'shop/web',
+        mac: '02:00:00:00:00:07',
+        device: 'eth0',
+      },
+    ],
+    'member-host': [{ address: '192.0.2.7', pool: 'lan', container: 'shop/web', member }],
+  },
   strays: { 'blocks-not-owned': [{}], 'block-unlisted': [block] },
   revoked: { revoked: [{}] },
   checkpoint: {

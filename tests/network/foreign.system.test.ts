@@ -103,8 +103,10 @@ describe.skipIf(blocked)('foreign machines on the LAN', () => {
     await give(quiet, '203.0.113.100/24');
     await until('the host reaches it', () => pings(host, '203.0.113.100'));
     await untilForeign('203.0.113.100');
-    expect((await node.cli('status')).stdout).toMatch(
-      /113\.100 is in use twice: by the container c1/,
+    await until('the alarm is raised', async () =>
+      /ALARMS\n {2}! duplicate: 203\.0\.113\.100 is in use twice: by the container c1/.test(
+        (await node.cli('status')).stdout,
+      ),
     );
 
     // The printer sleeps, its entries go, and the agent restarts with probing.

@@ -16,6 +16,18 @@ groups:
             2. Start the agent: `systemctl start hedgerow`, or `hedgerow agent`. On Kubernetes, check the agent pod of this node.
           runbook: docs/runbooks/node-not-ready.md#the-agent-is-down
       - alert: HedgerowAlarm
+        expr: sum by (instance, code) (hedgerow_alarms{code="duplicate"}) > 0
+        labels:
+          severity: critical
+          code: duplicate
+        annotations:
+          summary: "{{ $labels.instance }}: An address is in use twice."
+          description: |-
+            Packets may reach either the container or the other machine. The node allocates other addresses normally.
+            1. Remove and recreate the container that `hedgerow status` names.
+            2. Find the other machine. If it keeps the address, run `hedgerow pool set POOL exclude+=ADDRESS`.
+          runbook: docs/runbooks/duplicate-address.md
+      - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="dispute"}) > 0
         labels:
           severity: critical

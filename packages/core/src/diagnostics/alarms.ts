@@ -5,10 +5,15 @@ import type { Catalogue, None } from './types.ts';
 
 type Block = { readonly pool: string; readonly prefix: string };
 type Offer = { readonly id: string; readonly generation: number };
+type Duplicate = { readonly address: string; readonly pool: string; readonly container: string };
 type Peer = { readonly member: string };
 
 /** The arguments of each cause of each alarm. `start` is the random id of one start of an agent. */
 export interface AlarmArguments {
+  duplicate: {
+    'other-machine': Duplicate & { readonly mac: string; readonly device: string };
+    'member-host': Duplicate & Peer;
+  };
   dispute: {
     'granted-twice': Peer & Block & { readonly records: readonly string[] };
     'invalid-grant': Peer & Block;
@@ -68,8 +73,26 @@ const stopCopy = `Stop the copy, ${joinAnew}`;
 const rejoin =
   'other nodes now own its address space, and it allocates no new addresses. Stop its containers and agent, then run `hedgerow rejoin TOKEN` to add the machine as a new member';
 
+const usedTwice = ({ address, container }: Duplicate, other: string): string =>
+  `${address} is in use twice: by the container ${container} of this node, and by ${other}. Packets may reach either. Remove and recreate the container to give it another address`;
+
 /** All alarms. */
 export const alarms: Catalogue<AlarmArguments> = {
+  duplicate: {
+    title: 'An address is in use twice',
+    severity: 'critical',
+    impact:
+      'Packets may reach either the container or the other machine. The node allocates other addresses normally.',
+    steps: [
+      'Remove and recreate the container that `hedgerow status` names.',
+      'Find the other machine. If it keeps the address, run `hedgerow pool set POOL exclude+=ADDRESS`.',
+    ],
+    runbook: 'docs/runbooks/duplicate-address.md',
+    messages: {
+      'other-machine': (args) => usedTwice(args, `another machine (${args.mac} on ${args.device})`),
+      'member-host': (args) => usedTwice(args, `the host ${args.member}`),
+    },
+  },
   dispute: {
     title: 'Address ownership is disputed',
     severity: 'critical',

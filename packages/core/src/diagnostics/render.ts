@@ -79,7 +79,17 @@ export function adviceFor(
 }
 
 /** Arguments that say what a diagnostic is about. The others are measurements, which change while it lasts. */
-const subjects = ['member', 'pool', 'prefix', 'records', 'target', 'fault', 'path', 'setting'];
+const subjects = [
+  'member',
+  'pool',
+  'prefix',
+  'address',
+  'records',
+  'target',
+  'fault',
+  'path',
+  'setting',
+];
 
 /**
  * A key that stays the same for as long as one condition lasts. A diagnostic without a cause, as agents of earlier releases report

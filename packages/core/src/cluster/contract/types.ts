@@ -380,6 +380,8 @@ export interface Alarm {
     | 'forgotten'
     /** containers live in blocks that this node found in its run directory and does not own */
     | 'strays'
+    /** another machine uses the address of a container; the agent raises it, not the reducer */
+    | 'duplicate'
     | 'revoked'
     /** this node has had no quorum for so long that it may have been forgotten */
     | 'isolated'

@@ -1,5 +1,5 @@
 /** The shape of background work, and what each task offers to the rest of the agent. Only a task changes its own state. */
-import type { Effect } from '@hedgerow/core/cluster';
+import type { Alarm, Effect } from '@hedgerow/core/cluster';
 import type { PeerStatus } from '../../contract/status.ts';
 import type { Neighbourhood } from '../../host/routes/index.ts';
 import type { Foreign, Held } from './findings.ts';
@@ -50,6 +50,8 @@ export interface Tasks {
     near(): Neighbourhood;
     /** Conflicts between the pools and networks or hosts. */
     warnings(): readonly string[];
+    /** The alarms for containers that have the address of a member's host. */
+    duplicates(): readonly Alarm[];
     /** Looks at the networks now, if the task is running. */
     look(): void;
   };

@@ -1,6 +1,6 @@
 import { createNode } from '@hedgerow/core/cluster';
 import { firstEstate } from '@hedgerow/core/estate';
-import { adviceFor, waiting } from '@hedgerow/core/internal/diagnostics';
+import { adviceFor, alarm, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { describe, expect, it } from 'vitest';
 import { version } from '../../support/version.ts';
@@ -61,7 +61,7 @@ function node({
     routeProblems: () => [],
     blind: new Map(),
     tasks: {
-      host: { warnings: () => [] },
+      host: { duplicates: () => [], warnings: () => [] },
       kernel: { held: () => [] },
       lan: { foreign: () => ({ machines: [], reports: [], warnings: [] }) },
       migrationHolds: { problem: () => undefined },
@@ -72,6 +72,21 @@ function node({
 }
 
 describe('the status of a node', () => {
+  it('shows a duplicate before other alarms, with its runbook', () => {
+    const parts = node();
+    const args = { address: '10.0.0.7', pool: 'default', container: 'web', member: 'Kb' };
+    parts.tasks.host.duplicates = () => [alarm('duplicate', 'member-host', args)];
+    Object.assign(parts.shell.state, { alarms: new Map([['', alarm('revoked', 'revoked', {})]]) });
+    expect(statusOf(parts).alarms).toMatchObject([
+      {
+        code: 'duplicate',
+        message: expect.stringContaining('the host birch'),
+        runbook: 'docs/runbooks/duplicate-address.md',
+      },
+      { code: 'revoked' },
+    ]);
+  });
+
   it('before its first block names its pools, and owns nothing yet', () => {
     const status = statusOf(node());
     expect(status).toMatchObject({ member: 'Ka', name: 'alder', state: 'joining', alarms: [] });

@@ -43,6 +43,7 @@ import { version } from '../../support/version.ts';
 import { heldInForce } from '../runtime/findings.ts';
 import { listenOf } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { sharedWithMachines } from './duplicates.ts';
 import { reportedSize } from './mapReport.ts';
 import { migrationsInForce } from './migrations.ts';
 import { isApart, namedIn, silentFor } from './peers.ts';
@@ -58,6 +59,10 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
   const others = present.size - (present.has(node.member) ? 1 : 0);
   const dials = parts.transport.dials();
   const foreign = parts.tasks.lan.foreign().reports;
+  const duplicates = [
+    ...sharedWithMachines(parts.tasks.lan.foreign()),
+    ...parts.tasks.host.duplicates(),
+  ];
   const pending = [
     ...waitingForOffline(parts),
     ...waitingOf(node, env).map((each) => whileDialling(dials, withExpiry(parts, each))),
@@ -86,7 +91,7 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
     guardians: guardianStatus(parts),
     peers: peersOf(parts, among),
     waiting: withCounts(pending).map((each) => described(parts, 'waiting', each)),
-    alarms: alarmsOf(node).map(({ member, countsLive, ...each }) =>
+    alarms: [...duplicates, ...alarmsOf(node)].map(({ member, countsLive, ...each }) =>
       described(parts, 'alarm', each),
     ),
     ...warningsOf(parts, among === undefined),

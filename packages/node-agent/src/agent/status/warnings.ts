@@ -1,24 +1,14 @@
-/** The warnings of `status` and `doctor` about membership, foreign machines, shared addresses and VMs. */
-import {
-  bitsOf,
-  contains,
-  overlaps,
-  type Prefix,
-  parseAddress,
-  prefixOf,
-} from '@hedgerow/core/address';
+/** The warnings of `status` and `doctor` about membership, foreign machines and VMs. */
+import { bitsOf, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { isFollowing } from '@hedgerow/core/internal/names';
 import { isLauncher, lastingName } from '@hedgerow/core/internal/podNames';
 import type { Pool } from '@hedgerow/core/pool';
-import type { AddressReport } from '../../contract/addresses.ts';
 import { forcedReleaseCommand, promotionCommand, twoKeysWarning } from '../../contract/advice.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import type { NamedClaim } from '../../host/leaks/claimList.ts';
-import { toldIn } from '../../host/routes/index.ts';
 import { listed, shortId } from '../../support/text.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { hostsInPools } from '../runtime/poolsHere.ts';
 
 // The warning for a cluster with a single authority key.
 
@@ -66,14 +56,13 @@ type ArpProxy = Pick<ForeignStatus, 'pool' | 'device' | 'mac'>;
 /** A warning names at most this many machines. */
 const maxNamed = 8;
 
-/** One warning for each conflict, pool and proxy. */
+/** One warning for each pool and proxy. An address that a container has too is an alarm instead. */
 export function foreignWarnings(
   all: readonly ForeignStatus[],
   proxies: readonly ArpProxy[],
 ): readonly string[] {
   const withheld = all.filter(({ container }) => container === undefined);
   return [
-    ...all.filter(({ container }) => container !== undefined).map(conflictText),
     ...[...new Set(withheld.map(({ pool }) => pool))].map((name) =>
       withheldText(
         name,
@@ -82,13 +71,6 @@ export function foreignWarnings(
     ),
     ...proxies.map(proxyText),
   ];
-}
-
-function conflictText({ address, mac, device, container }: ForeignStatus): string {
-  return (
-    `${address} is in use twice: by the container ${container} of this node, and by another machine (${mac} on ${device}). ` +
-    'Packets may reach either. Give that machine another address, or remove and recreate the container'
-  );
 }
 
 function withheldText(pool: string, machines: readonly ForeignStatus[]): string {
@@ -105,59 +87,6 @@ function proxyText({ pool, device, mac }: ArpProxy): string {
   return (
     `${mac} answers for all addresses of pool ${pool} on ${device} (proxy ARP or NDP), so its answers are ignored and machines ` +
     `behind it are not detected. For each of them run: hedgerow pool set ${pool} exclude+=ADDRESS`
-  );
-}
-
-// Lists this node's containers that have the address of a member's host. They started before the agent knew of that host,
-// and only an operator can stop them.
-
-/** An address of another member's host that lies in a block of this node. */
-interface HostHere {
-  readonly name: string;
-  readonly pool: string;
-  readonly prefix: Prefix;
-}
-
-type Known = Pick<Parts, 'pools' | 'env' | 'state' | 'shell' | 'runDirectory'>;
-
-/** One sentence for each container. */
-export function sharedWithHosts(parts: Known): readonly string[] {
-  const hosts = hostsHere(parts);
-  if (hosts.length === 0) return [];
-  const shared = parts.runDirectory.addresses((_, prefix) =>
-    hosts.some((host) => overlaps(host.prefix, prefix)),
-  );
-  return shared.flatMap((held) => {
-    const address = parseAddress(held.address);
-    const host = hosts.find(
-      ({ pool, prefix }) => pool === held.pool && address.ok && contains(prefix, address.value),
-    );
-    return host === undefined ? [] : [sharedText(held, host)];
-  });
-}
-
-function hostsHere({ pools, env, state, shell }: Known): readonly HostHere[] {
-  const { registers } = env.replica;
-  const others = hostsInPools({ pools, env }).filter(
-    ([member]) => member !== state.key.member && !registers.isGone(member),
-  );
-  return pools.flatMap((pool) => {
-    const start = `${pool.name} `;
-    const keys = [...shell.state.blocks.keys()].filter((key) => key.startsWith(start));
-    const blocks = keys.map((key) => prefixOf(key.slice(start.length)));
-    return others.flatMap(([member, body]) =>
-      toldIn(pool, body)
-        .filter((prefix) => blocks.some((block) => overlaps(block, prefix)))
-        .map((prefix) => ({ name: body.name || shortId(member), pool: pool.name, prefix })),
-    );
-  });
-}
-
-function sharedText({ address, pod, container }: AddressReport, { name }: HostHere): string {
-  return (
-    `${address} is in use twice: by the host ${name}, and by the container ${pod ?? container} of this node, which got it before ` +
-    'that host was known. Packets may reach either. Remove and recreate the container to give it ' +
-    'another address'
   );
 }
 

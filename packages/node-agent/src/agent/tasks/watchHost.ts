@@ -1,7 +1,7 @@
 /** Watches the networks of this host: removes old routes, warns of conflicts with pools, and keeps the pool files current. */
 
 import { existsSync } from 'node:fs';
-import { isLargeCluster } from '@hedgerow/core/cluster';
+import { type Alarm, isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberBody } from '@hedgerow/core/entries';
 import { isInForce } from '@hedgerow/core/internal/fence';
 import { isLauncher } from '@hedgerow/core/internal/podNames';
@@ -22,7 +22,8 @@ import { noteBlind } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { endRouting } from '../runtime/routing.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { sharedWithHosts, vmWarnings } from '../status/warnings.ts';
+import { sharedWithHosts } from '../status/duplicates.ts';
+import { vmWarnings } from '../status/warnings.ts';
 import { every } from './schedule.ts';
 
 /** The interval between looks. Networks, and agents of other clusters, can appear while this agent runs. */
@@ -48,12 +49,16 @@ export function watchHost(parts: Parts, near: Neighbourhood): Tasks['host'] {
   let isLooking = false;
   let ofHost: readonly string[] = [];
   let claims: readonly NamedClaim[] = [];
+  let duplicates: readonly Alarm[] = [];
   let soon: NodeJS.Timeout | undefined;
   const tellMembers = (): void => {
     soon = undefined;
     parts.poolFiles.write();
+    const before = duplicates;
+    duplicates = sharedWithHosts(parts);
+    if (before.length + duplicates.length > 0) parts.tasks.telling.soon();
     const ofVms = vmWarnings(parts.pools, claims);
-    warn(parts, watch, [...lostState(parts), ...sharedWithHosts(parts), ...ofHost, ...ofVms]);
+    warn(parts, watch, [...lostState(parts), ...ofHost, ...ofVms]);
   };
   const lookNow = async (): Promise<void> => {
     presence.show(parts.pools);
@@ -72,6 +77,7 @@ export function watchHost(parts: Parts, near: Neighbourhood): Tasks['host'] {
   const timer = every(lookEveryMs, lookNow);
   return {
     near: () => watch.near,
+    duplicates: () => duplicates,
     warnings: () => watch.warnings,
     look: () => watch.isRunning && lookNow(),
     start() {

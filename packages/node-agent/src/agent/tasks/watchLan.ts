@@ -154,10 +154,10 @@ function publish(parts: Parts, before: Foreign, now: Foreign, proxies: Findings[
     parts.poolFiles.write();
     storeForeign(parts.state, log, machines);
   }
+  if (!isDeepStrictEqual(now, before)) parts.tasks.telling.soon();
   const known = new Set(before.reports.map(({ address }) => address));
   const added = reports.filter(({ address }) => !known.has(address));
-  const conflicts = reports.filter(({ container }) => container !== undefined);
-  for (const warning of foreignWarnings([...new Set([...added, ...conflicts])], proxies))
+  for (const warning of foreignWarnings(added, proxies))
     if (!before.warnings.includes(warning)) log.warn({}, warning);
   for (const { address } of reports) known.delete(address);
   for (const address of known)

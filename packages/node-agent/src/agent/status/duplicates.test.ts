@@ -1,12 +1,14 @@
 import { must } from '@hedgerow/core';
+import { identityOf } from '@hedgerow/core/internal/diagnostics';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, it } from 'vitest';
+import type { Foreign } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { sharedWithHosts } from './warnings.ts';
+import { sharedWithHosts, sharedWithMachines } from './duplicates.ts';
 
 /** A node with one block of the LAN, whose containers have .3 and .4; others tell these addresses of their hosts. */
 function node(hosts: Readonly<Record<string, string>>, gone: readonly string[] = []) {
-  const world = { held: ['192.0.2.3', '192.0.2.4'] };
+  const world = { held: ['192.0.2.3', '192.0.2.4'], durable: false };
   const told = Object.entries({ Ka: '192.0.2.4', ...hosts });
   const parts = {
     pools: [must(parsePoolSpec('lan=192.0.2.0/24,block=28'))],
@@ -22,17 +24,22 @@ function node(hosts: Readonly<Record<string, string>>, gone: readonly string[] =
     shell: { state: { blocks: new Map([['lan 192.0.2.0/28', {}]]) } },
     runDirectory: {
       addresses: () =>
-        world.held.map((address) => ({ address, pool: 'lan', container: `c${address.at(-1)}` })),
+        world.held.map((address) => ({
+          address,
+          pool: 'lan',
+          durable: world.durable,
+          container: `c${address.at(-1)}`,
+        })),
     },
   } as unknown as Parts;
   return { parts, world };
 }
 
 it('a host that joined with the address of a container is named, with what to do', () => {
-  const [text, ...more] = sharedWithHosts(node({ Kb: '192.0.2.3' }).parts);
+  const [first, ...more] = sharedWithHosts(node({ Kb: '192.0.2.3' }).parts);
   expect(more).toEqual([]);
-  expect(text).toMatch(
-    /^192\.0\.2\.3 is in use twice: by the host of-Kb.* container c3 .*Remove and recreate/,
+  expect(first?.message).toMatch(
+    /^192\.0\.2\.3 is in use twice: by the container c3 .* the host Kb.*Remove and recreate/,
   );
 });
 
@@ -46,4 +53,23 @@ it('it is told until the container is gone', () => {
   expect(sharedWithHosts(parts)).toHaveLength(1);
   world.held = ['192.0.2.4'];
   expect(sharedWithHosts(parts)).toEqual([]);
+});
+
+it('a durable address may be on the host of a member', () => {
+  const { parts, world } = node({ Kb: '192.0.2.3' });
+  world.durable = true;
+  expect(sharedWithHosts(parts)).toEqual([]);
+});
+
+it('each confirmed machine on the address of a container is an alarm of its own', () => {
+  const reports = [
+    { address: '192.0.2.3', container: 'c3' },
+    { address: '192.0.2.4', container: 'c4' },
+    { address: '192.0.2.5', container: 'c5', confirmFromMs: 2_000 },
+    { address: '192.0.2.6' },
+  ];
+  const machines = reports.map(({ address, confirmFromMs }) => ({ text: address, confirmFromMs }));
+  const alarms = sharedWithMachines({ machines, reports } as unknown as Foreign);
+  expect(alarms).toMatchObject([{ args: { container: 'c3' } }, { args: { container: 'c4' } }]);
+  expect(new Set(alarms.map(identityOf)).size).toBe(2);
 });

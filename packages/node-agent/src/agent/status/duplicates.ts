@@ -1,0 +1,66 @@
+/** The alarm `duplicate`: a container of this node has an address that another machine uses too. Only an operator can stop either. */
+import { contains, overlaps, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
+import type { Alarm } from '@hedgerow/core/cluster';
+import { alarm } from '@hedgerow/core/internal/diagnostics';
+import { toldIn } from '../../host/routes/index.ts';
+import type { Foreign } from '../runtime/findings.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { hostsInPools } from '../runtime/poolsHere.ts';
+
+/**
+ * One alarm for each container whose address another machine on the LAN answers for. A single answer is not enough, because the
+ * previous container of an address can answer for a moment after its release.
+ */
+export function sharedWithMachines({ machines, reports }: Foreign): readonly Alarm[] {
+  const confirmed = new Set(
+    machines.filter(({ confirmFromMs }) => confirmFromMs === undefined).map(({ text }) => text),
+  );
+  return reports.flatMap(({ address, pool, container, mac, device }) => {
+    if (container === undefined || !confirmed.has(address)) return [];
+    return [alarm('duplicate', 'other-machine', { address, pool, container, mac, device })];
+  });
+}
+
+/** Addresses of another member's host that lie in a block of this node. */
+interface HostHere {
+  readonly member: string;
+  readonly pool: string;
+  readonly prefix: Prefix;
+}
+
+type Known = Pick<Parts, 'pools' | 'env' | 'state' | 'shell' | 'runDirectory'>;
+
+/** One alarm for each container that got the address of a member's host before this agent knew of that host. */
+export function sharedWithHosts(parts: Known): readonly Alarm[] {
+  const hosts = hostsHere(parts);
+  if (hosts.length === 0) return [];
+  const shared = parts.runDirectory.addresses((_, prefix) =>
+    hosts.some((host) => overlaps(host.prefix, prefix)),
+  );
+  return shared.flatMap(({ address, pool, pod, container, durable }) => {
+    const parsed = parseAddress(address);
+    // A durable address is meant for another machine, such as a WireGuard peer, which may be a member.
+    if (durable || !parsed.ok) return [];
+    const host = hosts.find((each) => each.pool === pool && contains(each.prefix, parsed.value));
+    if (host === undefined) return [];
+    const args = { address, pool, container: pod ?? container, member: host.member };
+    return [alarm('duplicate', 'member-host', args)];
+  });
+}
+
+function hostsHere({ pools, env, state, shell }: Known): readonly HostHere[] {
+  const { registers } = env.replica;
+  const others = hostsInPools({ pools, env }).filter(
+    ([member]) => member !== state.key.member && !registers.isGone(member),
+  );
+  return pools.flatMap((pool) => {
+    const start = `${pool.name} `;
+    const keys = [...shell.state.blocks.keys()].filter((key) => key.startsWith(start));
+    const blocks = keys.map((key) => prefixOf(key.slice(start.length)));
+    return others.flatMap(([member, body]) =>
+      toldIn(pool, body)
+        .filter((prefix) => blocks.some((block) => overlaps(block, prefix)))
+        .map((prefix) => ({ member, pool: pool.name, prefix })),
+    );
+  });
+}
