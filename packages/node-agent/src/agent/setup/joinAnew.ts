@@ -118,7 +118,6 @@ function inUseText(end: End, living: readonly string[]): string {
   return `${why}: ${listed(living, mostNamed)}. Stop them, then repeat this command. Nothing was changed.`;
 }
 
-
 /** Where the run directory is. */
 interface RunPlaceOptions {
   /** Absolute path. Default `/run/hedgerow`. */

@@ -413,7 +413,6 @@ function progress({ config, io }: CommandContext): () => Promise<Result<LeaveRep
   };
 }
 
-
 /** Waits until the agent has closed its API and its database, so that another can start. False after the timeout. */
 async function untilEnded(
   { run, state }: Pick<Config, 'run' | 'state'>,

@@ -57,7 +57,6 @@ function visibleLength(text: string): number {
   return text.replaceAll(/\u001b\[[\d;]*m/g, '').length;
 }
 
-
 /** Formats an event as one line, in local time: `12:00:01 warn  birch is unreachable`. */
 export function entryText({
   time,

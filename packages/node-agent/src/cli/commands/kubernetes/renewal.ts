@@ -35,7 +35,6 @@ export function isRenewalDue(
   return named.length < Math.min(mostNamed, sponsors.length);
 }
 
-
 /** How long to wait for an agent that was started at the same time as this command. */
 const patienceMs = 120_000;
 
