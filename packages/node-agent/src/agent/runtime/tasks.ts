@@ -19,7 +19,7 @@ export interface Tasks {
     /** Releases a held address on an operator's confirmation. */
     release(address: string): void;
   };
-  /** `soon` batches the changes of the next moment. */
+  /** Reports the status to plugins, listeners and the journal. `soon` waits briefly, to batch changes. */
   readonly telling: Task & { now(): void; soon(): void };
   /** Call `changed` when the map or a name has changed, and `look` after each step of the reducer. */
   readonly hints: Task & { changed(): void; look(): void };
@@ -36,7 +36,7 @@ export interface Tasks {
   readonly names: Task & {
     /** Tells the reducer what changed in the run directory, then tells plugins what is kept. Do not call it within a step. */
     look(): void;
-    /** Call when the reducer's table has changed. */
+    /** Call when the reducer's table of sticky names has changed. */
     changed(): void;
   };
   readonly durable: Task & {

@@ -33,7 +33,7 @@ import { foreignWarnings } from '../status/warnings.ts';
 import { every, inSequence } from './schedule.ts';
 
 const lookEveryMs = 1_000;
-/** The reducer stops counting on a block that is not open after 2 s. Milliseconds. */
+/** The longest that a block waits for the survey. The reducer stops counting on a block that is not open after 2 s. */
 const maxDelayMs = 1_000;
 
 /** Starts before the reducer does, so that the first block waits for the first look. */
@@ -72,7 +72,7 @@ export function watchLan(parts: Parts, initial: HostFindings): Tasks['lan'] {
       const looks = Promise.all([
         parts.tasks.kernel.look(true),
         waits && inTime(parts, look(true)),
-        // If the agent died in between, containers would start in a block that is never announced.
+        // Export the route first. Otherwise a crash could leave containers starting in a block that is never announced.
         parts.options.routes === 'export' && parts.routes?.settled(),
       ]);
       void looks.then(() => isStopped || open());
