@@ -1,4 +1,4 @@
-/** What happens to a node and what it does: the contract between the reducer and the shell that runs it. */
+/** The reducer's inputs and effects: its contract with the shell that runs it. */
 
 import type { Cidr } from '../../address/types.ts';
 import type { SeenName } from '../../claims/agent/seenNames.ts';
@@ -22,7 +22,7 @@ import type { Message, NameBinding, Piece } from './messages.ts';
 export type { BlockStock } from '../../claims/allocation/stock.ts';
 export type { FreeHint, Message, NameBinding, RefusalReason } from './messages.ts';
 
-/** What the world gives to a step. Core has no clock and no randomness of its own. */
+/** The environment that the shell passes to each step. Core has no clock and no randomness of its own. */
 export interface Env {
   /** Monotonic milliseconds. Timeouts and pacing only: safety never depends on it. */
   readonly nowMs: number;
@@ -52,29 +52,33 @@ export interface OfflineMarks {
   readonly blocks: readonly Piece[];
   /** The boot nonce of the start that confirmed them last. */
   readonly start: string;
-  /** When it did so. Absent once the node has had a reason to doubt what it owns. */
+  /** When that start confirmed them. Absent once the node has had a reason to doubt what it owns. */
   readonly confirmedAtMs?: number;
   /** The latest time that the clock has shown since. */
   readonly seenAtMs: number;
 }
 
-/** What happens to a node. */
+/** An input to the reducer: a message, a tick, a local request, or the result of an effect. */
 export type Input =
   /** The shell starts the node on what it read from its database. */
   | {
       readonly type: 'start';
       readonly register: Versioned;
       readonly bootNonce: string;
-      /** Registers of others that this store keeps, and this node's own of epoch 1 once guardians took it over. */
+      /** The registers that this node stores as a guardian, and epoch 1 of its own once that has moved to guardians. */
       readonly acceptors?: readonly AcceptorRecord<Estate>[];
       /**
-       * Boot nonces of this store's starts before, written or not: guardians may still know each of them. Another one
-       * in the register proves a rollback or a clone. Default: only the one in `register`.
+       * The boot nonces of this state directory's earlier starts, whether or not they reached the register: guardians
+       * may know any of them. Any other nonce in the register proves a rollback or a clone. Default: only the one in
+       * `register`.
        */
       readonly nonces?: readonly string[];
-      /** Why this store suspects that it went back in time (another machine, say); its guardian duty ends. */
+      /**
+       * Why the shell suspects a rollback or a clone, such as a changed machine id. The node quarantines itself and
+       * stops voting.
+       */
       readonly suspicion?: string;
-      /** The operator's word that no other member is left to ask (`--alone`). */
+      /** The operator confirms that no other member is left to contact (`--alone`). */
       readonly isAlone?: boolean;
       /** The node was told to `leave` before this start, and goes on with it. */
       readonly isLeaving?: boolean;
@@ -112,22 +116,22 @@ export type Input =
   | { readonly type: 'checkpointStored'; readonly failure?: string }
   /** An operator confirms the checkpoint that this node has downloaded and cannot confirm itself. Not stable. */
   | { readonly type: 'takeCheckpoint'; readonly id: string }
-  /** A `persistAcceptor` effect is durable. Exactly one of these two follows each. */
+  /** A `persistAcceptor` effect is durable. Each is answered by either this input or `acceptorPersistFailed`. */
   | { readonly type: 'acceptorPersisted'; readonly owner: MemberId; readonly epoch: number }
   | { readonly type: 'acceptorPersistFailed'; readonly owner: MemberId; readonly epoch: number }
-  /** The operator's word that a member is off for good. Ends in an event `forgotten`. */
+  /** An operator forgets a permanently stopped member. Ends in an event `forgotten`. */
   | {
       readonly type: 'forget';
       readonly member: MemberId;
       readonly now: boolean;
-      /** Of an authority, where this node is none whose own word counts. */
+      /** An authority's signed order. Required unless this node is an operator. */
       readonly order?: Order;
       /** The number of durable addresses that the operator agreed to release. */
       readonly releaseDurable?: number | undefined;
     }
   /**
-   * The same of members that were lost together, where no quorum is left: by a census of all that live. One order for each, which
-   * names this node as the heir. Ends in an event `forgotten` for each.
+   * An operator force-forgets members that were lost together, by a census. Each needs an order that names this node as
+   * the heir. Ends in an event `forgotten` for each.
    */
   | {
       readonly type: 'giveUp';
@@ -140,13 +144,13 @@ export type Input =
   | { readonly type: 'durable'; readonly changes: readonly DurableChange[] }
   /** Hand everything over and stop. Ends in an event `left`; progress is in `waiting`. */
   | { readonly type: 'leave' }
-  /** A `persist` effect is durable. Exactly one of these two follows each `persist`. */
+  /** A `persist` effect is durable. Each is answered by either this input or `persistFailed`. */
   | { readonly type: 'persisted'; readonly write: number }
   /** A `persist` effect failed and left the database as it was. The reducer will try again. */
   | { readonly type: 'persistFailed'; readonly write: number; readonly reason: string }
   /** `roundTripMs`: an estimate, by which the wait for this member's answers is extended. Default: 0. */
   | { readonly type: 'connected'; readonly peer: MemberId; readonly roundTripMs?: number }
-  /** `isSilent`: the connection did not end, but nothing came over it any more. That member may hang, or its link be broken. */
+  /** `isSilent`: the connection timed out instead of closing. The member may be stalled, or its link broken. */
   | { readonly type: 'disconnected'; readonly peer: MemberId; readonly isSilent?: boolean }
   | {
       readonly type: 'message';
@@ -156,14 +160,14 @@ export type Input =
       readonly blocks?: readonly BlockStock[];
     }
   | { readonly type: 'gossip'; readonly update: Update; readonly from: MemberId }
-  /** What this node says of itself (name, addresses) when it differs from what the set has. */
+  /** This node's announcement, which is published if it differs from the one in the replicated set. */
   | {
       readonly type: 'announce';
       readonly body: Omit<MemberBody, 'network' | 'member' | 'sequence'>;
       /** The feature level of this agent, published once. Not stable. */
       readonly level?: number;
     }
-  /** Who is a member, what a pool is like, or how a dispute ends, signed here or elsewhere, for the set. */
+  /** Signed entries to publish, about membership, pools or dispute resolutions. */
   | { readonly type: 'membership'; readonly entries: readonly ClusterEntry[] }
   /** A step in the migration of a pool from another allocator. Not stable: programs call `Agent.migrate`. */
   | { readonly type: 'migration'; readonly pool: string; readonly step: FenceStep }
@@ -179,7 +183,10 @@ export type Input =
       readonly prefixes: readonly Cidr[];
       readonly held?: readonly Cidr[];
     }
-  /** An ADD found nothing free in this pool and waits. `count`: how many wait with this wish, default 1. `vm`: the launcher pod that wants `requested`, see `vmOf`. */
+  /**
+   * An ADD found no free address in this pool and waits. `count`: how many wait with the same request, default 1. `vm`:
+   * the launcher pod that wants `requested`, see `vmOf`.
+   */
   | ({ readonly type: 'wanted'; readonly count?: number; readonly vm?: string } & SpaceWish)
   /** The answer to each `closeBlock` that lends. `isUsedByVm`: the block is closed, and a pod of that VM has its address. Not stable. */
   | {
@@ -200,7 +207,7 @@ export type Input =
       readonly prefix: Cidr;
       readonly request?: number;
     }
-  /** A withdrawn block was empty, rested, and is gone from the run directory. */
+  /** A withdrawn block has left the run directory, after it became empty and its cooldown ended. */
   | {
       readonly type: 'withdrawn';
       readonly pool: string;
@@ -208,8 +215,9 @@ export type Input =
       readonly request?: number;
     }
   /**
-   * Containers may use addresses of a block that look free. `lost` and not by the agent: the block, which this boot
-   * published; entries in it; or the number of the notes, which says that the run directory is not the one it was.
+   * Something other than the agent removed data from the run directory, so addresses that look free may be in use.
+   * `lost` says what: a block that was opened in this boot, entries in it, or the block journal that identifies the
+   * directory (`notes`).
    */
   | {
       readonly type: 'wiped';
@@ -219,24 +227,27 @@ export type Input =
       readonly lost: 'block' | 'entries' | 'notes';
     }
   /**
-   * The operator's word that no container lives which had an address of a wiped block. It is durable in the run directory,
-   * and a `withdrawn` follows for each of these blocks once it is empty.
+   * An operator confirmed that no running container has an address of a wiped block, and the run directory has stored
+   * that. A `withdrawn` follows for each such block once it is empty.
    */
   | { readonly type: 'lossAccepted' }
-  /** The process or its machine stood still for more than half of `forgetRestMs`: others may use the blocks of this node by now. */
+  /**
+   * The process or its machine was suspended for more than half of `forgetRestMs`, so others may be using this node's
+   * blocks by now.
+   */
   | { readonly type: 'stoodStill' }
-  /** The agent is about to stop cleanly: its next start need not wait for guardians to believe it. */
+  /** The agent is about to stop cleanly. It tells its guardians, so that they accept its next start without a delay. */
   | { readonly type: 'stopping' }
   /** The time asked for with `wake` came. Early and spurious ticks are harmless. */
   | { readonly type: 'tick' };
 
-/** What the rest of the program may want to know. */
+/** The events that the reducer reports to the shell. */
 export type ClusterEvent =
   /** Records that are new in the set: look at the view for what they changed. */
   | { readonly type: 'ownership'; readonly records: readonly SignedRecord[] }
-  /** Members that announced something new, were admitted or taken out, or whose registers moved on or ended. */
+  /** Members that sent a new announcement, were admitted or revoked, or whose registers moved or were sealed. */
   | { readonly type: 'members'; readonly members: readonly MemberBody[] }
-  /** An authority changed these pools: so they are now. Told before anything that follows from it. */
+  /** An authority changed these pools, which have their new properties. Emitted before any effect of the change. */
   | { readonly type: 'pools'; readonly pools: readonly Pool[] }
   /** The migration fences may have changed. Plugins must have them before the next effect is carried out. */
   | { readonly type: 'fences' }
@@ -259,7 +270,7 @@ export type ClusterEvent =
       readonly heir?: MemberId;
       readonly message: string;
     }
-  /** Everything is handed over and nothing is guarded here any more: the agent may stop. */
+  /** The leave is complete: this node owns no space and guards no register, so the agent may stop. */
   | { readonly type: 'left' };
 
 /**
@@ -278,13 +289,13 @@ export type Effect =
       readonly update?: Update;
     }
   /**
-   * One durable write of a register that this store keeps, by owner and epoch. Answered by
-   * `acceptorPersisted` or `acceptorPersistFailed`.
+   * Durably writes this guardian's copy of a register, by owner and epoch. Answered by `acceptorPersisted` or
+   * `acceptorPersistFailed`.
    */
   | { readonly type: 'persistAcceptor'; readonly record: AcceptorRecord<Estate> }
   /**
-   * A register that this store keeps no more: its epoch is over, as a proof in the set says. That proof must be on disk first, or the
-   * register stays there. Not answered.
+   * Deletes this guardian's copy of an epoch that the replicated set proves to be over. The shell must keep the copy
+   * unless that proof is on disk. Not answered.
    */
   | { readonly type: 'dropAcceptor'; readonly owner: MemberId; readonly epoch: number }
   /** Durably replaces the record of the offline blocks. Answered by `offlineStored`. Occurs only on a node that has or had some. */
@@ -294,20 +305,24 @@ export type Effect =
   /** Entries received from others: store when convenient; losing them costs one anti-entropy round. */
   | { readonly type: 'storeLater'; readonly update: Update }
   | { readonly type: 'send'; readonly to: MemberId; readonly message: Message }
-  /** To everybody, this update that was stored: `Replica.sent` makes of it, and of `since`, what travels. */
+  /** Gossips a stored update. `Replica.sent` builds the message from it and `since`. */
   | { readonly type: 'gossip'; readonly update: Update; readonly since: number }
   /**
-   * Stay connected to these members; undefined: to all. Who is not among them is dialled when a message is for it, gets that
-   * message once it is connected, and is let go when nothing more is said.
+   * Stay connected to these members, or to all if undefined. Any other member is dialled when there is a message for
+   * it, gets that message once connected, and is disconnected when idle.
    */
   | { readonly type: 'peers'; readonly stayConnectedTo: readonly MemberId[] | undefined }
-  /** The gossip of this step's input was hostile or damaged: do not pass it on, and blame who did. */
+  /** The gossip in this step's input was hostile or damaged: do not forward it, and penalize its sender. */
   | { readonly type: 'reject' }
-  /** It is from or of somebody who is no member, as far as this node knows: do not pass it on, and blame nobody. */
+  /**
+   * The gossip in this step's input was sent or written by a node that is not known as a member: drop it without a
+   * penalty.
+   */
   | { readonly type: 'ignore' }
   /**
-   * mkdir in the run directory, at most once per boot; answered by `published` or `wiped`. `isNew`: it was in reserve until
-   * this write, so no container has an address of it, whatever the run directory has lost.
+   * Creates a block's directory in the run directory, at most once per boot. Answered by `published` or `wiped`.
+   * `isNew`: it was in reserve until this write, so no container has an address of it, whatever the run directory has
+   * lost.
    */
   | {
       readonly type: 'publishBlock';
@@ -317,8 +332,9 @@ export type Effect =
       readonly isNew: boolean;
     }
   /**
-   * rename to draining/, wait, rmdir; answered by `withdrawn`. Safe to repeat. Answered by `published` when
-   * the block came into use meanwhile and stays open. `skipsCooldown`: its one address moves with its name, and need not cool down first.
+   * Moves a block to draining/, waits out its cooldown, and removes it. Safe to repeat. Answered by `withdrawn`, or by
+   * `published` if the block came into use meanwhile and stays open. `skipsCooldown`: its one address moves with its
+   * sticky name, and needs no cooldown.
    */
   | {
       readonly type: 'withdrawBlock';
@@ -336,8 +352,8 @@ export type Effect =
       readonly handover?: HandoverRole;
     }
   /**
-   * Let a block that a dispute had closed take new addresses again, with those that it has. Answered like `publishBlock`, or by
-   * `withdrawn` where it had left before.
+   * Reopens a closed block, keeping its allocations. Answered like `publishBlock`, or by `withdrawn` if it has already
+   * left the run directory.
    */
   | {
       readonly type: 'reopenBlock';
@@ -349,20 +365,20 @@ export type Effect =
   | { readonly type: 'wake'; readonly atMs: number }
   | { readonly type: 'event'; readonly event: ClusterEvent };
 
-/** Where a node stands between its start and its end. */
+/** The phase of a node's life cycle, which `status` shows as its state. */
 export type Phase = 'joining' | 'ready' | 'isolated' | 'quarantined' | 'leaving';
 
-/** Something that the node waits for, and why, in words. */
+/** A waiting code: something that the node cannot do yet, with a message that says why. */
 export interface Waiting {
   readonly code: string;
   /** Which of the code's causes applies, and the values in the message: see docs/reference/diagnostics.md. */
   readonly cause?: string;
   readonly args?: Readonly<Record<string, unknown>>;
   readonly pool?: string;
-  /** Whom it is about. */
+  /** The member that it concerns. */
   readonly member?: MemberId;
   readonly message: string;
-  /** How many of the kind are told in one line: this, after their number. */
+  /** The text that follows the count when several entries of this kind are summarized in one line. */
   readonly many?: string;
 }
 
@@ -374,30 +390,33 @@ export interface Alarm {
     | 'wiped'
     | 'storage'
     | 'clone'
-    /** two values were signed under one ballot: the register takes nothing any more */
+    /** Two values were signed under one ballot, so the register accepts no more writes. */
     | 'frozen'
-    /** others took this member's space: it was forgotten, or it left */
+    /** This member was forgotten or has left, and its space belongs to others. */
     | 'forgotten'
-    /** containers live in blocks that this node found in its run directory and does not own */
+    /** Containers use blocks that this node found in its run directory and does not own. */
     | 'strays'
     /** another machine uses the address of a container; the agent raises it, not the reducer */
     | 'duplicate'
     | 'revoked'
-    /** this node has had no quorum for so long that it may have been forgotten */
+    /** This node has had no quorum for so long that it may have been forgotten. */
     | 'isolated'
-    /** checkpoints are overdue, or this node cannot follow them */
+    /** Checkpoints are overdue, or this node cannot follow them. */
     | 'checkpoint'
-    /** this store suspects itself and keeps no registers in their present epochs any more */
+    /**
+     * This node suspects its own rollback, and has stopped voting in the current epochs of the registers that it
+     * guards.
+     */
     | 'abstains';
   /** Which of the code's causes applies, and the values in the message: see docs/reference/diagnostics.md. */
   readonly cause?: string;
   readonly args?: Readonly<Record<string, unknown>>;
-  /** Whom it is about, when that is another member. */
+  /** The other member that it concerns, if any. */
   readonly member?: MemberId;
   readonly message: string;
   /** Of a dispute: the records that contradict each other. */
   readonly records?: readonly RecordId[];
-  /** Whenever it is told the message goes on with how many addresses are in use here. */
+  /** Each report of the alarm appends the current number of addresses in use on this node. */
   readonly countsLive?: true;
   /** @deprecated Use `args`. Present where a member granted the same addresses twice. */
   readonly dispute?: Dispute;
