@@ -120,7 +120,10 @@ function startErrand(
   const { errands } = sliceOf(state, 'recovery');
   if (kind === 'reclaim' || kind === 'settle') return false;
   const known = errands.get(owner);
-  if (kind === 'forget' && known?.kind === 'forget') known.now &&= now;
+  if (kind === 'forget' && known?.kind === 'forget') {
+    known.now &&= now;
+    known.order ??= order;
+  }
   if (known !== undefined && releaseDurable !== undefined) known.releaseDurable = releaseDurable;
   if (known !== undefined && (kind !== 'forget' || known.kind === 'forget')) return true;
   errands.set(owner, {

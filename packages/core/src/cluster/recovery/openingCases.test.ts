@@ -5,9 +5,11 @@ import { type AcceptorRecord, bornRecord } from '../../register/index.ts';
 import { rulesOf } from '../guarding/index.ts';
 import { announced, ended, granted, guarded, network } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
-import { dropRecovery } from './cases.ts';
-import { kindOf, owner, told } from './testCase.ts';
+import { sliceOf } from '../state/index.ts';
+import { beginAnew, dropRecovery, startRecovery } from './cases.ts';
+import { kindOf, opened, owner, told } from './testCase.ts';
 import { watchKept } from './watchKept.ts';
+import { recoveriesDue } from './work.ts';
 
 const tuning = { heartbeatMs: 1_000, reclaimMs: 10_000 };
 const set = setOf(2, 'a', 'h', 'i');
@@ -75,4 +77,29 @@ it('a donor reads the register of a dead recipient once per reclaim delay', () =
   const node = running({ tuning, past: grantTo(owner) });
   node.knows(guarded(owner, set));
   expect([10, 5, 5].map((each) => caseAfter(node, each))).toEqual(['lookUp', undefined, 'lookUp']);
+});
+
+it('a forwarded forget takes the order of its repetition', () => {
+  const node = running();
+  node.knows(guarded(owner, setOf(2, 'h', 'i', 'j')));
+  startRecovery(node.turn(), owner, 'forget');
+  opened(node.turn(), 'forget');
+  expect(sliceOf(node.turn().state, 'recovery').errands.get(owner)?.order).toBeDefined();
+});
+
+it('a forget keeps its options when this node stops being a guardian', () => {
+  const node = guardian({});
+  const { recoveries, errands } = sliceOf(node.turn().state, 'recovery');
+  const options = { now: true, releaseDurable: 2 };
+  startRecovery(node.turn(), owner, 'forget', { ...options, anyway: true });
+  const recovery = recoveries.get(owner);
+  if (recovery === undefined) throw new Error('no case was opened');
+  recovery.operators.add('a');
+  node.knows(
+    proofOf(network, certificateOf({ network, owner, set, next: setOf(3, 'h', 'i', 'j') })),
+  );
+  beginAnew(node.turn(), recovery);
+  node.clock.nowMs = recovery.nextAtMs ?? 0;
+  recoveriesDue(node.turn());
+  expect(errands.get(owner)).toMatchObject(options);
 });

@@ -92,13 +92,13 @@ function isInVain({ proposing: { proposer } }: RecoveryCase): boolean {
 
 /** Closes a case because this node is no longer a guardian, and redirects its open requests to the new ones. */
 function handOn(turn: Turn, recovery: RecoveryCase): void {
-  const { owner, kind, now, order, operators } = recovery;
+  const { owner, kind, now, order, releaseDurable, operators } = recovery;
   const { member } = turn.state;
   const message = `${member} is no longer a guardian of its register`;
   sliceOf(turn.state, 'recovery').recoveries.delete(owner);
   tellAskers(turn, recovery, message);
   for (const to of operators) {
-    if (to === member) startRecovery(turn, owner, kind, { now, order });
+    if (to === member) startRecovery(turn, owner, kind, { now, order, releaseDurable });
     else send(turn, to, { type: 'errandDone', owner, result: { outcome: 'failed', message } });
   }
   if (kind === 'collect') startRecovery(turn, owner, kind);

@@ -68,7 +68,7 @@ export interface ErrandCase {
   readonly owner: MemberId;
   readonly kind: 'collect' | 'lookUp' | 'forget';
   now: boolean;
-  readonly order: Order | undefined;
+  order: Order | undefined;
   /** The number of durable addresses that the operator agreed to release. */
   releaseDurable?: number | undefined;
   /** The guardian that is handling the request, and when it was first asked. */
