@@ -40,7 +40,7 @@ export function moveState(from: string, to: string): Result<void> {
   } catch (error) {
     return refuse(
       'state-io',
-      `The state in ${from} could not be moved to ${to}: ${fileErrorText(error)}. Nothing was changed.`,
+      `The state in ${from} could not be moved to ${to}: ${fileErrorText(error)}. It is whole, in ${existsSync(databasePath(to)) ? to : from}.`,
     );
   }
   return finishKey(to, member);
