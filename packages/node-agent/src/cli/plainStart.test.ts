@@ -30,3 +30,8 @@ it('loads nothing then but modules of Node and of ours: no network, no database,
   const heavy = /node-agent\/src\/(agent|store|transport)|core\/src\/(cluster|register|replica)/;
   expect(inputs.filter((path) => heavy.test(path))).toEqual([]);
 });
+
+it('is not plain if up has stored a log level', () => {
+  writeFileSync(file, 'log-level: debug\n');
+  expect(isPlainStart(['docker'], {}, join(home, 'none.yaml'), file)).toBe(false);
+});

@@ -4,21 +4,26 @@
  */
 
 import { readInputText } from '../support/inputFile.ts';
-import { defaultConfigFile } from './config/places.ts';
+import { defaultConfigFile, upConfigFile } from './config/places.ts';
 
 /** Matches the name of an option that affects the driver, outside YAML comments. */
 const mattering = /^[^#\n]*\b(run|state|log[-_]*level|json)\b/im;
 
 /**
- * True if no argument, variable or line of `file` overrides the driver's defaults. `args` omits node and the script.
+ * True if no argument, variable or configuration file overrides the driver's defaults. `args` omits node and the script.
  */
 export function isPlainStart(
   args: readonly string[],
   env: Readonly<Record<string, string | undefined>>,
   file: string = defaultConfigFile,
+  upFile: string = upConfigFile,
 ): boolean {
   if (args.length !== 1) return false;
   if (Object.keys(env).some((name) => name.startsWith('HEDGEROW_'))) return false;
+  return [file, upFile].every(keepsDefaults);
+}
+
+function keepsDefaults(file: string): boolean {
   try {
     return !mattering.test(readInputText(file, 'configuration file'));
   } catch (error) {
