@@ -1,6 +1,5 @@
-// The run directory as it is, under the simulator: the plugin's claims and the agent's block keeper, both as they
-// ship, over files in memory. Plugins are killed now and then before one of their file operations; the
-// runtime then repeats the call, as runtimes do.
+// The real run directory code under the simulator: the plugin's claims and the agent's block keeper, on files in
+// memory. Some plugin calls are killed before a file operation, and then repeated as a runtime would.
 
 import { must, ok, refuse } from '@hedgerow/core';
 import { bitsOf, type Cidr, formatAddress, prefixOf } from '@hedgerow/core/address';
@@ -63,7 +62,7 @@ function attachmentOf(container: string): Attachment {
   return { network: 'simulated', containerId: container, ifname: 'eth0' };
 }
 
-/** Notes as the agent's store keeps them: in the database, which refuses when it is full. */
+/** Stores the block journal on the simulated disk. Writes fail while the disk is full. */
 function noteStore(disk: Disk): Parameters<typeof readBlockNotes>[0] {
   return {
     notes: () => ok(disk.notes),
@@ -94,10 +93,10 @@ function removeBelow(files: Files, path: string, kinds: readonly FileStat['kind'
 
 const root = '/run';
 const restMs = 30_000;
-/** One call in so many is killed before one of its first operations. */
+/** One in this many plugin calls is killed, before one of its first `operations` file operations. */
 const killOneIn = 20;
 const operations = 24;
-/** The agent looks for orphans once in so many looks. */
+/** The agent sweeps the run directory once in this many polls. */
 const sweepEvery = 60;
 
 class Killed extends Error {}
@@ -108,11 +107,11 @@ export function claimsRunDir(parts: RunDirParts): ClaimsRunDir {
 }
 
 export class ClaimsRunDir implements RunDir {
-  /** Called before each change that the agent makes to files and notes: what it throws kills the agent there. */
+  /** Called before each change that the agent makes to files or the block journal. Throw to kill the agent there. */
   beforeChange: () => void = () => undefined;
   /** @internal Stands for the agent's look at its host, which precedes each opening and each `withdrawn`. */
   afterLook: (then: () => void) => void = (then) => then();
-  /** What calls were killed in, and how many. */
+  /** The number of plugin calls that were killed. */
   kills = 0;
   private readonly files: MemoryFiles;
   private readonly parts: RunDirParts;
@@ -272,7 +271,7 @@ export class ClaimsRunDir implements RunDir {
         wishes,
       );
     let done = this.killable(call);
-    // Killed with all in place: its runtime takes that back and begins anew.
+    // The killed ADD had already allocated, so the runtime sends a DEL and starts again.
     if (!done.ok && done.error.code === 'held' && !isRepeated) {
       detach(this.files, this.place, attachmentOf(container));
       done = call(this.files);
@@ -306,7 +305,7 @@ export class ClaimsRunDir implements RunDir {
     );
   }
 
-  /** Memory files do not outlive a boot; durable notes do, and are of another one. */
+  /** Empties the run directory and changes the boot id. The block journal survives, but belongs to the old boot. */
   reboot(): void {
     this.wipe();
     this.place = this.newPlace();
@@ -322,7 +321,9 @@ export class ClaimsRunDir implements RunDir {
     this.isDirty = true;
   }
 
-  /** An operator vouches that no container lives which had an address of what was wiped. */
+  /**
+   * Simulates `run-dir accept-loss`: the operator confirms that no running container has an address of a wiped block.
+   */
   acceptLoss(): void {
     const { context, keeper } = this;
     const lost = lostBlocks(context, keeper.known());

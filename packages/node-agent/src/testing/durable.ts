@@ -29,7 +29,7 @@ interface Answer extends DurableBinding {
 
 const answers = new WeakMap<World, Map<number, Answer>>();
 
-/** What callers were told and have not asked to release, by address. */
+/** The durable allocations that callers have received and not asked to release, by address. */
 export function answersOf(cluster: World): Map<number, Answer> {
   const known = answers.get(cluster) ?? new Map();
   answers.set(cluster, known);
@@ -111,7 +111,7 @@ function release(
   durable.change('unbindDurable', binding);
 }
 
-/** A caller repeats its request until it has an answer. */
+/** Confirms a stored allocation to its caller, which is assumed to retry until then, and checks it for conflicts. */
 function answer(node: Machine, durable: DurableAddresses, binding: DurableBinding): void {
   const { cluster } = node;
   const address = numberOf(cluster, binding);

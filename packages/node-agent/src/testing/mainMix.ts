@@ -45,7 +45,7 @@ const shares = {
   filledIfSmall: 0.4,
 };
 
-/** The same for features that add scripted actions. They have their own random streams. */
+/** The share of seeds that have each feature that adds scripted actions. These have their own random streams. */
 const scriptedShares = { smallStart: 0.2, forgottenWhileRunning: 0.2, requestedAddresses: 0.4 };
 
 type Feature = keyof typeof shares | keyof typeof scriptedShares | 'zonedPools';

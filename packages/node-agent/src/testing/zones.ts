@@ -3,7 +3,7 @@ import { levelOfPool } from '@hedgerow/core/internal/levels';
 import { type Action, type FaultEvent, Random } from '@hedgerow/core/testing';
 
 const node = { name: 'node', says: 'the node', least: 0, most: 1023 };
-/** Nodes start in the first three. */
+/** Nodes start in the first three zones. */
 const zones = ['zone-0', 'zone-1', 'zone-2', 'zone-3'];
 
 const zonePools: FaultEvent = {

@@ -14,18 +14,18 @@ import { checkPools, type Pool } from '../../pool/index.ts';
 
 /** Which prefixes are drawn. */
 export interface PrefixOptions {
-  /** Only prefixes in these, canonical. Default: any. */
+  /** Draw only inside these canonical prefixes. Default: anywhere. */
   readonly within?: readonly Cidr[];
 }
 
 /** Which pools are drawn. */
 export interface PoolOptions {
-  /** Most blocks that a pool has; a simulated cluster counts each address of them. Default 64. */
+  /** The most blocks per pool, because a simulated cluster tracks every address. Default: 64. */
   readonly blocks?: number;
 }
 
 const everywhere: readonly Cidr[] = ['0.0.0.0/0', '::/0'];
-/** Where people take their pools from. */
+/** The private ranges from which pools are drawn. */
 const privateUse: readonly Cidr[] = ['10.0.0.0/8', '192.168.0.0/16', 'fd00::/8'];
 
 /** An address of either family. */

@@ -13,21 +13,23 @@ import type { MemberId, NetworkId } from '../../crypto/index.ts';
 import { fakeSigner } from '../../crypto/index.ts';
 import { type RecordBody, recordId, type SignedRecord, signRecord } from '../../entries/index.ts';
 
-/** A birth, and what was written since. */
+/** A cluster's initial ownership, and the records written since. */
 export interface History {
-  /** The network that all records belong to. */
+  /** The id of the cluster that all records belong to. */
   readonly network: NetworkId;
-  /** Who had what at the start: `createView({ network, roots })`. */
+  /** The initial ownership records, for `createView({ network, roots })`. */
   readonly roots: readonly RecordBody[];
-  /** Each after those that it names; signed by `fakeSigner`. */
+  /** The later records, each after its predecessors. Signed by `fakeSigner`. */
   readonly records: readonly SignedRecord[];
 }
 
 /** Which histories are drawn. */
 export interface HistoryOptions {
-  /** Pools by name, small ones: the smaller, the more often records meet. Default: eight addresses of IPv4, four of IPv6. */
+  /**
+   * Pools by name. Records overlap more often in smaller ones. Default: eight IPv4 addresses and four IPv6 addresses.
+   */
   readonly pools?: Readonly<Record<string, Cidr>>;
-  /** Who may own something. Default three. */
+  /** The members that may own space. Default: three. */
   readonly members?: readonly MemberId[];
   /** Most records. Default 14. */
   readonly records?: number;
@@ -36,7 +38,7 @@ export interface HistoryOptions {
 const tiny: Readonly<Record<string, Cidr>> = { a: '10.0.0.0/29', b: 'fd00::/126' };
 const network: NetworkId = `sha256:${'0'.repeat(64)}`;
 
-/** A history: lies included, since a view must come to the same whatever was written. */
+/** Draws a history that includes forged and conflicting records, because views must converge on any input. */
 export function history(options: HistoryOptions = {}): fc.Arbitrary<History> {
   const { pools = tiny, members = ['ann', 'bob', 'cid'], records: most = 14 } = options;
   const roots = Object.entries(pools).map(([pool, prefix], at): RecordBody => {
@@ -52,7 +54,7 @@ export function history(options: HistoryOptions = {}): fc.Arbitrary<History> {
   });
 }
 
-/** Numbers that pick from what is there when they are played. */
+/** The recipe for one record. Its numbers select among the records that exist by then. */
 interface Step {
   readonly parents: readonly number[];
   readonly place: number;

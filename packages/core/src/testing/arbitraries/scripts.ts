@@ -1,4 +1,4 @@
-/** What is done to a cluster, for fast-check to draw and to make simpler: fewer events, smaller numbers, fewer nodes. */
+/** Simulator scripts that fast-check can draw and shrink: to fewer events, smaller numbers and fewer nodes. */
 import fc from 'fast-check';
 import { faultNames, faultTable, isSpecial, Random } from '../chance/index.ts';
 import type {
@@ -24,7 +24,7 @@ export interface ActionOptions {
 export interface ScriptOptions extends ActionOptions {
   /** Most nodes at the start. Default 4. */
   readonly nodes?: number;
-  /** Most things that are done. Default 60; there are mostly fewer, as fast-check's `size` says. */
+  /** The most actions in a script. Default: 60. fast-check's `size` usually yields fewer. */
   readonly actions?: number;
 }
 
@@ -66,7 +66,7 @@ export function script(options: ScriptOptions = {}): fc.Arbitrary<Script> {
 }
 
 const kinds: readonly NetFaultKind[] = ['lose', 'duplicate', 'reorder', 'delay', 'staleReplay'];
-/** Of the first messages between two nodes any may go wrong. */
+/** Network faults are drawn among this many first messages between two nodes. */
 const earlyMessages = 60;
 
 function netFault(nodes: number): fc.Arbitrary<NetFault> {
@@ -82,7 +82,7 @@ function netFault(nodes: number): fc.Arbitrary<NetFault> {
   );
 }
 
-/** Rates of some of these faults, each within its bounds; none at all is the simplest. Default: all but special ones. */
+/** Draws rates for a subset of these faults, and shrinks towards none. Default: all that are not special. */
 export function faults(
   names: readonly FaultName[] = faultNames.filter((name) => !isSpecial(name)),
 ): fc.Arbitrary<Faults> {

@@ -22,7 +22,7 @@ const mostMs: Readonly<Record<NetFaultKind, number>> = {
   staleReplay: 3 * 3_600_000,
 };
 
-/** Fates by chance, at the rates of the faults. */
+/** Draws message faults at random, at the given rates. */
 export function randomFates(seed: number, faults: Faults): Fates {
   const bounds: number[] = [];
   let sum = 0;
@@ -42,7 +42,7 @@ export function randomFates(seed: number, faults: Faults): Fates {
   };
 }
 
-/** Exactly these, and nothing else. */
+/** Injects exactly the listed message faults. */
 export function listedFates(list: readonly NetFault[]): Fates {
   const byKey = new Map(list.map((each) => [`${each.from} ${each.to} ${each.n}`, each]));
   if (list.length === 0) return { of: () => undefined };

@@ -1,4 +1,4 @@
-/** Shapes of clusters by chance: pools that are ample or scarce, pacing that is quick or slow. */
+/** Draws the shape of a cluster: large or small pools, and fast or slow timers. */
 import type { Tuning } from '../../cluster/contract/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { ClusterOptions } from '../contract/index.ts';
@@ -19,7 +19,7 @@ export function mixTuning(seed: number): Pick<ClusterOptions, 'pools' | 'founder
   return { pools, founders: random.chance(0.8) ? 1 : 2, tuning: pacing(random) };
 }
 
-/** The dead are found within a run. */
+/** Timers short enough that dead members are detected within a run. */
 function quickRecovery(random: Random): Partial<Tuning> {
   return {
     heartbeatMs: 10_000,

@@ -1,14 +1,14 @@
-/** S1 for members that were given up while they lived: once they can know it, they give out no address any more. */
+/** S1 for members that were forgotten while they ran: they stop allocating once they can know of it. */
 import { estateOf, type NodeState } from '../../cluster/state/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 
-/** After so many periods of anti-entropy and heartbeats beside somebody who knows of its end, a node must know it too. */
+/** A node must learn of its removal within this many sync and heartbeat periods of contact with a peer that knows. */
 const patience = 20;
 
 /**
- * Notes for each machine when its agent knew that its member's addresses belong to others (it was forgotten, has left,
- * was stopped as a copy or as one that went back), or when it could have known. No plugin gets an address there from
- * that step on, also while the agent is down, until a later start of it is trusted again.
+ * Records when each agent knows, or should know, that its addresses belong to others: it was forgotten, has left, or
+ * was quarantined as a clone or after a rollback. From then on the plugin must allocate nothing there, even while the
+ * agent is down, until a later start is trusted again.
  */
 export function afterTheEnd(): Checker {
   const ended = new Map<Machine, string>();
@@ -43,12 +43,12 @@ export function afterTheEnd(): Checker {
   };
 }
 
-/** Why this agent knows that nothing is to be given out here any more. */
+/** The evidence from which this agent knows that it must stop allocating, if it has any. */
 function reasonOf({ member, replica }: Machine, state: NodeState): string | undefined {
   if (replica?.registers.isGone(member)) return 'its replicated set records its removal';
   if (estateOf(state).sealed) return 'its register is sealed';
   if (!state.quarantined) return undefined;
-  // One whose run directory was wiped goes on with the blocks that are still there.
+  // A node whose run directory was wiped keeps allocating from its remaining blocks.
   const stopped = [...state.alarms.values()].find(({ countsLive, code }) => {
     return countsLive && code !== 'strays';
   });

@@ -10,7 +10,7 @@ import type { Checker, Machine, World } from '../contract/index.ts';
 /** A member is listed in this many checkpoints after its end. */
 const listedGenerations = 4;
 
-/** Admissions, an announcement, a level, and proofs about its register. */
+/** The most entries per member in a checkpoint: admissions, an announcement, a feature level and register proofs. */
 const entriesPerMember = 12;
 
 /** Upper bounds of encoded sizes, in bytes. */
@@ -71,7 +71,10 @@ function isFenceStatement(entry: SignedEntry): boolean {
   return entry.type === 'register' && isStatement(entry);
 }
 
-/** What authorities decide, fence statements and pending records come on top of the bound: they do not grow with replacements. */
+/**
+ * Checks a checkpoint's size. The entry limit exempts authorities' decisions, fence statements and pending records,
+ * which do not grow as members are replaced.
+ */
 function tooLarge({ admissions }: Replica, base: Base, bytes: number): string | undefined {
   const all = [...base.entries.values()];
   const named = all.flatMap((entry) => (entry.type === 'admission' ? [entry.body.member] : []));
@@ -93,7 +96,9 @@ function tooLarge({ admissions }: Replica, base: Base, bytes: number): string | 
   return bytes > most ? `has ${bytes} bytes; the limit is ${most}` : undefined;
 }
 
-/** An idle cluster that can make a checkpoint has made it, and its nodes store nothing from before the cut. */
+/**
+ * Checks that an idle cluster has made any checkpoint that is due, and that the node stores no entries that it covers.
+ */
 function uncut(node: Machine): string | undefined {
   const { state, replica, disk, cluster } = node;
   const entries = state?.tuning.checkpointEntries;
@@ -137,15 +142,16 @@ function isVoting({ state, member, cluster }: Machine): boolean {
 }
 
 /**
- * True if members have voted for a base of whose voters too many are dead, quarantined or Byzantine, and not forgotten. Those may have
- * completed its quorum, so no other base can replace it, however many members have joined since.
+ * True if members have voted for a proposed checkpoint, too many of whose voters are dead, quarantined or Byzantine,
+ * and not forgotten. Those may have completed its quorum, so no other proposal can replace it, however many members
+ * have joined since.
  */
 function awaitsDeadVoters({ cluster, replica }: Machine): boolean {
   const mayVote = (member: string): boolean => cluster.nodesOf(member).some(isVoting);
   const isLiving = (member: string): boolean =>
     replica?.present.has(member) === true && replica.admissions.isAdmitted(member);
   return (replica?.proposals?.all() ?? []).some(({ id, votes }) => {
-    // A quarantined node does not compute bases, so it does not know their voters.
+    // A quarantined node does not compute proposed checkpoints, so it does not know their voters.
     const known = cluster.nodes.map(({ state }) => state?.checkpoints?.voters.get(id));
     const voters = known.find((each) => each !== undefined) ?? [];
     const living = voters.filter(isLiving);

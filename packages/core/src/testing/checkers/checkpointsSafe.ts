@@ -7,10 +7,10 @@ import type { Replica } from '../../replica/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { poolsOf } from './convergence.ts';
 
-/** A cut or a restart replaces these objects, so the old ones keep what the node knew just before. */
+/** A checkpoint or a restart replaces these objects, so the old ones keep what the node knew just before. */
 type Knowledge = Pick<Replica, 'view' | 'registers' | 'admissions' | 'pools'>;
 
-/** What each node knows, and what it knew before its latest cut or restart. */
+/** What each node knows, and what it knew before its latest checkpoint or restart. */
 class Knowledges {
   readonly before = new Map<Machine, Knowledge>();
   private readonly now = new Map<Machine, Knowledge>();
@@ -27,7 +27,7 @@ class Knowledges {
   }
 }
 
-/** S15. It compares the node's knowledge on both sides of the cut. */
+/** S15: compares what a node knows before and after it switches to a checkpoint. */
 export function checkpointKeeps(): Checker {
   const known = new Knowledges();
   return {
@@ -64,7 +64,7 @@ function guardiansOf({ registers }: Knowledge, member: string): string | undefin
   return set && setText(set);
 }
 
-/** S16. A node may forget an end only together with writes that its disk lost. */
+/** S16: a node that knows of a member's removal keeps that knowledge, unless its disk loses writes. */
 export function endedStayEnded(): Checker {
   const known = new Knowledges();
   const nodes = new Map<Machine, { readonly losses: number; readonly ended: Set<string> }>();
@@ -115,8 +115,7 @@ export function oneCheckpoint(): Checker {
 }
 
 /**
- * S18: one lying member cannot make others believe a false base.
- * Events record the ids of the false bases that they make.
+ * S18: one Byzantine member cannot make others accept a false checkpoint. Fault events record the ids that they forge.
  */
 export function notDeceived(): Checker {
   return {

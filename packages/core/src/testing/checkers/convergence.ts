@@ -14,7 +14,7 @@ import {
   isRetiredIn,
 } from '../truth/index.ts';
 
-/** Looks once, when the cluster had its time to settle. */
+/** Checks once, after the cluster has had time to settle. */
 export function convergence(): Checker {
   return {
     invariant: 'L1',
@@ -64,7 +64,7 @@ function undelivered(cluster: World): string | undefined {
   return undefined;
 }
 
-/** A node whose run directory was wiped takes and settles nothing until it has rebooted. */
+/** A quarantined node, such as one whose run directory was wiped, neither accepts nor completes grants. */
 function isQuarantined(cluster: World, member: string): boolean {
   return cluster.nodesOf(member).some(({ state }) => state?.quarantined === true);
 }
@@ -75,7 +75,7 @@ function wrongView(cluster: World): string | undefined {
     for (const { pool, prefix } of holdings) {
       const piece = view?.lookup(pool, prefix);
       if (cluster.isTainted(pool, prefix)) continue;
-      // A census took it: the register that still names it counts for nothing there.
+      // A census reassigned this space, so the old register's holding is void.
       if (cluster.givenUp.hasAll(member, { pool, prefix })) continue;
       if (piece?.owner === member || isUntold(cluster, member, pool, prefix)) continue;
       if (hasNoQuorum(cluster, member)) continue;
@@ -86,8 +86,8 @@ function wrongView(cluster: World): string | undefined {
 }
 
 /**
- * True for a block that its new owner accepted, and could not publish before it was lost or went into quarantine. The giver
- * does it in the end, when the new owner was silent for long.
+ * True for a block that its recipient accepted, but could not publish before it was lost or quarantined. The donor
+ * eventually publishes the grant, after the recipient has been silent for long.
  */
 function isUntold(cluster: World, member: string, pool: string, prefix: string): boolean {
   if (!isLost(cluster, member) && !isQuarantined(cluster, member)) return false;
@@ -97,7 +97,7 @@ function isUntold(cluster: World, member: string, pool: string, prefix: string):
         ({ to, record: { body } }) =>
           to === member && body.pool === pool && covers(prefixOf(body.prefix), prefixOf(prefix)),
       ) ||
-      // The same with a pool that it has just added.
+      // Or the member has added a pool, and not published it yet.
       (owner === member && unpublished.some(({ body }) => body.kind === 'pool')),
   );
 }
@@ -109,7 +109,7 @@ function isUntold(cluster: World, member: string, pool: string, prefix: string):
 export function sameViews(): Checker {
   let steps = 0;
   const differs = (one: Replica, other: Replica): boolean =>
-    // Replicas that are read together have one view: `unionLaws` compares that with a new one.
+    // Shared replicas have one view object, which `unionLaws` compares with a freshly built one.
     one.view !== other.view &&
     one.checkpoint?.id === other.checkpoint?.id &&
     one.hash() === other.hash() &&

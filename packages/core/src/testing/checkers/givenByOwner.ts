@@ -1,4 +1,4 @@
-/** S8: nothing that a member signs takes what it did not own. */
+/** S8: a member's signature can transfer only space that the member owns. */
 import { covers, prefixOf } from '../../address/index.ts';
 import { verifyRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
@@ -21,14 +21,13 @@ interface Known {
 }
 
 /**
- * Remembers the owner of each block, apart from what any register says. A block changes hands in one way only: its owner's
- * register holds a grant that the owner signed, or that its guardians decided, and then the receiver counts that grant as
- * taken. Who holds a block must be its owner. Grants of liars, and of disks that went back, are left out: other promises
- * speak of them.
+ * Tracks the owner of each block independently of the registers, and checks that only the owner holds it. A block moves
+ * only when the owner's register has a grant, signed by the owner or decided by its guardians, and the recipient
+ * accepts that grant. Grants of Byzantine or rolled-back members are left to other invariants.
  */
 export function givenByOwner(): Checker {
   const owners = new Map<number, string>();
-  /** By giver, receiver and counter. */
+  /** The grants seen so far, by donor, recipient and counter. */
   const given = new Map<string, SignedRecord>();
 
   function take(
@@ -42,7 +41,7 @@ export function givenByOwner(): Checker {
       if (cluster.tainted.has(block)) continue;
       if (cluster.liars.has(from) && owner !== from) continue;
       if (owner !== from) return `${prefix}, which ${from} granted and ${owner ?? 'nobody'} owned`;
-      // What guardians decided stands in the outbox of the owner, signed by the heir.
+      // A reclaim that guardians decided is in the owner's outbox, but signed by the heir.
       const isTheirs = record.body.kind === 'reclaim' || record.writer === from;
       if (!isTheirs || !verifyRecord(record, cluster.verify)) {
         return `${prefix}, which ${from} did not sign`;
@@ -57,7 +56,7 @@ export function givenByOwner(): Checker {
     const { givenUp } = node.cluster;
     const isCensus = givenUp.isCensus(before, after);
     for (const [from, last] of Object.entries(after.in)) {
-      // A census gives without a grant: the counter that rises here may belong to a grant to somebody else.
+      // A census transfers without a grant, so the counter that rises here may belong to a grant to another member.
       if (isCensus && isNamedInCensus(node.cluster, from)) continue;
       for (let counter = (before.in[from] ?? 0) + 1; counter <= last; counter += 1) {
         const record = given.get(`${from} ${node.member} ${counter}`);
@@ -98,7 +97,9 @@ export function givenByOwner(): Checker {
   };
 }
 
-/** A copy of a node, or a node that comes back, owns nothing that it did not own before. */
+/**
+ * Records a new machine's holdings. Blocks with a known owner keep it, so a clone or a returning node gains nothing.
+ */
 function begin(
   owners: Map<number, string>,
   { cluster, member }: Machine,
@@ -169,7 +170,7 @@ function inherit(known: Known, node: Machine, before: Estate, after: Estate): vo
   }
 }
 
-/** A register that a census gave back may have forgotten what it took: it waits at its giver, to be taken again. */
+/** A register that a census restored may have lost accepted grants. Their donors own those again until redelivery. */
 function forget(known: Known, { cluster, member }: Machine, before: Estate, after: Estate): void {
   for (const [from, last] of Object.entries(before.in)) {
     if (isCounterDropped(before, after, from)) continue;

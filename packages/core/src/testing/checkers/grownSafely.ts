@@ -59,7 +59,7 @@ function movedGateway({ pools }: Replica): string | undefined {
   return undefined;
 }
 
-/** A growth that got owners for its addresses, although the pool did not grow by it. */
+/** Finds a pool growth whose addresses got an owner, although the pool's prefix never grew by that step. */
 function voidGrowth({ view, pools }: Replica): string | undefined {
   for (const { pool, grows } of view.added.map(({ addition }) => addition.body)) {
     if (grows === undefined) continue;

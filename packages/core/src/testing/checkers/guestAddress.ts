@@ -24,7 +24,7 @@ interface Search {
   readonly sinceMs: number;
   /** It has been one of three or more members throughout, and has received no message. */
   isCutOff: boolean;
-  /** Set at the end of the search: the members whose silence is no excuse. */
+  /** Set at the end of the search: the members whose answer the node should have waited for. */
   expected?: readonly string[];
 }
 

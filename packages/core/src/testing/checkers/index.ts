@@ -1,7 +1,7 @@
 /**
  * Owns: the checkers of the invariants.
  * May call: truth, machine; the world by its interface.
- * Tells by: what is wrong, in words, returned.
+ * Tells by: returning a description of the violation.
  * Never: change a machine.
  */
 export { allCheckers } from './all.ts';

@@ -2,7 +2,7 @@
 import type { Checker } from '../contract/index.ts';
 import { equalNumbers } from '../machine/index.ts';
 
-/** What a plugin answered once is what it answers, and what is held, from then on. */
+/** Checks that a running container keeps exactly the addresses that its ADD returned. */
 export function keptAnswers(): Checker {
   return {
     invariant: 'S5',

@@ -4,16 +4,16 @@ import { changedHoldings, wasGivenUp } from '../truth/index.ts';
 import { isVm } from './handedOver.ts';
 
 interface Blocks {
-  /** How often each is committed: twice only where a register was copied. */
+  /** How many holdings commit each block. Two only if a register was cloned. */
   readonly committed: Map<number, number>;
   /** Live addresses by block. */
   readonly live: Map<number, number>;
 }
 
 /**
- * Remembers the committed blocks and the live addresses of each member. Two documented limits are counted, and are no
- * violations: while a copy of a machine runs, one of the two may give up a block that the other one uses; and a member that
- * was given up while it lived has no blocks left for its containers.
+ * Tracks the open blocks and the live addresses of each member. Two documented limits are counted instead of reported:
+ * a clone may release a block that the original uses, or the reverse; and a member that was forgotten while it ran owns
+ * no blocks for its containers.
  */
 export function liveCommitted(): Checker {
   const members = new Map<string, Blocks>();
@@ -72,8 +72,8 @@ function judged(node: Machine, what: string): string | undefined {
 }
 
 /**
- * True while two machines act as this member, and then until the last one has read from guardians what it owns. One whose agent does not
- * start any more counts as long as its containers run: seed 6107 of the nightly runs.
+ * True while two machines act as this member, and then until the remaining one has read its register from its
+ * guardians. A machine whose agent no longer starts counts for as long as its containers run (nightly seed 6107).
  */
 function isTwofold({ cluster, member }: Machine): boolean {
   const nodes = cluster.nodesOf(member);

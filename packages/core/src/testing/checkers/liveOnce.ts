@@ -118,8 +118,8 @@ function isGrantedTwice(node: Machine, block: number): boolean {
 }
 
 /**
- * True for a liar that uses what it gave away, which no record shows. Where it signed that it gives way to what a ruling upholds it
- * must have let go, as `witness` knows.
+ * True for a Byzantine member that uses a block that it has granted, which no record reveals. False if the second
+ * machine knows that it signed a dispute resolution to yield the block, since it must then have stopped.
  */
 function keepsWhatItGave(liar: Machine, { cluster, replica }: Machine, block: number): boolean {
   const held = holdingOf(liar, block);
@@ -132,7 +132,7 @@ function keepsWhatItGave(liar: Machine, { cluster, replica }: Machine, block: nu
   });
 }
 
-/** By what the register of this machine's member has a block. */
+/** The holding that contains this block, in the register of the machine's member. */
 function holdingOf({ cluster, member }: Machine, block: number): Holding | undefined {
   const { registers, space } = cluster;
   const holdings = registers.of(member).flatMap((estate) => estate.holdings);

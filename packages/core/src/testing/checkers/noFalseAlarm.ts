@@ -1,4 +1,4 @@
-/** No alarm without a cause: where every member is honest and no disk went back, nobody is accused. */
+/** Checks that each alarm has a cause: without Byzantine members or rollbacks, no member is accused. */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { wasGivenUp } from '../truth/index.ts';
@@ -46,14 +46,14 @@ const causes: Readonly<Record<string, readonly string[]>> = {
   revoked: ['revoke'],
 };
 
-/** Alarms about grants. Who was given up and does not know it yet may take it for a lie that its grants were taken back. */
+/** Alarms about grants. A forgotten member that does not know it yet may raise them when its grants are taken back. */
 const trades: ReadonlySet<string> = new Set(['dispute', 'rolled-back']);
 
 function concernsGivenUp({ cluster, member }: Machine, other: MemberId | undefined): boolean {
   return wasGivenUp(cluster, member) || (other !== undefined && wasGivenUp(cluster, other));
 }
 
-/** An overdue or unconfirmed checkpoint accuses no member. One that contradicts what a node knows takes a lie. */
+/** An overdue or unconfirmed checkpoint accuses no member. One that contradicts a node needs a faulty member. */
 function isCheckpointAlarmRight(node: Machine, cause: string | undefined): boolean {
   if (cause === 'overdue' || cause === 'unconfirmed') return true;
   if (cause === 'conflict' && node.cluster.checkpoints?.forged.size) return true;

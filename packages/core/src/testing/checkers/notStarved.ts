@@ -15,10 +15,10 @@ import { isOutside } from './outsideZone.ts';
 export const calmMs = 120_000;
 /** The plugin's wait, less the time between two of its tries. */
 export const patienceMs = 4_500;
-/** Wishes at most this far apart are one wait. */
+/** Block requests at most this far apart belong to one wait. */
 export const gapMs = 1_100;
 
-/** Wishes of one node without a success, and the blocks that were available at each of them. */
+/** A series of unserved block requests of one node, and the blocks that were available throughout. */
 interface Wait {
   readonly sinceMs: number;
   readonly lastMs: number;

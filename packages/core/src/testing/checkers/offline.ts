@@ -36,7 +36,7 @@ export function offlineKept(): Checker {
   };
 }
 
-/** Measures in virtual time, whatever the node's wall clock shows. */
+/** S11: offline blocks expire after half the hold-down, measured in virtual time and not by the node's wall clock. */
 export function offlineBounded(): Checker {
   /** By member, because a clone has the original's confirmation. */
   const untilMs = new Map<string, number>();
@@ -66,10 +66,10 @@ export function offlineBounded(): Checker {
 
 // L7: a node gets its offline blocks, and opens them after a reboot without reaching any member.
 
-/** Steps of a start that has met no member, which ticks once a second, after which it must serve. */
+/** An agent that starts without contact must open its offline blocks within this many one-second ticks. */
 const mostTicks = 30;
 
-/** Watches starts on an empty run directory, and the marks at the end of the run. */
+/** Checks starts on an empty run directory, and each node's offline blocks at the end of the run. */
 export function offlineServed(): Checker {
   const ticks = new Map<Machine, number>();
   return {
@@ -110,7 +110,10 @@ function isEntitled(node: Machine, state: NodeState): boolean {
   return isInTime && start === node.disk.register.estate.bootNonce;
 }
 
-/** A healthy node has a recent confirmation, no more marks than it wants, and fewer only if it has no reserve to open. */
+/**
+ * Checks that a healthy node has a recent confirmation and the configured number of offline blocks. Fewer are allowed
+ * only if it has no reserve to open.
+ */
 function lackOf(node: Machine): string | undefined {
   const { cluster, state, name, member, disk, offlineBlocks = 0 } = node;
   if (state?.offline === undefined || !state.booted || state.quarantined) return undefined;

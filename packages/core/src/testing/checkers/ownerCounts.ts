@@ -12,7 +12,7 @@ import {
   newEntries,
 } from '../truth/index.ts';
 
-/** Whose register says so. */
+/** The member whose register lists a holding or a grant. */
 type Owner = Pick<Machine, 'cluster' | 'member'>;
 
 /**
@@ -23,16 +23,16 @@ class OwnerCounts {
   private readonly counts: number[] = [];
   private readonly touched = new Set<number>();
   private readonly inbox = new Map<string, Map<string, number>>();
-  /** Recipients and donors whose counters went behind the floor. What these covered stays accepted. */
+  /** Recipient-donor pairs whose counter the floor has replaced. The grants that it covered stay accepted. */
   private readonly behindFloor = new Set<string>();
-  /** What liars struck from their outboxes in this write, though nobody had accepted it. */
+  /** Unaccepted grants that a Byzantine member removed from its outbox in this write. */
   private readonly dropped: OutboxEntry['record'][] = [];
-  /** What members let go of because the record by which they had it fell, with all that somebody had put into that one. */
+  /** Holdings that members dropped because their record was overturned, including all space merged into that record. */
   private readonly fallen: Holding[] = [];
-  /** What was on its way to members that were given up. */
+  /** Grants that were in flight to force-forgotten members. */
   private readonly shutOut: OutboxEntry[] = [];
 
-  /** A register changed: says which block has not exactly one owner now. */
+  /** Applies a register change. Returns a violation if a block no longer has exactly one owner. */
   changed(node: Machine, before: Estate | undefined, after: Estate): string | undefined {
     const { gone, come } = changedHoldings(before, after);
     for (const { pool, prefix } of gone) this.change(node, pool, prefix, -1);
@@ -62,15 +62,15 @@ class OwnerCounts {
 
   private changeGrant(node: Machine, { to, counter, record }: OutboxEntry, by: number): void {
     if ((this.inbox.get(to)?.get(node.member) ?? 0) >= counter) {
-      // The receiver took a lie under this counter before, and will not take the true grant: the liar's own loss.
+      // The recipient accepted a forged grant under this counter, and will skip the real one. Only the donor loses.
       if (by > 0 && node.cluster.liars.has(node.member)) taint(node.cluster, record.body);
       return;
     }
     // A census has already removed this grant from the count. If the donor takes it back, the space has two owners.
     if (by < 0 && node.cluster.givenUp.hasAll(to, record.body)) return;
     this.change(node, record.body.pool, record.body.prefix, by);
-    // A liar gave the same addresses to two members. When one gives them back, the liar takes both grants for received,
-    // and strikes out the other one, which nobody has taken: that loss is its own.
+    // A Byzantine member granted the same addresses twice. When one recipient grants them back, it treats both grants
+    // as received, and drops the other, unaccepted one. That loss is its own.
     if (by < 0 && node.cluster.liars.has(node.member)) this.dropped.push(record);
   }
 
@@ -89,10 +89,10 @@ class OwnerCounts {
         for (const entry of giver.outbox) {
           const [least, most] = counter > last ? [last, counter] : [counter, last];
           if (entry.to !== node.member || entry.counter <= least || entry.counter > most) continue;
-          // A lie may have come under this number: then nobody will ever take the true grant.
+          // A forged grant may have used this counter, and then the real one is never accepted.
           if (node.cluster.liars.has(from)) taint(node.cluster, entry.record.body);
           const { pool, prefix } = entry.record.body;
-          // A register that a census gave back may have forgotten what it took: that waits for it again.
+          // A register that a census restored may have lost accepted grants, which become deliverable again.
           const by = counter > last ? -1 : 1;
           this.change({ cluster: node.cluster, member: from }, pool, prefix, by);
         }
@@ -115,7 +115,7 @@ class OwnerCounts {
     if (givenUp.members.size === 0) return;
     const taken = new Set(givenUp.blocksOf(come).filter((block) => (this.counts[block] ?? 0) > 1));
     for (const member of taken.size > 0 ? givenUp.members : []) {
-      // It was named once, and lives: that census came to nothing.
+      // The heir was itself named in an earlier census, which failed.
       if (member === heir) continue;
       if (!isCensus && !isWrittenOff(cluster, member)) continue;
       for (const { holdings, outbox } of registers.of(member)) {

@@ -2,13 +2,15 @@
 import type { Checker, Machine, World } from '../contract/index.ts';
 import { hasNoQuorum, isSealed } from '../truth/index.ts';
 
-/** Writes of a node while nothing happens: blocks that were opened last, and are not used, may still go back to reserve. */
+/** The writes allowed per node in the quiet period: recently opened, unused blocks may still return to reserve. */
 const mostQuietWrites = 4;
 
 /**
- * What a quiet cluster may still send. Each node compares hashes with one other in each period: four messages at most where
- * nothing differs. It sends a heartbeat to each of its guardians. If it hears a member that counts as gone, and kept its
- * register, it says so to all. And if it found nobody with space, it asks everybody again after the longest pause.
+ * Bounds the traffic of an idle cluster. Each node may:
+ * - compare hashes with one peer per period, in at most four messages;
+ * - send heartbeats to its guardians;
+ * - tell all peers if it is in contact with a removed member whose register it guarded;
+ * - repeat an unserved request for space to all members, after the longest backoff.
  */
 export function quiet(): Checker {
   let writes = 0;
@@ -44,7 +46,9 @@ export function quiet(): Checker {
   };
 }
 
-/** True while a member that lies insists on a base that only it has voted for. Each of its rounds makes the others try another. */
+/**
+ * True while a Byzantine member keeps proposing a checkpoint that only it voted for. Each round forces another vote.
+ */
 function isKeptVoting({ checkpoints, nodes }: World): boolean {
   return nodes.some(({ member, replica }) => {
     if (checkpoints?.liars.has(member) !== true) return false;
@@ -53,7 +57,7 @@ function isKeptVoting({ checkpoints, nodes }: World): boolean {
   });
 }
 
-/** What one node sends while nothing happens. */
+/** The most messages that one idle node sends in `lastedMs`. */
 function idleOf({ state, replica, cluster }: Machine, lastedMs: number): number {
   if (state === undefined) return 0;
   const { nodes } = cluster;
@@ -80,7 +84,7 @@ function idleOf({ state, replica, cluster }: Machine, lastedMs: number): number 
   return most + waiting.length * resends * 2;
 }
 
-/** True for a member that runs and takes no grants: it is in quarantine, or its register is sealed. Givers keep trying. */
+/** True for a running member that accepts no grants, because it is quarantined or sealed. Donors keep resending. */
 function isDeaf(cluster: World, member: string): boolean {
   const isEnded = isSealed(cluster, member);
   return cluster
@@ -89,9 +93,9 @@ function isDeaf(cluster: World, member: string): boolean {
 }
 
 /**
- * What goes on for ever after a member gave the same addresses to two others. Guardians offer a disputed grant to its receiver
- * at each heartbeat. And a donor looks into its register again when it is asked by somebody who took a grant from it that it
- * does not know of.
+ * The permanent extra traffic after a member granted the same addresses twice. Guardians offer the disputed grant to
+ * its recipient at each heartbeat. A donor rereads its register whenever a requester reports a grant that it does not
+ * know.
  */
 function ofDisputes({ state, member, cluster }: Machine, lastedMs: number): number {
   if (state === undefined || cluster.equivocations.length === 0) return 0;
@@ -114,12 +118,12 @@ function ofDisputes({ state, member, cluster }: Machine, lastedMs: number): numb
   return most;
 }
 
-/** A look into a register takes so many rounds before it gets stuck: read it, read the proof, try the next step. */
+/** The round trips of one stuck recovery attempt: read the register, read the proof, try the next step. */
 const lookRounds = 3;
 
 /**
- * What is tried again and again until an operator helps. Registers without a quorum are read by their owners and by their
- * guardians. Grants of a member in quarantine are looked at by the receiver each time that a guardian offers them.
+ * The traffic of retries that only an operator can end. Owners and guardians keep reading registers that have no
+ * quorum. A recipient reads a quarantined donor's register each time a guardian offers one of its grants.
  */
 function ofWaits({ state, member, cluster }: Machine, lastedMs: number): number {
   if (state === undefined) return 0;

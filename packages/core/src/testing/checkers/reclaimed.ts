@@ -11,10 +11,10 @@ import {
   isRetiredIn,
 } from '../truth/index.ts';
 
-/** Reclaim delays after which the reserve of the dead must be back. */
+/** A dead member's reserve must be reclaimed within this many reclaim delays. */
 const delays = 3;
 
-/** Looks at the end at the registers of machines that are gone, where the rest had peace for long enough. */
+/** Checks the registers of dead machines at the end, if the cluster has been free of faults for long enough. */
 export function reclaimed(): Checker {
   return {
     invariant: 'L3',
@@ -32,14 +32,15 @@ export function reclaimed(): Checker {
 }
 
 function leftWith(cluster: World, { member, name }: Machine): string | undefined {
-  // Whoever is in quarantine takes nothing and does nothing for others.
+  // A quarantined node accepts no space, and reclaims none for others.
   const living = cluster.nodes.filter(({ state }) => state !== undefined && !state.quarantined);
   const guardians = new Set(
     cluster.registers.setsOf(member).flatMap((set) => set.members.map((each) => each.member)),
   );
   if (!living.some((node) => guardians.has(node.member))) return undefined;
   const isEnded = living.some((node) => isForgottenBy(node, member));
-  // Who may take it over: everybody once it is forgotten, before that its guardians, who alone notice the silence.
+  // Any member can inherit from a forgotten one. Before that only its guardians can, since only they notice its
+  // silence.
   const heirs = living.filter((node) => isEnded || guardians.has(node.member));
   if (heirs.every((node) => takesNothing(cluster, node.member))) return undefined;
   const mostMs = Math.max(...living.map(({ state }) => delays * (state?.tuning.reclaimMs ?? 0)));
@@ -61,9 +62,10 @@ function leftWith(cluster: World, { member, name }: Machine): string | undefined
     if (entry !== undefined && isDue && !takesNothing(cluster, entry.to)) {
       return `${name} is gone, and its grant of ${entry.record.body.prefix} to ${entry.to} is still pending`;
     }
-    // While nobody forgot the receiver, it may come back and take the grant. Once it is forgotten, the grant must end.
+    // A recipient that is not forgotten may return and accept the grant. Once it is forgotten, the grant must be
+    // settled.
     const lost = onItsWay.find(({ to }) => living.some((node) => isForgottenBy(node, to)));
-    // Only the receiver's guardians know whether it had taken the grant: without a quorum of them nobody can say.
+    // Only a quorum of the recipient's guardians can tell whether it accepted the grant.
     if (isEnded && isDue && lost !== undefined && !hasNoQuorum(cluster, lost.to)) {
       return `${name} is forgotten, and its grant of ${lost.record.body.prefix} to ${lost.to} is still pending`;
     }
@@ -77,7 +79,7 @@ function isLeftBehind(cluster: World, donor: string, { to, counter }: OutboxEntr
   return isAccepted && isRetiredIn(cluster, donor);
 }
 
-/** True for a member that cannot take anything until an operator gives somebody up. */
+/** True for a member that cannot accept space until an operator force-forgets others. */
 function takesNothing(cluster: World, member: string): boolean {
   return hasNoQuorum(cluster, member) || hasNoGuardians(cluster, member);
 }
@@ -87,8 +89,8 @@ function isForgottenBy({ replica }: Machine, member: string): boolean {
 }
 
 /**
- * True for a grant that its receiver cannot take: it is disputed, or the grant before it was never published. Grants to one
- * member are taken in order, so those that follow to the same member wait as well.
+ * True for a grant that its recipient cannot accept: it is disputed, or its predecessor was never published. Grants are
+ * accepted in order, so later ones to the same member are stuck too.
  */
 function isStuck(cluster: World, outbox: readonly OutboxEntry[], entry: OutboxEntry): boolean {
   const before = outbox.filter(({ to, counter }) => to === entry.to && counter <= entry.counter);

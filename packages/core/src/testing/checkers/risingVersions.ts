@@ -9,7 +9,7 @@ interface Accepted {
   readonly by: string;
 }
 
-/** Versions of accepted grants over one block rise from grant to grant: stricter than S2, and one number. */
+/** Checks that each accepted grant of a block has a higher version than the last: stricter than S2, and cheaper. */
 export function risingVersions(): Checker {
   const highest = new Map<number, Accepted>();
   return {
@@ -24,7 +24,7 @@ export function risingVersions(): Checker {
         for (let block = from; block < to; block += 1) {
           const last = highest.get(block);
           if (last?.record === record || cluster.tainted.has(block)) continue;
-          // Grants between members that were given up may be unknown to all who live: a census starts from what is known.
+          // A census builds on what survivors know, which may exclude grants between force-forgotten members.
           const isVoid = isCensus && last !== undefined && isUnknown(node, last.by, block);
           if (last !== undefined && last.version >= version && !isVoid) {
             return `${node.name} accepted ${prefix} at version ${version}, after another grant of it at version ${last.version}`;
@@ -51,8 +51,8 @@ export function risingVersions(): Checker {
 }
 
 /**
- * True for what a member accepted that was given up, or that lost its guardians with others and went on from the last value that it
- * knew: it had crashed before it knew of this, and did nothing with it.
+ * True if survivors may not know that this member accepted the block. Either it was force-forgotten, or it crashed
+ * before it learned of the write, never used the block, and a census restored its register to the earlier value.
  */
 function isUnknown({ cluster, replica }: Machine, member: string, block: number): boolean {
   if (isNamedInCensus(cluster, member)) return true;

@@ -11,8 +11,8 @@ import { givesWhatIsThere, hasNoGuardians, hasNoQuorum } from '../truth/index.ts
 import { isOutside } from './outsideZone.ts';
 
 /**
- * At the end every node was asked for a block; who still waits must be right to. Liars are left out: their
- * counters contradict those of others, who give them nothing and take nothing of them.
+ * At the end of a run every node requests a block, and may still be waiting only for a valid reason. Byzantine members
+ * are exempt: their counters conflict with those of others, which therefore do not trade with them.
  */
 export function served(): Checker {
   return {
@@ -46,7 +46,7 @@ function isLastUnconfirmed(cluster: World, state: NodeState): boolean {
   return true;
 }
 
-/** Nobody gives it more of this pool. */
+/** True if the node has reached its quota of this pool. */
 function hasItsShare(cluster: World, { member, pools, tuning }: NodeState, name: string): boolean {
   const { prefix, quota = tuning.quota * 100 } = pools.get(name) as Pool;
   const owned = cluster.registers
@@ -57,7 +57,7 @@ function hasItsShare(cluster: World, { member, pools, tuning }: NodeState, name:
   return quota < 100 && owned * 100 >= Number(sizeOf(prefixOf(prefix))) * quota;
 }
 
-/** A block that is committed and not open is of no use to anybody. */
+/** Finds a block that is committed in a register but not open in the run directory, so that no node can use it. */
 function unopened(cluster: World): string | undefined {
   for (const { name, member, state } of cluster.nodes) {
     if (state?.booted !== true || state.quarantined || state.isLeaving) continue;

@@ -18,7 +18,7 @@ interface Taken {
   isWaived: boolean;
 }
 
-/** One for each run. */
+/** Tracks the blocks taken from members during one run, and checks their hold-downs. */
 export class TakenBlocks {
   private all: Taken[] = [];
   /** Those that no heir has released yet. */

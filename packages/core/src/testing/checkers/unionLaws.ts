@@ -3,10 +3,12 @@ import { equalBytes } from '../../crypto/index.ts';
 import type { Replica, Update, Vector } from '../../replica/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 
-/** Steps between two samples, at least; and per entry, so that a sample costs the same share at any size. */
+/**
+ * The minimum steps between samples. The interval also grows per entry, so sampling takes a constant share of the time.
+ */
 const leastSteps = 16_384;
 const stepsPerEntry = 256;
-/** Updates of one replica: more is left to the next sample. */
+/** The most updates that a sample copies from one replica. */
 const maxUpdates = 64;
 
 /** Merges copies of two nodes' sets now and then, both ways round, and once more at the end. */
@@ -24,7 +26,7 @@ export function unionLaws(): Checker {
       return brokenLaw(node, other);
     },
     settled({ nodes }) {
-      // Replicas that are read together are looked at once.
+      // Check each shared replica only once.
       for (const node of new Map(nodes.map((each) => [each.replica?.view, each])).values()) {
         const holes = node.replica && holesIn(updatesOf(node.cluster, node.replica));
         if (holes !== undefined) return `${node.name} ${holes}`;
@@ -55,7 +57,7 @@ function brokenLaw(node: Machine, other: Machine): string | undefined {
 /** What is wrong with the two ways to join two sets, if anything. Changes both copies. */
 function unlikeUnion(one: Poured, two: Poured, whose: string): string | undefined {
   const union = new Set([...one.copy.ids(), ...two.copy.ids()]);
-  // A place that a restored disk used twice keeps what came first: its other entry comes by its id.
+  // A restored disk may reuse a log position. The first entry keeps it, and the other is synchronized by id instead.
   const isTaken = pour(two.updates, one.copy) || pour(one.updates, two.copy);
   if (isTaken) return undefined;
   if (differs(one.copy, two.copy)) return `the sets of ${whose} differ by the order of joining`;
@@ -72,14 +74,14 @@ function unlikeUnion(one: Poured, two: Poured, whose: string): string | undefine
 
 interface Poured {
   readonly updates: readonly Update[];
-  /** A new replica with just these. */
+  /** A new replica that has received only `updates`. */
   readonly copy: Replica;
   readonly isWhole: boolean;
-  /** Where the logs begin. */
+  /** The positions at which the logs begin, after the checkpoint. */
   readonly cut: Vector;
 }
 
-/** Everything that a replica has, as it would be sent to a newcomer. */
+/** A replica's entries, as the updates that it would send to a joining node. */
 function updatesOf(cluster: World, from: Replica): Poured {
   const [anybody] = cluster.nodes;
   const copy = cluster.replicas.empty(
@@ -98,7 +100,7 @@ function updatesOf(cluster: World, from: Replica): Poured {
   return { updates, copy, cut, isWhole: false };
 }
 
-/** True when some place was taken by another entry. */
+/** Applies the updates. True if a different entry already occupied one of their log positions. */
 function pour(updates: readonly Update[], into: Replica): boolean {
   let isTaken = false;
   for (const update of updates) {
@@ -114,7 +116,7 @@ function differs(one: Replica, other: Replica): boolean {
   );
 }
 
-/** A publisher's entries stand one behind the other: who lacks one knows that it does. */
+/** Checks that each publisher's log positions are consecutive, which lets a node detect a missing entry. */
 function holesIn({ updates, cut }: Poured): string | undefined {
   if (cut instanceof Uint8Array) return undefined;
   const next = new Map(cut.next);

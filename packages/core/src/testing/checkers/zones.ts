@@ -10,7 +10,10 @@ import { isHealthy } from './notStarved.ts';
 import { isOutside } from './outsideZone.ts';
 import { knownPool } from './poolRules.ts';
 
-/** S20. A write or a round of requests that began before the node knew may end. A block with a held address is committed anywhere. */
+/**
+ * S20. Writes and requests that began before the node knew the zones may finish. A block with an address that is live
+ * without an allocation may be opened in any zone.
+ */
 export function withinZone(): Checker {
   const begun = new WeakSet<object>();
   return {
@@ -48,7 +51,7 @@ export function withinZone(): Checker {
   };
 }
 
-/** L12, at the end of the run. */
+/** L12: at the end of the run, unused space has moved to members inside the pool's zones. */
 export function movedToZone(): Checker {
   return {
     invariant: 'L12',

@@ -1,6 +1,6 @@
-/** What a machine has around its agent: how it starts, where it is killed, and the containers beside it. */
+/** Types for a simulated agent's surroundings: its start options, its crash points, and its machine's containers. */
 
-/** What a start is told besides what lies on the disk. */
+/** The inputs of an agent's start that do not come from its disk. */
 export interface StartWords {
   /** Why the store suspects a rollback. */
   readonly suspicion?: string;
@@ -34,11 +34,11 @@ export interface Armed {
   readonly damages?: () => boolean;
 }
 
-/** What a process leaves to the next one: reading the whole disk again at each start would take too long. */
+/** A cache that survives an agent's restart, because rereading the whole disk at each start would be too slow. */
 export interface Memory {
   /** Restarts that found less on the disk than the process before had seen. */
   readonly losses: number;
-  /** The disk is another one now. */
+  /** Discards the cache, because the disk was rolled back or replaced. */
   forget(): void;
 }
 

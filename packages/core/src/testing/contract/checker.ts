@@ -1,4 +1,4 @@
-/** Who watches a run for broken promises. */
+/** The interface of invariant checkers. */
 import type { Alarm, Input } from '../../cluster/contract/index.ts';
 import type { Estate } from '../../estate/types.ts';
 import type { Machine, TakenCheckpoint, World } from './world.ts';

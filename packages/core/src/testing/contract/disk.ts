@@ -54,7 +54,7 @@ export interface Disk {
   readonly history: readonly Snapshot[];
   /** Records the nonce of a start before it is used. Returns the nonces of earlier starts. */
   attempt(bootNonce: string): readonly string[];
-  /** @internal What a start reads from here. */
+  /** @internal Records a new start, and builds its `start` input from the stored state. */
   startInput(bootNonce: string): Extract<Input, { type: 'start' }>;
   /** Stores a register as its guardian. */
   commitAcceptor(record: AcceptorRecord<Estate>): void;

@@ -1,7 +1,7 @@
 /**
- * Things that happen in a run, by name: faults, and what operators and containers do. An event is played from an action,
- * which is nothing but whole numbers. What the numbers point at is looked up when the action is due, so that it still
- * means something when other actions were taken out of the run.
+ * The events of a run: faults, and what operators and containers do. An action schedules an event with integer
+ * arguments. They are resolved to nodes or containers only when the action is due, so it stays meaningful when
+ * shrinking removes other actions.
  */
 import type { Faults } from './faults.ts';
 import type { World } from './world.ts';

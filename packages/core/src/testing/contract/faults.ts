@@ -127,7 +127,7 @@ export type NetFaultKind =
   | 'delayHours'
   | 'staleReplay';
 
-/** Decides about messages. */
+/** Decides which messages suffer a network fault. */
 export interface Fates {
   /** What goes wrong with this message, if anything. */
   of(from: number, to: number, n: number): NetFault | undefined;

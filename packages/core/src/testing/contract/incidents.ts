@@ -1,6 +1,6 @@
 /**
- * What happened to a cluster that its promises depend on. Fault events note them here, and checkers look at them before they
- * call something broken: an address that a liar gave away twice may end up on two nodes, say.
+ * The incidents of a run that limit its guarantees. Fault events record them, and checkers consult them before they
+ * report a violation. For example, an address that a Byzantine member granted twice may be live on two nodes.
  */
 import type { Estate, OutboxEntry } from '../../estate/types.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
@@ -30,11 +30,14 @@ export interface Incidents {
   readonly returned: Set<string>;
   /** @internal What a census took from members that are gone. */
   readonly givenUp: GivenUp;
-  /** @internal Stores that went back in time, by owner and epoch of the register that they keep. */
+  /** @internal Rolled-back guardian databases, keyed by the owner and epoch of each register that they store. */
   readonly wentBack: Map<string, WentBack>;
 }
 
-/** A store that went back, or that two run on, and what it knew by then; undefined: it never knows all of it again. */
+/**
+ * A guardian's database that was rolled back or cloned. `was`: its state before that; undefined if it can never catch
+ * up.
+ */
 export interface WentBack {
   readonly store: string;
   readonly was: AcceptorRecord<Estate> | undefined;
@@ -46,21 +49,23 @@ export interface Piece {
   readonly prefix: string;
 }
 
-/** What a census takes from members that are gone. */
+/** Tracks the space that censuses take from force-forgotten members. */
 export interface GivenUp {
-  /** Members of which an operator said so, with `--unsafe`. */
+  /** The members that an operator has named in `forget --unsafe`. */
   readonly members: Set<string>;
-  /** True where this block of a member that was given up is another one's by now. */
+  /** True if another member has taken over this block of a force-forgotten member. */
   has(member: string, block: number): boolean;
-  /** True where all of it is. The register of that member may go on naming it: a quorum of guardians may not have heard. */
+  /**
+   * Like `has`, for all blocks of a prefix. The old register may still list them, because its guardians may not know.
+   */
   hasAll(member: string, piece: Piece): boolean;
   /** Notes that a census took this block from that member. */
   take(member: string, block: number): void;
-  /** True for a change of a register by a census: it inherits from a member that was given up, or shuts it out. */
+  /** True if a census caused this change: the register fences a force-forgotten member, or inherits from one. */
   isCensus(before: Estate | undefined, after: Estate): boolean;
   /**
-   * What leaves an outbox in this change and is the receiver's: a census shut it out here, or took all that it has
-   * before somebody settled the register of a giver that is gone.
+   * The grants that leave the outbox in this change and count as their recipient's. Either a census fences the
+   * recipient in this change, or one took all its space before the dead donor's register was settled.
    */
   leftTo(before: Estate | undefined, after: Estate): readonly OutboxEntry[];
   /** Blocks of these pieces. */

@@ -1,8 +1,8 @@
 /**
- * Owns: what rooms may know of a machine and of the world, and the shapes of scripts, fault events, checkers and options.
- * May call: nobody.
+ * Owns: the interfaces of machines and the world, and the types of scripts, fault events, checkers and options.
+ * May call: no other module.
  * Tells by: nothing.
- * Never: let anything happen.
+ * Never: have side effects.
  */
 export type { Armed, Container, Containers, Memory, Neglect, StartWords } from './agent.ts';
 export type { Checker } from './checker.ts';

@@ -1,4 +1,4 @@
-/** How a cluster is built: everything that a test may want otherwise. */
+/** The options with which a test configures a simulated cluster. */
 import type { Message, Tuning } from '../../cluster/contract/index.ts';
 import type { MemberId, NetworkId, Signer, Verify } from '../../crypto/types.ts';
 import type { Estate } from '../../estate/types.ts';

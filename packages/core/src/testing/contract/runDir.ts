@@ -1,4 +1,4 @@
-/** What a simulated node wants of its run directory. A model stands behind it, or the real claim algorithms. */
+/** The run directory of a simulated node, implemented by a model or by the real claims code. */
 import type { Cidr } from '../../address/types.ts';
 import type { SeenName } from '../../claims/agent/seenNames.ts';
 import type { HandoverRole } from '../../claims/allocation/handover.ts';

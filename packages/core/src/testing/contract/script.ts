@@ -1,4 +1,4 @@
-/** What is to happen in a run, and what came of it. */
+/** The types of a run's script and of its results. */
 import type { Faults, NetFault } from './faults.ts';
 
 /** One scheduled event. Its numbers are all integers, so that it is easy to store. */
@@ -39,7 +39,7 @@ export interface Script {
         readonly actions: readonly Action[];
         /** What goes wrong with single messages. */
         readonly net: readonly NetFault[];
-        /** Share of writes that fail, by the chance of each node, from 0 to 1. */
+        /** The probability that a write fails, from 0 to 1. Each node draws from its own random stream. */
         readonly writeErrors: number;
       };
 }

@@ -27,7 +27,7 @@ interface PoolSpace {
   readonly family: 4 | 6;
   readonly hostBits: number;
   readonly first: number;
-  /** How many blocks all pools have together. */
+  /** The number of blocks in this pool. */
   readonly blocks: number;
 }
 

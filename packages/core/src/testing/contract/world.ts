@@ -1,6 +1,6 @@
 /**
- * What everybody in the simulator may know of a machine, of the world that it is in, and of the network between machines.
- * They name each other, so they stand in one file. The classes behind them know no more of each other than this.
+ * The interfaces of a machine, the simulated world and its network. They refer to each other, so they share a file.
+ * Their implementations know each other only through these interfaces.
  */
 import type { Alarm, Input, Message } from '../../cluster/contract/index.ts';
 import type { NodeState } from '../../cluster/state/index.ts';
@@ -45,7 +45,7 @@ export interface Machine {
   readonly run: RunDir;
   /** Its container runtime: starts and stops containers. */
   readonly containers: Containers;
-  /** @internal What a process leaves to the next one besides the disk. */
+  /** @internal The cache that speeds up the agent's restarts. */
   readonly memory: Memory;
   /** The world that it is in. */
   readonly cluster: World;
@@ -124,9 +124,9 @@ export interface World<Node extends Machine = Machine> extends Incidents, News<M
   readonly links: Links;
   /** All nodes by number, including clones and nodes that joined later. */
   readonly nodes: readonly Node[];
-  /** @internal What members own in truth. */
+  /** @internal The true value of each register, whatever nodes believe. */
   readonly registers: Registers<Machine>;
-  /** @internal Makes replicas, and what liars send of them. */
+  /** @internal Creates replicas, and the updates that Byzantine members forge. */
   readonly replicas: Replicas;
   /** The checkpoints that nodes have taken so far. */
   readonly checkpoints?: CheckpointLog;
@@ -183,15 +183,15 @@ export interface Links {
   connect(one: Machine, other: Machine): void;
   /** Breaks a connection; both sides notice. */
   disconnect(one: Machine, other: Machine): void;
-  /** @internal A process started: it dials everybody, and is dialled. */
+  /** @internal An agent has started: connects it to its peers. */
   started(node: Machine): void;
   /** @internal A process ended: its peers notice within seconds. */
   ended(node: Machine): void;
-  /** @internal Whom a node stays connected to from now on; undefined: everybody. */
+  /** @internal Sets the members that a node stays connected to. Undefined means all. */
   stayConnected(node: Machine, to: readonly string[] | undefined): void;
-  /** @internal A node heard of members: it dials them while it stays connected to everybody. */
+  /** @internal A node has learned of members. It dials them, unless it uses a partial mesh. */
   learned(node: Machine, members: readonly string[]): void;
-  /** @internal A node does not pass on the gossip that it works on. */
+  /** @internal Keeps the current node from forwarding the gossip that it is processing. */
   refuse(): void;
   /** Nothing from `from` reaches `to` until `mend`. */
   cut(from: Machine, to: Machine): void;
@@ -225,13 +225,13 @@ export interface News<Node> {
   injected(fault: string): void;
   /** Records a violation, which ends the run unless it is tolerated. For checks outside a `Checker`. */
   violated(invariant: string, message: string): void;
-  /** @internal A documented limit showed: it is counted, and excuses nothing else. */
+  /** @internal Counts one failure that a documented limit allows. Later failures are still reported. */
   excuse(invariant: string, what: string): void;
   /** @internal An agent was killed at this point, and its last write was for this message or input. */
   crashed(point: string, cause: string): void;
-  /** @internal A node is about to carry an input of this type through. */
+  /** @internal A node is about to process an input of this type. */
   stepping(node: Node, what: string): void;
-  /** @internal It has carried the input through. */
+  /** @internal A node has processed an input. */
   stepped(node: Node, input: Input): void;
   /** @internal A container got an address. */
   claimed(node: Node, address: number, name?: string): void;
@@ -239,7 +239,7 @@ export interface News<Node> {
   freed(node: Node, address: number): void;
   /** @internal A plugin answered, or looked again at what a container has. */
   answered(node: Node, container: string, addresses: readonly number[]): void;
-  /** @internal The estate that counts for a node's member changed. */
+  /** @internal The true estate of a node's member changed. */
   registered(node: Node, before: Estate | undefined, after: Estate): void;
   /** @internal A write became durable. */
   stored(node: Node): void;
@@ -249,17 +249,20 @@ export interface News<Node> {
   alarmed(node: Node, alarm: Alarm): void;
 }
 
-/** The registers of all members. `Node`: what the world has for machines. */
+/** The true value of each member's register. `Node` is the type of the machines. */
 export interface Registers<Node> {
-  /** A store wrote what it knows of its own register, or is another store now (`isFault`). */
+  /** A node has stored its own register. `isFault`: its database was created or replaced, rather than written. */
   stored(node: Node, register: Versioned, isFault?: boolean): void;
-  /** A store wrote what it accepted of somebody's register. */
+  /** A guardian has stored a value that it accepted. */
   accepted(record: AcceptorRecord<Estate>, accepted: Accepted<Estate>): void;
-  /** What each member owns; a member that keeps its register itself may have several stores. */
+  /** The estates of all members. A cloned member without guardians has one per machine. */
   all(): readonly Estate[];
   /** What one member owns. */
   of(member: string): readonly Estate[];
-  /** Sets of guardians that must be able to decide; none while the member keeps its register itself. */
+  /**
+   * The guardian sets that need a quorum: two while the set changes, and none while the owner alone stores the
+   * register.
+   */
   setsOf(member: string): readonly GuardianSet[];
 }
 
@@ -269,23 +272,23 @@ export interface Replicas {
   empty(signer: Signer, storeId: string, checkpoint?: Uint8Array): Replica;
   /** A replica with everything that a disk has. */
   load(signer: Signer, disk: Disk): Replica;
-  /** What the store of a new member begins with. */
+  /** The updates in a new member's database: its proof of membership. */
   birth(signer: Signer, storeId: string): readonly Update[];
-  /** What an authority signs to take a member out and to keep all others. */
+  /** The authority's entries that revoke a member, and readmit the members that it sponsored. */
   revoke(member: MemberId): readonly MembershipEntry[];
-  /** An authority's word on what a pool is like from now on: later than all before. */
+  /** The authority's entry that changes a pool's properties. It supersedes earlier ones. */
   change(pool: string, properties: Properties): ClusterEntry;
-  /** An authority's wish for one more pool, or for a wider one that has the prefix `grows` now: later than all before. */
+  /** The authority's request to add a pool, or to grow the pool whose current prefix is `grows`. */
   want(pool: Pool, grows?: string): ClusterEntry;
-  /** An authority rules. */
+  /** The authority's entry that resolves a dispute. */
   rule(body: RulingBody): ClusterEntry;
-  /** An authority's word that a member is off for good. */
+  /** The authority's order to forget a member. */
   order(member: MemberId): Order;
-  /** An authority's word that a member is given up, and who is the heir. */
+  /** The authority's order to force-forget a member in favour of `heir`. */
   giveUp(member: MemberId, heir: MemberId): GiveUpOrder;
-  /** What a liar can publish: any entry under any id, in good form, after the proof that the liar is a member. */
+  /** Forges a well-formed update: the signer's proof of membership, then any entry under any id. */
   published(signer: Signer, storeId: string, id: RecordId, entry: SignedEntry): Update;
-  /** A vector that says so. */
+  /** Encodes a state vector from the next position of each log. */
   vectorOf(next: ReadonlyMap<number, number>): Vector;
 }
 
@@ -293,9 +296,9 @@ export interface Replicas {
 export interface TakenCheckpoint {
   /** 1 for the cluster's first checkpoint. */
   readonly generation: number;
-  /** The hash of its base. */
+  /** The hash of its content, without the votes. */
   readonly id: string;
-  /** True if the node recomputed the base from its own logs. False if it downloaded it. */
+  /** True if the node recomputed the checkpoint from its own logs. False if it downloaded it. */
   readonly isChecked: boolean;
 }
 
@@ -303,7 +306,7 @@ export interface TakenCheckpoint {
 export interface CheckpointLog {
   /** The generation of every checkpoint that an honest node has taken, by id. */
   readonly generations: Map<string, number>;
-  /** The ids of false bases that liars have made. */
+  /** The ids of the false checkpoints that Byzantine members have made. */
   readonly forged: Set<string>;
   /** Members in whose name false proposals or votes were sent. */
   readonly liars: Set<string>;

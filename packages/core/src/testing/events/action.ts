@@ -1,4 +1,4 @@
-/** Actions as people write and read them: the numbers of an event by their names. */
+/** Creates and formats actions with named arguments. */
 import type { Action, Argument, EventName, FaultEvent } from '../contract/index.ts';
 import { allFaultEvents } from './all.ts';
 import { listNodes, listText } from './pick.ts';

@@ -1,6 +1,6 @@
 /**
- * What the numbers of an action mean, for each event: scripts call them by name, fast-check draws them, reports print them,
- * and a failing script is shortened to the least of each. Random runs draw them from this table too, in order.
+ * The arguments of each event. Scripts and reports use their names, fast-check and random runs draw them in order, and
+ * shrinking moves each towards its minimum.
  */
 import type { Argument, Chance, EventName } from '../contract/index.ts';
 
@@ -29,7 +29,7 @@ function scaled(name: string, least: number, most: number, says: string): DrawnA
 const minute = 60_000;
 const hour = 60 * minute;
 
-/** A number that means nothing: there it stands only so that those after it keep their place. */
+/** A placeholder that keeps the later arguments in their positions. */
 const unused = (most: number): DrawnArgument => arg('', 0, most, '');
 
 const node = arg('node', 0, 1023, 'the node');
@@ -61,7 +61,7 @@ const killedInWrite = [
 const lie = [liar, other, kind];
 const longer = arg('longer', 0, 8, '0: four blocks around the address; 8: only the address');
 
-/** By name of the event. */
+/** The arguments of each event, by its name. */
 export const argumentsOf: Readonly<Record<EventName, readonly DrawnArgument[]>> = {
   add: [node, burst(60, 0.1)],
   del: [node, container, burst(100, 0.15)],
@@ -256,7 +256,7 @@ export const argumentsOf: Readonly<Record<EventName, readonly DrawnArgument[]>> 
   ],
 };
 
-/** The same for events that are kept within what is survived, where their numbers differ. */
+/** Overrides of `argumentsOf` for the variants in `survivableFaultEvents`. */
 export const boundedArguments: Readonly<Record<string, readonly DrawnArgument[]>> = {
   rollback: [node, fewWrites(400)],
   restore: [node, fewWrites(100)],

@@ -1,4 +1,4 @@
-/** Sends something false to a node and checks S8: nothing from a stranger, and no lie of a member, changes any state. */
+/** Sends a forged input to a node, and checks S8: neither a non-member nor a Byzantine member can change its state. */
 import { voteCarrier } from '../../checkpoint/index.ts';
 import type { Input } from '../../cluster/contract/index.ts';
 import { estateOf, type Intent, type NodeState } from '../../cluster/state/index.ts';
@@ -8,13 +8,13 @@ import type { SignedRecord } from '../../entries/types.ts';
 import { applyChange } from '../../estate/index.ts';
 import type { Machine } from '../contract/index.ts';
 
-/** Views of up to so many entries are compared whole each time; larger ones are for one attack in `sampled`. */
+/** Views of up to this many entries are compared in full at every attack, and larger ones at one in `sampled`. */
 const smallView = 128;
 const sampled = 16;
 
 /**
- * Gives an input to a node and looks whether it changed what the node owns, what it is about to write, or
- * its view of who owns what, byte for byte. Only what is well signed (`mayEnter`) may enter the set, as void.
+ * Delivers an input, and checks that the node's estate, pending writes and ownership view are unchanged. `mayEnter`:
+ * the input is correctly signed, so it may enter the replicated set, where it must have no effect.
  */
 export function attack(target: Machine, input: Input, mayEnter: boolean = false): void {
   const { state, replica, cluster } = target;
@@ -67,7 +67,7 @@ function votesOf({ acceptors }: NodeState): ReadonlyMap<string, unknown> {
   return new Map(votes);
 }
 
-/** A register that a node kept alone goes to its guardians once the disk takes it, whatever comes in at that moment. */
+/** True for the node's own register as it first moves to guardians. Any input can coincide with that step. */
 function isNewOwn(
   { acceptors, member }: NodeState,
   votes: ReadonlyMap<string, unknown>,
@@ -82,7 +82,7 @@ function intentsOf({ applied }: Decided[number]): readonly Intent[] {
   return applied.map(({ intent }) => intent);
 }
 
-/** True when nothing is written, or only what waited before, since the disk had refused it say. */
+/** True if the node writes nothing, or only changes that were already waiting, as after a failed write. */
 function isOld(
   { inFlight }: NodeState,
   decided: Decided,
@@ -124,7 +124,7 @@ function knows(target: Machine, input: Input): boolean {
   );
 }
 
-/** Who owns what, whole, or in short: shares change with every change of hands. */
+/** The ownership view as a string, or only each member's share, which is cheaper and changes with every transfer. */
 function viewOf({ replica, cluster }: Machine, isWhole: boolean): string {
   if (isWhole) return toHex(replica?.view.canonicalBytes() ?? new Uint8Array());
   return cluster.poolNames

@@ -4,7 +4,7 @@ import { fault } from './define.ts';
 import { die } from './ends.ts';
 import { nodeAt } from './pick.ts';
 
-/** Nodes that a run may have had at its end. */
+/** The most nodes in one run, including dead ones. */
 const mostEver = 96;
 
 /** An autoscaler replaces a machine without `leave` or `forget`. */

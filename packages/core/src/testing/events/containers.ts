@@ -86,8 +86,8 @@ export const retry: FaultEvent = {
 };
 
 /**
- * Some hundred containers on one node, gone again after minutes: the node gets space of several members, and
- * has pieces of several records side by side to give away afterwards.
+ * Starts several hundred containers on one node, and stops them minutes later. The node gets space from several donors,
+ * and can then grant adjacent pieces that have different records.
  */
 export const surge: FaultEvent = fault('surge', (cluster, [pick, count = 1, lastsMs = 0]) => {
   const node = nodeAt(cluster, pick);
@@ -99,7 +99,7 @@ export const surge: FaultEvent = fault('surge', (cluster, [pick, count = 1, last
   return `${node.name} starts ${count} containers for ${lastsMs} ms`;
 });
 
-/** A container wants a certain address, of a block that some node has. */
+/** A container requests a specific address, in a block of any node. */
 export const seek: FaultEvent = fault('seek', (cluster, [pick, other = 0, which = 0]) => {
   const node = nodeAt(cluster, pick);
   const isUpgraded = (node.featureLevel ?? 0) >= partialReclaimLevel;

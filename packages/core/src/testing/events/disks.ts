@@ -15,7 +15,7 @@ export const diskFull: FaultEvent = fault('diskFull', (cluster, [pick, lastsMs =
   return `the disk of ${node.name} is full for ${lastsMs} ms`;
 });
 
-/** Goes back by some register writes and starts again. Containers stay unless the machine reboots too. */
+/** Rolls the disk back by some register writes, and restarts the agent. Containers keep running. */
 function goBack(name: 'rollback' | 'lostWrite'): FaultEvent {
   return fault(name, (cluster, [pick, writes = 1]) => {
     const node = nodeAt(cluster, pick);
@@ -29,7 +29,7 @@ function goBack(name: 'rollback' | 'lostWrite'): FaultEvent {
   });
 }
 
-/** The same, but only where guardians are documented to survive it: all promises hold for this node as well. */
+/** Like `goBack`, but only in cases that guardians are documented to survive, so all invariants still apply. */
 export function goBackGuarded(name: 'restore' | 'lostTail', allow: typeof allowGoBack): FaultEvent {
   return fault(name, (cluster, [pick, writes = 1]) => {
     const node = nodeAt(cluster, pick);
@@ -40,7 +40,7 @@ export function goBackGuarded(name: 'restore' | 'lostTail', allow: typeof allowG
   });
 }
 
-/** A guardian restarts on any state of its database since its register is kept by others. */
+/** A guardian restarts with an earlier database, from any time since its own register has had guardians. */
 export const restore: FaultEvent = goBackGuarded('restore', allowGoBack);
 /** The disk of a guardian lost the last writes that it had confirmed. */
 export const lostTail: FaultEvent = goBackGuarded('lostTail', allowGoBack);
@@ -50,7 +50,7 @@ export const rollback: FaultEvent = goBack('rollback');
 /** The disk lost the last writes that it had confirmed. */
 export const lostWrite: FaultEvent = goBack('lostWrite');
 
-/** The database is lost and the key is not: the node starts as if it had never been. */
+/** The node restarts with its key and an empty database. */
 export const wipe: FaultEvent = fault('wipe', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   node.crash('wipe', false);

@@ -7,12 +7,12 @@ import { canLose, isOff } from '../truth/index.ts';
 import { fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
-/** From so many members on registers have guardians. */
+/** The smallest cluster whose registers have guardians. */
 export const fewest = 3;
 
 /**
- * A machine burns down, with its disk and its containers. Only while a quorum of every set of guardians is left:
- * without one a register waits for an operator's override.
+ * A machine fails permanently, with its disk and containers. Skipped if a register would lose its quorum, and so need a
+ * force-forget.
  */
 export const die: FaultEvent = fault('die', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
@@ -38,17 +38,17 @@ function leaving(name: 'leave' | 'leaveLive', prepare: (node: Machine) => void):
   });
 }
 
-/** The operator takes the containers off first. */
+/** The operator stops the node's containers, then makes it leave. */
 export const leave: FaultEvent = leaving('leave', ({ containers }) => {
   while (containers.running.length > 0) containers.del(0);
 });
 
-/** The operator leaves it to the containers when they end. */
+/** The operator makes the node leave while its containers keep running. */
 export const leaveLive: FaultEvent = leaving('leaveLive', ({ neglect }) => {
   neglect.keepsContainers = true;
 });
 
-/** A machine burns down whatever that does to others; two stay. */
+/** A machine fails permanently, even if registers lose their quorum. At least two members remain. */
 export const dieBeyond: FaultEvent = fault('dieBeyond', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   if (node.isGone || livingBut(cluster, node) < fewest - 1) return undefined;
@@ -56,7 +56,7 @@ export const dieBeyond: FaultEvent = fault('dieBeyond', (cluster, [pick]) => {
   return `${node.name} is gone for good, and nobody asked what hangs on it`;
 });
 
-/** An operator gives up all machines that are gone, on any other. Where a quorum is left it is refused. */
+/** An operator force-forgets some or all dead machines. The node refuses if their registers still have a quorum. */
 export const forgetUnsafe: FaultEvent = fault('forgetUnsafe', (cluster, [pick = 0, now]) => {
   const living = cluster.nodes.filter(({ isUp, state }) => isUp && state?.quarantined !== true);
   const heir = living[pick % Math.max(1, living.length)];
@@ -81,7 +81,7 @@ export function tellGiveUp(heir: Machine, lost: readonly string[], now: boolean 
   heir.take({ type: 'giveUp', orders: [first, ...others], now, releaseDurable });
 }
 
-/** An operator tells one node that a machine which is gone is gone. */
+/** An operator forgets a dead machine. */
 export const forget: FaultEvent = fault('forget', (cluster, [pick, which = 0, now]) => {
   const dead = cluster.nodes.filter(({ member }) => isOff(cluster, member));
   const target = dead[which % Math.max(1, dead.length)];
@@ -92,8 +92,8 @@ export const forget: FaultEvent = fault('forget', (cluster, [pick, which = 0, no
 });
 
 /**
- * An operator is wrong: the machine lives, and is only cut off from the node that is told so. Somebody switches it off
- * when it says that it was forgotten.
+ * An operator forgets a machine that still runs, and is only unreachable from the node that gets the command. The
+ * machine is switched off when it reports that it was forgotten.
  */
 export const wrongForget: FaultEvent = fault('wrongForget', (cluster, [pick, which, now]) => {
   const node = nodeAt(cluster, pick);
@@ -124,20 +124,20 @@ export function tellForget(
   node.take({ type: 'forget', member, now, releaseDurable, ...order });
 }
 
-/** Other members that are there and stay. */
+/** The number of other members that are alive and not leaving. */
 function livingBut({ nodes }: World, { member }: Machine): number {
   const others = nodes.filter(({ isGone, isLeaving }) => !isGone && !isLeaving);
   return new Set(others.map((each) => each.member).filter((each) => each !== member)).size;
 }
 
-/** True for a node that has nothing left to give: it was forgotten, has left, or is in quarantine. */
+/** True for a node that must not allocate: it was forgotten, has left, or is in quarantine. */
 function hasEnded({ state }: Machine): boolean {
   return state?.quarantined === true || state?.hasLeft === true;
 }
 
 /**
- * Nobody switches a machine off that was forgotten, has left or is in quarantine: its agent restarts over its run
- * directory, kept or wiped, and its runtime goes on starting containers.
+ * A machine stays on after it was forgotten, has left or was quarantined. Its agent restarts, with or without its run
+ * directory, and its runtime keeps starting containers.
  */
 export const linger: FaultEvent = fault(
   'linger',
@@ -164,9 +164,9 @@ export const linger: FaultEvent = fault(
   },
 );
 
-/** Somebody switches a machine on again that was taken for gone. Its disk is as it was; no container survived. */
+/** A machine that was presumed dead is switched on again, with its disk intact and no containers. */
 export const revive: FaultEvent = fault('revive', (cluster, [pick, , , adds = 0]) => {
-  // Nobody would talk to one that was revoked: it would stay behind for ever.
+  // Skip revoked machines: members reject them, so they could never catch up.
   const off = cluster.nodes.filter(
     ({ buriedBy }) => buriedBy !== undefined && buriedBy !== 'revoke',
   );

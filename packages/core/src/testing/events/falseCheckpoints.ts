@@ -33,7 +33,10 @@ export function inNewLog(liar: Machine, log: string, entries: readonly SignedEnt
   return replica.diff(replicas.vectorOf(new Map())) as Update;
 }
 
-/** The liar proposes a base to these nodes. By default it supports it; it can also vote without waiting for support, or do neither. */
+/**
+ * Proposes a checkpoint to these nodes. By default the proposer also supports it; it can instead vote at once, or do
+ * neither.
+ */
 export function propose(
   liar: Machine,
   targets: readonly Machine[],
@@ -56,7 +59,10 @@ export function propose(
   for (const target of targets) target.take({ type: 'gossip', from: member, update });
 }
 
-/** The base with one false row, by number: an owner, a voter, a tombstone, or a missing entry. It may equal the true one. */
+/**
+ * Falsifies one part of a checkpoint, selected by `kind`: an owner, a voter, a tombstone or an entry. The result may
+ * equal the original.
+ */
 export function falsified(base: Base, liar: Machine, kind: number): Base {
   const { records, voters, tombstones, entries } = base;
   const other = voters.findLast((member) => member !== liar.member) ?? '';
@@ -119,7 +125,7 @@ function say(liar: Machine, target: Machine, message: Message): void {
   target.take({ type: 'message', from: liar.member, message });
 }
 
-/** The base of everything that a node has, in a cluster that makes checkpoints. */
+/** The content of a checkpoint that would cover all the node's entries. Undefined if the cluster makes none. */
 function nextBase({ state, replica }: Machine): Base | undefined {
   if (replica === undefined || state?.tuning.checkpointEntries === undefined) return undefined;
   return baseAt(replica, wholeCut(replica));
@@ -135,7 +141,7 @@ function nextRound({ replica }: Machine): number {
   return (replica?.proposals?.all()[0]?.round ?? 0) + 1;
 }
 
-/** A member proposes a base with one false row. */
+/** A member proposes a checkpoint with one false row. */
 export const falseProposal: FaultEvent = fault('falseProposal', (cluster, [pick, , kind = 0]) => {
   const liar = liarOf(cluster, pick);
   const base = nextBase(liar);
@@ -145,18 +151,22 @@ export const falseProposal: FaultEvent = fault('falseProposal', (cluster, [pick,
   return `${liar.name} proposes a false base for checkpoint ${base.generation}`;
 });
 
-/** A member proposes two true bases in one round, each to some of the others, and votes for both. Three voters do not tolerate that. */
+/**
+ * A member proposes two valid checkpoints in one round, each to some peers, and votes for both. Skipped with three
+ * voters, which do not tolerate that.
+ */
 export const voteTwice: FaultEvent = fault('voteTwice', (cluster, [pick, , sides = 0]) => {
   const liar = liarOf(cluster, pick);
   const one = nextBase(liar);
   if (one === undefined || one.voters.length <= leastVoters) return undefined;
-  // Beyond the limit, only the liar's own set would have the filler. The margin is for logs that it has not received itself.
+  // Stay below the limit on logs per publisher, or peers would reject the filler entry below. The margin covers logs
+  // that the liar has not received itself.
   if (one.logs.filter(({ publisher }) => publisher === liar.member).length >= maxLogs - 8)
     return undefined;
   const round = nextRound(liar);
   const isFirst = ({ index }: Machine): boolean => ((sides >> (index % 10)) & 1) === 1;
   const peers = cluster.links.peersOf(liar);
-  // One more entry makes another cut.
+  // One extra entry makes the second checkpoint differ from the first.
   const { network } = one;
   const filler = signSupport(liar.signer, network, { generation: 0, round, id: baseId(one) });
   const update = inNewLog(liar, `filler-${round}-${baseId(one).slice(0, 8)}`, [filler]);

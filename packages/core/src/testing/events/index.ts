@@ -1,8 +1,8 @@
 /**
- * Owns: everything that can happen to a cluster: faults, lies, operators, containers.
+ * Owns: all events: faults, Byzantine behaviour, operator commands and containers.
  * May call: machine, truth, chance; the world by its interface.
- * Tells by: a few words on what was done, returned.
- * Never: do anything but what the numbers of an action say, so that it can be done again.
+ * Tells by: returning a short description of what happened.
+ * Never: draw randomness outside an action's arguments, so that runs can be replayed.
  */
 export { action, actionText } from './action.ts';
 export { allFaultEvents } from './all.ts';

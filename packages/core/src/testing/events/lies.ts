@@ -1,4 +1,4 @@
-/** Wrong answers: counters, hints, hashes, lists and refusals that are not true, and strangers that speak. */
+/** False counters, hints, hashes, lists and refusals from members, and messages from another cluster. */
 import type { Input, Message } from '../../cluster/contract/index.ts';
 import { fakeSigner } from '../../crypto/index.ts';
 import { entryId, recordId, signRecord } from '../../entries/names.ts';
@@ -11,7 +11,7 @@ import { grantsUnderWay, nodeAt } from './pick.ts';
 
 const zeros = '0'.repeat(64);
 
-/** Lies by number. Those that may lead to honest work at the target say so. */
+/** The false message that `kind` selects. */
 function lieOf(cluster: World, liar: Machine, target: Machine, kind: number): Lie {
   const pool = cluster.poolNames[0] ?? '';
   const { estate } = target.disk.register;
@@ -48,7 +48,7 @@ function lieOf(cluster: World, liar: Machine, target: Machine, kind: number): Li
 
 interface Lie {
   readonly message: Message;
-  /** The target may do something of its own because of it, as it would for an honest one. */
+  /** The target may legitimately act on the message, as on an honest one, so S8 is not checked. */
   readonly works?: true;
 }
 
@@ -65,7 +65,7 @@ export const lie: FaultEvent = fault('lie', (cluster, [pick, which, kind = 0]) =
   return `${liar.name} lies to ${target.name}: ${message.type}`;
 });
 
-/** A cluster that was born separately answers at the same address, with records that are sound there. */
+/** A node of another cluster contacts this one, with records that are valid in its own cluster. */
 export const initTwice: FaultEvent = fault('initTwice', (cluster, [pick = 0]) => {
   const target = nodeAt(cluster, pick);
   const said = strangersInput(cluster, target, pick >> 5);

@@ -1,6 +1,6 @@
 /**
- * What a lying member, or a stranger, can send. The node that lies goes on working honestly beside it: the
- * lies are sent in its name. Unless said otherwise an attack must change nothing where it arrives (S8).
+ * Attacks by Byzantine members. The attacker's own agent keeps working honestly, and the forged messages are sent in
+ * its name. Unless stated otherwise, an attack must not change the target's state (S8).
  */
 import { covers, prefixOf } from '../../address/index.ts';
 import type { Input } from '../../cluster/contract/index.ts';
@@ -59,11 +59,11 @@ function theft(
 }
 
 const forgeries = 9;
-/** From this number on a theft comes with the votes of the liar's own register. */
+/** From this `kind` on, a forged record carries a certificate from the attacker's own register. */
 const vouchedFrom = 512;
-/** The one with a true signature: a void record that replicas keep. */
+/** The kind of forgery that is correctly signed: replicas store the record, but it has no effect. */
 const wellSigned = 3;
-/** The one that passes on a true grant of somebody else. */
+/** The kind of forgery that forwards another member's real grant. */
 const relayed = 8;
 
 /** Forged inputs by number, all of them from `liar` to `target`. */
@@ -106,7 +106,7 @@ export const forge: FaultEvent = fault('forge', (cluster, [pick, which, kind = 0
   return `${liar.name} forges a ${forged.type} about what ${victim.name} has, for ${target.name}`;
 });
 
-/** The next true grant of somebody comes under the liar's counter first. */
+/** The attacker intercepts the next real grant, and delivers it first under its own name and counter. */
 function relay(cluster: World, liar: Machine): string {
   cluster.links.overhears = (to, record) => {
     if (to.member !== liar.member && record.writer !== liar.member)
@@ -161,14 +161,14 @@ export const replayRecord: FaultEvent = fault(
     if (writer.member === target.member) return undefined;
     const sender = kind % 4 === 0 ? liar : writer;
     const input = nextGrant(sender, target, record);
-    // A true grant whose number a lie had taken may still be accepted: it takes nothing from anybody.
+    // A real grant whose counter a forged one had used may still be accepted. That harms no other member.
     if (cluster.liars.has(sender.member)) target.take(input);
     else attack(target, input);
     return `${record.body.prefix} @${record.body.version} is given to ${target.name} once more`;
   },
 );
 
-/** A hundred requests in a row. What is granted is taken in good order. */
+/** A member sends a hundred requests for space in a row, and accepts the resulting grants normally. */
 export const greedy: FaultEvent = fault('greedy', (cluster, [pick, which]) => {
   const asker = nodeAt(cluster, pick);
   const donor = nodeAt(cluster, which);
@@ -215,7 +215,9 @@ export const equivocate: FaultEvent = fault('equivocate', (cluster, [pick, which
   return `${liar.name} gives ${prefix} to ${one.name} and to ${other.name}`;
 });
 
-/** This theft as a take-over, which the liar's register vouches for as if its own addresses were meant: the liar has the only vote there. */
+/**
+ * Disguises a theft as a reclaim, with a certificate from the attacker's own register, in which it has the only vote.
+ */
 function vouchedTheft(liar: Machine, network: NetworkId, theft: RecordBody): SignedRecord {
   const body: RecordBody = { ...theft, owner: liar.member, kind: 'reclaim' };
   const record = recordId(body);

@@ -1,4 +1,4 @@
-/** Who comes into a cluster, and who is taken out of it. */
+/** Members join and are revoked. */
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
 import { canLose } from '../truth/index.ts';
@@ -6,7 +6,7 @@ import { fault } from './define.ts';
 import { fewest } from './ends.ts';
 import { nodeAt } from './pick.ts';
 
-/** Members of a cluster that others may join: that live, and that ever were. */
+/** Joins stop at this many living nodes, or at `mostEver` nodes including dead ones. */
 const mostLiving = 24;
 const mostEver = 96;
 
@@ -14,8 +14,7 @@ const mostEver = 96;
 const patienceMs = 1_000;
 
 /**
- * A newcomer asks one member after the other to let it in, until one that may do so answers. The first questions, or their
- * answers, are lost, and the last answer is late.
+ * A joining node tries members in turn until a sponsor answers. The first attempts are lost, and the answer is late.
  */
 export const join: FaultEvent = fault('join', (cluster, [pick = 0, lost = 0, lateMs = 0]) => {
   const living = cluster.nodes.filter(({ isDead }) => !isDead).length;
@@ -39,8 +38,8 @@ function mayAdmit({ isUp, isGone, member, replica }: Machine): boolean {
 }
 
 /**
- * An authority takes a member out, whose containers live on. Nobody listens to it any more, so for all whose registers it
- * keeps this is as if it were gone. Somebody switches the machine off later; its space waits for a `forget` as ever.
+ * An authority revokes a member whose containers keep running. Members ignore it, so the registers that it guards lose
+ * its vote. The machine is switched off later, and keeps its space until it is forgotten.
  */
 export const revoke: FaultEvent = fault('revoke', (cluster, [pick, which, lastsMs = 0]) => {
   const node = nodeAt(cluster, pick);
@@ -48,7 +47,7 @@ export const revoke: FaultEvent = fault('revoke', (cluster, [pick, which, lastsM
   const left = cluster.nodes.filter((each) => each.member !== node.member && !each.isGone);
   const isGuarded = cluster.registers.setsOf(node.member).length > 0;
   const isAlone = cluster.nodesOf(node.member).length === 1;
-  // Who made the cluster stays: it alone takes censuses.
+  // The first founder is never revoked.
   if (node === cluster.nodes[0] || node.isGone || !isAlone || !isGuarded) return undefined;
   if (left.length < fewest || !left.includes(teller) || !teller.isUp) return undefined;
   if (!canLose(cluster, node)) return undefined;

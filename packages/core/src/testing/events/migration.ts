@@ -8,7 +8,7 @@ import { OldAllocator, type OldMachine } from '../truth/index.ts';
 import { fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
-/** A command looks this often whether its step is confirmed, and gives up after so many looks. */
+/** A command's poll interval while it waits for confirmation of its step, and the most polls before it fails. */
 const [lookMs, mostLooks] = [250, 32];
 /** Between two rounds of releasing held addresses, and after healing of finishing the migration. Milliseconds. */
 const roundMs = 30_000;
@@ -65,7 +65,7 @@ function appear(cluster: World, isShared: boolean): OldAllocator {
   return old;
 }
 
-/** What the agent knows, while it can take a step. */
+/** The agent's view of the migration. Undefined while it cannot take a step. */
 function positionAt({ node: { state, replica, late }, old }: Scene): Position | undefined {
   const isIdle = state?.booted === true && !state.isInDoubt && !isStating(state) && late.size === 0;
   return isIdle && replica !== undefined
@@ -147,7 +147,7 @@ function end(scene: Scene): void {
   if (operator !== undefined && scene.old.living.every(isKnown)) take(operator, { step: 'end' });
 }
 
-/** Containers of the old allocator get addresses that no container has. They appear once Hedgerow has to keep away from them. */
+/** Starts old containers on unused addresses, but only once the migration has begun and Hedgerow must avoid them. */
 function startOld({ cluster, old, machine, pick }: Scene): void {
   if (machine?.isRunning !== true || !old.isGuarded) return;
   const live = new Set([
@@ -158,7 +158,7 @@ function startOld({ cluster, old, machine, pick }: Scene): void {
   ]);
   const { from, to } = old.numbersOf(machine);
   const blocks = ((to - 1) >> 8) - (from >> 8) + 1;
-  // Where Hedgerow has blocks open, it would meet them soonest.
+  // Prefer Hedgerow's open blocks, where a collision is most likely.
   const open = cluster.nodes
     .flatMap(({ state }) => [...(state?.blocks.values() ?? [])])
     .filter(({ pool }) => pool === old.pool.name)

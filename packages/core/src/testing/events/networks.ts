@@ -1,10 +1,10 @@
-/** Partitions, broken connections, floods, and members that come. */
+/** Partitions, dropped connections, floods and refused dials. */
 import { Random } from '../chance/index.ts';
 import type { FaultEvent, Machine } from '../contract/index.ts';
 import { fault } from './define.ts';
 import { isListed, nodeAt } from './pick.ts';
 
-/** Two groups of nodes do not hear each other. */
+/** Two groups of nodes cannot reach each other. */
 export const partition: FaultEvent = fault(
   'partition',
   (cluster, [groups = 0, lastsMs = 0, noticeMs = 0, oneSide = 0]) => {
@@ -36,7 +36,7 @@ export const partition: FaultEvent = fault(
   },
 );
 
-/** One node does not hear another. */
+/** Messages between two nodes are lost in one direction. */
 export const oneWay: FaultEvent = fault('oneWay', (cluster, [pick, which, lastsMs = 0]) => {
   const from = nodeAt(cluster, pick);
   const to = nodeAt(cluster, which);
@@ -72,7 +72,7 @@ export const refuseDials: FaultEvent = fault('refuseDials', (cluster, [pick, las
   return `${node.name} refuses dials for ${lastsMs} ms`;
 });
 
-/** A node is full, as an agent is: whom it stays connected to comes in all the same. */
+/** A node reaches its connection limit. Like a real agent, it still accepts its permanent peers. */
 export const connectionLimit: FaultEvent = fault(
   'connectionLimit',
   (cluster, [pick, lastsMs = 0, most = 0]) => {

@@ -19,7 +19,7 @@ export const announce: FaultEvent = {
   },
 };
 
-/** Somebody removes the run directory. */
+/** The run directory is deleted while containers run. */
 export const wipeRun: FaultEvent = fault('wipeRun', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   node.run.wipe();
@@ -28,7 +28,7 @@ export const wipeRun: FaultEvent = fault('wipeRun', (cluster, [pick]) => {
   return `the run directory of ${node.name} is removed`;
 });
 
-/** Somebody tidies up: what says which addresses are taken is gone, and directories stay. */
+/** A cleanup job deletes the links that record allocations, and leaves the directories. */
 export const tidyRun: FaultEvent = fault('tidyRun', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   node.run.tidy();
@@ -38,8 +38,7 @@ export const tidyRun: FaultEvent = fault('tidyRun', (cluster, [pick]) => {
 });
 
 /**
- * An authority has the disputes end that one node knows of. Where two members have the same addresses one of them has to give way:
- * the one that lost, or the other.
+ * An authority resolves the disputes that one node knows of. The second argument selects which recipient must yield.
  */
 export const rule: FaultEvent = fault('rule', (cluster, [pick, which = 0]) => {
   const node = nodeAt(cluster, pick);

@@ -1,4 +1,4 @@
-/** What events point at: nodes by number, grants that are on their way, and the rates of faults. */
+/** Resolves the arguments of events to nodes and pending grants, and looks up fault rates. */
 import type { SignedRecord } from '../../entries/types.ts';
 import type { FaultName, Faults, Machine, World } from '../contract/index.ts';
 
@@ -28,7 +28,7 @@ export function grantsUnderWay(cluster: World): readonly GrantUnderWay[] {
   );
 }
 
-/** Nodes whose numbers fit: 2^53 is the last whole number before gaps begin. */
+/** How many nodes fit into a bit mask that is a safe integer. */
 const mostListed = 52;
 
 /** These numbers of nodes, 0 to 51, as one number with a bit for each. Throws for others. */
@@ -38,7 +38,7 @@ export function listNodes(numbers: readonly number[]): number {
   return [...new Set(numbers)].reduce((sum, each) => sum + 2 ** each, 0);
 }
 
-/** True where the list has this one. */
+/** True if the bit mask `list` contains the node with this index. */
 export function isListed(list: number, index: number): boolean {
   return Math.floor(list / 2 ** index) % 2 === 1;
 }

@@ -15,12 +15,14 @@ import { type Chance, type FaultEvent, liesIn, type World } from '../contract/in
 import { fault, named } from './define.ts';
 import { nodeAt, rateOf } from './pick.ts';
 
-/** Whose containers a piece lies around, and how much longer its prefix is than that of four blocks. */
+/**
+ * Draws one exclusion: the node whose container it surrounds, and how many bits longer it is than four blocks' prefix.
+ */
 const drawPiece = (random: Chance): readonly number[] => [random.below(1024), random.below(9)];
 
 /**
- * Up to two pieces around addresses that containers have, from four blocks down to that address alone, are all that a pool
- * excludes from then on. One node hears of it from the authority.
+ * An authority replaces a pool's exclusions, through one node. It excludes up to two prefixes around addresses in use,
+ * each between one address and four blocks in size.
  */
 export const exclude: FaultEvent = {
   ...named('exclude'),
@@ -45,7 +47,7 @@ export const exclude: FaultEvent = {
   },
 };
 
-/** Part of the spare addresses is to be a pool, be it one already or not. One node hears of it from the authority. */
+/** An authority requests a new pool in the spare addresses, through one node. It may overlap an existing pool. */
 export const addPool: FaultEvent = fault(
   'addPool',
   (cluster, [pick, name = 0, part = 0, longer = 0]) => {
@@ -62,7 +64,7 @@ export const addPool: FaultEvent = fault(
   },
 );
 
-/** A pool in the spare addresses is to grow from the prefix that one node knows, be the new addresses free or not. */
+/** An authority requests that a pool in the spare addresses grow, through one node. The new addresses may be taken. */
 export const growPool: FaultEvent = fault('growPool', (cluster, [pick, which = 0, wider = 0]) => {
   const node = nodeAt(cluster, pick);
   const { spare } = cluster.space;
@@ -78,7 +80,7 @@ export const growPool: FaultEvent = fault('growPool', (cluster, [pick, which = 0
   return `${node.name} hears that ${name} is to grow from ${grows} to ${prefix}`;
 });
 
-/** What some container has of the pool of this number. */
+/** The address, in the pool with this index, of the running container that `near` selects. */
 function addressNear(cluster: World, near: number, pool: number): string | undefined {
   const { running } = nodeAt(cluster, near).containers;
   const address = running[near % Math.max(1, running.length)]?.addresses[pool];

@@ -1,4 +1,4 @@
-/** Lies of the messages that are not about grants: greetings, signs of life, registers of others, censuses, heirs. */
+/** Forged control messages: `hello`, heartbeats, and messages about other members' registers, censuses and heirs. */
 import type { Input, Message } from '../../cluster/contract/index.ts';
 import { fakeVerify } from '../../crypto/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
@@ -23,13 +23,13 @@ import { nodeAt } from './pick.ts';
 const zeros = '0'.repeat(64);
 
 interface Slander {
-  /** What costs a signature is made only when it is said. */
+  /** A function for messages that need a signature, so that only the one that is sent gets signed. */
   readonly message: Message | (() => Message);
-  /** The target may do something of its own because of it, as it would for an honest one. */
+  /** The target may legitimately act on the message, as on an honest one, so S8 is not checked. */
   readonly works?: true;
 }
 
-/** True where the liar keeps the register of the target: guardians that lie are outside of what is promised. */
+/** True if the attacker guards the target's register. The guarantees do not cover false answers from a guardian. */
 function keeps(cluster: World, liar: Machine, target: Machine): boolean {
   const sets = cluster.registers.setsOf(target.member);
   const known = target.state?.register.proposing?.proposer.set.members ?? [];
@@ -38,14 +38,14 @@ function keeps(cluster: World, liar: Machine, target: Machine): boolean {
   );
 }
 
-/** Who lies to whom about whom. */
+/** The attacker, the node that receives its message, and the member that the message concerns. */
 interface Parties {
   readonly liar: Machine;
   readonly target: Machine;
   readonly about: Machine;
 }
 
-/** What anybody may say, true or not. */
+/** False messages of the kinds that any member may send. */
 function said({ liar, target, about }: Parties): readonly Slander[] {
   const { network } = target.state ?? { network: '' };
   const none = { epoch: 0, taken: 0, given: 0 };
@@ -54,7 +54,7 @@ function said({ liar, target, about }: Parties): readonly Slander[] {
   const order = { by: liar.member, signature: new Uint8Array(64) };
   return [
     { message: hello, works: true },
-    // A start that only its own disk knows of waits at such a word; all others stay as they are.
+    // Inflated counters would stall a starting node without guardians. A node that has started must be unaffected.
     ...(target.state?.booted ? [{ message: { ...hello, about: past }, works: true } as const] : []),
     {
       message: { type: 'errand', owner: about.member, errand: { want: 'read', accepted: 0 } },
@@ -77,7 +77,7 @@ function said({ liar, target, about }: Parties): readonly Slander[] {
   ];
 }
 
-/** What is asked about registers in a ballot that nobody drew. */
+/** Register requests with invented ballots. */
 function asked({ liar, target, about }: Parties): readonly Slander[] {
   const owner = about.member;
   const { epoch } = about.disk.register.estate.guardians;
@@ -93,7 +93,7 @@ function asked({ liar, target, about }: Parties): readonly Slander[] {
     { message: { type: 'register', ask: prepare } },
     { message: { type: 'register', ask: accept } },
     { message: { type: 'register', ask: { ...prepare, epoch, ballot: end } } },
-    // Its own register it may end.
+    // A member may seal its own register, so that would be no attack.
     ...(owner === liar.member
       ? []
       : [{ message: () => ({ type: 'register', ask: sealed(liar, about) }) as const }]),
@@ -106,7 +106,7 @@ function asked({ liar, target, about }: Parties): readonly Slander[] {
   ];
 }
 
-/** The end of somebody's register, well signed, as if a quorum had said so: a whole value that was read nowhere. */
+/** A correctly signed request to seal another member's register, with a value that no quorum has read. */
 function sealed(liar: Machine, about: Machine): Ask<Estate, Change> {
   const { estate, ballot: last } = about.disk.register;
   const { member: owner } = about;
@@ -119,7 +119,7 @@ function sealed(liar: Machine, about: Machine): Ask<Estate, Change> {
   return { type: 'accept', owner, epoch, ballot, digest, signature, body: { kind: 'whole', cell } };
 }
 
-/** The answer to a census of somebody who says that it knows nothing of this owner. */
+/** A census answer that reports nothing about this owner. */
 export function knowsNothing(owner: string): Extract<Message, { type: 'censusAnswer' }> {
   return {
     type: 'censusAnswer',
@@ -134,7 +134,7 @@ export function knowsNothing(owner: string): Extract<Message, { type: 'censusAns
   };
 }
 
-/** What only the heir may say whom an authority named. */
+/** Forged census messages, which are valid only in a census that an authority has ordered. */
 function counted({ liar, target, about }: Parties): readonly Slander[] {
   return [
     { message: knowsNothing(about.member) },
@@ -144,7 +144,7 @@ function counted({ liar, target, about }: Parties): readonly Slander[] {
   ];
 }
 
-/** What only a guardian may say. */
+/** Forged answers that only the target's guardians may send. */
 function kept({ liar, target }: Parties): readonly Slander[] {
   const owner = target.member;
   const { epoch } = target.disk.register.estate.guardians;
@@ -206,7 +206,9 @@ export const slander: FaultEvent = fault('slander', (cluster, [pick, which, kind
 // Messages of a member that falsely claims to be a running member's heir. Only an authority can force-forget members,
 // so this must fail for the founder too.
 
-/** Orders that nobody gave: the liar's own, and a true one that was made out for somebody else. */
+/**
+ * Invalid force-forget orders: one that the attacker signed itself, and a real one that was issued for another member.
+ */
 function ordersOf(liar: Machine, victim: Machine): readonly GiveUpOrder[] {
   const network = victim.state?.network ?? '';
   const { member } = victim;
@@ -215,8 +217,8 @@ function ordersOf(liar: Machine, victim: Machine): readonly GiveUpOrder[] {
 }
 
 /**
- * The census that such an order would begin, and what would follow from it: an override, and the records that it hands on.
- * Each is signed only when it is said.
+ * For each invalid order: the census request, and the entries that a successful census would publish. Each is a
+ * function, so that only the one that is sent gets signed.
  */
 function usurpations(liar: Machine, victim: Machine): readonly (() => Message)[] {
   const [holding] = victim.disk.register.estate.holdings;

@@ -1,14 +1,14 @@
-/** How an agent may be stopped and started by whoever looks after it. */
+/** The ways in which an operator stops and starts an agent. */
 import { featureLevel } from '../../membership/levels.ts';
 import type { FaultEvent, StartWords } from '../contract/index.ts';
 import { canLose } from '../truth/index.ts';
 import { type EventFault, fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
-/** What the last words of an agent need to get out, milliseconds. */
+/** The time that a stopping agent gets to send its last messages, in milliseconds. */
 const lastWordsMs = 5;
 
-/** An agent is stopped in good order, and started again. */
+/** An agent stops cleanly, and starts again. */
 export const stop: FaultEvent = fault('stop', (cluster, [pick, downMs = 0]) => {
   const node = nodeAt(cluster, pick);
   if (!node.isUp) return undefined;
@@ -39,7 +39,7 @@ function restart(
   return fault(name, (cluster, [pick, downMs = 0]) => {
     const node = nodeAt(cluster, pick);
     if (!node.isUp) return undefined;
-    // It stops being a guardian: for all whose registers it keeps this is as if its disk were lost.
+    // The node will stop voting, so the registers that it guards must be able to lose it.
     if (!isHarmless && !canLose(cluster, node)) return undefined;
     node.crash(name, false);
     cluster.after(downMs, () => node.start(words));
@@ -47,10 +47,10 @@ function restart(
   });
 }
 
-/** An operator says wrongly that no other member is left to ask. No disk went back, so this harms nobody. */
+/** An operator passes `--alone` although other members run. That is harmless, because no disk was rolled back. */
 export const alone: FaultEvent = restart('alone', { isAlone: true }, 'with --alone', true);
 
-/** The store suspects itself. */
+/** The agent restarts, and suspects that its database was rolled back or copied. */
 export const suspect: FaultEvent = restart(
   'suspect',
   { suspicion: 'the machine is another one' },

@@ -1,4 +1,4 @@
-/** Somebody whom nobody admitted, connected all the same: whatever it says changes nothing at all. */
+/** A non-member has a connection to a node. None of its messages may change anything. */
 import type { Input, Message } from '../../cluster/contract/index.ts';
 import type { NodeState } from '../../cluster/state/index.ts';
 import { fakeSigner, toHex } from '../../crypto/index.ts';
@@ -15,7 +15,7 @@ const hint = { left: 9, better: [from] };
 
 type Kept = 'register' | 'registerAnswer' | 'errand' | 'errandDone';
 
-/** What proposers and guardians say. */
+/** One message of each type that concerns a register. */
 function aboutRegister({ member: owner, disk }: Machine): Readonly<Record<Kept, Message>> {
   const { epoch, members } = disk.register.estate.guardians;
   const guardian = members[0] ?? { member: owner, store: disk.storeId };
@@ -45,7 +45,7 @@ const aboutNames = {
   },
 } as const;
 
-/** One of each kind, as true as a stranger can make it. */
+/** One message of each type, as plausible as a non-member can make it. */
 function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['type'], Message>> {
   const { member } = target;
   const network = target.state?.network ?? '';
@@ -100,11 +100,11 @@ function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['t
   };
 }
 
-/** Says everything that there is to say to one node, and checks S8: its state stays as it is, byte for byte. */
+/** Sends every type of message to one node, and checks S8: its state stays identical. */
 export const stranger: FaultEvent = fault('stranger', (cluster, [pick]) => {
   const target = nodeAt(cluster, pick);
   if (!target.isUp || target.slowMs > 0 || target.pausedUntilMs > cluster.nowMs) return undefined;
-  // What is due at this moment is done before, or it would look like an answer.
+  // Run the timers that are due first, or their effects would look like a reaction.
   target.take({ type: 'tick' });
   const messages = Object.values(messagesTo(cluster, target));
   const inputs: readonly Input[] = [

@@ -1,6 +1,6 @@
 /**
- * What disks and copies do to nodes, kept within what the protocol is documented to survive: a long swarm must end
- * without a broken promise though these strike thousands of times. What they do beyond that is shown by scenarios.
+ * Rollbacks, lost databases and clones, restricted to the cases that the protocol is documented to survive. Random runs
+ * must violate no invariant, however often these strike. Scenario tests cover the other cases.
  */
 import type { EventName, FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
@@ -11,7 +11,7 @@ import { fault, named } from './define.ts';
 import { backTo, goBackGuarded } from './disks.ts';
 import { nodeAt } from './pick.ts';
 
-/** Machines of one cluster that are there at a time, at most. */
+/** The most machines that are alive at one time. */
 const mostLiving = 16;
 
 /** A restart on any state since the first start, even from before it had guardians, if it knew other members by then. */
@@ -27,7 +27,7 @@ const rollback: FaultEvent = fault('rollback', (cluster, [pick, writes = 1]) => 
   return `${node.name} restarts on the state of ${lost} writes ago`;
 });
 
-/** True when the disk, gone back by so many writes, still names other members: the node asks them before it acts. */
+/** True if the disk would still list other members after this rollback. The node then contacts them before it acts. */
 function knewOthers({ cluster, disk, signer, member }: Machine, writes: number): boolean {
   if (writes <= disk.guardedWrites) return true;
   const { checkpoint } = disk.history.at(-1 - writes) ?? {};
@@ -36,7 +36,7 @@ function knewOthers({ cluster, disk, signer, member }: Machine, writes: number):
   return [...replica.members.keys()].some((each) => each !== member);
 }
 
-/** True when all others have heard that guardians keep this register: one of them will say so at a start. */
+/** True if all other nodes know that this register has guardians, so that any of them can tell the restarting node. */
 function isMoveKnown({ cluster: { nodes }, member }: Machine): boolean {
   const others = nodes.filter((each) => each.member !== member && !each.isGone);
   return others.every(({ replica }) => (replica?.registers.latest(member)?.epoch ?? 0) > 1);
@@ -77,8 +77,8 @@ function livingIn({ nodes }: World): number {
 }
 
 /**
- * A copy of a whole machine runs beside it until an operator, who was told of it, ends the copy and starts the
- * node again. One copy at a time, and always of the same member: two that were copied may meet in a new set of guardians.
+ * A clone runs beside a machine, until an operator stops it and restarts the original. A run has one clone at a time,
+ * always of the same member, because two cloned members could end up in one set of guardians.
  */
 const clone: FaultEvent = fault('clone', (cluster, [pick, lastsMs = 0]) => {
   const node = nodeAt(cluster, pick);
@@ -94,13 +94,13 @@ const clone: FaultEvent = fault('clone', (cluster, [pick, lastsMs = 0]) => {
   cluster.after(lastsMs, () => {
     bury(copy, 'clone');
     node.crash('clone', false);
-    // Peers that took one for the other notice the end of both first.
+    // Wait until peers that confused the two have noticed that both have stopped.
     cluster.after(5_000, () => node.start());
   });
   return `${copy.name} is a copy of ${node.name} for ${lastsMs} ms`;
 });
 
-/** Nodes that a run may have had at its end, copies included. */
+/** The most nodes in one run, including clones and dead ones. */
 const mostNodes = 100;
 
 const bounded: ReadonlyMap<string, FaultEvent> = new Map(

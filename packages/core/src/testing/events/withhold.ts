@@ -4,7 +4,10 @@ import type { FaultEvent } from '../contract/index.ts';
 import { fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
-/** From the start of one of the node's holdings, four blocks down to one address. It lasts until the next such event or restart. */
+/**
+ * A node withholds between one address and four blocks, at the start of a holding, until the next such event or
+ * restart.
+ */
 export const withhold: FaultEvent = fault(
   'withhold',
   (cluster, [pick, which = 0, longer = 0, adds = 0]) => {

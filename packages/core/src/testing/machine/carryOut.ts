@@ -14,7 +14,7 @@ const goals = {
   reopenBlock: 'reopen',
 } as const;
 
-/** Carries one effect out. `random`: the node's chance. */
+/** Executes one effect. `random`: the node's own random stream. */
 export function carryOut(node: InnerMachine, effect: Effect, random: Random): void {
   const { cluster } = node;
   switch (effect.type) {

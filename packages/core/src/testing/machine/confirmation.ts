@@ -1,6 +1,6 @@
 /**
- * What plugins read in the agent's heartbeat: when it last knew whose the open blocks are. Where that is longer ago than
- * half of the rest of forgotten blocks, others may use them, and no container gets an address.
+ * Models the time in `agent.json` at which the agent last confirmed its blocks. Half the hold-down after it, the plugin
+ * stops allocating, because the node may have been forgotten.
  */
 import { areBlocksConfirmed } from '../../cluster/index.ts';
 import { isIsolated } from '../../cluster/register/index.ts';
@@ -14,12 +14,12 @@ export function wallMsOf({ cluster, wallErrorMs = 0 }: Machine): number {
   return firstWallMs + cluster.nowMs + wallErrorMs;
 }
 
-/** Of one machine. It outlives the agent's process, and ends with the boot. */
+/** One machine's last confirmation of its blocks. It survives a crash of the agent, but not a reboot. */
 export class Confirmation {
   private atMs = Number.NEGATIVE_INFINITY;
   private restMs = 0;
 
-  /** To be called while the agent runs, and when it ends: until then it writes heartbeats. */
+  /** Records a heartbeat. Call it while the agent runs, and just before it stops. */
   note(machine: Machine, isStep: boolean = false): void {
     const { state, cluster, pausedUntilMs } = machine;
     if (state === undefined) return;
@@ -34,13 +34,13 @@ export class Confirmation {
     }
   }
 
-  /** True while a plugin gives out addresses. */
+  /** True while the confirmation is recent enough for the plugin to allocate. */
   isFresh(machine: Machine): boolean {
     this.note(machine);
     return machine.cluster.nowMs - this.atMs <= this.restMs / 2;
   }
 
-  /** Heartbeats of another boot say nothing. */
+  /** Discards the confirmation, which is valid for one boot only. */
   reboot(): void {
     this.atMs = Number.NEGATIVE_INFINITY;
   }

@@ -100,7 +100,7 @@ export class SimContainers implements Containers {
     node.run.reboot();
   }
 
-  /** An operator lets no container start here any more. */
+  /** True if the operator has drained this leaving node, so that no container starts on it. */
   private get isTakenOff(): boolean {
     return this.node.isLeaving && !this.node.neglect.keepsContainers;
   }
@@ -141,7 +141,7 @@ export class SimContainers implements Containers {
     });
   }
 
-  /** Every other container is on the pool, too, that was added last as far as this node knows. */
+  /** The pools of a container. Every second one also uses the most recently added pool that this node knows. */
   private networkOf(id: string): readonly string[] {
     const { replica, cluster } = this.node;
     const { poolNames } = cluster;

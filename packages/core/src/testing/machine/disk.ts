@@ -9,13 +9,13 @@ import type { Versioned } from '../../register/types.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Disk, Snapshot } from '../contract/index.ts';
 
-/** The name under which the number of the last note stands: `number boot`. */
+/** The key of the block journal's counter. Its value is `<number of the last entry> <boot>`. */
 export const notesNumber = 'block notes';
 
-/** Starts whose nonces are remembered: as the agent does it. */
+/** How many start ids are remembered, as in the real agent. */
 const mostNonces = 1000;
 
-/** What came by `storeLater` is on the platter after this long, with all that came meanwhile: as the agent does it. Milliseconds. */
+/** The delay until updates from `storeLater` are flushed in one batch, as in the real agent. Milliseconds. */
 const lateMs = 200;
 
 /** The disk of a simulated machine. */
@@ -32,9 +32,9 @@ export class SimDisk implements Disk {
   isCompacted = true;
   isFull = false;
   readonly history: Snapshot[] = [];
-  /** When the first of those came that wait for the platter. */
+  /** When the oldest unflushed update arrived. */
   private waitsSinceMs = 0;
-  /** For states from before a compaction: the list of updates that they count in. */
+  /** For each snapshot from before a compaction, the list of updates that its `updates` count refers to. */
   private readonly replaced = new WeakMap<Snapshot, readonly Update[]>();
 
   /** A new database with this register and these updates. */
@@ -202,7 +202,7 @@ export class SimDisk implements Disk {
   }
 }
 
-/** The boot that notes are of, as the number of the last one says it; undefined: there are none. */
+/** The boot to which the block journal belongs. Undefined if the journal is empty. */
 function bootOf(notes: ReadonlyMap<string, string>): string | undefined {
   return notes.get(notesNumber)?.split(' ')[1];
 }

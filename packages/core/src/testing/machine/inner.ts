@@ -1,4 +1,4 @@
-/** A machine as the files of this room see it: some things that others only read are written here. */
+/** The view of a machine within this module, which may change fields that other modules only read. */
 import type { ClusterEvent } from '../../cluster/contract/index.ts';
 import type { Replica, Update } from '../../replica/types.ts';
 import type { Disk, Machine, Memory } from '../contract/index.ts';
@@ -6,9 +6,11 @@ import type { Disk, Machine, Memory } from '../contract/index.ts';
 /** How a `forget` ended. */
 export type Forgotten = Extract<ClusterEvent, { readonly type: 'forgotten' }>;
 
-/** What processes of one machine hand on to each other, besides the disk. */
+/** Carries the replica across restarts of one machine's agent. Unrelated to the handover of a VM's address. */
 export interface Handover extends Memory {
-  /** A write became durable, and with it everything that this replica of the running process has. */
+  /**
+   * A write became durable, and with it all that `replica` contains. `updates`: how many stored updates that covers.
+   */
   committed(replica: Replica, updates: number): void;
   /** The process ended, and nothing that it had stored is lost. */
   ended(replica: Replica): void;
@@ -18,13 +20,13 @@ export interface Handover extends Memory {
   open(disk: Disk): Replica;
 }
 
-/** What may be used by whoever carries effects out. */
+/** The parts of a machine that the code that executes effects may use. */
 export interface InnerMachine extends Machine {
   readonly memory: Handover;
   /** What the write in flight was started by, for the coverage table. */
   readonly cause: string;
-  /** Ends of `forget`. */
+  /** The results of the `forget` commands on this node. */
   readonly forgotten: Forgotten[];
-  /** Gives a tick at this time of its own clock; replaces the one before. */
+  /** Schedules a tick at this time on the node's own clock, replacing any earlier timer. */
   wakeAt(localMs: number): void;
 }

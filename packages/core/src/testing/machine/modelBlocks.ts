@@ -3,18 +3,18 @@ import type { Cidr } from '../../address/types.ts';
 import type { RunEvent } from '../contract/index.ts';
 import type { ModelNotes } from './modelNotes.ts';
 
-/** Where the agent wants a block. */
+/** The state that the agent wants a block to reach. */
 export type Goal = 'publish' | 'withdraw' | 'close' | 'reopen';
 
-/** A block as its directory, its mark, and what this agent process wants of it. */
+/** A block's directory and marker, and the running agent's goal for it. */
 export interface ModelBlock {
   readonly block: number;
   readonly pool: string;
   readonly prefix: Cidr;
   where: 'absent' | 'open' | 'draining';
-  /** Nobody removed links of it. */
+  /** True if the block has its marker, so none of its links were deleted. */
   isMarked: boolean;
-  /** A publication got no further than this: no container has an address of it. */
+  /** The block was prepared but not yet opened, so no container has an address in it. */
   isAside: boolean;
   /** It was in reserve until this agent process wanted it. */
   isNew: boolean;
@@ -25,12 +25,12 @@ export interface ModelBlock {
   freedMs: number;
 }
 
-/** Milliseconds for which a freed address is not given again. */
+/** The cooldown, in milliseconds. */
 export const restMs = 30_000;
 
 /**
- * True for a block that should open and is withdrawn by the word of a note alone. The database may have gone back too: to when
- * the block was empty, before it was opened once more.
+ * True for a block that should open, when only the block journal says that it was withdrawn. The database may have been
+ * rolled back too, to a time when the block was empty and before it was reopened.
  */
 export function isDoubtful(each: ModelBlock, notes: ModelNotes): boolean {
   const isToOpen = each.goal === 'publish' || each.goal === 'reopen';
@@ -38,7 +38,7 @@ export function isDoubtful(each: ModelBlock, notes: ModelNotes): boolean {
 }
 
 type Lost = Extract<RunEvent, { readonly type: 'wiped' }>['lost'];
-/** What a step comes to: an event, or nothing to tell. */
+/** The result of one step: an event for the agent, or a state that needs no report. */
 type Step = 'closed' | 'waiting' | Exclude<RunEvent, { readonly type: 'usage' | 'lossAccepted' }>;
 
 /** The next step towards the goal. */
@@ -55,7 +55,7 @@ export function advance(each: ModelBlock, notes: ModelNotes, nowMs: number): Ste
     each.where = 'open';
     return { type: 'published', pool: each.pool, prefix: each.prefix };
   }
-  // An earlier process had begun to take it away: that is finished first.
+  // Finish a withdrawal that an earlier agent process began.
   if (note === 'draining') return withdraw(each, notes, nowMs);
   const isAnew = each.isNew || (each.withdrawnHere && each.goal === 'publish');
   if (note === 'removed' && !isAnew) return withdraw(each, notes, nowMs);
@@ -70,7 +70,7 @@ export function advance(each: ModelBlock, notes: ModelNotes, nowMs: number): Ste
   return { type: 'published', pool: each.pool, prefix: each.prefix };
 }
 
-/** A block that is nowhere: undefined when nobody can have an address of it. */
+/** The `wiped` event for a block without a directory. Undefined if no container can have an address in it. */
 function lost(each: ModelBlock, notes: ModelNotes): Step | undefined {
   const note = notes.get(each.block);
   if (each.isAside || note === 'removed') return undefined;
@@ -96,7 +96,7 @@ function close(each: ModelBlock, notes: ModelNotes): Step {
     return isNew ? 'closed' : absent(each, notes);
   }
   const next = note === 'draining' || note === 'removed' ? note : 'closed';
-  // Moved first: a database that refuses the note must not keep it open.
+  // Move it first, so that a failed journal write cannot keep it open.
   each.where = 'draining';
   return notes.set(each.block, next) ? 'closed' : 'waiting';
 }

@@ -1,17 +1,19 @@
-/** The agent's notes on a run directory in short: in the database, and numbered in the directory, as the real ones are. */
+/**
+ * A model of the block journal. As in the real one, its entries are in the database, and the run directory counts them.
+ */
 import type { Disk } from '../contract/index.ts';
 import { notesNumber } from './disk.ts';
 
 /** What was done last with a block on this boot. */
 export type Note = 'open' | 'closed' | 'draining' | 'removed';
 
-/** Notes of one machine, over its boots and the starts of its agent. */
+/** The block journal of one machine, across reboots and restarts of its agent. */
 export class ModelNotes {
   private isLost = false;
   private readonly disk: Disk;
   private readonly machine: number;
   private boots = 1;
-  /** Number of the last note: what the directory has, what this process last wrote there, and what the database has. */
+  /** The number of the last entry: in the run directory, as this process last wrote it there, and in the database. */
   private inDirectory = 0;
   private shown = 0;
   private number = 0;
@@ -22,7 +24,7 @@ export class ModelNotes {
     this.machine = machine;
   }
 
-  /** True when the directory was wiped since the first note of this boot. */
+  /** True if the run directory was wiped after this boot's first journal entry. */
   get isDirectoryLost(): boolean {
     this.isLost ||= this.inDirectory !== this.shown;
     return this.isLost;
@@ -32,7 +34,7 @@ export class ModelNotes {
     return this.known.get(block);
   }
 
-  /** False when the database refuses: nothing is noted. */
+  /** Writes a journal entry. Returns false if the database write fails. */
   set(block: number, note: Note): boolean {
     if (this.known.get(block) === note) return true;
     if (!this.isDirectoryLost) {
@@ -45,7 +47,10 @@ export class ModelNotes {
     return true;
   }
 
-  /** A new process reads the notes. If the database is older than the directory, the blocks `inPlace` are believed. */
+  /**
+   * Loads the journal at an agent's start. If the database is older than the run directory, trusts the blocks
+   * `inPlace`.
+   */
   start(inPlace: ReadonlyMap<number, Note>): void {
     const noted = new Map<number, Note>();
     let inDatabase = 0;
@@ -64,7 +69,7 @@ export class ModelNotes {
     this.write(this.known, this.number);
   }
 
-  /** The number is gone from the directory. */
+  /** Deletes the journal's counter from the run directory. */
   wipe(): void {
     this.inDirectory = 0;
   }

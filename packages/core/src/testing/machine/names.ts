@@ -21,7 +21,7 @@ export function lookAtNames(node: Machine): void {
   tellNames(node);
 }
 
-/** Stores the table, and tells plugins. */
+/** Stores the table of sticky names, and writes it and the VM reports to the run directory. */
 export function tellNames({ state, replica, disk, run, clock, cluster }: Machine & HasClock): void {
   if (state === undefined || replica === undefined) return;
   if (!disk.isFull) disk.names = bindingsOf(state);

@@ -65,7 +65,7 @@ export type NodeParts = Pick<
   'signer' | 'disk' | 'run' | 'tuning' | 'zone' | 'memory' | 'rules'
 > & { readonly countsWaiters?: boolean };
 
-/** What is there while the agent's process runs. */
+/** The state that exists only while the agent runs. */
 interface Running {
   readonly state: NodeState;
   readonly env: { -readonly [K in keyof Env]: Env[K] };
@@ -104,7 +104,7 @@ export class SimNode implements Machine {
   /** Overrides of the default tuning, which apply from the next start. */ tuning: Partial<Tuning>;
   host: number;
   /** The zone that it announces. */ readonly zone: string;
-  /** @internal How registers are kept. */ readonly rules: NodeState['rules'];
+  /** @internal The functions that apply, hash, sign and verify register writes. */ readonly rules: NodeState['rules'];
   /** @internal */ cause = '';
   private readonly confirmation: Confirmation = new Confirmation();
   private running: Running | undefined;
@@ -226,7 +226,8 @@ export class SimNode implements Machine {
   }
 
   pollSoon(withinMs: number): void {
-    // Blocks usually open and close at the next poll, which leaves time for crashes. In a small pool a container's wait depends on it.
+    // Blocks usually open and close at the next poll, which leaves time for crashes. In a small pool a container is
+    // waiting for that, so poll sooner.
     if (this.isPolling && withinMs < 100 && this.state?.small?.size)
       this.cluster.after(withinMs, () => this.look?.());
     if (this.isPolling || !this.isUp) return;
@@ -264,7 +265,7 @@ export class SimNode implements Machine {
     return blocks ? { ...input, blocks } : input;
   }
 
-  /** @internal The agent counts what is used before it takes a wish. */
+  /** @internal Polls the run directory at once, as the agent does before it handles a block request. */
   look?: () => void = () => {
     if (this.isUp) for (const event of this.run.poll(this.cluster.nowMs)) this.take(event);
   };

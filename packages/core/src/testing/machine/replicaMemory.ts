@@ -10,21 +10,21 @@ import type { Disk } from '../contract/index.ts';
 import type { SharedReplica } from '../shelf/index.ts';
 import type { Handover } from './inner.ts';
 
-/** What a replica had when it had the first so many updates of a disk. */
+/** A snapshot of a replica that had received the first `updates` updates of its disk. */
 interface Durable {
   readonly replica: PlainReplica;
   readonly snapshot: PlainSnapshot;
   readonly updates: number;
 }
 
-/** A ledger with the entries of the first so many updates, and of these other entries. */
+/** A reusable ledger, with the entries of the disk's first `updates` updates and those in `others`. */
 interface Spare {
   readonly ledger: Ledger;
   readonly updates: number;
   readonly others: readonly RecordId[];
 }
 
-/** Makes what a restart cannot take from memory. */
+/** Builds a ledger or a replica when the cached one cannot be reused. */
 export interface ReplicaSource {
   ledger(): Ledger;
   /** A replica that has read everything on the disk. */
@@ -32,18 +32,18 @@ export interface ReplicaSource {
 }
 
 /**
- * Makes restarts quick. A real agent reads all stored updates when it starts; a simulated one starts thousands of times, so
- * the replica of the process before is used again. `open` gives exactly what reading the whole disk would give.
+ * Speeds up restarts by reusing the previous process's replica, because a simulated agent starts thousands of times.
+ * `open` returns exactly what reading the whole disk would.
  *
- * What the disk lost must be lost here, too. A plain replica can go back to an older state of itself. Its ledger cannot, but
- * the ledger depends on the set alone: an older ledger serves if all that it has seen is still on the disk. Other kinds of
- * replicas are read from the disk again.
+ * So whatever the disk loses must be lost here too. A plain replica can revert to a snapshot. Its ledger cannot, but
+ * depends only on the set of entries, so an older ledger is reused if all its entries are still on disk. Other kinds of
+ * replica are reloaded from the disk.
  */
 export class ReplicaMemory implements Handover {
   losses = 0;
   private readonly source: ReplicaSource;
   private kept: Replica | undefined;
-  /** The replica of the running process, or `kept`, has at least so many updates of the disk. */
+  /** How many of the disk's updates the running replica, or `kept`, is known to have. */
   private known = 0;
   private durable: Durable | undefined;
   private spare: Spare | undefined;
@@ -78,14 +78,14 @@ export class ReplicaMemory implements Handover {
 
   open(disk: Disk): Replica {
     const replica = this.kept ?? this.load(disk);
-    // A process that was killed just after a write never took it into its set: the next one does.
+    // A process that was killed just after a write never applied it to its replica.
     for (const update of disk.updates.slice(this.known)) replica.receive(update);
     this.kept = undefined;
     this.known = disk.updates.length;
     return replica;
   }
 
-  /** Reads the disk. What a node begins with goes into a spare ledger too, before anything is measured. */
+  /** Reads the disk. The first call also builds a spare ledger, so that this cost precedes any measurement. */
   private load(disk: Disk): Replica {
     if (this.isNew) {
       const ledger = this.source.ledger();
@@ -103,7 +103,7 @@ export class ReplicaMemory implements Handover {
     this.spare = undefined;
   }
 
-  /** The spare ledger, if everything that it has seen is durable, or a new one, with what is durable. */
+  /** A ledger of exactly the durable entries. Reuses the spare one if it contains no others. */
   private ledgerOf({ snapshot, updates }: Durable, disk: Disk): Ledger {
     const isUsable = this.spare?.others.every((id) => snapshot.has(id)) === true;
     const spare = isUsable ? this.spare : undefined;
@@ -114,7 +114,7 @@ export class ReplicaMemory implements Handover {
   }
 }
 
-/** Places of what follows into a ledger. What members say of themselves is in no ledger. */
+/** The log entries that affect a ledger: all except announcements. */
 function placesInLedger(updates: readonly Update[]): readonly Place[] {
   return updates.flatMap((update) =>
     update instanceof Uint8Array
@@ -124,8 +124,8 @@ function placesInLedger(updates: readonly Update[]): readonly Place[] {
 }
 
 /**
- * Restarts in a cluster that makes checkpoints. Each one reads the disk as a real agent does: that is cheap because the disk stays
- * small, and it shows what a cut left only in memory.
+ * Restarts in a cluster that makes checkpoints. Each one reads the disk as a real agent does. That is cheap because the
+ * disk stays small, and it reveals state that a checkpoint left only in memory.
  */
 export class DiskMemory implements Handover {
   losses = 0;
@@ -155,7 +155,7 @@ export class DiskMemory implements Handover {
   }
 }
 
-/** Replaces the stored updates with the entries after the replica's cut. */
+/** Replaces the stored updates with the entries that the replica's checkpoint does not cover. */
 export function compact(disk: Disk, replica: Replica): void {
   const updates: Update[] = [];
   const { log } = CoreReplica.coreOf(replica);
@@ -164,7 +164,7 @@ export function compact(disk: Disk, replica: Replica): void {
   disk.compact?.(updates);
 }
 
-/** What the processes of a node hand on to each other where nodes share what they have: nothing, as reading the disk costs little then. */
+/** Restarts with shared replicas. Caches nothing, because reading the disk is cheap when replicas are shared. */
 export class SharedMemory implements Handover {
   losses = 0;
   private readonly make: (disk: Disk) => SharedReplica;

@@ -11,10 +11,13 @@ import { compact } from './replicaMemory.ts';
 /** How long it takes until a machine that has left, or was forgotten, is switched off, milliseconds. */
 const stopMs = 1_000;
 
-/** Milliseconds after which a refused `forget` has no effect any more that is still on its way. */
+/** The time after which a refused `forget` has no more messages in flight, in milliseconds. */
 const overMs = 60_000;
 
-/** Alarms go to the checkers, pools as they are now to the plugins. Who has left, or says that it was given up by mistake, is switched off. */
+/**
+ * Handles an agent's event: passes alarms to the checkers and pool changes to the plugin. Switches off a node that has
+ * left, or reports that it was forgotten while it ran.
+ */
 export function respond(node: InnerMachine, event: ClusterEvent): void {
   const { cluster } = node;
   if (event.type === 'alarm') {
@@ -38,9 +41,8 @@ export function respond(node: InnerMachine, event: ClusterEvent): void {
 }
 
 /**
- * A living member that was to be forgotten by mistake, and was not, is one like any other again: nothing is excused there. Not
- * yet, though, while some node works on forgetting it, or is too slow to have begun, or a guardian has accepted that its
- * register is sealed.
+ * After a mistaken `forget` was refused, stops excusing violations for that member. Does nothing while a node still has
+ * the command running or queued, or a guardian has accepted the seal.
  */
 function withdraw({ nodes, wronglyForgotten }: World, member: string): void {
   const isUnderWay = nodes.some(
@@ -74,10 +76,10 @@ export function bury(node: Machine, point: string): void {
 /** How long the operator takes to react to the alarm, and to look again. Milliseconds. */
 const reactionMs = 120_000;
 
-/** The life of each agent whose alarm the operator is attending to. */
+/** For each machine whose alarm the operator is handling, the agent's start count at that time. */
 const attended = new WeakMap<InnerMachine, number>();
 
-/** The shell replaces the stored updates with what the cut left. */
+/** Compacts the stored updates after a checkpoint, as the real agent does, and tells the checkers. */
 function tookCheckpoint(node: InnerMachine, taken: TakenCheckpoint): void {
   const { replica, disk, cluster } = node;
   if (replica !== undefined) compact(disk, replica);

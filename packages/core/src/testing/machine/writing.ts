@@ -46,7 +46,7 @@ function persisted(node: InnerMachine, { write, register, update }: Persist, ran
   node.take({ type: 'persisted', write });
 }
 
-/** Stores a register that is kept here, some milliseconds later. */
+/** Stores a register that this node guards, after a short disk latency. */
 export function persistAcceptor(node: InnerMachine, { record }: Keep, random: Random): void {
   afterLatency(node, 2, random, () => {
     const { owner } = record;
@@ -93,8 +93,8 @@ export function persistCheckpoint(node: InnerMachine, bytes: Uint8Array, random:
 }
 
 /**
- * The machine lost power with part of a transaction in the file. The next start finds that its sums do not
- * match and drops it, or that the file is damaged: then the node refuses to start with its key for good.
+ * Power fails in the middle of a transaction. The next start either discards it because of its checksum, or finds the
+ * database damaged, and then the node never starts with this key again.
  */
 function torn(node: InnerMachine, armed: Armed): void {
   const { cluster } = node;

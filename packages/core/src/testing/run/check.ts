@@ -1,6 +1,6 @@
 /**
- * Runs seed after seed, as fast-check's `assert` runs cases: it stops at the first broken promise, shortens the run that broke
- * it, and throws with what it takes to run it again.
+ * Runs seeds in turn, like fast-check's `assert`. At the first violation it shrinks the run, and throws an error that
+ * says how to reproduce it.
  */
 import { mixFaults, Random } from '../chance/index.ts';
 import type { ClusterOptions, Script } from '../contract/index.ts';
@@ -37,7 +37,7 @@ export interface CheckOptions
   readonly shrink?: ShrinkLimits | false;
 }
 
-/** What it takes besides the options of a cluster. */
+/** The options of `check` that are not cluster options. */
 const ownNames: Readonly<Record<Exclude<keyof CheckOptions, keyof ClusterOptions>, true>> = {
   seeds: true,
   preset: true,

@@ -1,6 +1,6 @@
 /**
- * Owns: a run from its script to its outcome, and the search for a shorter script.
- * May call: all rooms.
+ * Owns: running a script to its outcome, and shrinking a failing script.
+ * May call: all other modules of the simulator.
  * Tells by: the outcome.
  * Never: let a run depend on anything but its script and its options.
  */

@@ -1,4 +1,4 @@
-/** Clusters that lose machines for good, for the tests of censuses. */
+/** Clusters that lose machines permanently, for the tests of censuses. */
 import type { Pool } from '../../pool/types.ts';
 import { liveOnce } from '../checkers/index.ts';
 import { tellGiveUp } from '../events/index.ts';
@@ -7,7 +7,7 @@ import { Cluster } from '../world/index.ts';
 
 const minute = 60_000;
 
-/** A cluster that has shared its space and given its registers to guardians. `spare`: addresses of which a pool may be made. */
+/** A cluster that has run long enough to spread its space and get guardians. `spare`: addresses for new pools. */
 export function grown(size: number, seed = 7, spare?: Pool): Cluster {
   const cluster = new Cluster(seed, size, {
     ...(spare !== undefined && { spare }),
@@ -19,7 +19,7 @@ export function grown(size: number, seed = 7, spare?: Pool): Cluster {
   return cluster;
 }
 
-/** These machines are off for good, their containers with them. */
+/** Powers off these machines permanently, with their containers. */
 export function lose(cluster: Cluster, lost: readonly SimNode[]): void {
   for (const node of lost) {
     node.crash('gone for good', false);
@@ -29,7 +29,7 @@ export function lose(cluster: Cluster, lost: readonly SimNode[]): void {
   for (const { containers } of lost) while (containers.running.length > 0) containers.del(0);
 }
 
-/** `forget --unsafe`, and how it ended for each. */
+/** Runs `forget --unsafe` on `by`, and returns the result for each lost member. */
 export function giveUp(by: SimNode, lost: readonly SimNode[], now = false): readonly string[] {
   const { cluster } = by;
   by.forgotten.length = 0;
@@ -42,7 +42,7 @@ export function giveUp(by: SimNode, lost: readonly SimNode[], now = false): read
   return by.forgotten.map(({ outcome, message }) => `${outcome}: ${message}`);
 }
 
-/** Blocks that are not owned exactly once by the registers of those that live, and what views say else. */
+/** Lists the blocks that the living nodes do not own exactly once, and any disputes or dead owners in their views. */
 export function problemsOf(
   { space, poolNames }: Cluster,
   living: readonly SimNode[],

@@ -1,11 +1,12 @@
 /**
- * Makes a failing script short, by delta debugging (Zeller and Hildebrandt, TSE 2002), coarse parts first:
- * less time and fewer nodes, whole kinds of events, then what happens to one node or between two, then
- * stretches of time, then single events; then fewer nodes, no failing writes, less time once more. Again, until
- * nothing more can be left out. Then the numbers that are left become small.
+ * Shrinks a failing script by delta debugging (Zeller and Hildebrandt, TSE 2002), from coarse to fine:
+ * 1. Reduce the duration and the number of nodes.
+ * 2. Remove whole kinds of events, then those of one node or link, then stretches of time, then single events.
+ * 3. Reduce nodes, write errors and duration, and repeat from 2 until nothing more can be removed.
+ * 4. Minimize the remaining numbers.
  *
- * Bounded by runs and by steps, not by a clock: the same script shrinks to the same end everywhere. A caller that has a clock
- * sets a time limit through `shouldContinue`.
+ * The limits count runs and steps, not time, so a script shrinks to the same result on every machine. A caller can set
+ * a time limit through `shouldContinue`.
  */
 import type { Action, ClusterOptions, NetFault, Script, Violation } from '../contract/index.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
@@ -43,9 +44,9 @@ export interface ShrinkLimits {
 
 const defaultRuns = 2_000;
 const defaultSteps = 30_000_000;
-/** What broke on the way is looked for until a little later than before; then the run ends. */
+/** A candidate run stops this long after the time of the previous violation. */
 const graceMs = 120_000;
-/** Looked at now and then, and for sure at the end. */
+/** Invariants that are only sampled during a run and fully checked at its end, so their runs must not stop early. */
 const sampled: ReadonlySet<string> = new Set(['S6', 'S7']);
 
 /**
@@ -116,7 +117,7 @@ function eventsOf({ events }: Listed): readonly Event[] {
 
 const byKind = (event: Event): string => ('action' in event ? event.action.name : event.net.kind);
 
-/** Most actions name the node that they are done to first. */
+/** Groups events by node or link. The first argument of most actions selects a node. */
 const byPlace = (event: Event, { nodes }: Listed): string =>
   'action' in event
     ? `${event.action.name} ${(event.action.args[0] ?? 0) % nodes}`
@@ -124,7 +125,9 @@ const byPlace = (event: Event, { nodes }: Listed): string =>
 
 const one = (_: Event, __: Listed, at: number): string => String(at);
 
-/** Leaves out groups of events: halves of them first, which are stretches of time where groups are single. */
+/**
+ * Removes as many groups of events as possible, by halves first. With one event per group, those are stretches of time.
+ */
 function without(
   script: Listed,
   group: (event: Event, script: Listed, at: number) => string,
@@ -153,7 +156,7 @@ function withEvents(script: Listed, kept: ReadonlySet<Event>): Listed {
   return { ...script, events: { ...script.events, actions, net } };
 }
 
-/** Less time before anything else: each run that follows costs that much less. */
+/** Shortens the duration. This comes first, because it makes all later runs cheaper. */
 function sooner(listed: Listed, fails: Fails): Listed {
   for (const part of [16, 8, 4, 2]) {
     const lastsMs = listed.lastsMs / part;

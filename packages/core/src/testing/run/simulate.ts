@@ -1,4 +1,4 @@
-/** Runs a script: faults for a while, then healing, then the promises about a cluster left in peace. */
+/** Runs a script: injects faults, heals the cluster, and then checks the invariants of a settled cluster. */
 
 import { bitsOf, formatPrefix, prefixOf } from '../../address/index.ts';
 import { isFault, listedFates, mixTuning, Random, randomFates } from '../chance/index.ts';
@@ -35,10 +35,10 @@ export interface Outcome {
   readonly cluster: Cluster;
 }
 
-/** How long a healed cluster gets to settle, milliseconds; then come probes and a quiet watch. */
+/** How long a healed cluster gets to settle, in milliseconds. Block requests and the quiet period follow. */
 const settleMs = 1_200_000;
 
-/** A run with so many steps has nodes that keep each other busy without end, whatever was done to them. */
+/** The number of steps that no faults can explain: a run that reaches it has an endless message loop. */
 function stormSteps({ nodes, lastsMs }: Script): number {
   return 400_000 + nodes * (lastsMs / 1_000) * 40;
 }
@@ -138,7 +138,7 @@ function withdrawalMs({ nodes }: Cluster): number {
   return Math.max(0, ...nodes.map(({ state }) => state?.tuning.withdrawAfterMs ?? 0));
 }
 
-/** Healing, a time to settle, a wish on each node, and a time of quiet. */
+/** Ends a run: heals, lets the cluster settle, requests a block on each node, and observes a quiet period. */
 function finish(cluster: Cluster, most: number, { operator, fillsPools }: ClusterOptions): void {
   cluster.heal();
   if (operator === 'early') followAdvice(cluster, most);
@@ -158,7 +158,7 @@ function finish(cluster: Cluster, most: number, { operator, fillsPools }: Cluste
   if (fillsPools === true) fillPools(cluster, most);
 }
 
-/** Rates, and what is scripted beside them. */
+/** The events of a random script: fault rates, and any additional scripted actions. */
 export type ByChance = Extract<Script['events'], { readonly faults: object }>;
 
 /** Actions by chance: a Poisson process for each event, over all nodes; and those that are scripted. */
@@ -187,7 +187,7 @@ function* randomActions(
   yield* scripted;
 }
 
-/** Where a workload is given it says how often things happen that are no faults. */
+/** An event's rate per node and hour. A given `workload` sets the rates of all events that are not faults. */
 function hourlyOf(event: FaultEvent, { faults, workload }: ByChance, random: Random): number {
   const own = event.hourly(faults, random);
   return workload === undefined || isFault(event.name) ? own : (workload[event.name] ?? 0);

@@ -1,10 +1,7 @@
-/**
- * Makes the numbers in a short script small: what is done to whom, for how long, and when. A run with round little numbers
- * tells which of them matter.
- */
+/** Minimizes the arguments and times in a shrunk script. Those that stay large are the ones that matter. */
 import type { Action, FaultEvent, Script } from '../contract/index.ts';
 
-/** Found closely enough: a sixteenth off. */
+/** The binary search stops within one sixteenth of the smallest failing value. */
 const closeness = 16;
 
 /** The same script with each number as small as it may be. */
@@ -24,7 +21,7 @@ export function withSmallNumbers(
     const { name, args } = script.events.actions[at] as Action;
     for (const [place, value] of args.entries()) {
       const least = leastOf.get(name)?.[place]?.least ?? 0;
-      // Most numbers point at one of the nodes.
+      // Most arguments select a node modulo the node count, so try that remainder early.
       const known = value % script.nodes;
       smallest({ value, least, known }, (to) =>
         attempt(withAction(best, at, (each) => ({ ...each, args: each.args.with(place, to) }))),
@@ -50,7 +47,7 @@ function withAction(script: Listed, at: number, change: (action: Action) => Acti
   return { ...script, events: { ...script.events, actions: changed } };
 }
 
-/** Tries the least first, then `known`, then halves the way between what is too small and what is not. */
+/** Finds a small value that satisfies `isEnough`: tries `least`, then `known`, then a binary search. */
 function smallest(
   {
     value,
@@ -74,10 +71,10 @@ export interface Listed extends Omit<Script, 'events'> {
   readonly events: Exclude<Script['events'], { readonly faults: object }>;
 }
 
-/** True unless something in it is left to chance. */
+/** True if the script lists its events, instead of giving rates for random ones. */
 export function isListed(script: Script): script is Listed {
   return !('faults' in script.events);
 }
 
-/** Does this script still break what the first one broke? */
+/** True if the script still violates the same invariant as the original. */
 export type Fails = (script: Listed) => boolean;

@@ -1,4 +1,4 @@
-/** What `check` throws: the broken promise, the shortest run that breaks it, and how to see it again. */
+/** The error that `check` throws: the violated invariant, the shortest failing run, and how to reproduce it. */
 import { allCheckers } from '../checkers/index.ts';
 import type { ClusterOptions, Script, Violation } from '../contract/index.ts';
 import { actionText } from '../events/index.ts';
@@ -7,7 +7,7 @@ import { type ShrinkLimits, type Shrunk, shrink } from './shrink.ts';
 import { type Outcome, simulate } from './simulate.ts';
 import { isListed } from './smaller.ts';
 
-/** So many events and lines of history are printed; `script` has all. */
+/** How many events and history lines the report prints. `script` has all events. */
 const mostShown = 20;
 
 /** Thrown when a run violates an invariant. The message contains the full report. */
@@ -27,7 +27,7 @@ export class ViolationError extends Error {
   }
 }
 
-/** The report of a script that broke a promise: how it came out is the `runs`-th outcome of a check. */
+/** Shrinks a failing script and builds its report. `runs`: how many runs `check` had made, including this one. */
 export function violationError(
   found: Script,
   { outcome, runs }: { readonly outcome: Outcome; readonly runs: number },
@@ -49,7 +49,7 @@ export function violationError(
   return new ViolationError(parts.join('\n\n'), violation, script);
 }
 
-/** A run that breaks a promise and then does not is not a function of its script. */
+/** Reported when a failing run passes on replay, which means that it is not deterministic. */
 const unseen: Violation = {
   invariant: 'replay',
   message:

@@ -1,8 +1,8 @@
 /**
- * Owns: sets of entries that many nodes read together, while they have the same.
- * May call: nobody.
+ * Owns: copies of the replicated set that nodes with equal entries share.
+ * May call: no other module.
  * Tells by: nothing.
- * Never: let a node read what has not reached it.
+ * Never: let a node read an entry that has not reached it.
  */
 export { SharedReplica } from './sharedReplica.ts';
 export { Shelf } from './shelf.ts';

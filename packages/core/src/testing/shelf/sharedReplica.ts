@@ -1,4 +1,4 @@
-/** The replica of a node in a cluster of thousands: it reads what others have read already. */
+/** A replica for clusters of thousands of nodes, which reuses the state that other nodes have computed. */
 import type { Signer } from '../../crypto/types.ts';
 import type { SignedEntry } from '../../entries/types.ts';
 import type { Content, Taken } from '../../replica/content.ts';
@@ -10,10 +10,10 @@ import type { EntrySet } from '../../replica/set.ts';
 import type { Place } from '../../replica/types.ts';
 import type { Copy, Shelf } from './shelf.ts';
 
-/** What changed in the view is not worked out: nobody in a cluster asks for that. */
+/** Shared replicas do not compute the changes to the view, because no simulated node uses them. */
 const unknown: Taken['change'] = { changed: [], disputes: [] };
 
-/** What one simulated node has of the entries: a copy that others may read as well. */
+/** One node's entries, as a reference to a copy that other nodes may share. */
 class SharedContent implements Content {
   private readonly shelf: Shelf;
   private copy: Copy;
@@ -31,7 +31,7 @@ class SharedContent implements Content {
     return this.copy.content.log;
   }
 
-  /** Its node is off: others go on without it. */
+  /** Drops the reference to the shared copy when the node stops. */
   release(): void {
     this.shelf.leave(this.copy);
   }
@@ -69,7 +69,7 @@ function offerOf(log: Log, { client, clock, id }: Place, end: number): Offer {
   return (log.at(client, clock)?.id ?? id) === id ? 'known' : 'taken';
 }
 
-/** See the module. */
+/** A replica that shares its entries and its view with all nodes that have the same entries. */
 export class SharedReplica extends PlainReplica {
   private readonly content: SharedContent;
 
@@ -80,12 +80,14 @@ export class SharedReplica extends PlainReplica {
     this.content = content;
   }
 
-  /** Its node is off. */
+  /** Drops the reference to the shared copy when the node stops. */
   release(): void {
     this.content.release();
   }
 
-  /** All at once: after a part of it nobody would have the same as this node. */
+  /**
+   * Sends all missing entries in one update. A partial update would give the receiver a set that no other node shares.
+   */
   protected override firstWithin(places: Iterable<Place>): Place[] {
     return [...places];
   }

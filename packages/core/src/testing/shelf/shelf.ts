@@ -1,29 +1,29 @@
 /**
- * One copy of what thousands of simulated nodes have. Each of them hears of an entry, and then has a set that others have as well: so it
- * goes on to the copy of those, and nothing is worked out twice. A copy that nobody reads any more is behind; it is brought up to what
- * somebody is about to have, and read again.
+ * A cache of replicated sets that thousands of simulated nodes share. A node that receives an entry switches to the
+ * copy of the nodes that already have it, so nothing is computed twice. A copy without readers is later updated and
+ * reused.
  *
- * There are as many copies as there are different sets at a time: two or three while one change goes around, and as many as nodes where a
- * thousand say something new in the same moment.
+ * There is one copy per distinct set: two or three while one update spreads, and up to one per node if a thousand nodes
+ * publish at once.
  */
 import type { OwnContent } from '../../replica/content.ts';
 import type { Place } from '../../replica/types.ts';
 
-/** A content with all who read it. */
+/** One set of entries, and the number of nodes that share it. */
 export interface Copy {
   readonly content: OwnContent;
-  /** Tells contents apart, by the sums of all their places. */
+  /** Checksums of all its log entries, which identify the set. */
   sums: Sums;
   readers: number;
-  /** How many places it has. */
+  /** The number of its log entries. */
   size: number;
 }
 
 type Sums = readonly [number, number];
 
-/** So few new places are simply added, where nobody else reads a copy. */
+/** Up to this many new entries are added in place, if no other node shares the copy. */
 const few = 64;
-/** Places in copies that nobody reads, at most: a hundred copies of what a thousand nodes say, twenty of five thousand. */
+/** The most log entries kept in unused copies: about 100 copies for 1,000 nodes, or 20 for 5,000. */
 const mostFree = 500_000;
 
 const keep = (place: Place): Place => place;
@@ -31,12 +31,12 @@ const ignore = (): void => {};
 
 /** All copies of one cluster. */
 export class Shelf {
-  /** How many copies there were at once, at most. */
+  /** The peak number of copies in use. */
   most = 0;
   private readonly make: () => OwnContent;
   private readonly copies = new Map<string, Copy>();
   private readonly free = new Set<Copy>();
-  /** Places in them. */
+  /** The number of log entries in the unused copies. */
   private freePlaces = 0;
 
   /** `make`: a content without entries. */
@@ -50,7 +50,7 @@ export class Shelf {
     return this.read(this.copies.get(keyOf(empty)) ?? this.put(this.blank()));
   }
 
-  /** A reader takes these places, which its copy does not have and could take: the copy that it reads from now on. */
+  /** Moves a reader to the copy that has the entries of `from` plus `places`, which must be new and leave no gap. */
   goOn(from: Copy, places: readonly Place[]): Copy {
     const sums = withPlaces(from.sums, places);
     this.leave(from);
@@ -66,7 +66,7 @@ export class Shelf {
     return this.read(this.put(next));
   }
 
-  /** A reader is gone. */
+  /** Removes a reader from a copy, and evicts the smallest unused copies beyond the limit. */
   leave(copy: Copy): void {
     copy.readers -= 1;
     if (copy.readers > 0) return;
@@ -77,7 +77,7 @@ export class Shelf {
     }
   }
 
-  /** What costs least to bring up to a copy with some places more. */
+  /** The unused copy that is cheapest to extend to the entries of `from` plus `places`. */
   private nearest(from: Copy, places: readonly Place[]): Copy {
     if (from.readers === 0 && places.length <= few) return from;
     const size = from.size + places.length;
@@ -109,7 +109,7 @@ export class Shelf {
     if (this.free.delete(copy)) this.freePlaces -= copy.size;
   }
 
-  /** Nobody finds this one any more. */
+  /** Removes a copy from the cache. */
   private take(copy: Copy): void {
     this.claim(copy);
     const key = keyOf(copy.sums);
@@ -117,7 +117,7 @@ export class Shelf {
   }
 }
 
-/** True where a copy has nothing that another one would not have, with some places more: `ends` are the clocks after these. */
+/** True if `copy` is a subset of `other` after the logs of `other` are extended to the positions in `ends`. */
 function isWithin(copy: Copy, other: Copy, ends: ReadonlyMap<number, number>): boolean {
   const { log } = other.content;
   for (const [client, next] of copy.content.log.vector())
@@ -125,7 +125,7 @@ function isWithin(copy: Copy, other: Copy, ends: ReadonlyMap<number, number>): b
   return true;
 }
 
-/** What a copy lacks of another one with these places more. */
+/** The entries of `other` and of `places` that `copy` lacks. */
 function lacking(copy: Copy, other: Copy, places: readonly Place[]): readonly Place[] {
   const { log } = copy.content;
   const more = places.filter(({ client, clock }) => clock >= log.next(client));

@@ -1,4 +1,4 @@
-/** The clock of one node: a straight line over virtual time, broken where a fault breaks it. */
+/** The clock of one node: a linear function of virtual time, whose offset and rate faults can change. */
 
 /** Monotonic milliseconds as a node sees them. */
 export class Clock {

@@ -1,4 +1,4 @@
-/** Which blocks an estate covers, with what changed between two estates found without a full scan. */
+/** Computes the differences between two estates. */
 import { lastGeneration } from '../../estate/index.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
 
@@ -32,7 +32,7 @@ function isSame(one: Holding | undefined, other: Holding | undefined): boolean {
   );
 }
 
-/** True if the counter of a donor went behind the floor, and was not lost with a write. */
+/** True if a donor's counter is gone because the floor replaced it, and not because a write was lost. */
 export function isCounterDropped(
   before: Estate | undefined,
   after: Estate,

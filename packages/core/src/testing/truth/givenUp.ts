@@ -1,7 +1,9 @@
 /**
- * What a census takes from members that are gone. It changes hands without a grant. Say n5 is gone, and too many of its
- * guardians with it. Each member that answers the census shuts n5 out: a grant that was on its way to n5 counts as received.
- * Then the heir takes everything that n5 had, and what n5's register says of these blocks does not count any more.
+ * Tracks the space that a census takes from dead members, which moves without a grant.
+ *
+ * For example, n5 is dead, and so are too many of its guardians. Each member that answers the census fences n5, and its
+ * pending grants to n5 count as received. The heir then takes all the space of n5, whose register no longer counts for
+ * those blocks.
  */
 
 import { overlaps, prefixOf } from '../../address/index.ts';
@@ -11,7 +13,7 @@ import type { GivenUp, Piece, World } from '../contract/index.ts';
 import { newEntries } from './changes.ts';
 import { isRetiredIn } from './standing.ts';
 
-/** One for each cluster. */
+/** The force-forgotten members of one cluster, and the blocks taken from them. */
 export class SimGivenUp implements GivenUp {
   readonly members: Set<string> = new Set();
   private readonly cluster: World;
@@ -37,7 +39,7 @@ export class SimGivenUp implements GivenUp {
   isCensus(before: Estate | undefined, after: Estate): boolean {
     if (before === undefined) return false;
     return [...this.members].some((member) => {
-      // Who shut a member out takes no grants from it: if its counter rises all the same, this is the inheritance.
+      // A register accepts no grants from a member that it has fenced, so a rising counter must be the inheritance.
       if (!isShut(before, member)) return isShut(after, member);
       return (after.in[member] ?? 0) > (before.in[member] ?? 0);
     });
@@ -66,14 +68,17 @@ export class SimGivenUp implements GivenUp {
   }
 }
 
-/** True when what was given is the giver's again, or on its way to somebody else. */
+/** True if the granted space is back with the donor, or is being granted to another member. */
 function isBack({ holdings, outbox }: Estate, { record: { body } }: OutboxEntry): boolean {
   const given = prefixOf(body.prefix);
   const pieces = [...holdings, ...outbox.map(({ record }) => record.body)];
   return pieces.some(({ pool, prefix }) => pool === body.pool && overlaps(prefixOf(prefix), given));
 }
 
-/** The outbox entries to a retired member, with their donors. They can be neither delivered nor taken back, so a census takes them as its. */
+/**
+ * The pending grants to a retired member, with their donors. They can be neither delivered nor taken back, so a census
+ * treats them as that member's space.
+ */
 export function grantsToRetired(
   cluster: World,
   member: string,

@@ -1,8 +1,8 @@
 /**
- * Owns: what members own in truth, which members still count, what guardians survive, and which limits are documented.
+ * Owns: true ownership, which members still count, the losses that guardians survive, and the documented limits.
  * May call: contract.
- * Tells by: the world's `News`: a register changed, or is not one any more.
- * Never: take a node's word for what is owned: what is stored counts.
+ * Tells by: the world's `News`: a register changed, or is no longer linearizable.
+ * Never: trust a node's belief about ownership: only stored state counts.
  */
 export { changedHoldings, isCounterDropped, newEntries } from './changes.ts';
 export { grantsToRetired, SimGivenUp } from './givenUp.ts';

@@ -1,6 +1,6 @@
 /**
- * Documented limits that the end of a run may show. Some troubles end only when an operator says a word, and a simulated
- * operator does not always say it: what waits for that breaks no promise. Each is counted in `excused`, for the report.
+ * Documented limits that may show at the end of a run. Some conditions end only with an operator's command, which a run
+ * does not always issue, so they are not violations. Each is counted in `excused` for the report.
  */
 import { covers, prefixOf } from '../../address/index.ts';
 import { guardedFrom } from '../../cluster/register/index.ts';
@@ -12,8 +12,8 @@ import type { Machine, World } from '../contract/index.ts';
 import { isFenced } from './standing.ts';
 
 /**
- * True for a member whose register has no quorum left. Too many of its guardians are gone, or abstain, or have lost it
- * because their disks went back, and nobody can bring it to them again. It waits for `forget --unsafe`.
+ * True if the member's register has permanently lost its quorum: too many guardians are dead, have stopped voting, or
+ * lost it in a rollback and cannot get it again. It needs `forget --unsafe`.
  */
 export function hasNoQuorum(cluster: World, member: string): boolean {
   const struck = new Set([...cluster.wentBack.values()].map(({ store }) => store));
@@ -37,7 +37,7 @@ export function hasNoQuorum(cluster: World, member: string): boolean {
   return isStuck && counted(cluster, 'a register without a quorum of voting guardians');
 }
 
-/** True while some machine that is not gone has the last cell of the epoch before: the new guardians can begin with that. */
+/** True while a living machine stores the previous epoch's final value, from which the new guardians can start. */
 function isStopKept({ nodes }: World, member: string, epoch: number): boolean {
   const key = `${member} ${epoch - 1}`;
   return nodes.some(
@@ -46,20 +46,20 @@ function isStopKept({ nodes }: World, member: string, epoch: number): boolean {
 }
 
 /**
- * True when most members are dead and nobody has said so with `forget`. A node that hears so few others takes nobody's
- * reserve: it may as well be the one that is cut off. It waits for `forget`.
+ * True if most members are dead and not forgotten. A node that reaches so few others reclaims no reserve, because it
+ * may be the one that is cut off. That needs `forget`.
  */
 export function hearsTooFew(cluster: World): boolean {
   const { unforgotten, living } = known(cluster);
-  // Neither the one that listens nor the one in question counts.
+  // Count neither the reclaiming node nor the dead owner.
   const [heard, others] = [living - 1, unforgotten - 2];
   return heard * 2 < others && counted(cluster, 'more dead, unforgotten members than running ones');
 }
 
 /**
- * True for a member that still keeps its register itself though the cluster is large enough for guardians: others died
- * before it was handed over, and too few are left, or a census that came to nothing had named it, and who answered that keeps
- * nothing for it any more. It takes no space, and waits for `forget --unsafe`.
+ * True for a member without guardians in a cluster that is large enough for them. Either too many members died before
+ * it got any, or a failed census fenced it, so others refuse to guard it. It accepts no space until a `forget
+ * --unsafe`.
  */
 export function hasNoGuardians(cluster: World, member: string): boolean {
   const { unforgotten, living } = known(cluster);
@@ -70,7 +70,7 @@ export function hasNoGuardians(cluster: World, member: string): boolean {
   return isFenced(cluster, member) && counted(cluster, shutOut);
 }
 
-/** How many members nobody forgot, and how many of these are up. */
+/** The number of members that are not forgotten, and how many of them are up. */
 function known(cluster: World): { readonly unforgotten: number; readonly living: number } {
   const up = cluster.nodes.filter(({ isUp }) => isUp);
   const isEnded = (member: string): boolean =>
@@ -82,9 +82,9 @@ function known(cluster: World): { readonly unforgotten: number; readonly living:
 }
 
 /**
- * True for a grant whose forerunner nobody can publish. Say n1 gave a block to n2, and n2 gave it to n3. If n1 went into
- * quarantine, or lost its quorum, before it published its grant, n3 cannot check that the block was n2's to give, and does not
- * take it. It waits for a reboot of n1, or for `forget --unsafe`.
+ * True for a grant whose predecessor no node can publish. For example, n1 grants a block to n2, which grants it to n3.
+ * If n1 is quarantined or loses its quorum before it publishes its grant, n3 cannot verify that n2 owned the block, and
+ * does not accept it. That needs a reboot of n1, or `forget --unsafe`.
  */
 export function followsUntold(cluster: World, { pool, prefix, version }: RecordBody): boolean {
   const isUntold = cluster.nodes.some(
@@ -108,9 +108,9 @@ export function followsUntold(cluster: World, { pool, prefix, version }: RecordB
 }
 
 /**
- * True when a grant waits between the two whose addresses the taker has already. Say a liar gave a block to n1 and to n2, and n2
- * was killed before it could publish that. Nobody knows that n2 has the block, n1 gives it to n2, and a register takes nothing
- * twice. Grants to one member are taken in order, so n2 gets nothing more of n1.
+ * True if a pending grant between the two has addresses that the recipient already owns. For example, a Byzantine
+ * member grants a block to n1 and n2, and n2 is killed before it publishes that. Then n1 grants the block to n2, whose
+ * register cannot accept it twice. Grants are accepted in order, so n2 gets nothing more from n1.
  */
 export function givesWhatIsThere(cluster: World, giver: string, taker: string): boolean {
   const held = cluster.registers.of(taker).flatMap(({ holdings }) => holdings);
@@ -131,8 +131,8 @@ export function givesWhatIsThere(cluster: World, giver: string, taker: string): 
 }
 
 /**
- * True for a register that only leaving members store, where fewer than three stay. A member that has ended takes nothing back
- * for itself, and finds nobody who would keep the register in its place. It waits for others to join, or for `forget --unsafe`.
+ * True if only leaving members guard this register, and fewer than three members stay. A sealed guardian reclaims
+ * nothing for itself, and finds no replacement. That needs new members, or `forget --unsafe`.
  */
 export function isKeptByLeavers(cluster: World, member: string): boolean {
   const keepers = cluster.registers.setsOf(member).flatMap(({ members }) => members);
@@ -158,7 +158,7 @@ export function isBehindDoubleGrant(
 
 const shutOut = 'a member that returned after others had fenced it for a census';
 
-/** True when `member` shut `other` out in a census. That is for good, even if the census comes to nothing. */
+/** True if `member` has fenced `other` for a census. That is permanent, even if the census fails. */
 export function hasShutOut(cluster: World, member: string, other: string): boolean {
   const isSo = cluster.registers.of(member).some((estate) => isShut(estate, other));
   return isSo && counted(cluster, shutOut);

@@ -13,12 +13,12 @@ export interface OldMachine {
   readonly containers: Set<number>;
 }
 
-/** A pool is cut into 2^this ranges where each machine has its own. */
+/** With one range per machine, the pool is split into 2^ownBits ranges. */
 const ownBits = 5;
 
 const allocators = new WeakMap<World, OldAllocator>();
 
-/** See the top of this file. */
+/** The true state of the old allocator on all machines of a migrating cluster. */
 export class OldAllocator {
   readonly pool: Pool;
   /** True: one range for all machines, as with whereabouts. False: one each, as with host-local. */
@@ -46,7 +46,7 @@ export class OldAllocator {
     allocators.set(cluster, this);
   }
 
-  /** That of a cluster; undefined in a run without a migration. */
+  /** The cluster's old allocator. Undefined in a run without a migration. */
   static of(cluster: World): OldAllocator | undefined {
     return allocators.get(cluster);
   }

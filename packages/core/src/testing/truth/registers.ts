@@ -1,9 +1,9 @@
 /**
- * What each member owns in truth. While a member keeps its register itself, that is what its store holds; later it is what a
- * quorum of its guardians has accepted. It is worked out from durable writes alone, whatever the members believe.
+ * The true estate of each member, derived only from durable writes. Without guardians it is what the member's database
+ * stores, and with them what a quorum has accepted.
  *
- * Three checks come with it: no version of a register is decided twice with different contents; a higher ballot never decides
- * an older version; and what an owner stores of a guarded register was decided before.
+ * This also checks that no version of a register is decided with two values, that a higher ballot never decides an
+ * older version, and that an owner with guardians stores only decided values.
  */
 import type { Estate, GuardianSet } from '../../estate/types.ts';
 import { compareBallots, guardianKey, quorumOf } from '../../register/index.ts';
@@ -12,35 +12,35 @@ import type { Accepted } from '../../register/messages.ts';
 import type { Ballot, Versioned } from '../../register/types.ts';
 import type { Machine, Registers, World } from '../contract/index.ts';
 
-/** One decided cell. */
+/** One decided value of a register. */
 interface Decided {
   readonly epoch: number;
   readonly ballot: Ballot;
   readonly version: number;
   readonly estate: Estate;
-  /** Who keeps it, and after this Stop who comes next. */
+  /** The current guardians and, if this value ends the epoch, the next ones. */
   readonly sets: readonly GuardianSet[];
 }
 
 /** The register of one member that guardians keep. */
 interface Guarded {
-  /** Stores that accepted, by epoch, ballot and digest, until they are enough. */
+  /** The guardians that have accepted each proposal, keyed by epoch, ballot and digest. */
   readonly votes: Map<string, Set<string>>;
   /** Digests of what is decided, by version. */
   readonly digests: Map<number, string>;
   /** Epochs and ballots that decided something. */
   readonly ballots: Set<string>;
   latest: Decided | undefined;
-  /** The store of its owner that kept it first. */
+  /** The id of the owner's database that stored the register before it had guardians. */
   born: string | undefined;
 }
 
-/** See the module: one for each cluster. */
+/** Tracks the true value of each register in one cluster. */
 export class SimRegisters implements Registers<Machine> {
   private readonly cluster: World;
   private readonly kept = new Map<Machine, Estate>();
   private readonly guarded = new Map<string, Guarded>();
-  /** Members and ballots of what they wrote while they kept their registers themselves. */
+  /** The member and ballot of each write to a register that had no guardians yet. */
   private readonly alone = new Set<string>();
 
   constructor(cluster: World) {
@@ -57,7 +57,7 @@ export class SimRegisters implements Registers<Machine> {
     // A wiped machine starts with an empty register under its old key: harmless as long as it owns nothing.
     const isNew = register.born !== undefined && register.born !== node.disk.storeId;
     if (isNew && estate.guardians.epoch <= 1 && estate.holdings.length === 0) return;
-    // It may find there, and store again, what it wrote while it kept its register itself.
+    // An owner may read back, and store again, a value that it wrote before it had guardians.
     if (estate.guardians.epoch <= 1 && this.alone.has(alone)) return;
     if (isFault || register.ballots.has(textOf(estate.guardians.epoch, ballot))) return;
     this.cluster.violated(
@@ -150,7 +150,7 @@ export class SimRegisters implements Registers<Machine> {
     return true;
   }
 
-  /** Another estate counts for this node's member. */
+  /** Records a new true estate for this node's member, and tells the checkers. */
   private change(node: Machine, after: Estate, before = this.kept.get(node)): void {
     if (this.guarded.has(node.member)) this.kept.delete(node);
     else this.kept.set(node, after);

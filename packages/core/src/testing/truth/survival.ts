@@ -9,8 +9,8 @@ import { storeOf } from './limits.ts';
 type Kept = AcceptorRecord<Estate>;
 
 /**
- * True when without this node's store a quorum of each set of guardians is left that has a value and trusts itself,
- * and a quorum of each that is about to become one.
+ * True if every current and upcoming set of guardians keeps a quorum without this node. A current guardian counts only
+ * if it has a value and still votes.
  */
 export function canLose(cluster: World, victim: Machine): boolean {
   const left = cluster.nodes.filter((node) => node !== victim && !node.isGone && !isCopy(node));
@@ -21,7 +21,7 @@ export function canLose(cluster: World, victim: Machine): boolean {
       const alive = set.members.filter((guardian) => {
         const node = byStore.get(guardianKey(guardian));
         const register = `${member} ${set.epoch}`;
-        // A guardian that went back, or that runs twice, abstains as soon as it notices: it may be no help here.
+        // A rolled-back or cloned guardian stops voting when it notices, so it cannot be counted on.
         if (cluster.nodesOf(guardian.member).length > 1) return false;
         if (suspects.has(guardianKey(guardian)) && node?.state?.booted !== true) return false;
         if (cluster.wentBack.get(register)?.store === guardianKey(guardian)) return false;
@@ -33,7 +33,7 @@ export function canLose(cluster: World, victim: Machine): boolean {
   );
   return isKept && left.every(({ disk }) => enlistedAt(cluster, disk).every(isLeft));
 
-  // Guardians that said "ready" must still know it, or nobody can bring the register to them.
+  // A quorum of the next guardians must still have their "ready" record, or the register cannot move to them.
   function isLeft(record: Kept): boolean {
     const { set } = record;
     const alive = set.members.filter((guardian) =>
@@ -43,12 +43,15 @@ export function canLose(cluster: World, victim: Machine): boolean {
   }
 }
 
-/** True for a copy of another machine. Copies are switched off some time: what only they know is lost then. */
+/** True for a clone. Clones are switched off eventually, and what only they store is then lost. */
 function isCopy(node: Machine): boolean {
   return node.cluster.nodesOf(node.member)[0] !== node;
 }
 
-/** Registers that a store has said it is ready to keep. The old guardians may decide any time that it is to begin. */
+/**
+ * The registers that this node has agreed to guard in a future epoch, which the current guardians may start at any
+ * time.
+ */
 function enlistedAt({ registers }: World, { acceptors }: Disk): readonly Kept[] {
   return [...acceptors.values()].filter(({ owner, set, accepted }) => {
     const sets = registers.setsOf(owner);
@@ -57,16 +60,18 @@ function enlistedAt({ registers }: World, { acceptors }: Disk): readonly Kept[] 
 }
 
 /**
- * Sets of guardians from this size on survive that one of them went back in time and does not notice. Of three, two decide:
- * one that forgot its vote and the one that never voted could decide something else. Of four, three decide: two are too few.
+ * The smallest set of guardians that survives one unnoticed rollback. With three, a guardian that forgot its vote and
+ * one that never voted form a quorum for a different value. With four, those two are short of the quorum of three.
  */
 const survivesOne = 4;
 
 /**
- * Lets this node's store go back by so many writes, where guardians survive that: false, and nothing is noted, where they do
- * not. That needs three things: no other guardian of the same registers went back before; no set in which it forgets a vote is
- * smaller than four; and a quorum is left of each set when it notices and abstains. Then it is noted as the one that went back
- * for all registers that it keeps.
+ * True if guardians survive a rollback of this node by `writes`. That requires that:
+ * - no other guardian of the same registers was rolled back before;
+ * - every set in which it forgets a vote has at least four guardians;
+ * - every set keeps a quorum once the node notices and stops voting.
+ *
+ * If so, records the node in `wentBack` for each register that it guards.
  */
 export function allowGoBack(cluster: World, victim: Machine, writes: number): boolean {
   const { disk } = victim;
@@ -82,8 +87,8 @@ export function allowGoBack(cluster: World, victim: Machine, writes: number): bo
 }
 
 /**
- * False when the agent could not see that something is lost: with its run directory wiped, and a database from before the
- * first note of this boot, everything looks as on a machine that has just started.
+ * False if the agent could not detect the loss. A wiped run directory, with a database from before this boot's first
+ * block journal entry, looks like a fresh boot.
  */
 function seesLoss({ containers, disk }: Machine, writes: number): boolean {
   return !containers.isWiped || disk.keepsNotes(writes);
@@ -99,8 +104,8 @@ function revivesMark({ history, offline }: Disk, writes: number): boolean {
 }
 
 /**
- * As `allowGoBack`, but as often as it is survived, and not by one guardian only: another one may have gone back before if it
- * has caught up since, or if the two keep no register together by now.
+ * Like `allowGoBack`, but allows an earlier rollback of another guardian, if that one has caught up or the two no
+ * longer guard the same register.
  */
 export function allowGoBackAgain(cluster: World, victim: Machine, writes: number): boolean {
   if (!seesLoss(victim, writes) || revivesMark(victim.disk, writes)) return false;
@@ -111,7 +116,9 @@ export function allowGoBackAgain(cluster: World, victim: Machine, writes: number
 /** With fewer members a set of guardians may shrink to three while a copy runs, and three do not survive a double vote. */
 const fewestWithCopy = 6;
 
-/** Lets a copy of this machine run beside it, where guardians survive that: one of them may vote for two things then. */
+/**
+ * True if guardians survive a clone of this machine, which lets one guardian vote for two values. If so, records it.
+ */
 export function allowCopy(cluster: World, victim: Machine): boolean {
   const living = new Set(cluster.nodes.filter(({ isGone }) => !isGone).map(({ member }) => member));
   if (living.size < fewestWithCopy) return false;
@@ -119,14 +126,14 @@ export function allowCopy(cluster: World, victim: Machine): boolean {
   return allowContradiction(cluster, victim, kept, true);
 }
 
-/** True for a node's own register from when it alone kept it: a start asks other members before it believes that. */
+/** True for the node's own register from before it had guardians. A starting agent confirms that with other members. */
 function isOwnBirth({ member }: Machine, { owner, set }: Kept): boolean {
   return owner === member && set.epoch === 1;
 }
 
 /**
- * False for a register that has gone on to other guardians. That is decided for ever as long as the old ones forget nothing,
- * so it does no harm there that one of them runs twice.
+ * False for an epoch that has ended. That decision is final while the old guardians lose no state, so a clone of one of
+ * them does no harm there.
  */
 function isCurrent({ registers }: World, { owner, set }: Kept): boolean {
   return registers.setsOf(owner).every(({ epoch }) => set.epoch >= epoch);
@@ -164,7 +171,7 @@ function nameOf({ owner, set }: Kept): string {
   return `${owner} ${set.epoch}`;
 }
 
-/** True when a store that went back has promised and accepted ballots at least as new as those it forgot. */
+/** True if a rolled-back guardian has since promised and accepted ballots at least as high as those that it lost. */
 function hasCaughtUp({ nodes }: World, record: Kept, { store, was }: WentBack): boolean {
   if (was?.accepted === undefined) return false;
   const node = nodes.find((each) => storeOf(each) === store && !each.isGone);

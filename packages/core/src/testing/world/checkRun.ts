@@ -1,6 +1,6 @@
 /**
- * What a run is given is held against what there is, before anything runs: a name or a number with a slip in it would do
- * nothing, and the run would seem to have survived it. All of this throws, as `action` does.
+ * Validates a run's options and script before it starts, and throws on a mistake. A misspelled name would otherwise do
+ * nothing, and the run would seem to have survived the fault.
  */
 import { defaultTuning } from '../../cluster/contract/index.ts';
 import { checkPools } from '../../pool/index.ts';
@@ -19,7 +19,7 @@ import {
 
 type Kind = 'whole number' | 'number' | `number of ${string}`;
 
-/** All options of a cluster; of those that are numbers what they are, and the least. */
+/** All cluster options. Numeric ones have their kind and their minimum. */
 const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number] | undefined>> = {
   pools: undefined,
   spare: undefined,
@@ -59,17 +59,17 @@ const maxBlocks = 2 ** 24;
 
 const hooks = Object.keys(byHook([]));
 
-/** Promises that the simulator looks after by itself, whichever checkers there are. */
+/** Invariants that the simulator checks itself, whichever checkers are configured. */
 const alwaysWatched = ['S5', 'S8', 'L4', 'L5', 'linearizable', 'own'];
 
 const messageFaults = faultNames.filter(
   (name) => faultTable[name].unit === 'share' && name !== 'writeError',
 );
 
-/** Runs may go beyond what chance draws. An hour has so many milliseconds. */
+/** The highest rate that a script may set, above what random mixes draw: every message, or once per millisecond. */
 const possible = ({ unit }: FaultShape): number => (unit === 'share' ? 1 : 3_600_000);
 
-/** Throws unless a cluster can be made of these options, with pools and checkers as they come of them. */
+/** Throws if the options, the pools or the checkers are invalid. */
 export function checkClusterOptions(
   options: ClusterOptions & Required<Pick<ClusterOptions, 'pools'>>,
   checkers: readonly Checker[],
@@ -77,7 +77,7 @@ export function checkClusterOptions(
   mustKnow('option', Object.keys(options), optionNames);
   for (const [name, kind] of Object.entries(optionKinds)) {
     const value = options[name as keyof ClusterOptions];
-    // Without end is without a limit.
+    // Infinity means no limit.
     if (kind === undefined || value === undefined || value === Number.POSITIVE_INFINITY) continue;
     mustBe(kind[0], name, value, kind[1]);
   }
@@ -109,7 +109,7 @@ function checkCheckpoints({ checkpoints, areReplicasShared }: ClusterOptions): v
     throw new Error('shared replicas make no checkpoints: omit checkpoints or areReplicasShared');
 }
 
-/** A checker may keep in itself what it has seen, but each function of it is there to be called. */
+/** A checker may have any data fields, but each of its functions must be a known hook, or it would never be called. */
 function checkHooks(checker: Checker): void {
   const isFunction = (name: string): boolean =>
     typeof checker[name as keyof Checker] === 'function';
@@ -119,7 +119,7 @@ function checkHooks(checker: Checker): void {
   throw new Error(`checker ${invariant} has no hook: give it one of ${hooks.join(', ')}`);
 }
 
-/** Throws unless all that a script says can happen, by these events and before its end. */
+/** Throws if a script has an unknown event, an invalid rate, or an action after its end. */
 export function checkScript({ lastsMs, events }: Script, faultEvents: readonly FaultEvent[]): void {
   mustBe('number of milliseconds', 'lastsMs', lastsMs);
   const names = faultEvents.map(({ name }) => name);
@@ -154,7 +154,7 @@ function checkActions(
   }
 }
 
-/** Throws on the first name that is none of those known, and says which are. `hint`: where else it may belong. */
+/** Throws on the first unknown name, and lists the known ones. `hint`: where else the name may belong. */
 export function mustKnow(
   kind: string,
   names: readonly string[],
@@ -166,7 +166,7 @@ export function mustKnow(
   throw new Error(`no ${kind} is named ${wrong}${hint}: ${known.join(', ')}`);
 }
 
-/** Throws unless a value is such a number, not below the least. */
+/** Throws unless the value is a number of this kind, and at least `least`. */
 export function mustBe(kind: Kind, name: string, value: unknown, least: number = 0): void {
   const isKind = kind === 'whole number' ? Number.isSafeInteger(value) : Number.isFinite(value);
   if (isKind && (value as number) >= least) return;
@@ -174,7 +174,7 @@ export function mustBe(kind: Kind, name: string, value: unknown, least: number =
   throw new Error(`${name} is ${text}, not a ${kind} of at least ${least}`);
 }
 
-/** What a checker can be told. */
+/** The names of a checker's hooks. */
 export type Hook = Exclude<keyof Checker, 'invariant' | 'says'>;
 
 /** The checkers of each hook, in the order given. There are many events, and most checkers look at one kind. */

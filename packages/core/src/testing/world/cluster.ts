@@ -1,6 +1,6 @@
 /**
- * A cluster of simulated nodes in virtual time. Whatever happens is a function of the seed and of what is
- * done to the cluster: no clock, no chance and no I/O besides.
+ * A cluster of simulated nodes in virtual time. A run depends only on the seed and on the actions: it uses no real
+ * clock, no other randomness and no I/O.
  */
 import type { Alarm, Input, Tuning } from '../../cluster/contract/index.ts';
 import { fakeSigner, fakeVerify } from '../../crypto/index.ts';

@@ -1,4 +1,4 @@
-/** What was really hit: faults by kind, and crashes by message, point and other fault around that time. */
+/** Counts the faults that a run injected, and its crashes by cause of the write, crash point and nearby fault. */
 
 /** Two faults belong together when they strike within this time of each other, milliseconds. */
 const nearMs = 60_000;

@@ -1,4 +1,4 @@
-/** The birth of a simulated cluster, and estates in words. */
+/** Builds the genesis of a simulated cluster, and formats estates for traces. */
 import { formatPrefix, halves, prefixOf } from '../../address/index.ts';
 import { firstEstate } from '../../estate/index.ts';
 import type { Estate } from '../../estate/types.ts';
@@ -12,7 +12,7 @@ export const defaultPools: readonly Pool[] = [
   { name: 'default', prefix: '10.32.0.0/20', blockLength: 26, subnet: 'pool' },
 ];
 
-/** Who admits and revokes: a key that no node has. */
+/** The authority's key, which no node has. */
 export const authorityName = 'authority';
 
 /** The member id of the node with this number. */
@@ -52,13 +52,13 @@ export function genesisOf(seed: number, pools: readonly Pool[], founders: number
   return { cluster: 'simulated', nonce, pools, founders: list, authorities: [authorityName] };
 }
 
-/** What a member has on its disk before its first start: what the options say, else what it founded the cluster with. */
+/** A member's disk before its first start: from `options.past`, or else its share of the genesis. */
 export function pastOf(member: string, genesis: Genesis, { past }: ClusterOptions): Past {
   if (past !== undefined) return past(member, genesis);
   return { estate: firstEstate(member, genesisHoldings(genesis, member)), updates: [] };
 }
 
-/** The zone that the node of this number stands in; empty: none is named. */
+/** The zone of the node with this index, or '' in a cluster without zones. */
 export function zoneOf(index: number, { zones = 0 }: ClusterOptions): string {
   return zones === 0 ? '' : `zone-${index % zones}`;
 }

@@ -1,7 +1,7 @@
 import type { Input } from '../../cluster/contract/index.ts';
 /**
- * What happened, twice: as a hash of everything, always, and as lines to read, when asked for. Equal
- * hashes of two runs mean that they went through the same events at the same times.
+ * Records a run's events in a hash and, if it is traced, as readable lines. Two runs with equal hashes had the same
+ * events at the same times.
  */
 
 /** The history of one run. */
@@ -38,7 +38,7 @@ export class History {
   }
 }
 
-/** A small number for a text, for `History.add`. */
+/** A 32-bit hash of a string, for `History.add`. */
 export function codeOf(text: string): number {
   let code = 0x811c9dc5;
   for (let at = 0; at < text.length; at += 1) {

@@ -22,18 +22,18 @@ import { Travel } from './travel.ts';
 import { pairOf, Wires } from './wires.ts';
 
 const atOnce = 2;
-/** After so many travels an update has reached all of 5,000. */
+/** The number of hops in which an update reaches all of 5,000 nodes. */
 const travels = 15;
 
 /**
- * Where nodes read their sets together, few updates go around at a time; others wait at their authors, as they might on any network.
- * Example: a guardian of twelve is lost, and each of them publishes who follows it. Twelve updates on their way make up to 4,096 different
- * sets, and thousands of nodes would have a copy each.
+ * Limits how many updates spread at once, for shared replicas. The others wait at their authors, as they might on any
+ * network. For example, twelve members lose a guardian, and each publishes its replacement. Twelve concurrent updates
+ * make up to 4,096 distinct sets, so thousands of nodes would each need a copy.
  */
 class Waves {
   private readonly cluster: Pick<World, 'nowMs' | 'at'>;
   private readonly waveMs: number;
-  /** When the last ones end, the earliest first. */
+  /** When the latest updates finish spreading, earliest first. */
   private readonly endsMs: number[] = Array.from({ length: atOnce }, () => 0);
 
   /** `linkMs`: how long a message travels. */
@@ -42,7 +42,7 @@ class Waves {
     this.waveMs = travels * linkMs;
   }
 
-  /** Lets one begin as soon as there is room, in the order of these calls. */
+  /** Calls `begins` as soon as another update may spread, in the order of these calls. */
   add(begins: () => void): void {
     const atMs = Math.max(this.cluster.nowMs, this.endsMs.shift() as number);
     this.endsMs.push(atMs + this.waveMs);
@@ -54,7 +54,7 @@ class Waves {
 class Floods {
   private readonly recent: { to: Machine; input: Input }[] = [];
 
-  /** `n`: how many went the same way before it. */
+  /** Samples a message for later floods. `n`: its sequence number between its sender and receiver. */
   remember(to: Machine, input: Input, n: number): void {
     if (this.recent.length < 64) this.recent.push({ to, input });
     else if ((n & 15) === 0) this.recent[(n >> 4) & 63] = { to, input };
@@ -294,8 +294,9 @@ function isCopied({ kind }: NetFault): boolean {
 }
 
 /**
- * True where an agent ends a connection: somebody speaks whom it does not know as a member, as its greeting was lost. Then both
- * greet anew. A retired member, and a peer that has proved its membership with a checkpoint notice, may stay to exchange the checkpoint.
+ * True if the agent closes the connection because it does not know the sender as a member, as after a lost `hello`.
+ * Both then reconnect and send `hello` again. A retired member, and a peer that has proved its membership with a
+ * checkpoint notice, may stay to exchange the checkpoint.
  */
 function isTurnedAway({ nowMs }: World, from: Machine, to: Machine, input: Input): boolean {
   if (input.type !== 'message' || input.message.type === 'hello') return false;

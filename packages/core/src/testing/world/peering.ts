@@ -1,16 +1,16 @@
 /**
- * Who stays connected to whom, as the nodes themselves want it: everybody in a small cluster. What an agent's transport does for a
- * large one: dials whom it is to stay connected to, again and again, and closes what nobody asked for once nothing was said for long.
+ * Models the transport's connection management. In a small cluster all nodes stay connected. In a large one, each node
+ * keeps dialling its chosen peers, and other connections close when they are idle.
  */
 import type { Machine, World } from '../contract/index.ts';
 import type { Travel } from './travel.ts';
 
-/** A connection that neither of the two wants for long is closed when nothing was said for so long. Milliseconds. */
+/** The idle timeout of a connection that neither node wants to keep, in milliseconds. */
 const idleMs = 60_000;
-/** Members that a node is to stay connected to, and is not, are dialled so often. Milliseconds. */
+/** The interval at which a node redials its disconnected permanent peers, in milliseconds. */
 const redialMs = 5_000;
 
-/** The connections themselves. */
+/** The operations on connections that `Peering` needs. */
 interface Wires {
   readonly cluster: World;
   areLinked(one: Machine, other: Machine): boolean;
@@ -21,16 +21,18 @@ interface Wires {
   peersOf(node: Machine): readonly Machine[];
 }
 
-/** See the head of this file. */
+/** Decides which nodes dial each other, and which connections stay open. */
 export class Peering {
   private readonly wires: Wires;
   private readonly places: number;
-  /** Whom nodes stay connected to, where that is not everybody. */
+  /** The permanent peers of each node that uses a partial mesh. */
   private readonly chosen = new Map<Machine, ReadonlySet<string>>();
-  /** The connections that a node had when none of those was missing: while both stay, there is nobody to dial. */
+  /**
+   * Caches the connections that covered a set of permanent peers. While neither changes, there is nothing to redial.
+   */
   private readonly complete = new WeakMap<ReadonlySet<string>, readonly Machine[]>();
 
-  /** `places`: members that a newcomer can dial at first. */
+  /** `places`: how many members a joining node can dial at first. */
   constructor(wires: Wires, places: number | undefined) {
     this.wires = wires;
     this.places = places ?? Number.POSITIVE_INFINITY;
@@ -41,7 +43,7 @@ export class Peering {
     return this.chosen.size === 0;
   }
 
-  /** True where gossip does not reach everybody at once. */
+  /** True if gossip needs forwarding, because not all nodes are connected. */
   get isRelayed(): boolean {
     return !this.isWhole || this.places < Number.POSITIVE_INFINITY;
   }
@@ -72,7 +74,7 @@ export class Peering {
     this.redial(node, node.life, isFirst);
   }
 
-  /** A newcomer that met a few only dials all that it hears of, until it knows that they are many. */
+  /** A node that joined through a few members dials each one that it learns of, until it switches to a partial mesh. */
   learned(node: Machine, members: readonly string[]): void {
     if (this.places === Number.POSITIVE_INFINITY || this.chosen.has(node)) return;
     for (const member of members) {
@@ -80,7 +82,7 @@ export class Peering {
     }
   }
 
-  /** The two are connected: for how long depends on what they say. */
+  /** Starts the idle timer of a new connection. */
   linked(one: Machine, other: Machine): void {
     const { wires } = this;
     if (this.isWhole || !wires.areLinked(one, other)) return;
@@ -95,7 +97,9 @@ export class Peering {
     this.chosen.delete(node);
   }
 
-  /** Whom a node dials that starts: everybody, or as many as a token names: who was there first, and some by chance. */
+  /**
+   * The nodes that a starting node dials: all, or as many as a token lists, namely the first node and random others.
+   */
   firstDialled(node: Machine): readonly Machine[] {
     const { nodes } = this.wires.cluster;
     if (this.places >= nodes.length || this.chosen.has(node)) return nodes;
@@ -108,7 +112,7 @@ export class Peering {
     return [nodes[0] as Machine, ...drawn];
   }
 
-  /** Dials whom a node is to stay connected to and is not, now and, where it `goesOn`, again and again. */
+  /** Dials the node's disconnected permanent peers. With `goesOn`, repeats that periodically. */
   private redial(node: Machine, life: number, goesOn: boolean): void {
     const { cluster } = this.wires;
     const chosen = this.chosen.get(node);

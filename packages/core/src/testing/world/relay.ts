@@ -1,12 +1,12 @@
 /**
- * Gossip where not all are connected to all, as the agent's gossipsub carries it:
+ * Models the agent's gossipsub, for clusters in which not all nodes are connected:
+ * 1. The author of an update sends it to its mesh, about three of its peers.
+ * 2. A node that accepts it forwards it to its own mesh, even to peers that already have it. Under load it sends
+ * batches, and a crash loses those that wait.
+ * 3. Once a second, a node advertises the ids of recent updates to some other peers, which fetch what they lack.
  *
- *  1. Who publishes an update sends it to its mesh: some three of those that it is connected to.
- *  2. A node that accepts it forwards it to its own mesh, even to peers that already have it. Under load it sends batches, and a
- *     crash loses those that wait.
- *  3. Once a second a node tells some of the others by ids what it took last. They fetch what they lack.
- *
- * A node whose mesh is too small adds a peer as soon as the two connect. Meshes need no timers of their own: they are filled up when something goes over one of them, as their last second left them.
+ * A node whose mesh is too small adds a peer as soon as the two connect. Meshes have no timers: their once-a-second
+ * maintenance runs lazily, when an update is sent.
  */
 import type { Input } from '../../cluster/contract/index.ts';
 import { GossipBatches } from '../../cluster/replication/index.ts';
@@ -20,47 +20,47 @@ type Carried = Extract<Parcel, { update: Update }>;
 /** Plain updates have no bytes: this is about what a compressed entry takes. */
 const entryBytes = 400;
 
-/** Members of a mesh: fewer are filled up to as many as are wanted, and with the most nobody else is let in. */
+/** Mesh sizes. A mesh below `fewest` is refilled to `wanted`, and one at `most` accepts no more peers. */
 const mesh = { fewest: 2, wanted: 3, most: 8 } as const;
-/** Others that are told of ids: so many, or this share of them. */
+/** How many peers outside the mesh get advertisements: this share of them, and at least `fewest`. */
 const told = { fewest: 3, share: 0.25 } as const;
-/** Ids are told so often, each time to others. */
+/** How many times an update's id is advertised, each time to newly drawn peers. */
 const rounds = 2;
 const beatMs = 1_000;
-/** So often at most it is looked whose second is over. */
+/** The shortest interval between scans for meshes whose maintenance is due. */
 const lookMs = 100;
 
-/** What gossip goes over. */
+/** The network that carries the gossip. */
 interface Carrier {
   readonly cluster: Pick<World, 'nowMs' | 'after' | 'nodes'>;
   peersOf(node: Machine): readonly Machine[];
-  /** How long something travels from one to the other. */
+  /** The latency between two nodes. */
   travelMs(from: Machine, to: Machine): number;
   carry(from: Machine, to: Machine, parcel: Carried): void;
-  /** An update goes to somebody who has it: for who counts, too. */
+  /** Counts the traffic of an update that its receiver already has, without delivering it. */
   carriesInVain(parcel: Carried): void;
-  /** So many ids go to somebody: for who counts bytes. */
+  /** Counts the traffic of this many advertised or requested ids. */
   tellIds(count: number): void;
 }
 
-/** A node as gossipsub has it there. */
+/** The gossipsub state of one node. */
 interface Gossiper {
   readonly mesh: Set<Machine>;
   readonly phaseMs: number;
   beats: number;
   draws: number;
-  /** Updates that it took, by the seconds since. */
+  /** The updates that it accepted in each recent second, newest first. */
   readonly taken: (readonly Update[])[];
   latest: Update[];
   isTelling: boolean;
-  /** What waits to be forwarded, and in which life of the node. */
+  /** The batches that wait to be forwarded, and the agent's start count when they were created. */
   outgoing?: { readonly life: number; readonly batches: GossipBatches<Machine, Update> };
 }
 
-/** See the head of this file. */
+/** Spreads updates through the meshes of all nodes. */
 export class Relay {
   private readonly carrier: Carrier;
-  /** When machines took an update, by their numbers. */
+  /** For each update, when each node accepted it, by node index. */
   private readonly taken = new WeakMap<object, number[]>();
   private readonly gossipers: Gossiper[] = [];
   private isRefused = false;
@@ -78,7 +78,7 @@ export class Relay {
     this.gossiperOf(other).mesh.add(one);
   }
 
-  /** Its author has it, and sends it. */
+  /** Sends a new update from its author to the author's mesh. */
   publish(author: Machine, update: Update): void {
     this.takes(author, update);
     const own = this.meshOf(author);
@@ -88,12 +88,12 @@ export class Relay {
     for (const to of peers) this.batchesOf(author).publish(to, update, sizeOf(update));
   }
 
-  /** The node that works on gossip at this moment does not pass it on. */
+  /** Keeps the current node from forwarding the gossip that it is processing. */
   refuse(): void {
     this.isRefused = true;
   }
 
-  /** Gives gossip to a node that has not taken it, and passes it on from there. */
+  /** Delivers gossip to a node that lacks it, and forwards it if the node accepts it. */
   take(from: Machine, to: Machine, gossip: Gossip): void {
     const { update } = gossip;
     const { carrier } = this;
@@ -171,11 +171,11 @@ export class Relay {
     return gossiper;
   }
 
-  /** A node's mesh, as the last second of each node left it: others may have asked it into theirs by then. */
+  /** A node's mesh, after the due maintenance of all nodes, since others may add it to theirs. */
   private meshOf(node: Machine): readonly Machine[] {
     const { cluster } = this.carrier;
     const look = Math.floor(cluster.nowMs / lookMs);
-    // After a month of replaced machines most of them are gone.
+    // Skip dead machines, which are the majority in a long run with replacements.
     if (look !== this.looks)
       for (const each of cluster.nodes) if (each.isUp || !each.isGone) this.fill(each);
     this.looks = look;
@@ -208,7 +208,7 @@ export class Relay {
     }
   }
 
-  /** Tells ids to some that are not in the mesh, and sends what they lack. */
+  /** Advertises recent ids to some peers outside the mesh, and sends the updates that they lack. */
   private tell(node: Machine, gossiper: Gossiper): void {
     const { carrier } = this;
     gossiper.taken.unshift(gossiper.latest);
@@ -258,7 +258,7 @@ function sizeOf(update: Update): number {
   return update instanceof Uint8Array ? update.length : entryBytes * update.places.length;
 }
 
-/** Nodes do not have their seconds at the same moment. */
+/** The offset of a node's one-second gossip timer, so that nodes do not all fire together. */
 function phaseMs(node: Machine): number {
   return mixed(node.cluster.seed, node.index, 0, 31) % beatMs;
 }

@@ -44,15 +44,15 @@ import { authorityName, memberName } from './genesis.ts';
 import { sharedRules } from './sharedRules.ts';
 
 /**
- * All that was ever signed about members, as an authority that hears everything knows it.
- * Who admitted whom in a simulated cluster. Its authority is no node. Those that nobody else admits it makes sponsors in
- * one of three cases; the founder admits the next, and that sponsor the one after: so all kinds of proofs are about.
+ * All admissions and revocations of a simulated cluster, whose authority is not a node. Unless a sponsor is given, the
+ * authority admits every third node as a sponsor, which admits the next two. The founder acts as the first sponsor, so
+ * a cluster has every kind of membership proof.
  */
 class SimAdmissions {
   private readonly network: NetworkId;
   private readonly nonce: string;
   private readonly all: Admissions;
-  /** What members were born with. */
+  /** The proof of membership with which each member first starts. */
   private readonly proofs = new Map<MemberId, readonly MembershipEntry[]>();
 
   constructor(genesis: Genesis, network: NetworkId) {
@@ -61,12 +61,14 @@ class SimAdmissions {
     this.all = new Admissions(genesis);
   }
 
-  /** What shows that this is a member; nothing for founders, and for who is none. */
+  /** A member's proof of membership. Empty for founders and non-members. */
   proofOf(member: MemberId): readonly MembershipEntry[] {
     return this.proofs.get(member) ?? [];
   }
 
-  /** The node of this number becomes a member, by this sponsor or as the pattern has it. The pattern skips sponsors that are `isOut`. */
+  /**
+   * Admits the node with this index, through `sponsor` or else its default one. The founder replaces one that `isOut`.
+   */
   admit(
     index: number,
     sponsor?: Machine,
@@ -81,7 +83,7 @@ class SimAdmissions {
     this.proofs.set(member, proof === undefined ? own : [...proof, ...own.slice(-1)]);
   }
 
-  /** What an authority signs to take a member out, after what it signs so that all whom that one admitted stay. */
+  /** The authority's entries that readmit the members that this one sponsored, and then revoke it. */
   revoke(member: MemberId): readonly MembershipEntry[] {
     const { network } = this;
     const authority = fakeSigner(authorityName);
@@ -112,7 +114,7 @@ type ReplicaOptions = Pick<
   'replica' | 'encoding' | 'areReplicasShared' | 'checkpoints'
 >;
 
-/** See the module. */
+/** Creates the replicas of one cluster, and signs entries as its authority. */
 export class SimReplicas implements Replicas {
   private readonly network: NetworkId;
   private readonly roots: readonly RecordBody[];
@@ -121,13 +123,13 @@ export class SimReplicas implements Replicas {
   private readonly make: ClusterOptions['replica'];
   private readonly encoding: Encoding;
   private readonly hasCheckpoints: boolean;
-  /** What nodes read together, if they do. */
+  /** The cache of shared replicas, with `areReplicasShared`. */
   readonly shelf: Shelf | undefined;
-  /** Words of the authority on pools so far. */
+  /** The sequence number of the authority's latest entry about pools. */
   private words = 0;
   /** Who admitted whom. */
   readonly admissions: SimAdmissions;
-  /** Rules of registers, for a node that signs. */
+  /** Creates the register rules of the node with a given signer. */
   readonly rules: ReturnType<typeof sharedRules>;
 
   /** `replica`: another kind than the plain replica, with its `encoding`. */
@@ -187,7 +189,7 @@ export class SimReplicas implements Replicas {
     return signGiveUp(this.network, fakeSigner(authorityName), { member, heir });
   }
 
-  /** What a node's processes hand on to each other. */
+  /** Creates the cache that carries a node's replica across restarts. */
   memory(signer: Signer): Handover {
     const { shelf, check } = this;
     if (shelf !== undefined)

@@ -1,7 +1,6 @@
 /**
- * The rules of registers for all nodes of one cluster, which work things out once: a guardian that is sent the
- * change which another one has carried out gets the other's result, as all values are the same objects
- * on one machine. The real rules do the work, and values are never changed in place.
+ * Memoizes the real register rules across all nodes of a cluster, so that guardians that apply the same change share
+ * one result. That works because simulated nodes pass the same objects, and never mutate them.
  */
 import type { NetworkId, Signer, Verify } from '../../crypto/types.ts';
 import type { Change } from '../../estate/changes.ts';
@@ -11,7 +10,7 @@ import { type Cell, estateRules, guardianKey, type Rules } from '../../register/
 
 type EstateRules = Rules<Estate, Change>;
 
-/** Makes the rules of one node; those of one maker share what they know. */
+/** Returns a factory for the rules of each node. All rules from one factory share their caches. */
 export function sharedRules(network: NetworkId, verify: Verify): (signer: Signer) => EstateRules {
   const applied = new Pairs<Estate, Change, Estate | undefined>();
   const moved = new Pairs<Estate, GuardianSet, Estate>();
@@ -45,12 +44,12 @@ export function sharedRules(network: NetworkId, verify: Verify): (signer: Signer
   };
 }
 
-/** Names a cell among those with one value. */
+/** The cache key that distinguishes register states with the same estate. */
 function nameOf(owner: string, epoch: number, { version, mark }: Cell<Estate>): string {
   return `${version} ${epoch} ${owner} ${mark}`;
 }
 
-/** Who signs what, in one text. */
+/** The signer and the statement as one string, for the signature cache. */
 function textOf(
   member: string,
   { kind, owner, epoch, ballot, digest, guardian }: Statement,
@@ -60,7 +59,7 @@ function textOf(
   return `${member} ${kind} ${epoch} ${counter} ${proposer} ${bootNonce} ${digest} ${owner} ${who}`;
 }
 
-/** Answers by two objects, for as long as both live. */
+/** A weak cache that is keyed by a pair of objects. */
 class Pairs<A extends object, B extends object, R> {
   private readonly known = new WeakMap<A, WeakMap<B, { readonly answer: R }>>();
 

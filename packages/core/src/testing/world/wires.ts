@@ -1,4 +1,4 @@
-/** Which machines are connected, from where nothing gets through, and what went from one to the other. */
+/** The state of the network: connections, cuts, and message counts. */
 import type { Machine } from '../contract/index.ts';
 
 /** One direction between two machines. */
@@ -7,22 +7,22 @@ export interface Wire {
   sent: number;
   /** When the last of them arrives. Milliseconds. */
   lastMs: number;
-  /** So often nothing gets through. */
+  /** The number of active cuts. Messages pass only while it is 0. */
   cuts: number;
 }
 
 const unused: Readonly<Wire> = { sent: 0, lastMs: 0, cuts: 0 };
 
-/** All pairs of machines that have to do with each other: of thousands each has to do with some dozens. */
+/** The links between machines, stored sparsely: among thousands of nodes, each talks to a few dozen. */
 export class Wires {
-  /** Nothing gets through between these and all others. */
+  /** One side of a partition: no message passes between these machines and the others. */
   side: ReadonlySet<Machine> | undefined;
-  /** Each says of a dial whether it is refused. */
+  /** A dial is refused if any of these returns true. */
   readonly refusals: Set<(from: Machine, to: Machine) => boolean> = new Set();
   private readonly wires: Map<number, Wire>[] = [];
   private readonly peers: Machine[][] = [];
 
-  /** The wire from one to the other, for who changes it. */
+  /** The mutable state of one direction of a link. Creates it if necessary. */
   from(from: Machine, to: Machine): Wire {
     const wires = this.wires[from.index] ?? new Map<number, Wire>();
     this.wires[from.index] = wires;
@@ -31,7 +31,7 @@ export class Wires {
     return wire;
   }
 
-  /** The same, for who reads it. */
+  /** The read-only state of one direction of a link. */
   of(from: Machine, to: Machine): Readonly<Wire> {
     return this.wires[from.index]?.get(to.index) ?? unused;
   }
@@ -40,7 +40,7 @@ export class Wires {
     return this.peersOf(one).includes(other);
   }
 
-  /** Who is connected to this one, in the order of their numbers. */
+  /** The machines connected to this one, ordered by index. */
   peersOf(node: Machine): readonly Machine[] {
     return this.peers[node.index] ?? [];
   }
@@ -83,7 +83,7 @@ export class Wires {
   }
 }
 
-/** The number of a pair, in this direction: what is drawn for it hangs on that. */
+/** A number for an ordered pair of machines, which seeds the pair's random latencies. */
 export function pairOf(from: Machine, to: Machine): number {
   return from.index * 512 + to.index;
 }
