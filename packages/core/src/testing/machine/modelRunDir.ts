@@ -15,7 +15,7 @@ import {
   type RunEvent,
   type Space,
 } from '../contract/index.ts';
-import { advance, isDoubtful, type ModelBlock, restMs } from './modelBlocks.ts';
+import { advance, type Goal, isDoubtful, type ModelBlock, restMs } from './modelBlocks.ts';
 import { ModelNotes, type Note } from './modelNotes.ts';
 
 const taken = Number.POSITIVE_INFINITY;
@@ -57,7 +57,15 @@ export class ModelRunDir implements RunDir {
     return false;
   }
 
-  aim(...[goal, pool, prefix, isNew = false, , , number]: Parameters<RunDir['aim']>): void {
+  aim(
+    goal: Goal,
+    pool: string,
+    prefix: Cidr,
+    isNew = false,
+    _skipsCooldown?: boolean,
+    _handover?: unknown,
+    number?: number,
+  ): void {
     const each = this.directory(pool, prefix);
     const request = number ?? each.request;
     each.request = request;
