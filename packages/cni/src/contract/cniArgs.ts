@@ -6,7 +6,6 @@ import type { Port } from '../port.ts';
 import { type CniResult, cniError } from './errors.ts';
 import { type JsonObject, readObject, readText } from './fields.ts';
 
-
 /** One `KEY=VALUE` pair of `CNI_ARGS`. */
 interface CniArg {
   readonly key: string;

@@ -1,4 +1,4 @@
-/** A run directory in short: the same states and outcomes as the real one, each operation in one piece. */
+/** A model of the run directory, with the states and outcomes of the real one. Each operation is atomic. */
 import { formatAddress, formatPrefix, prefixOf, subtract } from '../../address/index.ts';
 import { prefixesOf } from '../../address/spans.ts';
 import type { Cidr } from '../../address/types.ts';
@@ -26,11 +26,11 @@ interface Directory extends ModelBlock {
   told: boolean;
   wiped: Extract<RunEvent, { readonly type: 'wiped' }> | undefined;
   cursor: number;
-  /** For each address until when it is not given: `taken`, or milliseconds. */
+  /** For each address, the time at which its cooldown ends, or `taken` while it is allocated. */
   readonly untilMs: Float64Array;
 }
 
-/** The directory as a table. */
+/** The model run directory, kept as a table of blocks. */
 export class ModelRunDir implements RunDir {
   private readonly byBlock = new Map<number, Directory>();
   /** In the order in which blocks were first published. */

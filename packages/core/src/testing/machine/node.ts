@@ -104,7 +104,8 @@ export class SimNode implements Machine {
   /** Overrides of the default tuning, which apply from the next start. */ tuning: Partial<Tuning>;
   host: number;
   /** The zone that it announces. */ readonly zone: string;
-  /** @internal The functions that apply, hash, sign and verify register writes. */ readonly rules: NodeState['rules'];
+  /** @internal The functions that apply, hash, sign and verify register writes. */
+  readonly rules: NodeState['rules'];
   /** @internal */ cause = '';
   private readonly confirmation: Confirmation = new Confirmation();
   private running: Running | undefined;

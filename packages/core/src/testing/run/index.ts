@@ -1,6 +1,6 @@
 /**
  * Owns: running a script to its outcome, and shrinking a failing script.
- * May call: all other modules of the simulator.
+ * May call: chance, checkers, events, machine, truth, world.
  * Tells by: the outcome.
  * Never: let a run depend on anything but its script and its options.
  */
