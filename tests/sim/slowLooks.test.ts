@@ -17,7 +17,7 @@ function pass(cluster: Cluster, ms: number): void {
   expect(cluster.violation).toBe(undefined);
 }
 
-function fill({ cluster, containers }: SimNode): void {
+function fill(cluster: Cluster, { containers }: SimNode): void {
   for (let count = 0; count < many; count += 1) {
     containers.add();
     pass(cluster, 1_000);
@@ -43,11 +43,11 @@ function stage(tolerated: readonly string[] = []) {
 it('opens no released block, whenever a loss is accepted during a start', () => {
   for (const afterMs of [1, 100, 300, 1_000, 2_000, 4_000]) {
     const { cluster, node } = stage();
-    fill(node);
+    fill(cluster, node);
     slowLooks.play(cluster, [0, 3_000]);
     acceptLossAtStart.play(cluster, [0, afterMs]);
     pass(cluster, 30_000);
-    fill(node);
+    fill(cluster, node);
     expect([...(node.state?.alarms.keys() ?? ['down'])]).toEqual([]);
   }
 });

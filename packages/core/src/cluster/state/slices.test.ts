@@ -33,7 +33,7 @@ describe('what a node knows', () => {
 
   it('can be changed by the room whose slice it is', () => {
     expectTypeOf<Assignable<Slices['blocks']>>().toEqualTypeOf<
-      'quarantined' | 'isInDoubt' | 'withheld' | 'held' | 'probesHoldDowns'
+      'quarantined' | 'isInDoubt' | 'withheld' | 'held' | 'nextBlockRequest' | 'probesHoldDowns'
     >();
     const genesis = {
       cluster: 't',
