@@ -1,21 +1,22 @@
 // A forgotten node whose containers answer the heir's probes, as the main mix stages it.
 import {
   answeredStaysHeld,
-  forgetRunningNode,
+  forgetRunning,
   probedHoldDownMs,
 } from '../../../packages/node-agent/src/testing/probes.ts';
 import { notStaged } from './grantStage.ts';
 import { minute, type Testing, tuning } from './stage.ts';
 
 /** Returns what is wrong, or nothing. */
-export function probeAnswered({ simulate, Random }: Testing): string | undefined {
+export function probeAnswered({ simulate, action }: Testing): string | undefined {
   let answers = 0;
-  const events = { faults: {}, workload: {}, actions: forgetRunningNode(new Random(1), 4) };
+  const events = { faults: {}, workload: {}, actions: [action(10_000, forgetRunning)] };
   const { violation } = simulate(
     { seed: 1, nodes: 4, lastsMs: 10 * minute, events },
     {
       tuning: { ...tuning, forgetRestMs: probedHoldDownMs },
       probesHoldDowns: true,
+      faultEvents: [forgetRunning],
       untilMs: 6 * minute,
       checkers: () => [
         answeredStaysHeld(),

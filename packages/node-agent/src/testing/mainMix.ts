@@ -21,7 +21,7 @@ import {
 import { claimsRunDir } from './claimsRunDir.ts';
 import { durableKept, durableNames } from './durable.ts';
 import { forgetAfter } from './forgetAfter.ts';
-import { answeredStaysHeld, forgetRunningNode, probedHoldDownMs } from './probes.ts';
+import { answeredStaysHeld, forgetRunning, probedHoldDownMs } from './probes.ts';
 import { requestActions, requestAddress } from './requests.ts';
 import { acceptLossAtStart, slowLookActions, slowLooks } from './slowLooks.ts';
 import { hasZonedPools, zoneActions, zoneEvents } from './zones.ts';
@@ -77,6 +77,7 @@ const faultEvents: readonly FaultEvent[] = [
   ...zoneEvents,
   durableNames,
   requestAddress,
+  forgetRunning,
   slowLooks,
   acceptLossAtStart,
 ];
@@ -135,7 +136,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
     faults: faultsOf(new Random(seed, 33)),
     actions: [
       ...actions,
-      ...scriptedActions(has, seed, size, lastsMs),
+      ...scriptedActions(has, seed, lastsMs),
       ...slowLookActions(seed, nodes, lastsMs),
       ...joins,
     ],
@@ -146,12 +147,13 @@ export function mainMix(seed: number): ReturnType<Preset> {
 function scriptedActions(
   has: (feature: Feature) => boolean,
   seed: number,
-  size: number,
   lastsMs: number,
 ): readonly Action[] {
   return [
     ...(has('zonedPools') ? zoneActions(seed, lastsMs) : []),
-    ...(has('forgottenWhileRunning') ? forgetRunningNode(new Random(seed, 63), size) : []),
+    ...(has('forgottenWhileRunning')
+      ? [action(10_000, forgetRunning, { node: new Random(seed, 63).below(1024) })]
+      : []),
     ...(has('requestedAddresses') ? requestActions(new Random(seed, 64), lastsMs) : []),
   ];
 }

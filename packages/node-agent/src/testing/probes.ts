@@ -2,26 +2,62 @@
 import {
   type Action,
   action,
+  allFaultEvents,
   type Checker,
+  type FaultEvent,
   type Machine,
-  type Random,
+  type World,
 } from '@hedgerow/core/testing';
 
 /** The hold-down of such runs, in milliseconds. It ends before the faults do. */
 export const probedHoldDownMs: number = 90_000;
 
-/** One node starts containers, is cut off from the other agents, and is forgotten. Its index is odd, and the commands run on nodes 0 and 2. */
-export function forgetRunningNode(random: Random, nodes: number): readonly Action[] {
-  const node = 1 + 2 * random.below(Math.floor(nodes / 2));
-  const atMs = 15_000 + random.below(45_000);
-  return [
-    action(atMs - 6_000, 'add', { node, count: 3 }),
-    action(atMs, 'partition', { apart: [node], lastsMs: 300_000 + random.below(200_000) }),
-    // Other faults often make one attempt fail.
-    ...[0, 2, 0, 2].map((heir, at) =>
-      action(atMs + (at + 1) * 35_000, 'wrongForget', { node: heir, other: node }),
-    ),
-  ];
+const retryMs = 10_000;
+const apartMs = 400_000;
+/** A partition can name only the first nodes. */
+const maxNamed = 52;
+
+/** Waits for a node with containers that the cluster can lose, cuts it off from the other agents, and forgets it. */
+export const forgetRunning: FaultEvent = {
+  name: 'forgetRunning',
+  args: [{ name: 'node', says: 'which of the nodes with containers', least: 0, most: 1023 }],
+  hourly: () => 0,
+  draw: (random) => [random.below(1024)],
+  play(cluster, [pick = 0]) {
+    cutOff(cluster, pick);
+    return 'an operator is going to forget a node that runs containers';
+  },
+};
+
+function cutOff(cluster: World, pick: number): void {
+  if (cluster.healedAtMs !== undefined) return;
+  const working = cluster.nodes.slice(0, maxNamed).filter(isWorking);
+  const busy = working.filter(({ containers }) => containers.running.length > 0);
+  const victim = busy[pick % busy.length];
+  if (victim === undefined) working[pick % working.length]?.containers.add();
+  if (victim === undefined || working.length < 4)
+    return cluster.after(retryMs, () => cutOff(cluster, pick + 1));
+  play(cluster, action(0, 'partition', { apart: [victim.index], lastsMs: apartMs }));
+  // Other faults often make an attempt fail.
+  for (let attempt = 1; attempt <= 12; attempt += 1) {
+    cluster.after(attempt * retryMs, () =>
+      play(cluster, action(0, 'wrongForget', { node: pick + attempt, other: victim.index })),
+    );
+  }
+}
+
+function isWorking({ state, isGone, isLeaving }: Machine): boolean {
+  return state?.booted === true && !state.quarantined && !isGone && !isLeaving;
+}
+
+/** Plays a built-in action now, unless the faults have ended. */
+function play(cluster: World, { name, args }: Action): void {
+  if (cluster.healedAtMs !== undefined) return;
+  cluster.tried.add(name);
+  const said = allFaultEvents.find((event) => event.name === name)?.play(cluster, args);
+  if (said === undefined) return;
+  cluster.injected(name);
+  cluster.say(() => `— ${said}`);
 }
 
 /** S1: a block that has answered every probe of its heir stays in hold-down. */
