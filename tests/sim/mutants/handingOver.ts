@@ -394,8 +394,7 @@ function startCutOff({ target }: Stage): void {
 function loseNames(node: SimNode): void {
   const names = privateState(node)?.names;
   if (names === undefined) return;
-  names.bindings.clear();
-  names.kept = new Map();
+  Object.assign(names, { bindings: new Map(), kept: new Map() });
   lookAtNames(node);
 }
 
