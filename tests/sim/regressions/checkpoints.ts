@@ -87,4 +87,16 @@ export const checkpoints: readonly Regression[] = [
     ],
     test: ['cluster/blocks/disputes.test.ts', 'a checkpoint gives away a block that is withdrawn'],
   },
+  {
+    name: 'gossipAfterRetirement',
+    says: 'a node crashes when it gossips an update after a checkpoint has retired it',
+    patches: [
+      {
+        file: 'replica/coreReplica.ts',
+        search: 'log.next(client) < first.clock',
+        replace: 'false',
+      },
+    ],
+    test: ['cluster/replication/tell.test.ts', 'a retired node sends'],
+  },
 ];

@@ -161,6 +161,8 @@ export abstract class CoreReplica implements Replica {
   protected before(first: Pick<Place, 'client' | 'clock'> | undefined, since: number): Place[] {
     const { client, log } = this.core;
     if (first?.client !== client || first.clock - since > mostBefore) return [];
+    // A checkpoint that retires this node removes its whole log.
+    if (log.next(client) < first.clock) return [];
     const places: Place[] = [];
     for (let clock = Math.max(since, Log.floorOf(log, client)); clock < first.clock; clock += 1)
       places.push(log.at(client, clock) as Place);

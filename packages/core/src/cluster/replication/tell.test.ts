@@ -1,6 +1,8 @@
 // What goes by gossip with what a node published before.
 import { expect, it } from 'vitest';
+import type { PlainReplica } from '../../replica/index.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
+import { atGeneration } from '../reducer/testSets.ts';
 
 /** From which place of its own log on a node tells what it publishes now. */
 function toldSince(node: TestNode, name: string): readonly number[] {
@@ -26,4 +28,14 @@ it('what nothing takes along is told a second after somebody came, once', () => 
   expect(isTold(900)).toBe(false);
   expect(isTold(200)).toBe(true);
   expect(isTold(5_000)).toBe(false);
+});
+
+it('a retired node sends a pending update without its removed log', () => {
+  const node = running();
+  toldSince(node, 'one');
+  toldSince(node, 'two');
+  const { state, env } = node.turn();
+  if (state.untold === undefined) throw new Error('no update is pending');
+  atGeneration(env.replica as PlainReplica, 1, [state.member]);
+  expect(env.replica.sent(state.untold, 0)).toEqual(state.untold);
 });
