@@ -134,5 +134,5 @@ export function handoverAdvice(refusal: string | undefined): string {
   const known = handoverRefusals.find((each) => each === refusal);
   return known
     ? advice[known]
-    : `${advice['not-ready']}, and upgrade any agent that is older than this plugin`;
+    : `${advice['not-ready']}, start an agent that is stopped, and upgrade any agent that is older than this plugin`;
 }
