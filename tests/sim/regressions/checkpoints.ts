@@ -99,4 +99,12 @@ export const checkpoints: readonly Regression[] = [
     ],
     test: ['cluster/replication/tell.test.ts', 'a retired node sends'],
   },
+  {
+    name: 'firstCheckpointAmongJoining',
+    says: 'joining nodes that know only each other decide a first checkpoint of their own',
+    patches: [
+      { file: 'cluster/checkpoints/vote.ts', search: 'knowsHistory(turn) && ', replace: '' },
+    ],
+    test: ['cluster/checkpoints/vote.test.ts', 'only once it knows of a founder'],
+  },
 ];

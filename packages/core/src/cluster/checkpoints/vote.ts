@@ -111,11 +111,23 @@ function takeIfDecided(turn: Turn, proposal: Proposal): boolean {
 }
 
 /** A start that has not read its register may run on a restored disk, which has forgotten its vote. */
-function mayVote(turn: Turn): boolean {
+export function mayVote(turn: Turn): boolean {
   const { state, env } = turn;
   if (!state.booted || state.quarantined || isPublishing(state, voteCarrier)) return false;
   if (isBehind(turn) || env.replica.view.disputes().length > 0) return false;
-  return lackingLevel(turn).length === 0;
+  return knowsHistory(turn) && lackingLevel(turn).length === 0;
+}
+
+/**
+ * False while this node has no checkpoint and no entry about a founder. Until a joining node takes the cluster's
+ * checkpoint, it can read only the logs of other new members, and would count them as the whole cluster.
+ */
+function knowsHistory({ env }: Turn): boolean {
+  const { checkpoint, admissions, members, registers } = env.replica;
+  if (checkpoint !== undefined) return true;
+  return admissions.roots.founders.some(
+    ({ member }) => members.has(member) || registers.isGone(member),
+  );
 }
 
 /**
