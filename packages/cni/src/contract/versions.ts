@@ -16,7 +16,7 @@ export function atLeast(version: CniVersion, since: CniVersion): boolean {
 }
 
 /** The version of this program. `npm run release` sets it, and a build between releases appends metadata (scripts/build/buildVersion.mjs). */
-export const version = '0.2.0';
+export const version = '0.2.1';
 
 /** What the plugin prints when it is run without a verb, as the reference plugins do: Nomad reads a version there. */
 export const about: string = `CNI hedgerow-ipam plugin v${version}
