@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent, followEvents } from '../../api/index.ts';
 import type { JournalEntry } from '../../contract/journal.ts';
-import type { Status } from '../../contract/status.ts';
 import { printable } from '../../support/text.ts';
 import { say } from '../answer.ts';
-import { askWithNodes, badTimeout, waitFor } from '../ask.ts';
+import { askWithNodes, badTimeout } from '../ask.ts';
 import { parseDuration } from '../config/index.ts';
+import { waitUntilReady } from '../readiness.ts';
 import { withRunbookPaths } from '../surroundings.ts';
 import { mapText } from '../text/mapText.ts';
 import { statusText } from '../text/statusText.ts';
@@ -21,9 +21,6 @@ interface Flags {
   readonly wait?: string;
   readonly timeout: string;
 }
-
-/** The most reasons to print for a node that is not ready. There can be one for each peer. */
-const mostReasons = 3;
 
 /** Exits with 0 in any state of the node, unless `--wait` is given. */
 export const status: CommandSpec = {
@@ -42,7 +39,10 @@ export const status: CommandSpec = {
     const { wait, watch = false, timeout } = context.command.opts<Flags>();
     // Check it even without `--wait`, so that a typo fails now instead of in a script that adds that flag later.
     if (parseDuration(timeout) === undefined) return badTimeout(timeout);
-    const waited = wait === undefined ? ok(undefined) : await untilReady(context, wait, timeout);
+    if (wait !== undefined && wait !== 'ready')
+      return refuse('usage', `--wait takes "ready", not "${wait}".`);
+    const waited =
+      wait === undefined ? ok(undefined) : await waitUntilReady(context.config.run, timeout);
     if (!waited.ok) return waited;
     if (watch) return watchStatus(context);
     const look = await askWithNodes(context.config.run, 'GET /v1/status');
@@ -51,43 +51,6 @@ export const status: CommandSpec = {
       : look;
   },
 };
-
-/** Waits until the node can allocate. Also waits for an agent that does not answer yet, because it may be starting. */
-async function untilReady(
-  { config, command }: CommandContext,
-  wanted: string,
-  timeout: string,
-): Promise<Result<unknown>> {
-  if (wanted !== 'ready') return refuse('usage', `--wait takes "ready", not "${wanted}".`);
-  const timeoutMs = parseDuration(timeout);
-  if (timeoutMs === undefined) return badTimeout(timeout);
-  let why = '';
-  const look = async (): Promise<Result<boolean>> => {
-    const answer = await callAgent(config.run, 'GET /v1/status');
-    why = answer.ok ? reasonOf(answer.value) : answer.error.message;
-    if (!answer.ok) return answer.error.code === 'agent-down' ? ok(false) : answer;
-    // Only `up` stops here: an agent with --rejoin can still become ready.
-    if (command.opts()['unlessRemoved'] && removalOf(answer.value)) return refuse('forgotten', why);
-    // An `isolated` node allocates too.
-    return ok(/^(ready|isolated)$/.test(answer.value.state));
-  };
-  const last = await waitFor(look, (isReady) => isReady, timeoutMs);
-  if (!last.ok || last.value) return last;
-  return refuse('timeout', `Not ready within ${timeout}. ${why}`);
-}
-
-/** The code of the alarm which says that this node is no longer a member. */
-export function removalOf({ alarms }: Status): string | undefined {
-  return alarms.find(({ code }) => code === 'forgotten' || code === 'revoked')?.code;
-}
-
-function reasonOf({ state, waiting, alarms }: Status): string {
-  const reasons = [...alarms, ...waiting].map(({ message }) => message.replace(/\.$/, ''));
-  const more = reasons.length - mostReasons;
-  const rest = more > 0 ? `; and ${more} more, which "hedgerow status" lists` : '';
-  const told = reasons.slice(0, mostReasons).join('; ');
-  return `The node is ${state}${told === '' ? '' : `: ${told}${rest}`}.`;
-}
 
 /** Redraws the status until the process is interrupted. With `--json`, prints one line per refresh. */
 async function watchStatus({ config, io }: CommandContext): Promise<Result<unknown>> {

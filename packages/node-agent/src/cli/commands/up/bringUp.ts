@@ -7,7 +7,7 @@ import { textOrEmpty } from '../../../support/files.ts';
 import { answers } from '../../../support/sockets.ts';
 import { scriptFile, upConfigFile } from '../../config/places.ts';
 import { givenToken } from '../../joining.ts';
-import { status } from '../status.ts';
+import { waitUntilReady } from '../../readiness.ts';
 import type { CommandContext } from '../types.ts';
 import { cniRanges } from './cni.ts';
 import { startForwarding } from './forwarding.ts';
@@ -97,8 +97,9 @@ function agentStep(context: CommandContext, runtimes: readonly Runtime[]): Step 
     async run() {
       const started = await start();
       if (!started.ok) return started;
-      const flags = { wait: 'ready', unlessRemoved: true, timeout: command.opts()['timeout'] };
-      const ready = await call(status, context, flags);
+      const ready = await waitUntilReady(config.run, command.opts()['timeout'], {
+        unlessRemoved: true,
+      });
       if (!ready.ok && ready.error.code === 'forgotten') return removed;
       if (ready.ok || !hasService()) return ready;
       return refuse(

@@ -13,8 +13,8 @@ import { waitFor } from '../../ask.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
 import { withDockerNames } from '../../dockerNames.ts';
 import { poolsIn } from '../../doctor/gatherHost.ts';
+import { removalOf, waitUntilReady } from '../../readiness.ts';
 import { leave } from '../departures.ts';
-import { removalOf, status } from '../status.ts';
 import type { CommandContext } from '../types.ts';
 import { isNeeded } from './cni.ts';
 import { stopForwarding } from './forwarding.ts';
@@ -125,7 +125,7 @@ async function leaveCluster(context: CommandContext): Promise<Result<unknown>> {
   const first = await tryLeave();
   if (first.ok || first.error.code !== 'alone') return first;
   // A node that has only just joined knows no other member either, until it is ready.
-  const ready = await call(status, context, { wait: 'ready', timeout });
+  const ready = await waitUntilReady(config.run, timeout);
   const left = ready.ok ? await tryLeave() : ready;
   if (left.ok || left.error.code !== 'alone') return left;
   writeFileSync(lastMarker, '');
