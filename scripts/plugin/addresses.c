@@ -15,21 +15,13 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "netlink.h"
+
 enum { NLMSG_ERROR = 2, NLMSG_DONE = 3, RTM_NEWLINK = 16, RTM_GETLINK = 18, RTM_NEWADDR = 20, RTM_GETADDR = 22, RTM_NEWNSID = 88, RTM_GETNSID = 90 };
 enum { NLM_F_REQUEST = 1, NLM_F_ACK = 4, NLM_F_DUMP_INTR = 0x10, NLM_F_DUMP = 0x300 };
 enum { NETNSA_NSID = 1, NETNSA_FD = 3, IFA_ADDRESS = 1, IFA_LOCAL = 2, IFA_TARGET_NETNSID = 10 };
 enum { IFLA_ADDRESS = 1, IFLA_LINKINFO = 18, IFLA_TARGET_NETNSID = 46, IFLA_INFO_KIND = 1 };
 enum { NETLINK_ROUTE = 0, NETLINK_LEVEL = 270, NETLINK_GET_STRICT_CHK = 12 };
-
-typedef struct {
-  uint32_t length;
-  uint16_t type, flags;
-  uint32_t sequence, port;
-} Header;
-
-typedef struct {
-  uint16_t length, type;
-} Attribute;
 
 /** An attribute whose value is one number. */
 typedef struct {
@@ -38,23 +30,6 @@ typedef struct {
 } Number;
 
 #define NUMBER(type, value) {{sizeof(Number), type}, value}
-#define ALIGNED(length) (((length) + 3) & ~3u)
-/** The bytes between the header and the attributes: struct rtgenmsg with padding, struct ifaddrmsg and struct ifinfomsg. */
-#define ID_PART 4
-#define ADDRESS_PART 8
-#define LINK_PART 16
-
-/** The payload of a message's attribute, or null. */
-static const void *attribute_of(const Header *message, size_t fixed_part, int type) {
-  const char *at = (const char *)(message + 1) + fixed_part, *end = (const char *)message + message->length;
-  while (at + sizeof(Attribute) <= end) {
-    const Attribute *attribute = (const void *)at;
-    if (attribute->length < sizeof *attribute) break;
-    if (attribute->type % 0x4000 == type) return attribute + 1;
-    at += ALIGNED(attribute->length);
-  }
-  return 0;
-}
 
 /** On a point-to-point link IFA_ADDRESS is the peer's, and IFA_LOCAL is present. */
 static void print_address(const Header *message, FILE *out) {

@@ -73,12 +73,18 @@ static int is_listing(int count, char **words) {
   return count > 1 && (strcmp(words[1], "list-addresses") == 0 || strcmp(words[1], "list-links") == 0);
 }
 
+/** See events.c. */
+int watch_kernel(void);
+
+static int is_watching(int count, char **words) { return count == 2 && strcmp(words[1], "watch-kernel") == 0; }
+
 #ifdef __GLIBC__
 
 /** glibc's own start is not made for this. */
 void freeze(JSContext *context) { run(context); }
 
 int main(int count, char **words) {
+  if (is_watching(count, words)) return watch_kernel();
   return is_listing(count, words) ? list_namespaces(count, words) : load(count, words);
 }
 
@@ -146,6 +152,7 @@ static void load_on_fixed_stack(void) {
 
 /** Continues from the picture if there is one. Otherwise `--freeze FILE` writes the memory before and after loading. */
 int main(int count, char **words) {
+  if (is_watching(count, words)) return watch_kernel();
   if (is_listing(count, words)) return list_namespaces(count, words);
   if (frozen) {
     populate();

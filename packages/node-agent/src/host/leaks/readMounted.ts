@@ -1,7 +1,7 @@
 /** Reads the addresses of network namespaces that have a mount and no process, such as a pod's between two containers. Never throws. */
 
 import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { ownPlugin } from '../../support/ownPlugin.ts';
 import { runProgram } from '../../support/programs.ts';
 import { ofList, ofTrie } from './netFiles.ts';
 import type { Blind } from './types.ts';
@@ -12,15 +12,6 @@ export type Reading = readonly string[] | Blind;
 const limits = { timeout: 5_000, killSignal: 'SIGKILL', maxBuffer: 64 * 1024 * 1024 } as const;
 /** Keeps a command line well below the kernel's limit. */
 const pathsPerCall = 1_000;
-
-/** The plugin that came with this program: beside its bundle in a checkout or a package, or from this file in a checkout. */
-const plugin: string | undefined = [
-  '../bin/hedgerow-ipam',
-  '../cni/hedgerow-ipam',
-  '../../../../../dist/bin/hedgerow-ipam',
-]
-  .map((path) => fileURLToPath(new URL(path, import.meta.url)))
-  .find((path) => existsSync(path));
 
 /** One reading per path. Netlink needs CAP_NET_ADMIN and the static plugin; the fallback, `nsenter`, needs CAP_SYS_ADMIN. */
 export async function readMounted(paths: readonly string[]): Promise<readonly Reading[]> {
@@ -62,8 +53,8 @@ async function byNetlink(paths: readonly string[]): Promise<readonly Reading[]> 
 }
 
 async function netlinkLines(verb: string, paths: readonly string[]): Promise<readonly string[]> {
-  if (plugin === undefined) return [];
-  const { error, stdout } = await runProgram(plugin, [verb, ...paths], { ...limits, env: {} });
+  if (ownPlugin === undefined) return [];
+  const { error, stdout } = await runProgram(ownPlugin, [verb, ...paths], { ...limits, env: {} });
   return error === null ? stdout.split('\n').slice(0, -1) : [];
 }
 
