@@ -11,7 +11,6 @@ import { openState } from '../store/index.ts';
 import { nextTurn } from '../support/turns.ts';
 import { agentHandle } from './operations/handle.ts';
 import { assemble, placeOf } from './runtime/assemble.ts';
-import type { HostFindings } from './runtime/findings.ts';
 import { checkNotLeft, lastWords } from './runtime/memberEnd.ts';
 import { createOutlet } from './runtime/outlet.ts';
 import type { Parts } from './runtime/parts.ts';
@@ -77,17 +76,17 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
 }
 
 /** Creates the tasks that other code reads or calls. @internal */
-export function createTasks(parts: Parts, initial: HostFindings): Tasks {
+export function createTasks(parts: Parts): Tasks {
   return {
-    kernel: watchKernel(parts, initial.held),
+    kernel: watchKernel(parts),
     telling: createTelling(parts),
     hints: createOwnerHints(parts),
     requests: answerRequests(parts),
-    lan: watchLan(parts, initial),
+    lan: watchLan(parts),
     names: watchNames(parts),
     durable: settleDurable(parts),
     effects: runEffects(parts),
-    host: watchHost(parts, initial.near),
+    host: watchHost(parts),
     migrationHolds: watchHeld(parts),
     strays: watchStrays(parts),
     unreachable: watchUnreachable(parts),

@@ -33,7 +33,7 @@ import type {
 } from '../../contract/addresses.ts';
 import type { Agent } from '../../contract/agent.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
-import { isExcluded } from '../../host/routes/index.ts';
+import { isExcluded } from '../../host/machine/poolAddresses.ts';
 import { type AddressPlace, nodeFiles } from '../../rundir/index.ts';
 import { placeIn, placeOf, restMsOf } from '../runtime/assemble.ts';
 import { type Held, heldInForce } from '../runtime/findings.ts';
@@ -196,12 +196,12 @@ function ownerIn({ env, state }: Parts, pool: Pool, address: Address): AddressDe
   return { member, name: members.get(member)?.name ?? '', prefix, version, disputed, isSelf };
 }
 
-function foreignOf({ tasks }: Parts, address: Address): ForeignStatus | undefined {
-  return tasks.lan.foreign().reports.find((each) => each.address === formatAddress(address));
+function foreignOf({ findings }: Parts, address: Address): ForeignStatus | undefined {
+  return findings.foreign.reports.find((each) => each.address === formatAddress(address));
 }
 
-function heldOf({ env, tasks }: Parts, address: Address): Held | undefined {
-  return heldInForce(env, tasks.kernel.held()).find(({ text }) => text === formatAddress(address));
+function heldOf({ env, findings }: Parts, address: Address): Held | undefined {
+  return heldInForce(env, findings.held).find(({ text }) => text === formatAddress(address));
 }
 
 /** Releases an address that is live without a claim, if the operator confirms that it is gone or unrelated. */

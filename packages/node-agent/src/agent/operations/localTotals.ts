@@ -104,8 +104,8 @@ function* releasedIn(parts: Parts, { name }: Pool): Generator<Address> {
 }
 
 function withheldIn(parts: Parts, pool: Pool): readonly Prefix[] {
-  const { env, tasks, shell } = parts;
-  const live = [...heldInForce(env, tasks.kernel.held()), ...tasks.lan.foreign().machines];
+  const { env, findings, shell } = parts;
+  const live = [...heldInForce(env, findings.held), ...findings.foreign.machines];
   return [
     ...live.map(({ address }) => single(address)),
     ...(withoutHostsHere(parts, [pool])[0]?.exclude ?? []).map(prefixOf),

@@ -54,7 +54,7 @@ import type {
   PoolPlan,
   PoolReport,
 } from '../../contract/pools.ts';
-import { isGiven } from '../../host/routes/index.ts';
+import { isGiven } from '../../host/machine/poolAddresses.ts';
 import { suggest } from '../../support/suggest.ts';
 import { addressCount } from '../../support/text.ts';
 import { checkLevel } from '../admission/levels.ts';

@@ -26,7 +26,7 @@ import { Guests } from '../admission/access.ts';
 import { createRollCall, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
 import { CheckedVotes } from './checkedVotes.ts';
-import { type HostFindings, loadFindings } from './findings.ts';
+import { openFindings } from './findings.ts';
 import { openTransport } from './network.ts';
 import type { Parts, StoredNode } from './parts.ts';
 import { createPoolFiles, poolsHere } from './poolsHere.ts';
@@ -41,7 +41,7 @@ type Look = Tasks['kernel']['look'];
 export async function assemble(
   options: AgentOptions,
   state: State,
-  createTasks: (parts: Parts, initial: HostFindings) => Tasks,
+  createTasks: (parts: Parts) => Tasks,
 ): Promise<Result<Parts>> {
   const opened = openNode(options, state);
   if (!opened.ok) return opened;
@@ -49,9 +49,9 @@ export async function assemble(
   const { log, env, shell, bootId, register } = node;
   const currentPools = (): readonly Pool[] => [...env.replica.pools.current.values()];
   // Do this before plugins can allocate, or a pool on the LAN could allocate this host's own address.
-  const initial = await loadFindings(state, log, bootId);
+  const findings = await openFindings(state, log, bootId);
   const pools = poolsHere(
-    { pools: currentPools(), ...initial, env },
+    { pools: currentPools(), ...findings, env },
     register.estate.holdings,
     options.zone,
   );
@@ -71,6 +71,7 @@ export async function assemble(
     durable,
     rollCall: createRollCall(transport, env.replica),
     runDirectory: runDirectory.value,
+    findings,
     poolFiles: createPoolFiles(() => parts),
     ...openRoutes(node, () => parts),
     ...openJournal(log),
@@ -85,7 +86,7 @@ export async function assemble(
       return tasks;
     },
   };
-  const tasks = createTasks(parts, initial);
+  const tasks = createTasks(parts);
   return ok(parts);
 }
 

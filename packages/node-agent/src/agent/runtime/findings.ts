@@ -16,7 +16,7 @@ import type { State } from '../../store/index.ts';
 
 const heldNote = 'held-addresses';
 
-/** The state of the tasks `host`, `lan` and `kernel`. */
+/** What this node knows about its host. */
 export interface HostFindings {
   /** The networks, addresses and routers of this host. */
   readonly near: Neighbourhood;
@@ -26,16 +26,37 @@ export interface HostFindings {
   readonly held: readonly Held[];
 }
 
-/** The findings that an agent starts with. */
-export async function loadFindings(state: State, log: Log, bootId: string): Promise<HostFindings> {
+/** Owns the findings. The task that looks reports each result here, and everything else reads it here. */
+export interface FindingsStore extends HostFindings {
+  setNear(near: Neighbourhood): void;
+  setForeign(foreign: Foreign): void;
+  setHeld(held: readonly Held[]): void;
+}
+
+/** Looks at the host's networks, and loads what the last start stored. */
+export async function openFindings(state: State, log: Log, bootId: string): Promise<FindingsStore> {
   const tunnel = tunnelDevice(state.store.identity.network);
-  const near = await neighbourhood(tunnel).catch(() => ({
+  const near: Neighbourhood = await neighbourhood(tunnel).catch(() => ({
     networks: [],
     addresses: [],
     routers: [],
     tunnel,
   }));
-  return { near, foreign: loadForeign(state, log), held: loadHeld(state, log, bootId) };
+  const findings = {
+    near,
+    foreign: loadForeign(state, log),
+    held: loadHeld(state, log, bootId),
+    setNear(found: Neighbourhood): void {
+      findings.near = found;
+    },
+    setForeign(found: Foreign): void {
+      findings.foreign = found;
+    },
+    setHeld(found: readonly Held[]): void {
+      findings.held = found;
+    },
+  };
+  return findings;
 }
 
 /** One held address. */

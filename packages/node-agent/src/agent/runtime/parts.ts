@@ -19,6 +19,7 @@ import type { Guests } from '../admission/access.ts';
 import type { PreSharedKeys, RollCall } from '../admission/preSharedKeys.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { CheckedVotes } from './checkedVotes.ts';
+import type { FindingsStore } from './findings.ts';
 import type { Shell } from './shell.ts';
 import type { LateStore, StoredSet } from './storedSet.ts';
 import type { Tasks } from './tasks.ts';
@@ -60,6 +61,7 @@ export interface Parts extends StoredNode {
   readonly departures: Departures;
   readonly tasks: Tasks;
   readonly durable: DurableAddresses;
+  readonly findings: FindingsStore;
   readonly poolFiles: PoolFiles;
   /** Why some prefixes got no route in the last round. */
   readonly routeProblems: () => readonly RouteProblem[];

@@ -6,9 +6,11 @@ import type { Holding } from '@hedgerow/core/estate';
 import { type FencedPool, withFence } from '@hedgerow/core/internal/fence';
 import { poolInZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
-import { maxHeldBack, toldIn, withNewest, withoutHosts } from '../../host/routes/index.ts';
+import { toldIn } from '../../host/machine/poolAddresses.ts';
+import { withNewest } from '../../host/routes/index.ts';
 import { single } from '../../support/addresses.ts';
 import { type HostFindings, heldInForce, isMigrating } from './findings.ts';
+import { maxHeldBack, withoutHosts } from './heldBack.ts';
 import type { Parts, PoolFiles } from './parts.ts';
 
 type Known = Pick<Parts, 'pools' | 'env'> & Pick<HostFindings, 'near'>;
@@ -23,10 +25,10 @@ export function createPoolFiles(parts: () => Parts): PoolFiles {
    * they come after the pool's own exclusions and before the fence.
    */
   function tellWithheld({ name, exclude = [], fenced = 0 }: FencedPool): void {
-    const { env, shell, tasks } = parts();
+    const { env, shell, findings } = parts();
     const own = env.replica.pools.current.get(name)?.exclude?.length ?? 0;
     const prefixes = exclude.slice(own, exclude.length - fenced);
-    const held = heldInForce(env, tasks.kernel.held())
+    const held = heldInForce(env, findings.held)
       .filter(({ pool }) => pool === name)
       .map(({ address, text }) => `${text}/${bitsOf(address.family)}`);
     const told = [...prefixes, ...held].join();
@@ -35,8 +37,8 @@ export function createPoolFiles(parts: () => Parts): PoolFiles {
     shell.dispatch({ type: 'withheld', pool: name, prefixes, held });
   }
   function write(): boolean {
-    const { env, pools, shell, tasks, runDirectory, options } = parts();
-    const [near, foreign, held] = [tasks.host.near(), tasks.lan.foreign(), tasks.kernel.held()];
+    const { env, pools, shell, findings, runDirectory, options } = parts();
+    const [near, foreign, held] = [findings.near, findings.foreign, findings.held];
     const { holdings } = shell.state.register.value.estate;
     const published = poolsHere({ env, pools, near, foreign, held }, holdings, options.zone);
     const isUnfenced = published.every(({ fenced }) => fenced === undefined);
@@ -78,11 +80,11 @@ export function poolsHere(
 
 /** These pools without the addresses of hosts and routers. */
 export function withoutHostsHere(
-  { env, tasks }: Parts,
+  { env, findings }: Parts,
   pools: readonly Pool[],
   blocks: readonly Prefix[] = [],
 ): readonly Pool[] {
-  return withoutKnownHosts({ env, pools, near: tasks.host.near() }, blocks, []);
+  return withoutKnownHosts({ env, pools, near: findings.near }, blocks, []);
 }
 
 /**

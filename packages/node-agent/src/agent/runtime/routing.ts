@@ -40,8 +40,8 @@ export function openRoutes(
     repairMs,
     async desired() {
       const networks = await hostNetworks();
-      const { tasks, transport, pools, env, state } = parts();
-      if (!areSame(networks, tasks.host.near().networks)) tasks.host.look();
+      const { tasks, findings, transport, pools, env, state } = parts();
+      if (!areSame(networks, findings.near.networks)) tasks.host.look();
       if (mode === 'export') return { routes: [], unroutable: [] };
       const here = { own: ownAddresses(), connected: transport.remoteAddresses(), networks };
       const { view, members, admissions } = env.replica;

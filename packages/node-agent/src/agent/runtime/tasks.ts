@@ -1,8 +1,6 @@
 /** The shape of background work, and what each task offers to the rest of the agent. Only a task changes its own state. */
 import type { Alarm, Effect } from '@hedgerow/core/cluster';
 import type { PeerStatus } from '../../contract/status.ts';
-import type { Neighbourhood } from '../../host/routes/index.ts';
-import type { Foreign, Held } from './findings.ts';
 
 /** Creating a task starts no timer and writes nothing. `createAgent` starts and stops all tasks in a fixed order. */
 export interface Task {
@@ -13,7 +11,6 @@ export interface Task {
 /** The tasks that other code reads or calls. */
 export interface Tasks {
   readonly kernel: Task & {
-    held(): readonly Held[];
     /** Looks for live addresses without a claim. `mayReuse`: a very recent reading is enough. */
     look(mayReuse?: boolean): Promise<void>;
     /** Releases a held address on an operator's confirmation. */
@@ -26,7 +23,6 @@ export interface Tasks {
   /** The handlers for requests that bypass the reducer. Undefined before the task starts. */
   readonly requests: Task & { handlers(): RequestHandlers | undefined };
   readonly lan: Task & {
-    foreign(): Foreign;
     /** Calls `open` after a look at this host's containers, and at the block's network if that is shared. Never calls it after `stop`. */
     afterLooks(effect: Extract<Effect, { pool: string }>, open: () => void): void;
     /** Call when the networks of this host may have changed. */
@@ -47,7 +43,6 @@ export interface Tasks {
   };
   readonly effects: Task & { registerWrites(): number };
   readonly host: Task & {
-    near(): Neighbourhood;
     /** Conflicts between the pools and networks or hosts. */
     warnings(): readonly string[];
     /** The alarms for containers that have the address of a member's host. */

@@ -2,7 +2,7 @@
 import { contains, overlaps, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Alarm } from '@hedgerow/core/cluster';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
-import { toldIn } from '../../host/routes/index.ts';
+import { toldIn } from '../../host/machine/poolAddresses.ts';
 import type { Foreign } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { hostsInPools } from '../runtime/poolsHere.ts';

@@ -17,7 +17,7 @@ import {
 } from '@hedgerow/core/internal/fence';
 import type { MigratingMember, MigrationReport } from '../../contract/migrations.ts';
 import { addressesOfHost } from '../../host/leaks/index.ts';
-import { toldIn } from '../../host/routes/index.ts';
+import { toldIn } from '../../host/machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { namedIn } from './peers.ts';
 

@@ -60,10 +60,9 @@ function node({
     runDirectory: { problems: () => [] },
     routeProblems: () => [],
     blind: new Map(),
+    findings: { held: [], foreign: { machines: [], reports: [], warnings: [] } },
     tasks: {
       host: { duplicates: () => [], warnings: () => [] },
-      kernel: { held: () => [] },
-      lan: { foreign: () => ({ machines: [], reports: [], warnings: [] }) },
       migrationHolds: { problem: () => undefined },
       unreachable: {},
       isolation: {},

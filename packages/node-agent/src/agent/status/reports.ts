@@ -58,9 +58,9 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
   const node = shell.state;
   const others = present.size - (present.has(node.member) ? 1 : 0);
   const dials = parts.transport.dials();
-  const foreign = parts.tasks.lan.foreign().reports;
+  const foreign = parts.findings.foreign.reports;
   const duplicates = [
-    ...sharedWithMachines(parts.tasks.lan.foreign()),
+    ...sharedWithMachines(parts.findings.foreign),
     ...parts.tasks.host.duplicates(),
   ];
   const pending = [
@@ -114,13 +114,13 @@ function warningsOf(
   parts: Parts,
   isWhole: boolean,
 ): Pick<Status, 'warnings' | 'membershipWarnings'> {
-  const { host, lan, unreachable } = parts.tasks;
+  const { host, unreachable } = parts.tasks;
   const warning = unreachable.warning?.();
   const paused = warning === undefined ? [] : [withNames(parts, warning)];
   const membership = isWhole ? [...paused, ...membershipWarnings(parts)] : [];
   const warnings = [
     ...host.warnings(),
-    ...lan.foreign().warnings,
+    ...parts.findings.foreign.warnings,
     ...unservedWarnings(parts),
     ...membership,
   ];
@@ -231,8 +231,8 @@ function waitingForHeld({ tasks }: Parts): Status['waiting'] {
   return detail === undefined ? [] : [waiting('migration', 'cannot-observe', { detail })];
 }
 
-function waitingForUnclaimed({ env, tasks, pools }: Parts): Status['waiting'] {
-  const all = heldInForce(env, tasks.kernel.held());
+function waitingForUnclaimed({ env, findings, pools }: Parts): Status['waiting'] {
+  const all = heldInForce(env, findings.held);
   return pools.flatMap(({ name: pool }) => {
     const addresses = all
       .filter((each) => each.pool === pool)

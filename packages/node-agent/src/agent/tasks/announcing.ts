@@ -7,8 +7,9 @@ import type { Cidr } from '@hedgerow/core/address';
 import type { Input } from '@hedgerow/core/cluster';
 import { featureLevel } from '@hedgerow/core/internal/levels';
 import { hostAddresses } from '../../host/machine/host.ts';
+import { ownInPools } from '../../host/machine/poolAddresses.ts';
 import { dialOf } from '../../host/machine/told.ts';
-import { ownInPools, withNewest } from '../../host/routes/index.ts';
+import { withNewest } from '../../host/routes/index.ts';
 import { listenOf } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
@@ -24,7 +25,7 @@ export function announceAddresses(
   parts: Parts,
   look: () => readonly string[] = () => hostAddresses(parts.pools),
   lookInPools: () => readonly Cidr[] = () =>
-    ownInPools(parts.pools, withNewest(parts.tasks.host.near())),
+    ownInPools(parts.pools, withNewest(parts.findings.near)),
 ): Task {
   let told = '';
   let hadInPools: readonly Cidr[] = [];

@@ -31,13 +31,9 @@ import {
   routedAsExpected,
   targetOf,
 } from '../../host/lan/index.ts';
+import { isExcluded } from '../../host/machine/poolAddresses.ts';
 import type { Route } from '../../host/routes/index.ts';
-import {
-  isExcluded,
-  type Neighbourhood,
-  neighbourhood,
-  onlyRouted,
-} from '../../host/routes/index.ts';
+import { type Neighbourhood, neighbourhood, onlyRouted } from '../../host/routes/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
 import type { Task } from '../runtime/tasks.ts';

@@ -6,16 +6,15 @@ import type { MemberBody } from '@hedgerow/core/entries';
 import { isInForce } from '@hedgerow/core/internal/fence';
 import { isLauncher } from '@hedgerow/core/internal/podNames';
 import type { NamedClaim } from '../../host/leaks/claimList.ts';
+import { toldIn } from '../../host/machine/poolAddresses.ts';
 import {
   createPresence,
   hostRoutes,
   isPodBridge,
   matchesOwnership,
-  type Neighbourhood,
   neighbourhood,
   overlapWarnings,
   strayWarnings,
-  toldIn,
 } from '../../host/routes/index.ts';
 import { databasePath } from '../../store/index.ts';
 import { noteBlind } from '../runtime/findings.ts';
@@ -34,7 +33,6 @@ const soonMs = 100;
 
 /** The state of the task. */
 interface Watch {
-  near: Neighbourhood;
   warnings: readonly string[];
   isRunning: boolean;
 }
@@ -43,8 +41,8 @@ interface Watch {
  * Inspects the host at the start, when pools or networks change, and periodically. New announcements are compared with
  * the last result, because an inspection starts several programs and a large cluster's members change constantly.
  */
-export function watchHost(parts: Parts, near: Neighbourhood): Tasks['host'] {
-  const watch: Watch = { near, warnings: [], isRunning: false };
+export function watchHost(parts: Parts): Tasks['host'] {
+  const watch: Watch = { warnings: [], isRunning: false };
   const presence = createPresence();
   let isLooking = false;
   let ofHost: readonly string[] = [];
@@ -64,7 +62,7 @@ export function watchHost(parts: Parts, near: Neighbourhood): Tasks['host'] {
     presence.show(parts.pools);
     if (isLooking) return;
     isLooking = true;
-    ofHost = (await look(parts, watch)) ?? ofHost;
+    ofHost = (await look(parts)) ?? ofHost;
     claims = (await parts.runDirectory.claims()).filter(({ pod = '' }) => isLauncher(pod));
     isLooking = false;
     parts.tasks.lan.refresh();
@@ -76,7 +74,6 @@ export function watchHost(parts: Parts, near: Neighbourhood): Tasks['host'] {
   };
   const timer = every(lookEveryMs, lookNow);
   return {
-    near: () => watch.near,
     duplicates: () => duplicates,
     warnings: () => watch.warnings,
     look: () => watch.isRunning && lookNow(),
@@ -128,13 +125,13 @@ async function removeLeft(parts: Parts): Promise<void> {
 }
 
 /** Inspects this host's networks, and returns warnings of conflicts with the pools. Undefined if that fails. */
-async function look(parts: Parts, watch: Watch): Promise<readonly string[] | undefined> {
+async function look(parts: Parts): Promise<readonly string[] | undefined> {
   try {
-    const near = await neighbourhood(watch.near.tunnel);
+    const near = await neighbourhood(parts.findings.near.tunnel);
     const routes = (await hostRoutes()).filter(
       (route) => !matchesOwnership(route, parts.pools, parts.env.replica),
     );
-    watch.near = near;
+    parts.findings.setNear(near);
     noteBlind(parts, 'networks', undefined);
     const { pools } = parts;
     const networks = near.networks.filter(

@@ -38,13 +38,12 @@ const maxHeld = 1_024;
 
 /** The state of the task. */
 interface Watch {
-  held: readonly Held[];
   isRunning: boolean;
 }
 
-/** `held`: the addresses that the last start held. */
-export function watchKernel(parts: Parts, held: readonly Held[]): Tasks['kernel'] {
-  const watch: Watch = { held, isRunning: false };
+/** Starts from the addresses that the last start held. */
+export function watchKernel(parts: Parts): Tasks['kernel'] {
+  const watch: Watch = { isRunning: false };
   /** Released by an operator, and ignored for as long as they stay live. */
   let ignored: readonly string[] = [];
   const reuse = reusing(addressesSeen);
@@ -60,14 +59,13 @@ export function watchKernel(parts: Parts, held: readonly Held[]): Tasks['kernel'
       noteBlind(parts, 'containers', String(error));
     }
   });
-  const timer = every(lookEveryMs, () => watch.held.length > 0 && look(true));
+  const timer = every(lookEveryMs, () => parts.findings.held.length > 0 && look(true));
   return {
-    held: () => watch.held,
     look: (mayReuse = false) => look(!mayReuse),
     release(text) {
       ignored = [...ignored, text];
-      const kept = watch.held.filter((each) => each.text !== text);
-      publish(parts, watch, kept);
+      const kept = parts.findings.held.filter((each) => each.text !== text);
+      publish(parts, kept);
     },
     start() {
       watch.isRunning = true;
@@ -100,14 +98,17 @@ function reusing(read: () => Promise<AddressesSeen>): Read {
 
 async function check(parts: Parts, watch: Watch, read: Read, isFresh: boolean): Promise<void> {
   let seen = await read(isFresh);
-  const first = await unclaimed(parts, watch, seen);
+  const first = await unclaimed(parts, seen);
   let held: readonly Held[] | undefined;
-  if (first.size !== watch.held.length || watch.held.some(({ text }) => !first.has(text))) {
+  if (
+    first.size !== parts.findings.held.length ||
+    parts.findings.held.some(({ text }) => !first.has(text))
+  ) {
     // An address is held, or released, only if two readings agree.
     await sleep(settleMs);
     seen = await read(true);
-    const second = await unclaimed(parts, watch, seen);
-    const kept = watch.held.filter(({ text }) => first.has(text) || second.has(text));
+    const second = await unclaimed(parts, seen);
+    const kept = parts.findings.held.filter(({ text }) => first.has(text) || second.has(text));
     const known = new Set(kept.map(({ text }) => text));
     held = [
       ...kept,
@@ -115,15 +116,15 @@ async function check(parts: Parts, watch: Watch, read: Read, isFresh: boolean): 
     ];
   }
   if (!watch.isRunning) return;
-  held ??= watch.held;
+  held ??= parts.findings.held;
   noteBlind(parts, 'containers', seen.unseen);
   noteBlind(
     parts,
     'too-many',
     held.length > maxHeld ? `${held.length}, of which it holds ${maxHeld}` : undefined,
   );
-  const hasGrown = publish(parts, watch, held.slice(0, maxHeld));
-  while (watch.held.length > 0 && watch.isRunning && !parts.poolFiles.write())
+  const hasGrown = publish(parts, held.slice(0, maxHeld));
+  while (parts.findings.held.length > 0 && watch.isRunning && !parts.poolFiles.write())
     await sleep(lookEveryMs);
   if (hasGrown) await sleep(settleMs);
 }
@@ -132,13 +133,13 @@ async function check(parts: Parts, watch: Watch, read: Read, isFresh: boolean): 
  * Replaces the held addresses, and tells plugins and the reducer before it stores them. That also publishes new
  * addresses of the host itself. True if an address is newly held.
  */
-function publish(parts: Parts, watch: Watch, held: readonly Held[]): boolean {
+function publish(parts: Parts, held: readonly Held[]): boolean {
   const { log } = parts;
-  const before = watch.held;
+  const before = parts.findings.held;
   const [had, has] = [before, held].map((list) => new Set(list.map(({ text }) => text)));
   const added = held.filter(({ text }) => !had?.has(text));
   const released = before.filter(({ text }) => !has?.has(text));
-  watch.held = held;
+  parts.findings.setHeld(held);
   parts.poolFiles.write();
   if (added.length + released.length > 0) storeHeld(parts.state, log, parts.bootId, held);
   for (const { pool, text, where } of heldInForce(parts.env, added))
@@ -157,14 +158,13 @@ function publish(parts: Parts, watch: Watch, held: readonly Held[]): boolean {
  */
 async function unclaimed(
   parts: Parts,
-  watch: Watch,
   { addresses, unseen }: AddressesSeen,
 ): Promise<ReadonlyMap<string, Held>> {
   const found = new Map<string, Held>();
   const { pools } = parts;
   let withoutHosts: readonly Pool[] | undefined;
   const live = addresses.map((each) => ({ ...each, where: whereSeen(each) }));
-  await eachInTurns([...(unseen === undefined ? [] : watch.held), ...live], (each) => {
+  await eachInTurns([...(unseen === undefined ? [] : parts.findings.held), ...live], (each) => {
     const { address, text, where } = each;
     const at = pools.findIndex(({ prefix }) => contains(prefixOf(prefix), address));
     const pool = pools[at];

@@ -17,15 +17,9 @@ import {
   type Standing,
   type Survey,
 } from '../../host/lan/index.ts';
-import { isGiven } from '../../host/routes/index.ts';
+import { isGiven } from '../../host/machine/poolAddresses.ts';
 import { placeIn } from '../runtime/assemble.ts';
-import {
-  type Foreign,
-  type HostFindings,
-  isMigrating,
-  noteBlind,
-  storeForeign,
-} from '../runtime/findings.ts';
+import { type Foreign, isMigrating, noteBlind, storeForeign } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -37,33 +31,33 @@ const lookEveryMs = 1_000;
 const maxDelayMs = 1_000;
 
 /** Starts before the reducer does, so that the first block waits for the first look. */
-export function watchLan(parts: Parts, initial: HostFindings): Tasks['lan'] {
-  let { foreign } = initial;
-  let links = linksOf(parts.pools, initial.near);
+export function watchLan(parts: Parts): Tasks['lan'] {
+  const { findings } = parts;
+  let links = linksOf(parts.pools, findings.near);
   let isStopped = false;
   const onFindings = ({ machines, proxies }: Findings): void => {
     if (isStopped) return;
-    const before = foreign;
+    const before = findings.foreign;
     const reports = machines.map((machine) => reportOf(parts, machine));
-    foreign = { machines, reports, warnings: foreignWarnings(reports, proxies) };
-    publish(parts, before, foreign, proxies);
+    findings.setForeign({ machines, reports, warnings: foreignWarnings(reports, proxies) });
+    publish(parts, before, findings.foreign, proxies);
   };
-  const survey = surveyOf(parts, foreign.machines, () => links, onFindings);
+  const survey = surveyOf(parts, findings.foreign.machines, () => links, onFindings);
   const look = inSequence(async (isFull) => {
     if (!isStopped)
       noteBlind(parts, 'neighbours', await survey.look(isFull).then(() => undefined, String));
   });
   const timer = every(lookEveryMs, () => look(false));
   const isNeeded = (): boolean =>
-    !isStopped && links.length + foreign.machines.length + foreign.warnings.length > 0;
+    !isStopped &&
+    links.length + findings.foreign.machines.length + findings.foreign.warnings.length > 0;
   const refresh = (): void => {
-    links = linksOf(parts.pools, parts.tasks.host.near());
+    links = linksOf(parts.pools, parts.findings.near);
     if (isNeeded()) return timer.start();
     timer.stop();
     parts.blind.delete('neighbours');
   };
   return {
-    foreign: () => foreign,
     refresh,
     forget: (text) => survey.forget(text),
     afterLooks({ type, pool, prefix }, open) {

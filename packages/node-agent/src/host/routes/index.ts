@@ -1,17 +1,7 @@
 export { blackholeTable, syncBlackholes } from './blackholes.ts';
 export { desiredRoutes, isPodBridge, onlyRouted } from './desired.ts';
-export {
-  isExcluded,
-  isGiven,
-  maxHeldBack,
-  type Neighbourhood,
-  neighbourhood,
-  ownInPools,
-  toldIn,
-  withNewest,
-  withoutHosts,
-} from './heldBack.ts';
 export { type Route, tableOf } from './kernel.ts';
+export { type Neighbourhood, neighbourhood, withNewest } from './neighbourhood.ts';
 export { areSame, type HostNetwork, hostNetworks, hostRoutes } from './networks.ts';
 export { createNextHops } from './nextHop.ts';
 export { matchesOwnership, overlapWarnings } from './overlaps.ts';

@@ -14,7 +14,8 @@ import {
 import type { OwnershipView } from '@hedgerow/core/ownership';
 import type { Pool } from '@hedgerow/core/pool';
 import { shellWord } from '../../support/text.ts';
-import { type HostsOfMembers, isGiven, type Neighbourhood, routerProblem } from './heldBack.ts';
+import { type HostsOfMembers, isGiven, whyKept } from '../machine/poolAddresses.ts';
+import type { Neighbourhood } from './neighbourhood.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
 
 /** Of each kind and pool, so many are told one by one. */
@@ -143,5 +144,15 @@ function ownAddress(pool: Pool, { device, address }: HostNetwork): readonly stri
     `contains ${formatAddress(address)}, the address of ${device} on this host. The host addresses of members are never ` +
       'allocated, but Hedgerow cannot detect every other machine, or DHCP ranges: for each of them run ' +
       `hedgerow pool set ${pool.name} exclude+=CIDR`,
+  ];
+}
+
+/** The router that containers would have to know, where a pool names another. In words, or nothing. */
+function routerProblem(pool: Pool, router: Address): readonly string[] {
+  const why = whyKept(pool, router);
+  if (why !== undefined && why !== 'perhaps-router' && why !== 'outside-range') return [];
+  const text = formatAddress(router);
+  return [
+    `contains ${text}, a router of this host: that address is not allocated, but containers do not use it as their gateway: run hedgerow pool set ${pool.name} gateway=${text}`,
   ];
 }

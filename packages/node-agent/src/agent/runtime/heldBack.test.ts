@@ -3,7 +3,9 @@ import { must } from '@hedgerow/core';
 import { type Cidr, enclosingPrefix, parseAddress } from '@hedgerow/core/address';
 import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
-import { ownInPools, withNewest, withoutHosts } from './heldBack.ts';
+import { ownInPools } from '../../host/machine/poolAddresses.ts';
+import { withNewest } from '../../host/routes/index.ts';
+import { withoutHosts } from './heldBack.ts';
 
 const address = (text: string) => must(parseAddress(text));
 

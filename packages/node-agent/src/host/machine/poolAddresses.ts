@@ -1,0 +1,58 @@
+import {
+  type Address,
+  type Cidr,
+  contains,
+  covers,
+  mergePrefixes,
+  noMoreThan,
+  type Prefix,
+  prefixOf,
+  sizeNumber,
+} from '@hedgerow/core/address';
+import { blockOf, bookPool, type ReservedReason, reservedReason } from '@hedgerow/core/book';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { hostPrefixes, type MemberBody } from '@hedgerow/core/entries';
+import type { Pool } from '@hedgerow/core/pool';
+import { single, validAddresses } from '../../support/addresses.ts';
+
+/** What other members tell of their hosts. */
+export type HostsOfMembers = ReadonlyMap<MemberId, Pick<MemberBody, 'nodeAddresses' | 'inPools'>>;
+
+/** What this host tells others to keep back: its addresses that containers would get. */
+export function ownInPools(
+  pools: readonly Pool[],
+  { addresses }: { readonly addresses: readonly Address[] },
+): readonly Cidr[] {
+  return hostPrefixes(addresses.filter((address) => pools.some((pool) => isGiven(pool, address))));
+}
+
+/**
+ * The addresses of a member's host in a pool. No more than half of the pool: who lies about its host must not take the
+ * pool from all others.
+ */
+export function toldIn(
+  pool: Pick<Pool, 'prefix'>,
+  { nodeAddresses, inPools = [] }: Pick<MemberBody, 'nodeAddresses' | 'inPools'>,
+): readonly Prefix[] {
+  const whole = prefixOf(pool.prefix);
+  const told = [...validAddresses(nodeAddresses).map(single), ...inPools.map(prefixOf)];
+  const inside = told.filter((each) => covers(whole, each));
+  return inside.length === 0 ? [] : noMoreThan(mergePrefixes(inside), sizeNumber(whole) / 2);
+}
+
+/** True for an address that containers get, by what the pool says. */
+export function isGiven(pool: Pool, address: Address): boolean {
+  return whyKept(pool, address) === undefined;
+}
+
+/** True for an address that only the pool's `exclude` keeps from containers. */
+export function isExcluded(pool: Pool, address: Address): boolean {
+  return whyKept(pool, address) === 'pool-excluded';
+}
+
+/** Why the pool's own settings keep the address from containers, if they do. */
+export function whyKept(pool: Pool, address: Address): ReservedReason | 'outside' | undefined {
+  const book = bookPool(pool);
+  if (!contains(book.prefix, address)) return 'outside';
+  return reservedReason(book, blockOf(book, address), address);
+}
