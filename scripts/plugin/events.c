@@ -27,6 +27,7 @@ enum { RT_SCOPE_LINK = 253, RT_TABLE_LOCAL = 255, NUD_PERMANENT = 0x80, IPT_SO_G
 /** How often the tables of iptables-legacy are compared, and how often a host without any is checked for them. */
 #define LEGACY_MS 1000
 #define NO_LEGACY_MS 30000
+#define LEGACY_TABLES 3
 
 #define GROUP(number) (1u << ((number) - 1))
 #define ROUTING_GROUPS                                                                                                              \
@@ -134,8 +135,8 @@ static int drain(int link) {
   }
 }
 
-/** Reads the sizes of one family's filter and NAT tables, and returns whether it has any. Asking for an unlisted table would create it. */
-static int read_legacy(const char *list, int family, int level, LegacyTable tables[2]) {
+/** Reads the sizes of one family's filter, nat and raw tables, and returns whether it has any. Asking for an unlisted table would create it. */
+static int read_legacy(const char *list, int family, int level, LegacyTable tables[LEGACY_TABLES]) {
   char listed[256] = {0};
   int file = open(list, O_RDONLY);
   if (file < 0) return 0;
@@ -143,8 +144,8 @@ static int read_legacy(const char *list, int family, int level, LegacyTable tabl
   close(file);
   int link = size > 0 ? socket(family, SOCK_DGRAM, 0) : -1, has_any = 0;
   if (link < 0) return 0;
-  const char *names[] = {"filter", "nat"};
-  for (int at = 0; at < 2; at++) {
+  const char *names[LEGACY_TABLES] = {"filter", "nat", "raw"};
+  for (int at = 0; at < LEGACY_TABLES; at++) {
     if (!strstr(listed, names[at])) continue;
     socklen_t length = sizeof *tables;
     strcpy(tables[at].name, names[at]);
@@ -164,12 +165,12 @@ int watch_kernel(void) {
       [NFTABLES] = {subscribe(NETLINK_NETFILTER, GROUP(NFNLGRP_NFTABLES)), POLLIN},
   };
   if (sources[ROUTING].fd < 0) return EX_TEMPFAIL;
-  LegacyTable before[4] = {0};
+  LegacyTable before[2 * LEGACY_TABLES] = {0};
   for (int is_changed = 1;;) {
     // iptables-legacy sends no events. Comparing sizes misses only a rule that is replaced by one of the same size.
-    LegacyTable now[4] = {0};
+    LegacyTable now[2 * LEGACY_TABLES] = {0};
     int has_legacy = read_legacy("/proc/self/net/ip_tables_names", AF_INET, IPPROTO_IP, now);
-    has_legacy |= read_legacy("/proc/self/net/ip6_tables_names", AF_INET6, IPPROTO_IPV6, now + 2);
+    has_legacy |= read_legacy("/proc/self/net/ip6_tables_names", AF_INET6, IPPROTO_IPV6, now + LEGACY_TABLES);
     is_changed |= memcmp(before, now, sizeof now) != 0;
     memcpy(before, now, sizeof now);
     if (is_changed) {
