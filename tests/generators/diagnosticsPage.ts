@@ -4,9 +4,11 @@ import {
   type Advice,
   alarms,
   type Catalogue,
+  findings,
   grantRefusals,
   recoveryActions,
   refusals,
+  type Wording,
   waits,
 } from '@hedgerow/core/internal/diagnostics';
 import { inFlags } from '../../packages/node-agent/src/cli/inFlags.ts';
@@ -17,6 +19,7 @@ import {
   refusalExamples,
   waitingExamples,
 } from './diagnosticExamples.ts';
+import { findingExamples } from './findingExamples.ts';
 
 /** One code with its sample messages, as the command line words them. */
 export interface Rendered extends Advice {
@@ -24,7 +27,18 @@ export interface Rendered extends Advice {
   readonly samples: readonly { cause: string; args: readonly string[]; message: string }[];
 }
 
-function rendered<Codes>(catalogue: Catalogue<Codes>, examples: Examples<Codes>): Rendered[] {
+function sampleText(text: string | Wording): string {
+  if (typeof text === 'string') return inFlags(text);
+  const { message, remedy, severity } = text;
+  return [message, remedy && `**Remedy:** ${remedy}`, severity && `(${severity})`]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function rendered<Codes>(
+  catalogue: Catalogue<Codes, string | Wording>,
+  examples: Examples<Codes>,
+): Rendered[] {
   const keys = <T extends object>(of: T) => Object.keys(of) as (keyof T & string)[];
   return keys(catalogue).map((code) => {
     const { messages } = catalogue[code];
@@ -32,7 +46,7 @@ function rendered<Codes>(catalogue: Catalogue<Codes>, examples: Examples<Codes>)
       examples[code][cause].map((args) => ({
         cause,
         args: Object.keys(args as object),
-        message: inFlags(messages[cause](args)),
+        message: sampleText(messages[cause](args)),
       })),
     );
     return { ...catalogue[code], code, samples };
@@ -52,6 +66,12 @@ export const sections: readonly { heading: string; intro: string; entries: Rende
     intro:
       'A waiting code says what a node cannot do yet. Short waits are normal; the agent logs those that last 30 s.',
     entries: rendered(waits, waitingExamples),
+  },
+  {
+    heading: 'Findings of doctor',
+    intro:
+      '`hedgerow doctor` reports the codes above and these. With `--json`, each fault in `findings` has `code`, `cause`, `args`, `severity` and `runbook`, and its remedy in `todo`. Some causes of a critical code are only warnings.',
+    entries: rendered(findings, findingExamples),
   },
   {
     heading: 'Refusals of commands',

@@ -1,9 +1,11 @@
 /**
- * The catalogue of alarms, waiting codes and refusals. Status, logs, the live map, the alert rules and the reference page render from it.
+ * The catalogue of alarms, waiting codes, warnings, findings and refusals.
+ * Status, doctor, logs, the live map, the alert rules and the reference page render from it.
  * The CNI plugin must not import it: the agent passes finished messages to the plugin through the run directory.
  * @module
  */
 export { type AlarmArguments, alarms } from './alarms.ts';
+export { type FindingArguments, findings } from './findings.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 export { memberWord } from './phrases.ts';
 export {
@@ -18,11 +20,12 @@ export { type RefusalArguments, refusals } from './refusals.ts';
 export {
   adviceFor,
   alarm,
+  finding,
   grantRefusal,
   identityOf,
   notForgotten,
   refusal,
   waiting,
 } from './render.ts';
-export type { Advice, Catalogue, Diagnostic } from './types.ts';
+export type { Advice, Catalogue, Condition, Diagnostic, Wording } from './types.ts';
 export { type Allocation, type WaitingArguments, waits } from './waiting.ts';

@@ -1,9 +1,10 @@
 /** Turns a code, a cause and typed arguments into a diagnostic, and finds the advice for a code. */
 import { type Refusal, refuse } from '../result.ts';
 import { type AlarmArguments, alarms } from './alarms.ts';
+import { type FindingArguments, findings } from './findings.ts';
 import { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 import { type RefusalArguments, refusals } from './refusals.ts';
-import type { Advice, Catalogue, Diagnostic } from './types.ts';
+import type { Advice, Catalogue, Condition, Diagnostic, Wording } from './types.ts';
 import { cooldownAdvice, type WaitingArguments, waits } from './waiting.ts';
 
 /** Accepts only a cause of the given code, and only the arguments of that cause. */
@@ -28,6 +29,17 @@ function renderer<Codes, More>(
     return { code, cause, args, message, ...(Object.fromEntries(fields) as More) };
   };
 }
+
+function conditionRenderer<Codes>(catalogue: Catalogue<Codes, Wording>): Render<Codes, Condition> {
+  return (code, cause, typed) => {
+    const { severity, runbook, messages } = catalogue[code];
+    const args = typed as Diagnostic['args'];
+    return { code, cause, args, severity, runbook, ...messages[cause](typed) };
+  };
+}
+
+/** A fault that `doctor` found. */
+export const finding: Render<FindingArguments, Condition> = conditionRenderer(findings);
 
 /** An alarm. */
 export const alarm: Render<

@@ -20,13 +20,22 @@ export interface Advice {
  * case and has no final period where callers embed it in a line. It names an option of the agent as the library does (`adopt`); the
  * command line substitutes its flag.
  */
-export type Catalogue<Codes> = {
+export type Catalogue<Codes, Text = string> = {
   readonly [Code in keyof Codes]: Advice & {
     readonly messages: {
-      readonly [Cause in keyof Codes[Code]]: (args: Codes[Code][Cause]) => string;
+      readonly [Cause in keyof Codes[Code]]: (args: Codes[Code][Cause]) => Text;
     };
   };
 };
+
+/** The text of a cause whose remedy depends on its arguments. */
+export interface Wording {
+  readonly message: string;
+  /** What to do. Absent if the message quotes an error that says so. */
+  readonly remedy?: string;
+  /** Replaces the severity of the code for this cause. */
+  readonly severity?: Severity;
+}
 
 /** The arguments of a cause that has none. */
 export type None = Readonly<Record<string, never>>;
@@ -37,4 +46,11 @@ export interface Diagnostic<Code extends string = string> {
   readonly cause: string;
   readonly args: Readonly<Record<string, unknown>>;
   readonly message: string;
+}
+
+/** A warning or a finding, with all that an operator needs to act on it. */
+export interface Condition<Code extends string = string> extends Diagnostic<Code> {
+  readonly severity: Severity;
+  readonly remedy?: string;
+  readonly runbook: string;
 }

@@ -3,16 +3,16 @@
 import type { Status } from '../../contract/status.ts';
 import { plural, timeText } from '../../support/text.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
-import { type Finding, fine, problem, skipped, warning } from './findings.ts';
+import { type Finding, fault, fine, reported, skipped } from './findings.ts';
 
-/** Less room than this and a busy node stops within hours. */
+/** With less free space than this, a busy node stops within hours. */
 const leastBytes = 100 * 1024 * 1024;
 const leastFiles = 10_000;
 
-/** A token is good for minutes at the least, and the clock of whoever lets a node in counts. */
+/** The tolerated clock difference. Tokens last minutes or longer, and expire by the sponsor's clock. */
 const mostSkewMs = 30_000;
 
-/** Waits that another check speaks of. */
+/** Waiting codes that other checks report. */
 const elsewhere: ReadonlySet<string> = new Set([
   'connection',
   'route',
@@ -21,46 +21,36 @@ const elsewhere: ReadonlySet<string> = new Set([
   'run-directory',
 ]);
 
-/** Does it run, and is it well? */
+/** Checks that the agent answers and allocates, and reports its alarms and waiting entries. */
 export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
   const { status } = agent;
   if (status === undefined) {
-    const why = agent.problem ?? 'The agent is not responding.';
-    const still = ' Containers can still start while the open blocks have free addresses.';
-    return [problem(run.isThere ? why + still : why)];
+    const detail = agent.problem ?? 'The agent is not responding.';
+    return [fault('agent-down', 'no-answer', { detail, hasRunDirectory: run.isThere })];
   }
   const troubles = [
-    ...serviceFindings(status, agent),
-    ...status.alarms.map(({ message }) => problem(message)),
+    ...outages(status, agent),
+    ...heldSpace(status, agent),
+    ...status.alarms.map((alarm) => reported('problem', alarm)),
     ...status.waiting
       .filter(({ code }) => !elsewhere.has(code))
-      .map(({ message }) => warning(`waiting: ${message}`)),
+      .map((entry) => reported('warning', { ...entry, message: `waiting: ${entry.message}` })),
   ];
   if (status.version !== version) {
-    troubles.push(
-      warning(
-        `the agent has version ${status.version}, and this program is ${version}`,
-        'restart the agent, or use a hedgerow command of the same version',
-      ),
-    );
+    troubles.push(fault('version', 'agent', { version: status.version, ownVersion: version }));
   }
   const well = fine(`${status.name} is ${status.state}, up ${timeText(status.upMs)}`);
   const disabled = status.pools
     .filter((pool) => pool.disabled === true)
-    .map(({ name }) =>
-      warning(
-        `pool ${name} is disabled, so containers get no new addresses from it`,
-        `unless you are retiring it, run: hedgerow pool enable ${name}`,
-      ),
-    );
+    .map(({ name }) => fault('pool-disabled', 'disabled', { pool: name }));
   return [...(troubles.length > 0 ? troubles : [well]), ...disabled];
 }
 
-/** Are they there, and only ours? */
+/** Checks the owner, mode and free space of the state and run directories. */
 export function checkDirectories({ config, state, run, isHalfUp }: Facts): readonly Finding[] {
   const makers = { state: 'hedgerow init or hedgerow join', run: 'the agent' };
   return [
-    ...(isHalfUp ? [problem('"hedgerow up" did not finish', 'repeat "hedgerow up"')] : []),
+    ...(isHalfUp ? [fault('up-unfinished', 'interrupted', {})] : []),
     ...aboutDirectory('state directory', config.state, state, makers.state),
     ...aboutDirectory('run directory', config.run, run, makers.run),
   ];
@@ -72,36 +62,29 @@ function aboutDirectory(
   { isThere, problem: trouble, disk }: DirectoryFacts,
   maker: string,
 ): readonly Finding[] {
-  if (trouble !== undefined) return [problem(trouble)];
+  if (trouble !== undefined) return [fault('directory', 'unusable', { detail: trouble })];
   if (!isThere) return [skipped(`the ${what} ${path} does not exist yet: ${maker} will create it`)];
   const { freeBytes = leastBytes, freeFiles = leastFiles } = disk ?? {};
   if (freeBytes >= leastBytes && freeFiles >= leastFiles) return [fine(`${what} ${path}`)];
   const left = freeFiles < leastFiles ? `${freeFiles} files` : `${freeBytes >> 20} MiB`;
-  const finding = freeBytes === 0 || freeFiles === 0 ? problem : warning;
-  return [
-    finding(`the ${what} ${path} has room for ${left} more`, 'free space on its file system'),
-  ];
+  const cause = freeBytes === 0 || freeFiles === 0 ? 'full' : 'nearly-full';
+  return [fault('directory', cause, { what, path, left })];
 }
 
-/** Is the agent's port its own? */
+/** Checks that a running agent listens on its ports, and that they are free otherwise. */
 export function checkPorts({ ports, agent }: Facts): readonly Finding[] {
   return ports.map(({ address, answers }) => {
     if (agent.status !== undefined) {
       return answers
         ? fine(`the agent listens on ${address}`)
-        : problem(
-            `nothing answers on ${address}, where the agent should listen`,
-            'restart the agent',
-          );
+        : fault('port', 'closed', { address });
     }
     if (!answers) return fine(`${address} is free for the agent`);
-    const todo =
-      'stop the program that uses it (ss -ltnp shows which), or choose another with --listen';
-    return problem(`${address} is in use, and no agent answers in the run directory`, todo);
+    return fault('port', 'in-use', { address });
   });
 }
 
-/** Can the others be reached? One end is enough to connect two. */
+/** Reports members that are not connected. A connection in either direction is enough. */
 export function checkPeers({ agent, tries }: Facts): readonly Finding[] {
   const others = agent.nodes?.filter(({ state }) => state !== 'here') ?? [];
   if (agent.status === undefined && tries.length === 0) {
@@ -111,76 +94,53 @@ export function checkPeers({ agent, tries }: Facts): readonly Finding[] {
     return [fine(others.length === 0 ? 'no other node is known' : 'all other nodes are connected')];
   }
   return tries.map(({ name, address, problem: why }) => {
-    const who = name === '' ? address : `${name} at ${address}`;
-    if (why === undefined) {
-      const isMeant = agent.status === undefined;
-      return isMeant
-        ? fine(`${who} answers`)
-        : warning(`${who} answers, but is not connected`, refusalOf(agent, name));
-    }
-    const todo =
-      'start the agent there, or open its TCP port in the firewalls between the two hosts';
-    return warning(`${who} cannot be reached: ${why}`, todo);
+    const target = name === '' ? address : `${name} at ${address}`;
+    if (why !== undefined) return fault('peer', 'unreachable', { target, detail: why });
+    if (agent.status === undefined) return fine(`${target} answers`);
+    return fault('peer', 'not-connected', { target, detail: refusalOf(agent, name) });
   });
 }
 
 /** Why the agent's last dial of the member with this name failed. */
-function refusalOf({ status, nodes = [] }: Facts['agent'], name: string): string {
+function refusalOf({ status, nodes = [] }: Facts['agent'], name: string): string | undefined {
   const members = nodes.filter((node) => node.name === name).map(({ member }) => member);
   const failed = status?.waiting.find(
     ({ code, args }) => code === 'connection' && members.includes(String(args?.['target'])),
   );
-  return failed?.message ?? 'run "hedgerow status" for the reason';
+  return failed?.message;
 }
 
-/** Do the clocks agree? Tokens run out by them. */
+/** Compares the members' clocks, which decide when tokens expire. */
 export function checkClocks({ agent }: Facts): readonly Finding[] {
   const heard = agent.nodes?.filter(({ state, told }) => state !== 'here' && told) ?? [];
   if (heard.length === 0) return [skipped('no other node has reported its time')];
   const wrong = heard.filter(({ told }) => Math.abs(told?.clockAheadMs ?? 0) > mostSkewMs);
   if (wrong.length === 0)
     return [fine(`the clock agrees with that of ${plural(heard.length, 'other node')}`)];
-  const names = wrong.map(({ name, told }) => {
+  const offsets = wrong.map(({ name, told }) => {
     const ahead = told?.clockAheadMs ?? 0;
     return `${name} is ${timeText(Math.abs(ahead))} ${ahead > 0 ? 'ahead' : 'behind'}`;
   });
-  const isOurs = wrong.length > heard.length / 2;
-  const todo = `set the clock ${isOurs ? 'of this host' : 'there'}, and keep it synchronized with chrony or systemd-timesyncd`;
-  return [
-    warning(
-      `join tokens may be rejected, or accepted after they expire: ${names.join(', ')}`,
-      todo,
-    ),
-  ];
+  return [fault('clock', 'skewed', { offsets, isOwn: wrong.length > heard.length / 2 })];
 }
 
 /** Waiting codes under which a node opens no block. */
 const blocking: ReadonlySet<string> = new Set(['start', 'quorum', 'storage', 'leaving']);
 
-/** Findings about a running agent. Empty if containers get addresses and no member is due to be forgotten. */
-function serviceFindings(status: Status, agent: AgentFacts): readonly Finding[] {
-  const todo =
-    status.recovery === undefined
-      ? 'resolve what the agent waits for; "hedgerow status" has the details'
-      : 'follow the recovery steps below';
-  return [
-    ...outages(status, agent).map((message) => problem(message, todo)),
-    ...heldSpace(status, agent).map((message) => warning(message, todo)),
-  ];
-}
-
-function outages(status: Status, { unconfirmed }: AgentFacts): readonly string[] {
+/** Why new containers get no address. Empty if they do. */
+function outages(status: Status, { unconfirmed }: AgentFacts): readonly Finding[] {
   const { hasOpenBlock, waiting } = status;
-  const none = 'no container can start on this node';
-  if (unconfirmed === true) return [`${none}: the agent has not confirmed which blocks it owns`];
+  const hasPlan = status.recovery !== undefined;
+  if (unconfirmed === true) return [fault('no-allocation', 'unconfirmed', { hasPlan })];
   if (hasOpenBlock === false && waiting.some(({ code }) => blocking.has(code)))
-    return [`${none}: it has no open block and cannot open one`];
+    return [fault('no-allocation', 'no-block', { hasPlan })];
   return waiting
     .filter(({ code, args }) => code === 'space' && args?.free === 0)
-    .map(({ pool }) => `no container can get an address of pool ${pool} on this node`);
+    .map(({ pool = '' }) => fault('no-allocation', 'no-address', { pool, hasPlan }));
 }
 
-function heldSpace({ recovery = [] }: Status, { nodes = [] }: AgentFacts): readonly string[] {
+/** The space of members that are due to be forgotten. */
+function heldSpace({ recovery = [] }: Status, { nodes = [] }: AgentFacts): readonly Finding[] {
   const due = new Set(
     recovery.flatMap(({ action, members }) =>
       action === 'forget' || action === 'force-forget' ? members : [],
@@ -191,17 +151,23 @@ function heldSpace({ recovery = [] }: Status, { nodes = [] }: AgentFacts): reado
   for (const { pool, addresses } of holders.flatMap(({ owned }) => owned))
     byPool.set(pool, (byPool.get(pool) ?? 0) + addresses);
   if (byPool.size === 0) return [];
-  const amounts = [...byPool].map(([pool, addresses]) => `${addresses} of pool ${pool}`);
-  return [
-    `addresses are held by ${plural(holders.length, 'unreachable member')}: ${amounts.join(', ')}`,
-  ];
+  const pools = Object.fromEntries(byPool);
+  return [fault('space-unreachable', 'held', { count: holders.length, pools, hasPlan: true })];
 }
 
-/** Does membership depend on one node or one key? */
+/** Checks whether membership depends on one node or one key. */
 export function checkOperators({ agent: { status } }: Facts): readonly Finding[] {
   const warnings = status?.membershipWarnings;
   if (warnings === undefined) return [];
-  if (warnings.length > 0) return warnings.map((message) => warning(message));
+  if (warnings.length > 0) return warnings.map((message) => reported('warning', { message }));
   if (status?.peers.length === 0) return [];
   return [fine('membership depends on no single node or key')];
+}
+
+/** Reports the warnings about pools, such as an overlap with another network of this host. */
+export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
+  if (overlaps.length > 0) return overlaps.map((message) => reported('warning', { message }));
+  if (pools.length === 0)
+    return [skipped('skipped: the agent has not run since boot, so the pools are unknown')];
+  return [fine('no pool overlaps another network of this host')];
 }

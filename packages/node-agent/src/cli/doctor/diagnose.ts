@@ -1,28 +1,23 @@
-/** Everything that is looked at, in one table. Pure: what is known of the host comes in as facts. */
+/** The table of all checks. They are pure functions of the facts about a host. */
 import type { RecoveryStatus } from '../../contract/status.ts';
 import {
   checkAgent,
   checkClocks,
   checkDirectories,
   checkOperators,
+  checkOverlaps,
   checkPeers,
   checkPorts,
 } from './agentChecks.ts';
 import { checkNetworks, checkPlugin } from './cniChecks.ts';
 import type { Facts } from './facts.ts';
 import type { Diagnosed, Finding } from './findings.ts';
-import {
-  checkBridges,
-  checkFirewall,
-  checkForwarding,
-  checkOverlaps,
-  checkRoutes,
-} from './hostChecks.ts';
+import { checkBridges, checkFirewall, checkForwarding, checkRoutes } from './hostChecks.ts';
 
-/** A check gives one finding at least, unless there is nothing of its kind here. */
+/** Returns at least one finding, unless the check does not apply to this host. */
 type Check = (facts: Facts) => readonly Finding[];
 
-/** By name, in the order in which things must work. */
+/** The checks by name. Later ones depend on what earlier ones check. */
 export const checks: Readonly<Record<string, Check>> = {
   agent: checkAgent,
   directories: checkDirectories,
@@ -39,7 +34,7 @@ export const checks: Readonly<Record<string, Check>> = {
   networks: checkNetworks,
 };
 
-/** What `hedgerow doctor` tells. */
+/** The result of `hedgerow doctor`. */
 export interface Diagnosis {
   readonly problems: number;
   readonly warnings: number;
@@ -50,7 +45,7 @@ export interface Diagnosis {
 
 const order: readonly Finding['level'][] = ['problem', 'warning', 'skipped', 'ok'];
 
-/** All findings, what is wrong first. */
+/** Runs all checks, and sorts the most severe findings first. */
 export function diagnose(facts: Facts): Diagnosis {
   const found = Object.entries(checks).flatMap(([check, look]) =>
     look(facts).map((finding): Diagnosed => ({ check, ...finding })),

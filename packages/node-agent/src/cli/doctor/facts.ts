@@ -1,4 +1,4 @@
-/** What is known of a host before anybody judges it: plain data, so that each check can be tried with any host. */
+/** The input of the checks. It is plain data, so tests can describe any host. */
 import type { Pool } from '@hedgerow/core/pool';
 import type { NodeReport, NodeRoutes, Status } from '../../contract/status.ts';
 import type { Config } from '../config/index.ts';
@@ -7,22 +7,22 @@ import type { ForwardChain } from './firewall/chains.ts';
 /** Everything that checks look at. */
 export interface Facts {
   readonly config: Pick<Config, 'state' | 'run' | 'routes'>;
-  /** Of this program. */
+  /** The version of this program. */
   readonly version: string;
   /** True if `up` wrote its first file, but not its last. */
   readonly isHalfUp?: boolean;
   readonly agent: AgentFacts;
   readonly state: DirectoryFacts;
   readonly run: DirectoryFacts;
-  /** As the agent left them in the run directory of this boot. */
+  /** The pools in the run directory of this boot. */
   readonly pools: readonly Pool[];
-  /** Why addresses of pools are somebody else's on this host too, in words. */
+  /** Warnings about pools, such as overlaps with other networks of this host. */
   readonly overlaps: readonly string[];
-  /** Files below /proc/sys by their names, `net.ipv4.ip_forward`; '' where there is none. */
+  /** Sysctl values by name, such as `net.ipv4.ip_forward`. A missing one is ''. */
   readonly switches: Readonly<Record<string, string>>;
   /** Undefined where the firewall cannot be read. */
   readonly firewall: readonly ForwardChain[] | undefined;
-  /** Routes to other nodes, or why nobody can tell. */
+  /** The number of routes to other nodes, or why they cannot be listed. */
   readonly routes: { readonly count: number; readonly problem?: string };
   /** What a few members reported, and which of their addresses answered. */
   readonly probes: readonly (NodeRoutes & { name: string; answered: readonly string[] })[];
@@ -55,12 +55,12 @@ export interface PortFacts {
   readonly answers: boolean;
 }
 
-/** One place where a member should be. */
+/** The result of connecting to one of a member's addresses. */
 export interface TryFacts {
-  /** Of the member, or '' where only its address is known. */
+  /** The member's name, or '' if only its address is known. */
   readonly name: string;
   readonly address: string;
-  /** Why there was no connection, in words. */
+  /** Why the connection failed. */
   readonly problem?: string;
 }
 
@@ -81,17 +81,17 @@ export interface PluginFacts {
   readonly problem?: string;
 }
 
-/** A network whose addresses come from our plugin, or a file that is no network. */
+/** A network whose addresses come from our plugin, or a file that cannot be parsed. */
 export interface NetworkFacts {
   readonly file: string;
   /** Why it cannot be read. */
   readonly problem?: string;
   readonly pools: readonly string[];
   readonly runDir?: string;
-  /** Types of its plugins that lie in none of the directories. */
+  /** Types of its plugins that are not installed. */
   readonly missing: readonly string[];
-  /** The bridge of the standard plugin of that name. */
+  /** The device, if the network uses the `bridge` plugin. */
   readonly bridge?: string;
-  /** What our plugin says to STATUS, where it refuses. */
+  /** The plugin's error, if STATUS fails. */
   readonly refusal?: string;
 }

@@ -1,29 +1,49 @@
-/** What a check says. */
+/** The results of checks. Every fault comes from the diagnostics catalogue, and carries its code. */
+import {
+  type Condition,
+  type FindingArguments,
+  finding,
+} from '@hedgerow/core/internal/diagnostics';
 
-/** One thing that was looked at. */
-export interface Finding {
-  /** `problem`: something does not work. `warning`: it may not do what was meant. `skipped`: nobody could tell. */
+/** One result of a check. A check that passed or was skipped has no code. */
+export interface Finding extends Partial<Omit<Condition, 'remedy'>> {
+  /** `problem`: something does not work. `warning`: it may not work as intended. `skipped`: the check could not run. */
   readonly level: 'problem' | 'warning' | 'ok' | 'skipped';
   readonly message: string;
-  /** What to do, where the message does not say so. */
+  /** The remedy, unless the message includes it. */
   readonly todo?: string;
 }
 
-/** A finding with the check that it comes from. */
+/** A finding with the name of its check. */
 export interface Diagnosed extends Finding {
   readonly check: string;
 }
 
-export const problem = (message: string, todo?: string): Finding => ({
-  level: 'problem',
-  message,
-  ...(todo === undefined ? {} : { todo }),
-});
+/** A fault that `doctor` found itself. */
+export function fault<
+  Code extends keyof FindingArguments,
+  Cause extends keyof FindingArguments[Code] & string,
+>(code: Code, cause: Cause, args: FindingArguments[Code][Cause]): Finding {
+  const found = finding(code, cause, args);
+  return reported(found.severity === 'critical' ? 'problem' : 'warning', found);
+}
 
-export const warning = (message: string, todo?: string): Finding => ({
-  ...problem(message, todo),
-  level: 'warning',
-});
+/** An alarm, a waiting entry or a warning as a finding. Older agents omit some of the fields. */
+export function reported(
+  level: Finding['level'],
+  condition: Partial<Condition> & Pick<Condition, 'message'>,
+): Finding {
+  const { code, cause, args, severity, message, remedy, runbook } = condition;
+  return {
+    level,
+    message,
+    ...(remedy && { todo: remedy }),
+    ...(code && { code }),
+    ...(cause && args && { cause, args }),
+    ...(severity && { severity }),
+    ...(runbook && { runbook }),
+  };
+}
 
 export const fine = (message: string): Finding => ({ level: 'ok', message });
 

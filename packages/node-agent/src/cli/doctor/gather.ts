@@ -1,7 +1,8 @@
-/** Collects what checks look at. Each part works whatever became of the others. */
+/** Collects the facts for the checks. A source that fails does not affect the others. */
 
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
+import type { Refusal } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
 import { hostWarningsOf, type NodeReport } from '../../contract/status.ts';
 import { forwardingSwitches, readSwitch } from '../../host/machine/forwarding.ts';
@@ -22,10 +23,10 @@ import {
 } from './gatherHost.ts';
 import { bridgeSwitches } from './hostChecks.ts';
 
-/** Places that are tried: each may cost a second and a half. */
+/** The most peer addresses to try. Each attempt can take 1.5 s. */
 const maxTries = 16;
 
-/** Asks the agent, the kernel, the plugin and the others. Takes seconds at most. */
+/** Queries the agent, the kernel, the plugin and other members. Takes seconds at most. */
 export async function gatherFacts(config: Config, places: CniPlaces): Promise<Facts> {
   const agent = await askAll(config.run);
   const pools = poolsIn(config.run);
@@ -85,13 +86,13 @@ function tryPorts(listen: readonly string[]): Promise<readonly PortFacts[]> {
   });
   return Promise.all(
     ends.map(async ({ address, host, port }) => {
-      const problem = await tryConnect(host, port);
-      return { address, answers: problem === undefined };
+      const failure = await tryConnect(host, port);
+      return { address, answers: failure === undefined };
     }),
   );
 }
 
-/** Members that are not connected; with the agent down those that let this node in. */
+/** Connects to unreachable members or, if the agent is down, to the bootstrap addresses. */
 function tryPeers(
   nodes: readonly NodeReport[] | undefined,
   known: readonly string[],
@@ -104,7 +105,7 @@ function tryPeers(
   const tried = places.slice(0, maxTries).map(async ({ name, at }) => {
     const end = endpointOf(at);
     if (end === undefined) return [];
-    const problem = await tryConnect(end.host, end.port);
+    const problem = (await tryConnect(end.host, end.port))?.message;
     const address = `${end.host}:${end.port}`;
     return [{ name, address, ...(problem === undefined ? {} : { problem }) }];
   });
@@ -126,7 +127,7 @@ async function probeMembers(run: string, { status, nodes }: AgentFacts): Promise
     const { addresses } = told.value;
     const failures = await Promise.all(addresses.map((address) => tryConnect(address, port)));
     const answered = addresses.filter(
-      (_, at) => !failures[at] || failures[at] === words.ECONNREFUSED,
+      (_, at) => !failures[at] || failures[at].code === 'ECONNREFUSED',
     );
     return { ...told.value, name: name || member, answered };
   });
@@ -142,7 +143,7 @@ const words: Readonly<Record<string, string>> = {
   ENOTFOUND: 'the host name does not resolve',
 };
 
-/** Where a multiaddr of an agent leads; undefined for one without a port. Whoever listens anywhere listens on loopback. */
+/** The host and port of a multiaddr; undefined without a port. A wildcard address becomes loopback. */
 function endpointOf(
   multiaddr: string,
 ): { readonly host: string; readonly port: number } | undefined {
@@ -153,17 +154,19 @@ function endpointOf(
 }
 
 /** Opens a connection and sends nothing. Resolves to the reason for a failure, or undefined on success. */
-function tryConnect(host: string, port: number): Promise<string | undefined> {
+function tryConnect(host: string, port: number): Promise<Refusal | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: timeoutMs });
-    const end = (problem: string | undefined): void => {
+    const end = (problem: Refusal | undefined): void => {
       socket.destroy();
       resolve(problem);
     };
     socket.once('connect', () => end(undefined));
-    socket.once('timeout', () => end('no answer; a firewall may be dropping the port'));
+    socket.once('timeout', () =>
+      end({ code: 'ETIMEDOUT', message: 'no answer; a firewall may be dropping the port' }),
+    );
     socket.once('error', ({ code = '', message }: NodeJS.ErrnoException) =>
-      end(words[code] ?? message),
+      end({ code, message: words[code] ?? message }),
     );
   });
 }

@@ -26,7 +26,7 @@ import {
 import { nodeFiles, readBootId, readUptimeSeconds, rootProblem } from '../../rundir/index.ts';
 import type { DirectoryFacts, Facts } from './facts.ts';
 
-/** A directory of the agent, as the user sees it who asks. `look`: what else may be wrong with it. */
+/** Inspects a directory of the agent. `look` finds further problems, and runs only if the current user owns it. */
 export function aboutDirectory(path: string, look: () => string | undefined): DirectoryFacts {
   const isThere = existsSync(path);
   if (!isThere) return { isThere, disk: diskOf(path) };
@@ -56,7 +56,7 @@ export function runProblem(run: string): string | undefined {
   return error === undefined ? undefined : unwritableText(error);
 }
 
-/** The pools that the agent wrote down on this boot; they stay while it is down. */
+/** The pools in the run directory of this boot. They remain while the agent is down. */
 export function poolsIn(run: string): readonly FencedPool[] {
   const place = runPlace(run, readBootId());
   const names = place === undefined ? 'ENOENT' : listPools(nodeFiles, place);
@@ -75,14 +75,14 @@ export function isUnconfirmed(run: string): boolean {
   return !checkHeard({ bootId: readBootId, uptimeSeconds: readUptimeSeconds }, agent.value).ok;
 }
 
-/** Where pools meet networks of this host; nothing where nobody can tell. */
+/** Overlaps of the pools with this host's networks. Empty if those cannot be listed. */
 export async function overlapsOf(pools: readonly FencedPool[]): Promise<readonly string[]> {
   try {
     const near = await neighbourhood();
     const networks = near.networks.filter((one) => !pools.some((pool) => isPodBridge(one, pool)));
     const migrating = pools.flatMap(({ name, fenced }) => (fenced === undefined ? [] : [name]));
     const overlaps = overlapWarnings(pools, { ...near, networks }, await hostRoutes(), migrating);
-    // Which routes are of others is known with the pools.
+    // Without the pools, this cluster's routes would look like another cluster's.
     return pools.length === 0 ? overlaps : [...overlaps, ...(await strayWarnings(pools))];
   } catch {
     return [];

@@ -1,4 +1,4 @@
-/** The host's side of the network: without it containers have addresses and reach nobody. */
+/** Checks of the host's networking, which containers need to reach other nodes. */
 
 import { isIP } from 'node:net';
 import { prefixOf } from '@hedgerow/core/address';
@@ -9,10 +9,10 @@ import { forwardingSwitches } from '../../host/machine/forwarding.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { plural, shellWord } from '../../support/text.ts';
 import type { Facts } from './facts.ts';
-import { type Finding, fine, problem, skipped, warning } from './findings.ts';
+import { type Finding, fault, fine, reported, skipped } from './findings.ts';
 import { type ForwardChain, fateOf } from './firewall/chains.ts';
 
-/** Whether a bridge answers for containers elsewhere, and how soon. */
+/** The names of the sysctls for a bridge's proxy ARP and its delay. */
 export function bridgeSwitches(bridge: string): { readonly arp: string; readonly delay: string } {
   return {
     arp: `net.ipv4.conf.${bridge}.proxy_arp`,
@@ -20,15 +20,7 @@ export function bridgeSwitches(bridge: string): { readonly arp: string; readonly
   };
 }
 
-/** Are the addresses of a pool somebody else's here? */
-export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
-  if (overlaps.length > 0) return overlaps.map((text) => warning(text));
-  if (pools.length === 0)
-    return [skipped('skipped: the agent has not run since boot, so the pools are unknown')];
-  return [fine('no pool overlaps another network of this host')];
-}
-
-/** Does this host forward packets of the pools' families? */
+/** Checks that this host forwards packets of the pools' address families. */
 export function checkForwarding({ pools, switches }: Facts): readonly Finding[] {
   const routed = pools.filter(({ routes }) => routes !== 'none');
   const families = new Set(routed.map(({ prefix }) => familyOf(prefix)));
@@ -36,22 +28,19 @@ export function checkForwarding({ pools, switches }: Facts): readonly Finding[] 
   return [...families].sort().map((family) => {
     const name = forwardingSwitches[family];
     if (switches[name] !== '0') return fine(`${name} is on`);
-    const todo = `sysctl -w ${name}=1, and to make it permanent: echo ${name}=1 >>/etc/sysctl.d/90-hedgerow.conf`;
-    return problem(
-      `this host does not forward IPv${family}: its containers cannot reach other hosts`,
-      todo,
-    );
+    return fault('forwarding-off', 'sysctl', { family, setting: name });
   });
 }
 
-/** Do packets find the containers of other nodes? */
+/** Checks that packets reach the containers of other nodes. */
 export function checkRoutes({ agent, config, routes, probes }: Facts): readonly Finding[] {
-  if (routes.problem !== undefined) return [problem(routes.problem, 'install iproute2')];
+  if (routes.problem !== undefined)
+    return [fault('routing', 'unreadable', { detail: routes.problem })];
   const others = agent.nodes?.filter(({ state, owned }) => state !== 'here' && owned.length > 0);
   const missing = agent.status?.waiting.filter(({ code }) => code.startsWith('route')) ?? [];
   const { status } = agent;
   const found = [
-    ...missing.map(({ message }) => problem(message)),
+    ...missing.map((entry) => reported('problem', entry)),
     ...judgeFilter(agent),
     ...(status ? probes.flatMap((probe) => judgeProbe(status, probe)) : []),
   ];
@@ -63,11 +52,8 @@ export function checkRoutes({ agent, config, routes, probes }: Facts): readonly 
   if (others === undefined)
     return [skipped('skipped: the space of other nodes is known only while the agent runs')];
   if (others.length === 0) return [fine('no other node has containers')];
-  const todo =
-    config.routes !== 'none'
-      ? `restart the agent: the configuration has routes: ${config.routes}, but the agent was started without it`
-      : 'start the agents with --routes host-gw (on one link) or --routes vxlan, unless your own network routes the pools';
-  return [warning('this host has no routes to the containers of other nodes', todo)];
+  if (config.routes === 'none') return [fault('routing', 'off', {})];
+  return [fault('routing', 'not-restarted', { mode: config.routes })];
 }
 
 /** The rule that limits the tunnel to members, where the agent cannot write its own. */
@@ -82,8 +68,8 @@ function judgeFilter({ status, nodes = [] }: Facts['agent']): Finding[] {
   const family = hosts.some((host) => isIP(host) === 4) ? 4 : 6;
   const rule = `${family === 4 ? 'iptables' : 'ip6tables'} -I INPUT -p udp --dport ${status.tunnel.port}`;
   const members = hosts.filter((host) => isIP(host) === family).join();
-  const todo = `run this at each boot and when members change: ${rule} -j DROP && ${rule} -s ${members} -j ACCEPT`;
-  return [warning(status.tunnel.warning, todo)];
+  const command = `${rule} -j DROP && ${rule} -s ${members} -j ACCEPT`;
+  return [fault('tunnel-open', 'no-filter', { detail: status.tunnel.warning, command })];
 }
 
 /** One finding for each address family in which the member has a live address. */
@@ -93,22 +79,21 @@ function judgeProbe({ routes, tunnel }: Status, probe: Facts['probes'][number]):
     port ? `${mode} on UDP port ${port}` : mode;
   const own = way(routes, tunnel?.port);
   if (probe.port !== tunnel?.port) {
-    const message = `${name} has routes: ${way(probe.mode, probe.port)}, but this node has ${own}`;
-    return [problem(message, 'give all agents the same routes and tunnel-port, and restart them')];
+    const mode = way(probe.mode, probe.port);
+    return [fault('routing', 'modes-differ', { name, mode, ownMode: own })];
   }
-  let todo = 'use routes: vxlan if the network between the hosts drops pool addresses';
-  if (tunnel) todo = `allow UDP port ${tunnel.port} between the hosts, in both directions`;
+  let hint = 'use routes: vxlan if the network between the hosts drops pool addresses';
+  if (tunnel) hint = `allow UDP port ${tunnel.port} between the hosts, in both directions`;
   if (routes === 'export')
-    todo = `check on both hosts that BIRD or FRR runs, announces kernel table ${defaultExportTable} (or your export-table), and installs the routes that it learns`;
+    hint = `check on both hosts that BIRD or FRR runs, announces kernel table ${defaultExportTable} (or your export-table), and installs the routes that it learns`;
   return [...Map.groupBy(addresses, isIP).values()].map((tried) => {
     const reached = tried.find((address) => answered.includes(address));
     if (reached !== undefined) return fine(`${reached} on ${name} answers through ${own}`);
-    const message = `no answer from ${tried.join(', ')} on ${name} through ${own}`;
-    return problem(message, `run hedgerow doctor on ${name}, and ${todo}`);
+    return fault('routing', 'no-answer', { name, addresses: tried, mode: own, hint });
   });
 }
 
-/** On a bridge containers take those of other nodes for neighbours: somebody must answer for them. */
+/** Checks proxy ARP. Containers on a bridge treat the whole pool as on-link, so the host must answer for other nodes. */
 export function checkBridges({ cni, pools, switches }: Facts): readonly Finding[] {
   const bridged = cni.networks.flatMap(({ bridge, pools: names }) => {
     const shared = pools.filter((p) => names.includes(p.name) && p.subnet === 'pool');
@@ -117,34 +102,26 @@ export function checkBridges({ cni, pools, switches }: Facts): readonly Finding[
   return bridged.flatMap(({ bridge, shared }) => {
     const { arp, delay } = bridgeSwitches(bridge);
     const six = shared.filter((pool) => familyOf(pool.prefix) === 6);
-    const findings = six.map(({ name }) =>
-      warning(
-        `containers on ${bridge} cannot reach those of other nodes in pool ${name}: IPv6 has no proxy_arp`,
-        'use the ptp plugin for this network',
-      ),
-    );
+    const findings = six.map(({ name }) => fault('bridge', 'ipv6', { bridge, pool: name }));
     if (six.length === shared.length) return findings;
     const isSlow = !['0', ''].includes(switches[delay] ?? '');
     if (switches[arp] === '') {
       return [...findings, skipped(`the bridge ${bridge} is created with its first container`)];
     }
     if (switches[arp] === '0') {
-      const message = `containers on ${bridge} cannot reach those of other nodes`;
-      return [
-        ...findings,
-        problem(message, `sysctl -w ${shellWord(arp)}=1${isSlow ? ` ${shellWord(delay)}=0` : ''}`),
-      ];
+      const command = `sysctl -w ${shellWord(arp)}=1${isSlow ? ` ${shellWord(delay)}=0` : ''}`;
+      return [...findings, fault('bridge', 'no-proxy', { bridge, command })];
     }
     if (isSlow) {
-      const message = `the first packet from ${bridge} to each container of another node waits up to 0.8 s`;
-      return [...findings, warning(message, `sysctl -w ${shellWord(delay)}=0`)];
+      const command = `sysctl -w ${shellWord(delay)}=0`;
+      return [...findings, fault('bridge', 'slow-proxy', { bridge, command })];
     }
     return [...findings, fine(`${bridge} answers ARP for containers of other nodes`)];
   });
 }
 
 /**
- * Does the firewall forward packets between containers? Docker sets the policy of FORWARD to DROP when it enables forwarding. One finding
+ * Checks that the firewall forwards container traffic. Docker sets the policy of FORWARD to DROP when it enables forwarding. One finding
  * for each routed pool and each chain that drops its packets.
  */
 export function checkFirewall({ firewall, pools }: Facts): readonly Finding[] {
@@ -161,16 +138,12 @@ function judgeChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly
   const fate = chain.families.includes(prefix.family) ? fateOf(chain, prefix) : 'accepted';
   if (fate === 'accepted') return [];
   const { program, label, policy } = chain;
-  const where = `the chain ${label} of ${program}${policy === 'drop' ? ' (policy DROP)' : ''}`;
-  const drops = `${where} drops packets of pool ${name}`;
+  const where = `${label} of ${program}${policy === 'drop' ? ' (policy DROP)' : ''}`;
   const ip = prefix.family === 4 ? 'ip' : 'ip6';
   const command =
     program === 'nft'
       ? `nft insert rule ${label} ${ip} saddr ${text} ${ip} daddr ${text} accept`
       : `${program} -I FORWARD -s ${text} -d ${text} -j ACCEPT`;
-  const todo = `run this now and at each boot: ${command}`;
-  if (fate === 'dropped')
-    return [problem(`${drops}: its containers cannot reach those of other nodes`, todo)];
-  const unless = 'unless a rule for certain interfaces, ports or addresses accepts them';
-  return [warning(`${drops} ${unless}`, `if containers cannot reach other nodes, ${todo}`)];
+  const cause = fate === 'dropped' ? 'drops' : 'may-drop';
+  return [fault('firewall', cause, { chain: where, pool: name, command })];
 }

@@ -1,0 +1,395 @@
+/** Faults that only `hedgerow doctor` finds, because it inspects the host and works without an agent. */
+import { counted } from './phrases.ts';
+import type { Catalogue, None, Wording } from './types.ts';
+
+type Detail = { readonly detail: string };
+type Planned = { readonly hasPlan: boolean };
+type Room = { readonly what: string; readonly path: string; readonly left: string };
+type Versions = { readonly version: string; readonly ownVersion: string };
+type Dropped = { readonly chain: string; readonly pool: string; readonly command: string };
+type Bridge = { readonly bridge: string; readonly command: string };
+type File = { readonly path: string };
+type Places = { readonly directories: readonly string[] };
+
+/** The arguments of each cause of each finding. `name` is the name of a member. */
+export interface FindingArguments {
+  'agent-down': { 'no-answer': Detail & { readonly hasRunDirectory: boolean } };
+  'no-allocation': {
+    unconfirmed: Planned;
+    'no-block': Planned;
+    'no-address': Planned & { readonly pool: string };
+  };
+  'space-unreachable': {
+    held: Planned & { readonly count: number; readonly pools: Readonly<Record<string, number>> };
+  };
+  version: { agent: Versions; plugin: Versions & File };
+  'pool-disabled': { disabled: { readonly pool: string } };
+  'up-unfinished': { interrupted: None };
+  directory: { unusable: Detail; full: Room; 'nearly-full': Room };
+  port: { closed: { readonly address: string }; 'in-use': { readonly address: string } };
+  peer: {
+    unreachable: Detail & { readonly target: string };
+    'not-connected': { readonly target: string; readonly detail: string | undefined };
+  };
+  clock: { skewed: { readonly offsets: readonly string[]; readonly isOwn: boolean } };
+  'forwarding-off': { sysctl: { readonly family: number; readonly setting: string } };
+  firewall: { drops: Dropped; 'may-drop': Dropped };
+  'tunnel-open': { 'no-filter': Detail & { readonly command: string } };
+  routing: {
+    unreadable: Detail;
+    off: None;
+    'not-restarted': { readonly mode: string };
+    'modes-differ': { readonly name: string; readonly mode: string; readonly ownMode: string };
+    /** `hint`: what to check in this route mode. */
+    'no-answer': {
+      readonly name: string;
+      readonly addresses: readonly string[];
+      readonly mode: string;
+      readonly hint: string;
+    };
+  };
+  bridge: {
+    'no-proxy': Bridge;
+    'slow-proxy': Bridge;
+    ipv6: { readonly bridge: string; readonly pool: string };
+  };
+  plugin: { missing: Places; broken: File & Detail };
+  network: {
+    none: Places;
+    unreadable: File & Detail;
+    'plugins-missing': File & { readonly plugins: readonly string[] };
+    'other-run-directory': File & { readonly runDir: string; readonly agentRunDir: string };
+    'unknown-pools': File & {
+      readonly pools: readonly string[];
+      readonly known: readonly string[];
+    };
+    refused: File & Detail;
+  };
+}
+
+const runbook = 'docs/runbooks/host-setup.md';
+const steps = ['Apply the remedy that `hedgerow doctor` prints, and run it again.'];
+const reinstall = 'reinstall it with "hedgerow install --bin-dir DIRECTORY"';
+const noContainer = 'no container can start on this node';
+const noTraffic = 'Containers get addresses, but may not reach those of other nodes.';
+
+function recover({ hasPlan }: Planned): string {
+  return hasPlan
+    ? 'follow the recovery steps below'
+    : 'resolve what the agent waits for; "hedgerow status" has the details';
+}
+
+function littleRoom({ what, path, left }: Room): Wording {
+  return {
+    message: `the ${what} ${path} has room for ${left} more`,
+    remedy: 'free space on its file system',
+  };
+}
+
+function install(plugin: string): string {
+  return plugin === 'hedgerow-ipam'
+    ? 'run "hedgerow install --bin-dir DIRECTORY"'
+    : 'install the standard plugins there (Debian: containernetworking-plugins)';
+}
+
+/** All findings. `doctor` reports a critical one as a problem, and then fails. */
+export const findings: Catalogue<FindingArguments, Wording> = {
+  'agent-down': {
+    title: 'The agent does not answer',
+    severity: 'critical',
+    impact: 'The node opens no blocks and updates no routes.',
+    steps: ['Start the agent. If it exits, read its log.'],
+    runbook,
+    messages: {
+      'no-answer': ({ detail, hasRunDirectory }) => ({
+        message: hasRunDirectory
+          ? `${detail} Containers can still start while the open blocks have free addresses.`
+          : detail,
+      }),
+    },
+  },
+  'no-allocation': {
+    title: 'New containers get no address',
+    severity: 'critical',
+    impact: 'Running containers keep their addresses.',
+    steps: ['Run `hedgerow status` for the cause and the next command.'],
+    runbook: 'docs/runbooks/node-not-ready.md',
+    messages: {
+      unconfirmed: (args) => ({
+        message: `${noContainer}: the agent has not confirmed which blocks it owns`,
+        remedy: recover(args),
+      }),
+      'no-block': (args) => ({
+        message: `${noContainer}: it has no open block and cannot open one`,
+        remedy: recover(args),
+      }),
+      'no-address': (args) => ({
+        message: `no container can get an address of pool ${args.pool} on this node`,
+        remedy: recover(args),
+      }),
+    },
+  },
+  'space-unreachable': {
+    title: 'Unreachable members own address space',
+    severity: 'warning',
+    impact: 'No other node can allocate these addresses.',
+    steps: ['Start the members, or follow the recovery steps of `hedgerow doctor`.'],
+    runbook: 'docs/runbooks/dead-node.md',
+    messages: {
+      held: (args) => {
+        const amounts = Object.entries(args.pools).map(([pool, sum]) => `${sum} of pool ${pool}`);
+        return {
+          message: `addresses are held by ${counted(args.count, 'unreachable member')}: ${amounts.join(', ')}`,
+          remedy: recover(args),
+        };
+      },
+    },
+  },
+  version: {
+    title: 'The programs on this host have different versions',
+    severity: 'warning',
+    impact: 'The older program lacks the fixes of the newer one.',
+    steps,
+    runbook: 'docs/how-to/upgrade.md',
+    messages: {
+      agent: ({ version, ownVersion }) => ({
+        message: `the agent has version ${version}, and this program is ${ownVersion}`,
+        remedy: 'restart the agent, or use a hedgerow command of the same version',
+      }),
+      plugin: ({ path, version, ownVersion }) => ({
+        message: `${path} has version ${version}, and this program is ${ownVersion}`,
+        remedy: reinstall,
+      }),
+    },
+  },
+  'pool-disabled': {
+    title: 'A pool is disabled',
+    severity: 'warning',
+    impact: 'No node allocates new addresses from it.',
+    steps,
+    runbook,
+    messages: {
+      disabled: ({ pool }) => ({
+        message: `pool ${pool} is disabled, so containers get no new addresses from it`,
+        remedy: `unless you are retiring it, run: hedgerow pool enable ${pool}`,
+      }),
+    },
+  },
+  'up-unfinished': {
+    title: 'The set-up of this host is incomplete',
+    severity: 'critical',
+    impact: 'The service or the container networks may be missing.',
+    steps,
+    runbook,
+    messages: {
+      interrupted: () => ({
+        message: '"hedgerow up" did not finish',
+        remedy: 'repeat "hedgerow up"',
+      }),
+    },
+  },
+  directory: {
+    title: 'The state or run directory is unusable or short of space',
+    severity: 'critical',
+    impact: 'The agent and the plugin stop allocating when they cannot write.',
+    steps,
+    runbook: 'docs/runbooks/storage-failure.md',
+    messages: {
+      unusable: ({ detail }) => ({ message: detail }),
+      full: littleRoom,
+      'nearly-full': (args) => ({ ...littleRoom(args), severity: 'warning' }),
+    },
+  },
+  port: {
+    title: 'The agent does not have its port',
+    severity: 'critical',
+    impact: 'Other members cannot connect to this node.',
+    steps,
+    runbook,
+    messages: {
+      closed: ({ address }) => ({
+        message: `nothing answers on ${address}, where the agent should listen`,
+        remedy: 'restart the agent',
+      }),
+      'in-use': ({ address }) => ({
+        message: `${address} is in use, and no agent answers in the run directory`,
+        remedy:
+          'stop the program that uses it (ss -ltnp shows which), or choose another with --listen',
+      }),
+    },
+  },
+  peer: {
+    title: 'A member is not connected',
+    severity: 'warning',
+    impact: 'It cannot vote for this node or grant it space.',
+    steps,
+    runbook: 'docs/runbooks/unreachable-peers.md',
+    messages: {
+      unreachable: ({ target, detail }) => ({
+        message: `${target} cannot be reached: ${detail}`,
+        remedy:
+          'start the agent there, or open its TCP port in the firewalls between the two hosts',
+      }),
+      'not-connected': ({ target, detail }) => ({
+        message: `${target} answers, but is not connected`,
+        remedy: detail ?? 'run "hedgerow status" for the reason',
+      }),
+    },
+  },
+  clock: {
+    title: 'The clocks of members differ by more than 30 s',
+    severity: 'warning',
+    impact: 'Join tokens expire too early or too late.',
+    steps,
+    runbook,
+    messages: {
+      skewed: ({ offsets, isOwn }) => ({
+        message: `join tokens may be rejected, or accepted after they expire: ${offsets.join(', ')}`,
+        remedy: `set the clock ${isOwn ? 'of this host' : 'there'}, and keep it synchronized with chrony or systemd-timesyncd`,
+      }),
+    },
+  },
+  'forwarding-off': {
+    title: 'This host does not forward packets',
+    severity: 'critical',
+    impact: noTraffic,
+    steps,
+    runbook,
+    messages: {
+      sysctl: ({ family, setting }) => ({
+        message: `this host does not forward IPv${family}: its containers cannot reach other hosts`,
+        remedy: `sysctl -w ${setting}=1, and to make it permanent: echo ${setting}=1 >>/etc/sysctl.d/90-hedgerow.conf`,
+      }),
+    },
+  },
+  firewall: {
+    title: 'The firewall drops packets of a pool',
+    severity: 'critical',
+    impact: noTraffic,
+    steps,
+    runbook,
+    messages: {
+      drops: ({ chain, pool, command }) => ({
+        message: `the chain ${chain} drops packets of pool ${pool}: its containers cannot reach those of other nodes`,
+        remedy: `run this now and at each boot: ${command}`,
+      }),
+      'may-drop': ({ chain, pool, command }) => ({
+        message: `the chain ${chain} drops packets of pool ${pool} unless a rule for certain interfaces, ports or addresses accepts them`,
+        remedy: `if containers cannot reach other nodes, run this now and at each boot: ${command}`,
+        severity: 'warning',
+      }),
+    },
+  },
+  'tunnel-open': {
+    title: 'The tunnel accepts packets from non-members',
+    severity: 'warning',
+    impact: 'Any machine that reaches the UDP port can send packets to containers.',
+    steps,
+    runbook,
+    messages: {
+      'no-filter': ({ detail, command }) => ({
+        message: detail,
+        remedy: `run this at each boot and when members change: ${command}`,
+      }),
+    },
+  },
+  routing: {
+    title: 'Packets do not reach the containers of other nodes',
+    severity: 'critical',
+    impact: noTraffic,
+    steps,
+    runbook,
+    messages: {
+      unreadable: ({ detail }) => ({ message: detail, remedy: 'install iproute2' }),
+      off: () => ({
+        message: 'this host has no routes to the containers of other nodes',
+        remedy:
+          'start the agents with --routes host-gw (on one link) or --routes vxlan, unless your own network routes the pools',
+        severity: 'warning',
+      }),
+      'not-restarted': ({ mode }) => ({
+        message: 'this host has no routes to the containers of other nodes',
+        remedy: `restart the agent: the configuration has routes: ${mode}, but the agent was started without it`,
+        severity: 'warning',
+      }),
+      'modes-differ': ({ name, mode, ownMode }) => ({
+        message: `${name} has routes: ${mode}, but this node has ${ownMode}`,
+        remedy: 'give all agents the same routes and tunnel-port, and restart them',
+      }),
+      'no-answer': ({ name, addresses, mode, hint }) => ({
+        message: `no answer from ${addresses.join(', ')} on ${name} through ${mode}`,
+        remedy: `run hedgerow doctor on ${name}, and ${hint}`,
+      }),
+    },
+  },
+  bridge: {
+    title: 'A bridge does not answer for the containers of other nodes',
+    severity: 'critical',
+    impact: noTraffic,
+    steps,
+    runbook,
+    messages: {
+      'no-proxy': ({ bridge, command }) => ({
+        message: `containers on ${bridge} cannot reach those of other nodes`,
+        remedy: command,
+      }),
+      'slow-proxy': ({ bridge, command }) => ({
+        message: `the first packet from ${bridge} to each container of another node waits up to 0.8 s`,
+        remedy: command,
+        severity: 'warning',
+      }),
+      ipv6: ({ bridge, pool }) => ({
+        message: `containers on ${bridge} cannot reach those of other nodes in pool ${pool}: IPv6 has no proxy_arp`,
+        remedy: 'use the ptp plugin for this network',
+        severity: 'warning',
+      }),
+    },
+  },
+  plugin: {
+    title: 'The CNI plugin is missing or does not run',
+    severity: 'critical',
+    impact: 'CNI runtimes cannot start containers on Hedgerow networks.',
+    steps,
+    runbook,
+    messages: {
+      missing: ({ directories }) => ({
+        message: `the plugin hedgerow-ipam was not found in ${directories.join(', ')}`,
+        remedy:
+          'install it with "hedgerow install --bin-dir DIRECTORY", or specify its directory with --bin-dir',
+      }),
+      broken: ({ path, detail }) => ({
+        message: `${path} does not run: ${detail}`,
+        remedy: reinstall,
+      }),
+    },
+  },
+  network: {
+    title: 'A CNI network is missing or invalid',
+    severity: 'critical',
+    impact: 'CNI runtimes cannot start containers on it.',
+    steps,
+    runbook,
+    messages: {
+      none: ({ directories }) => ({
+        message: `no network in ${directories.join(', ')} uses hedgerow-ipam`,
+        remedy:
+          'write one as docs/how-to/cni-runtimes.md shows, or specify its directory with --conf-dir',
+        severity: 'warning',
+      }),
+      unreadable: ({ path, detail }) => ({ message: `${path} cannot be read: ${detail}` }),
+      'plugins-missing': ({ path, plugins }) => ({
+        message: `${path} needs plugins that are not installed: ${plugins.join(', ')}`,
+        remedy: [...new Set(plugins.map(install))].join(', and '),
+      }),
+      'other-run-directory': ({ path, runDir, agentRunDir }) => ({
+        message: `${path} uses the run directory ${runDir}, but the agent uses ${agentRunDir}`,
+        remedy: `write "runDir": "${agentRunDir}" into its "ipam", or start the agent with --run ${runDir}`,
+      }),
+      'unknown-pools': ({ path, pools, known }) => ({
+        message: `${path} refers to unknown pools: ${pools.join(', ')}`,
+        remedy: `use one of: ${known.join(', ')}`,
+      }),
+      refused: ({ path, detail }) => ({ message: `${path}: ${detail}` }),
+    },
+  },
+};

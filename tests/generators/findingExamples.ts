@@ -1,0 +1,57 @@
+// Sample arguments for every cause of doctor's findings.
+import type { FindingArguments } from '@hedgerow/core/internal/diagnostics';
+import type { Examples } from './diagnosticExamples.ts';
+
+const [name, pool, bridge, detail, command] = ['birch', 'default', 'cni0', '<reason>', '<command>'];
+const versions = { version: '0.1.1', ownVersion: '0.2.0' };
+const room = { what: 'state directory', path: '/var/lib/hedgerow' };
+const address = '/ip4/0.0.0.0/tcp/4710';
+const target = 'birch at 192.0.2.2:4710';
+const dropped = { chain: 'FORWARD of iptables (policy DROP)', pool, command };
+const plugin = '/opt/cni/bin/hedgerow-ipam';
+const path = '/etc/cni/net.d/10-pods.conflist';
+
+export const findingExamples: Examples<FindingArguments> = {
+  'agent-down': { 'no-answer': [{ detail, hasRunDirectory: true }] },
+  'no-allocation': {
+    unconfirmed: [{ hasPlan: true }],
+    'no-block': [{ hasPlan: true }],
+    'no-address': [{ pool, hasPlan: false }],
+  },
+  'space-unreachable': { held: [{ count: 2, pools: { default: 128 }, hasPlan: true }] },
+  version: { agent: [versions], plugin: [{ path: plugin, ...versions }] },
+  'pool-disabled': { disabled: [{ pool }] },
+  'up-unfinished': { interrupted: [{}] },
+  directory: {
+    unusable: [{ detail }],
+    full: [{ ...room, left: '0 files' }],
+    'nearly-full': [{ ...room, left: '12 MiB' }],
+  },
+  port: { closed: [{ address }], 'in-use': [{ address }] },
+  peer: { unreachable: [{ target, detail }], 'not-connected': [{ target, detail: undefined }] },
+  clock: { skewed: [{ offsets: ['birch is 5 min behind'], isOwn: false }] },
+  'forwarding-off': { sysctl: [{ family: 4, setting: 'net.ipv4.ip_forward' }] },
+  firewall: { drops: [dropped], 'may-drop': [dropped] },
+  'tunnel-open': { 'no-filter': [{ detail, command }] },
+  routing: {
+    unreadable: [{ detail }],
+    off: [{}],
+    'not-restarted': [{ mode: 'host-gw' }],
+    'modes-differ': [{ name, mode: 'host-gw', ownMode: 'vxlan on UDP port 4789' }],
+    'no-answer': [{ name, addresses: ['10.244.1.2'], mode: 'host-gw', hint: '<hint>' }],
+  },
+  bridge: {
+    'no-proxy': [{ bridge, command }],
+    'slow-proxy': [{ bridge, command }],
+    ipv6: [{ bridge, pool }],
+  },
+  plugin: { missing: [{ directories: ['/opt/cni/bin'] }], broken: [{ path: plugin, detail }] },
+  network: {
+    none: [{ directories: ['/etc/cni/net.d'] }],
+    unreadable: [{ path, detail }],
+    'plugins-missing': [{ path, plugins: ['ptp'] }],
+    'other-run-directory': [{ path, runDir: '/run/other', agentRunDir: '/run/hedgerow' }],
+    'unknown-pools': [{ path, pools: ['lan'], known: [pool] }],
+    refused: [{ path, detail }],
+  },
+};
