@@ -1,0 +1,117 @@
+/** Pins the bytes of `pool.json`, which released plugins read, and the reducer's input. */
+import { createHash } from 'node:crypto';
+import { must } from '@hedgerow/core';
+import { parseAddress, prefixOf } from '@hedgerow/core/address';
+import { formatPoolFile } from '@hedgerow/core/claims';
+import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
+import { expect, test } from 'vitest';
+import type { Parts } from './parts.ts';
+import { createPoolFiles } from './poolsHere.ts';
+
+type Found = Partial<
+  Record<
+    'own' | 'routers' | 'members' | 'foreign' | 'held' | 'fenced' | 'blocks',
+    readonly string[]
+  >
+>;
+
+const addressOf = (text: string) => must(parseAddress(text));
+
+/** The file, and then the reducer's input, of a node in zone `a`. */
+function published(spec: string, found: Found): string {
+  const {
+    own = [],
+    routers = [],
+    members = [],
+    foreign = [],
+    held = [],
+    fenced = [],
+    blocks = [],
+  } = found;
+  const pool = must(parsePoolSpec(`p=${spec}`));
+  const finding = (text: string) => ({ pool: 'p', text, address: addressOf(text) });
+  const fence = { generation: 1, statements: new Map(), range: [], fenced: fenced.map(prefixOf) };
+  const holdings = blocks.map((prefix) => ({ pool: 'p', prefix, use: 'committed' }));
+  let text = '';
+  const parts = {
+    pools: [pool],
+    options: { zone: 'a' },
+    env: {
+      signer: { member: 'Ka' },
+      replica: {
+        pools: { current: new Map([['p', pool]]) },
+        members: new Map(members.map((host) => [host, { nodeAddresses: [host] }])),
+        admissions: { isAdmitted: () => true },
+        fences: { of: () => new Map([['p', fence]]) },
+      },
+    },
+    findings: {
+      near: { networks: [], addresses: own.map(addressOf), routers: routers.map(addressOf) },
+      foreign: { machines: foreign.map(finding) },
+      held: held.map(finding),
+    },
+    shell: {
+      state: { blocks: new Map(), register: { value: { estate: { holdings } } } },
+      dispatch(input: object) {
+        text += JSON.stringify(input);
+      },
+    },
+    runDirectory: {
+      setPools(pools: readonly Pool[]) {
+        text += pools.map((each) => formatPoolFile(each, 30_000)).join('');
+        return true;
+      },
+    },
+  } as unknown as Parts;
+  createPoolFiles(() => parts).write();
+  return text;
+}
+
+const everyCause: Found = {
+  own: ['198.18.0.20', '192.0.2.1'],
+  routers: ['198.18.0.1', '198.18.0.21'],
+  members: ['198.18.0.9', '198.18.0.200'],
+  foreign: ['198.18.0.30', '198.18.0.65'],
+  held: ['198.18.0.41', '198.18.0.40', '198.18.0.30', '198.18.0.66'],
+  fenced: ['198.18.0.64/28', '198.19.0.0/24'],
+};
+
+test('a pool without findings', () => {
+  expect(published('198.18.0.0/24', {})).toMatchSnapshot();
+});
+
+test.each([
+  'block=26',
+  'exclude=198.18.0.8/30,gateway=198.18.0.21',
+  'range=198.18.0.16-198.18.0.99,static=198.18.0.40/30',
+  'zone=a',
+  'zone=b,static=198.18.0.40/30',
+])('every cause in a pool with %s', (settings) => {
+  expect(published(`198.18.0.0/24,${settings}`, everyCause)).toMatchSnapshot();
+});
+
+test.each([
+  [
+    '198.18.0.0/15',
+    '198.18.170.0/26',
+    (at: number, last: number) => `198.18.${at >> 2}.${(at & 3) * 64 + last}`,
+    32,
+  ],
+  [
+    '2001:db8:aaaa:bbbb::/64',
+    '2001:db8:aaaa:bbbb:cccc:dddd:680:0/122',
+    (at: number, last: number) => `2001:db8:aaaa:bbbb:cccc:dddd:${at + 1}:${last}`,
+    128,
+  ],
+])('more findings than the file of %s can list', (prefix, block, address, bits) => {
+  const many = (last: number) => Array.from({ length: 700 }, (_, at) => address(at, last));
+  const text = published(prefix, {
+    own: [address(699, 3)],
+    members: many(5),
+    foreign: many(7),
+    held: many(9),
+    fenced: many(11).map((each) => `${each}/${bits}`),
+    blocks: [block],
+  });
+  expect(createHash('sha256').update(text).digest('hex')).toMatchSnapshot();
+});
