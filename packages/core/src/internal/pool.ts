@@ -13,6 +13,7 @@ export {
 } from '../address/spans.ts';
 export { countAllocatable } from '../book/allocatable.ts';
 export { automaticIn, rangeWarnings, usableBlocks, withheldSpans } from '../book/automatic.ts';
+export { formatPoolFile } from '../claims/layout/poolFile.ts';
 export { addedPrefixes } from '../entries/addition.ts';
 export { Pools } from '../membership/pools.ts';
 export { fittedBlockLength, largeBlockLength } from '../pool/blockSize.ts';

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { must } from '@hedgerow/core';
 import { parseAddress, prefixOf } from '@hedgerow/core/address';
-import { formatPoolFile } from '@hedgerow/core/claims';
+import { formatPoolFile } from '@hedgerow/core/internal/pool';
 import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
 import type { Parts } from './parts.ts';
