@@ -13,6 +13,6 @@ export {
   initWithKey,
   settleFounding,
 } from './setup/initCluster.ts';
-export { finishReplacing, joinAnew, livingHere, memberIn } from './setup/joinAnew.ts';
+export { finishReplacing, joinAnew, liveHolders, livingHere, memberIn } from './setup/joinAnew.ts';
 export { joinCluster } from './setup/joinCluster.ts';
 export { openLoss } from './setup/openLoss.ts';

@@ -1,6 +1,9 @@
 /** The names that programs give to the holders of addresses. */
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 
+/** The network under which the agent allocates the addresses of its tunnel device. */
+export const tunnelNetwork = 'hedgerow-tunnel';
+
 const maxBytes = 256;
 
 /** Accepts any string of 1 to 256 bytes of UTF-8. */

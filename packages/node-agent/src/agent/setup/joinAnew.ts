@@ -3,7 +3,14 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { defaultRunDir, listAttachments, ownerText, podOf, runPlace } from '@hedgerow/core/claims';
+import {
+  type Attachment,
+  defaultRunDir,
+  listAttachments,
+  ownerText,
+  podOf,
+  runPlace,
+} from '@hedgerow/core/claims';
 import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { machineNamespaces, namespaceState } from '../../host/leaks/index.ts';
 import { decodeToken } from '../../identity/token/index.ts';
@@ -130,17 +137,22 @@ interface RunPlaceOptions {
  * The containers of this boot that have addresses and may still run, by pod name if known. Needs no agent. A container
  * whose network namespace is gone has ended, even without a DEL.
  */
-export function livingHere({
+export function livingHere(options: RunPlaceOptions): readonly string[] {
+  return liveHolders(options).map(({ name }) => name);
+}
+
+/** Like `livingHere`, with the attachments. An unreadable run directory gives one holder without an attachment. */
+export function liveHolders({
   runDir = defaultRunDir,
   bootId = readBootId(),
-}: RunPlaceOptions): readonly string[] {
+}: RunPlaceOptions): readonly { readonly name: string; readonly attachment?: Attachment }[] {
   const place = runPlace(runDir, bootId);
   if (place === undefined) return [];
   const found = listAttachments(nodeFiles, place);
   // No agent has run on this boot.
   if (found === 'ENOENT' || found === 'ENOTDIR') return [];
   if (typeof found === 'string')
-    return [`unknown containers (cannot read ${place.boot}: ${found})`];
+    return [{ name: `unknown containers (cannot read ${place.boot}: ${found})` }];
   return found.flatMap(({ attachment, claims }) => {
     // Durable addresses end with their member, whose `forget` the operator confirms.
     if (attachment.network === durableNetwork) return [];
@@ -148,6 +160,7 @@ export function livingHere({
       ({ record }) =>
         record !== undefined && namespaceState(machineNamespaces, record.netns) !== 'gone',
     );
-    return mayLive ? [podOf(nodeFiles, place, attachment) ?? ownerText(attachment)] : [];
+    if (!mayLive) return [];
+    return { name: podOf(nodeFiles, place, attachment) ?? ownerText(attachment), attachment };
   });
 }

@@ -11,7 +11,7 @@ import { badTimeout, waitFor } from '../ask.ts';
 import { authorityOf, inText, orderOf, withAuthorityKey } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
 import { leaveWarning } from '../sponsors.ts';
-import type { CommandContext, CommandSpec } from './types.ts';
+import type { Caller, CommandContext, CommandSpec } from './types.ts';
 
 /** The plan lists at most this many prefixes. */
 const maxRows = 8;
@@ -110,7 +110,10 @@ export const durableFlag = [
   'confirm that this many durable addresses are released',
 ] as const;
 
-function durableOption({ command }: CommandContext): Result<{ readonly releaseDurable?: number }> {
+/** The value of `durableFlag`. Code: `usage`. */
+export function durableOption({
+  command,
+}: CommandContext): Result<{ readonly releaseDurable?: number }> {
   const { releaseDurable: text } = command.opts<{ releaseDurable?: string }>();
   if (text === undefined) return ok({});
   return /^\d{1,9}$/.test(text)
@@ -269,7 +272,7 @@ const leftText =
   'This node has left: other members own its address space, and its agent has stopped. You can remove its state directory';
 
 /** The path of the authority key, if it is in the state directory, which users tend to delete after a `leave`. */
-async function keyLeftIn({ config }: CommandContext): Promise<string | undefined> {
+async function keyLeftIn({ config }: Caller): Promise<string | undefined> {
   const { authorityKeyPath } = await import('../../agent/index.ts');
   const path = authorityKeyPath(config.state);
   return existsSync(path) ? path : undefined;
@@ -279,7 +282,7 @@ const withoutKey =
   'No node keeps another copy, and you may need it to admit members, add pools or resolve disputes';
 
 /** `hedgerow leave`: starts the leave, prints what it waits for, and returns once the agent has exited. */
-export const leave: CommandSpec = {
+const leave: CommandSpec = {
   usage: 'leave [member]',
   help: 'hand over all address space of this node and stop its agent, or order another member to do so',
   setUp: (command) => {
@@ -296,10 +299,9 @@ export const leave: CommandSpec = {
     );
   },
   async run(context) {
-    const { config, command, io } = context;
+    const { command } = context;
     const { timeout } = command.opts<{ timeout: string }>();
-    const timeoutMs = parseDuration(timeout);
-    if (timeoutMs === undefined) return badTimeout(timeout);
+    if (parseDuration(timeout) === undefined) return badTimeout(timeout);
     const [other] = command.args;
     const durable = durableOption(context);
     if (!durable.ok) return durable;
@@ -312,31 +314,47 @@ export const leave: CommandSpec = {
     const lost = await rightsLost(context);
     const meant = await confirmLeave(context, lost);
     if (!meant.ok) return meant;
-    const begun = await callAgent(config.run, 'POST /v1/leave', durable.value);
-    if (!begun.ok) return begun;
-    if (lost !== undefined) io.err(`warning: ${lost}`);
+    const left = await leaveCluster(context, timeout, durable.value);
+    if (!left.ok) return left;
     const key = await keyLeftIn(context);
-    if (key !== undefined) {
-      io.err(`warning: ${key} is an authority key. Copy it to a safe place. ${withoutKey}.`);
-    }
-    const last = await waitFor(progress(context), hasEnded, timeoutMs);
-    if (!last.ok) return last;
-    if (last.value.message !== undefined) return refuse('quarantined', last.value.message);
-    if (last.value.state !== 'left') {
-      return refusal('timeout', 'leave', { timeout });
-    }
-    if (!(await untilEnded(config, endingMs))) {
-      io.err(
-        'warning: the agent of this node is still running. Stop it before you start another one.',
-      );
-    }
-    return say(context, last.value, () =>
+    return say(context, left.value, () =>
       key === undefined
         ? `${leftText}.`
         : `${leftText}, but first copy the authority key ${key} to a safe place. ${withoutKey}.`,
     );
   },
 };
+
+/** Makes this node leave without confirmation, and waits until its agent has exited. Prints only warnings and progress. */
+export async function leaveCluster(
+  context: Caller,
+  timeout: string,
+  durable: { readonly releaseDurable?: number },
+): Promise<Result<LeaveReport>> {
+  const { config, io } = context;
+  const timeoutMs = parseDuration(timeout);
+  if (timeoutMs === undefined) return badTimeout(timeout);
+  const lost = await rightsLost(context);
+  const begun = await callAgent(config.run, 'POST /v1/leave', durable);
+  if (!begun.ok) return begun;
+  if (lost !== undefined) io.err(`warning: ${lost}`);
+  const key = await keyLeftIn(context);
+  if (key !== undefined) {
+    io.err(`warning: ${key} is an authority key. Copy it to a safe place. ${withoutKey}.`);
+  }
+  const last = await waitFor(progress(context), hasEnded, timeoutMs);
+  if (!last.ok) return last;
+  if (last.value.message !== undefined) return refuse('quarantined', last.value.message);
+  if (last.value.state !== 'left') {
+    return refusal('timeout', 'leave', { timeout });
+  }
+  if (!(await untilEnded(config, endingMs))) {
+    io.err(
+      'warning: the agent of this node is still running. Stop it before you start another one.',
+    );
+  }
+  return last;
+}
 
 /** Orders another member to leave. Does not wait, because its containers may run for hours. */
 async function leaveThere(context: CommandContext, text: string): Promise<Result<unknown>> {
@@ -385,10 +403,7 @@ async function confirmLeave(
 }
 
 /** A warning if the member, by default this node, is the last that may admit or forget. A failure here does not stop the leave. */
-async function rightsLost(
-  { config }: CommandContext,
-  member?: string,
-): Promise<string | undefined> {
+async function rightsLost({ config }: Caller, member?: string): Promise<string | undefined> {
   const status = await callAgent(config.run, 'GET /v1/status');
   const members = await callAgent(config.run, 'GET /v1/members');
   if (!status.ok || !members.ok) return undefined;
@@ -400,7 +415,7 @@ function hasEnded({ state }: LeaveReport): boolean {
 }
 
 /** Returns a function that polls the leave. It prints each reason for waiting once, even if its numbers change. */
-function progress({ config, io }: CommandContext): () => Promise<Result<LeaveReport>> {
+function progress({ config, io }: Caller): () => Promise<Result<LeaveReport>> {
   const told = new Set<string>();
   return async () => {
     const answer = await callAgent(config.run, 'GET /v1/leave');

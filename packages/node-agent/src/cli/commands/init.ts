@@ -1,4 +1,5 @@
 /** `hedgerow init`: a new cluster. */
+
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { parseNewPools } from '@hedgerow/core/internal/newPools';
 import { rangeWarnings } from '@hedgerow/core/internal/pool';
@@ -7,6 +8,7 @@ import { checkPools, type Pool, poolWarnings } from '@hedgerow/core/pool';
 import type { Command } from 'commander';
 import { parse as parseYaml, YAMLParseError } from 'yaml';
 import type { Founded } from '../../agent/index.ts';
+import type { AgentKey } from '../../identity/keys/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { say } from '../answer.ts';
@@ -14,7 +16,7 @@ import { passphraseOf, streamedKey, withAuthorityKey } from '../authority.ts';
 import { initOptions, nodeOptions } from '../config/index.ts';
 import { crowdWarnings, hostWarnings, strandingNotes } from '../poolWarnings.ts';
 import { startAdvice, surroundingsOf } from '../surroundings.ts';
-import type { CommandContext, CommandSpec } from './types.ts';
+import type { Caller, CommandContext, CommandSpec } from './types.ts';
 
 /** Prints what was made, and a join token as the last line. */
 export const init: CommandSpec = {
@@ -32,59 +34,86 @@ export const init: CommandSpec = {
     ignoreLiveOption(command);
   },
   async run(context) {
-    const { config, command, io } = context;
-    const { cluster, members, authorities, ...said } = config.newCluster;
-    const pools = parsePools(said.pools);
-    if (!pools.ok) return pools;
-    const founders = readFounders(said.founders);
-    if (!founders.ok) return founders;
-    // Imported on demand, so that commands which only query the agent start fast.
-    const { initWithKey } = await import('../../agent/index.ts');
-    const { tokenWarnings } = await import('../../identity/token/index.ts');
-    const { firstToken } = await import('../firstToken.ts');
-    const { checkBeforeInit, ignoresLive, liveWarnings } = await import('../earlierCluster.ts');
-    const clear = checkBeforeInit(context, pools.value);
-    if (!clear.ok) return clear;
-    const { authorityKey, migrating = false } = command.opts<{
-      authorityKey?: string;
-      migrating?: boolean;
-    }>();
-    const streamed = await streamedKey(context);
-    if (streamed?.ok === false) return streamed;
-    const passphrase =
-      authorityKey === undefined || streamed
-        ? ok(undefined)
-        : await passphraseOf(context, authorityKey);
-    if (!passphrase.ok) return passphrase;
-    const born = initWithKey(
-      {
-        stateDir: config.state,
-        cluster,
-        pools: pools.value,
-        founders: founders.value,
-        authorities,
-        isMigrating: migrating,
-        ...(authorityKey === undefined ? {} : { authorityKey }),
-        ...(passphrase.value === undefined ? {} : { passphrase: passphrase.value }),
-      },
-      streamed?.value,
-    );
-    if (!born.ok) return born;
-    const token = firstToken(config, pools.value, Date.now());
-    if (!token.ok) return token;
-    const warnings = [
-      ...poolWarnings(pools.value),
-      ...pools.value.flatMap(rangeWarnings),
-      ...crowdWarnings(pools.value, members),
-      ...(await hostWarnings(pools.value, migrating)),
-      ...(migrating || ignoresLive(command) ? [] : await liveWarnings(pools.value)),
-      ...tokenWarnings(token.value),
-    ];
-    for (const warning of warnings) io.err(`warning: ${warning}`);
-    for (const note of strandingNotes(pools.value)) io.err(`note: ${note}`);
-    return say(context, { ...born.value, token: token.value }, (made) => madeText(context, made));
+    const { migrating = false } = context.command.opts<{ migrating?: boolean }>();
+    const founded = await foundCluster(context, { migrating, readKey: () => keyChoice(context) });
+    if (!founded.ok) return founded;
+    return say(context, founded.value, (made) => madeText(context, made));
   },
 };
+
+/** The authority key of a new cluster. By default, a new one is written to the state directory. */
+interface KeyChoice {
+  readonly authorityKey?: string;
+  readonly passphrase?: string;
+  readonly signer?: AgentKey;
+}
+
+interface FoundingOptions {
+  readonly migrating?: boolean;
+  /** Called after the checks, because it may prompt. */
+  readonly readKey?: () => Promise<Result<KeyChoice>>;
+}
+
+/** Creates the cluster of `config.newCluster` and its first token. Prints only warnings and notes. */
+export async function foundCluster(
+  context: Caller,
+  { migrating = false, readKey = async () => ok({}) }: FoundingOptions = {},
+): Promise<Result<Founded & { readonly token: string }>> {
+  const { config, command, io } = context;
+  const { cluster, members, authorities, ...said } = config.newCluster;
+  const pools = parsePools(said.pools);
+  if (!pools.ok) return pools;
+  const founders = readFounders(said.founders);
+  if (!founders.ok) return founders;
+  // Imported on demand, so that commands which only query the agent start fast.
+  const { initWithKey } = await import('../../agent/index.ts');
+  const { tokenWarnings } = await import('../../identity/token/index.ts');
+  const { firstToken } = await import('../firstToken.ts');
+  const { checkBeforeInit, ignoresLive, liveWarnings } = await import('../earlierCluster.ts');
+  const clear = checkBeforeInit(context, pools.value);
+  if (!clear.ok) return clear;
+  const key = await readKey();
+  if (!key.ok) return key;
+  const { signer, ...keyFile } = key.value;
+  const born = initWithKey(
+    {
+      stateDir: config.state,
+      cluster,
+      pools: pools.value,
+      founders: founders.value,
+      authorities,
+      isMigrating: migrating,
+      ...keyFile,
+    },
+    signer,
+  );
+  if (!born.ok) return born;
+  const token = firstToken(config, pools.value, Date.now());
+  if (!token.ok) return token;
+  const warnings = [
+    ...poolWarnings(pools.value),
+    ...pools.value.flatMap(rangeWarnings),
+    ...crowdWarnings(pools.value, members),
+    ...(await hostWarnings(pools.value, migrating)),
+    ...(migrating || ignoresLive(command) ? [] : await liveWarnings(pools.value)),
+    ...tokenWarnings(token.value),
+  ];
+  for (const warning of warnings) io.err(`warning: ${warning}`);
+  for (const note of strandingNotes(pools.value)) io.err(`note: ${note}`);
+  return ok({ ...born.value, token: token.value });
+}
+
+async function keyChoice(context: CommandContext): Promise<Result<KeyChoice>> {
+  const { authorityKey } = context.command.opts<{ authorityKey?: string }>();
+  if (authorityKey === undefined) return ok({});
+  const streamed = await streamedKey(context);
+  if (streamed?.ok === false) return streamed;
+  if (streamed) return ok({ authorityKey, signer: streamed.value });
+  const passphrase = await passphraseOf(context, authorityKey);
+  if (!passphrase.ok) return passphrase;
+  if (passphrase.value === undefined) return ok({ authorityKey });
+  return ok({ authorityKey, passphrase: passphrase.value });
+}
 
 /** Adds the flag that turns off the checks of `earlierCluster.ts`. */
 export function ignoreLiveOption(command: Command): void {

@@ -11,7 +11,7 @@ import { nodeOptions } from '../config/index.ts';
 import { givenToken, tokenOptions, untilJoined, waitMsOf, waitOption } from '../joining.ts';
 import { startAdvice, surroundingsOf } from '../surroundings.ts';
 import { ignoreLiveOption } from './init.ts';
-import type { CommandContext, CommandSpec } from './types.ts';
+import type { Caller, CommandContext, CommandSpec } from './types.ts';
 
 interface Flags {
   readonly ifNeeded?: boolean;
@@ -31,30 +31,68 @@ export const join: CommandSpec = {
     ignoreLiveOption(command);
   },
   async run(context) {
-    const { config, command, io } = context;
+    const { command, io } = context;
     const { ifNeeded = false, tokenFile } = command.opts<Flags>();
     const waitMs = waitMsOf(command);
     if (!waitMs.ok) return waitMs;
     const known = ifNeeded ? await memberHere(context) : ok(undefined);
     if (!known.ok) return known;
     if (known.value !== undefined) return sayKnown(context, known.value);
-    const { joinAnew, joinCluster } = await import('../../agent/index.ts');
-    const { checkBeforeJoin } = await import('../earlierCluster.ts');
-    const joins = ifNeeded ? joinAnew : joinCluster;
-    const born = await untilJoined({
+    const born = await requestAdmission(context, {
       token: () => givenToken(command, io),
       isFile: tokenFile !== undefined,
-      join: async (token) => {
-        const clear = checkBeforeJoin(context, token);
-        return clear.ok ? joins({ stateDir: config.state, token }) : clear;
-      },
-      ...(ifNeeded ? { known: () => memberHere(context) } : {}),
-      tell: (why) => io.err(`Cannot join yet, retrying: ${why}`),
+      ifNeeded,
       waitMs: waitMs.value,
     });
     return born.ok ? sayJoined(context, born.value) : born;
   },
 };
+
+/** Joins, unless this node is a member of the token's cluster. Retries for `waitMs`, and prints only why it does. */
+export async function joinIfNeeded(
+  context: Caller,
+  token: string,
+  waitMs: number,
+): Promise<Result<Born>> {
+  const known = await memberHere(context);
+  if (!known.ok) return known;
+  if (known.value === undefined)
+    return requestAdmission(context, {
+      token: async () => ok(token),
+      isFile: false,
+      ifNeeded: true,
+      waitMs,
+    });
+  const other = await otherCluster(context, known.value.network, ok(token));
+  return other ?? ok(known.value);
+}
+
+interface Admission {
+  token(): Promise<Result<string>>;
+  readonly isFile: boolean;
+  /** Replaces a member that has left. */
+  readonly ifNeeded: boolean;
+  readonly waitMs: number;
+}
+
+async function requestAdmission(
+  context: Caller,
+  { ifNeeded, ...attempts }: Admission,
+): Promise<Result<Born>> {
+  const { config, io } = context;
+  const { joinAnew, joinCluster } = await import('../../agent/index.ts');
+  const { checkBeforeJoin } = await import('../earlierCluster.ts');
+  const joins = ifNeeded ? joinAnew : joinCluster;
+  return untilJoined({
+    ...attempts,
+    join: async (token) => {
+      const clear = checkBeforeJoin(context, token);
+      return clear.ok ? joins({ stateDir: config.state, token }) : clear;
+    },
+    ...(ifNeeded ? { known: () => memberHere(context) } : {}),
+    tell: (why) => io.err(`Cannot join yet, retrying: ${why}`),
+  });
+}
 
 /** Says that this node is a member from now on, and how it is started. */
 function sayJoined(context: CommandContext, born: Born): Result<unknown> {
@@ -76,7 +114,7 @@ Start it:  ${start}
  * This node's membership, according to its agent or, if that is stopped, its state directory. A member that has left
  * counts as none, so that `join` can replace it.
  */
-export async function memberHere({ config }: CommandContext): Promise<Result<Born | undefined>> {
+export async function memberHere({ config }: Caller): Promise<Result<Born | undefined>> {
   const status = await callAgent(config.run, 'GET /v1/status');
   if (status.ok) {
     const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');
@@ -105,7 +143,7 @@ async function sayKnown(context: CommandContext, known: Born): Promise<Result<un
 
 /** The refusal for a token of a cluster that this node does not belong to. */
 async function otherCluster(
-  { config }: CommandContext,
+  { config }: Caller,
   network: NetworkId,
   token: Result<string>,
 ): Promise<ReturnType<typeof refuse> | undefined> {

@@ -12,6 +12,9 @@ export interface CommandContext {
   readonly io: Io;
 }
 
+/** The context of a function that several commands share. Without `command`, no flag turns off a check. */
+export type Caller = Pick<CommandContext, 'config' | 'io'> & { readonly command?: Command };
+
 /** A command. Refusals with code `usage` are wrong usage, all others failures. */
 export interface CommandSpec {
   /** `token` in `hedgerow token create`. */

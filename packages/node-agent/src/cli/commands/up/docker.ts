@@ -1,5 +1,5 @@
 /** Docker's network: a bridge with the IPAM driver, as docs/how-to/docker.md describes it. */
-import { existsSync } from 'node:fs';
+
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { PoolReport } from '../../../contract/pools.ts';
@@ -7,80 +7,92 @@ import { tunnelDevice } from '../../../host/routes/index.ts';
 import { rowsOf } from '../../../host/routes/runIp.ts';
 import { defaultSocket } from '../../../integrations/docker/places.ts';
 import { familyOf } from '../../../support/addresses.ts';
-import type { Io } from '../../io.ts';
+import { type Host, systemctl } from './host.ts';
 import { writeOwn } from './ownFiles.ts';
-import { rangesIn } from './ranges.ts';
+import { rangesIn, type UsedRange } from './ranges.ts';
 import { bridgeName, nameTaken, networkName, ownLabel, type Runtime } from './runtime.ts';
-import { exec, hasService, isInstalled } from './steps.ts';
 
 interface Network {
   readonly Name: string;
   readonly Driver: string;
-  readonly IPAM: { readonly Driver: string };
+  readonly IPAM: {
+    readonly Driver: string;
+    readonly Config?: readonly { readonly Subnet?: string }[] | null;
+  };
   readonly Labels?: Readonly<Record<string, string>>;
 }
 
 /** Docker, if its daemon is installed. The command `docker` alone may be Podman. */
-export async function findDocker(io: Io): Promise<readonly Runtime[]> {
-  if (!isInstalled('dockerd') && !existsSync('/run/docker.pid')) return [];
-  const ids = await exec('docker', 'network', 'ls', '--quiet');
-  const listed = ids.ok
-    ? await exec('docker', 'network', 'inspect', ...ids.value.split('\n'))
-    : ids;
+export async function findDocker(host: Host): Promise<readonly Runtime[]> {
+  if (!host.isInstalled('dockerd') && !host.exists('/run/docker.pid')) return [];
+  const listed = await inspectNetworks(host);
   const networks = listed.ok ? rowsOf<Network>(listed.value) : [];
   const others = networks.filter(({ IPAM }) => IPAM.Driver !== 'hedgerow');
   // A second bridge for one pool would not be reachable.
   const existing = networks.find((each) => each.Driver === 'bridge' && !others.includes(each));
-  const subnets = rangesIn(JSON.stringify(existing?.IPAM ?? {}), 'Docker');
+  const subnets = existing ? rangesOf(existing) : [];
   const clash = others.some(({ Name }) => Name === networkName) ? nameTaken : undefined;
   const isOwn = networks.some(({ Name, Labels }) => Name === networkName && Labels?.[ownLabel]);
   return [
     {
+      id: 'docker',
       name: 'Docker',
-      ranges: others.flatMap(({ Name, IPAM }) =>
-        rangesIn(JSON.stringify(IPAM), `the Docker network ${Name}`, 'docker'),
-      ),
+      ranges: others.flatMap(rangesOf),
       obstacle: listed.ok ? clash : '"docker network ls" fails. Start Docker',
       example: `docker run --rm -it --network ${existing?.Name ?? networkName} busybox`,
       stored: existing && {
         uses: (pool) => subnets.some(({ prefix }) => overlaps(prefix, prefixOf(pool.prefix))),
         removal: `docker network rm ${existing.Name}`,
       },
-      async create(pools, cluster) {
-        const driver = await installDriver(io);
-        return driver.ok && existing === undefined ? createNetwork(pools, cluster) : driver;
+      async create(target, pools) {
+        const driver = await installDriver(target);
+        if (!driver.ok) return driver;
+        return existing ? ok(undefined) : createNetwork(target, pools);
       },
-      ...(isOwn && { remove: () => exec('docker', 'network', 'rm', networkName) }),
+      ...(isOwn && {
+        remove: (target: Host) => target.exec('docker', 'network', 'rm', networkName),
+      }),
     },
   ];
 }
 
-async function installDriver(io: Io): Promise<Result<unknown>> {
-  const isKnown = ['/usr/lib', '/etc'].some((top) =>
-    existsSync(`${top}/docker/plugins/hedgerow.spec`),
-  );
-  const spec = { '/etc/docker/plugins/hedgerow.spec': `unix://${defaultSocket}\n` };
-  const written = isKnown ? ok(undefined) : writeOwn(io, spec);
-  if (!written.ok || !hasService()) return written;
-  return exec('systemctl', 'enable', '--now', 'hedgerow-docker.socket');
+async function inspectNetworks(host: Host): Promise<Result<string>> {
+  const ids = await host.exec('docker', 'network', 'ls', '--quiet');
+  if (!ids.ok) return ids;
+  return host.exec('docker', 'network', 'inspect', ...ids.value.split('\n'));
 }
 
-async function createNetwork(
-  [pool]: readonly PoolReport[],
-  cluster: string,
-): Promise<Result<unknown>> {
+function rangesOf({ Name, IPAM }: Network): readonly UsedRange[] {
+  return (IPAM.Config ?? []).flatMap(({ Subnet = '' }) =>
+    rangesIn(Subnet, `the Docker network ${Name}`, 'docker'),
+  );
+}
+
+async function installDriver(host: Host): Promise<Result<unknown>> {
+  const isKnown = ['/usr/lib', '/etc'].some((top) =>
+    host.exists(`${top}/docker/plugins/hedgerow.spec`),
+  );
+  const spec = { '/etc/docker/plugins/hedgerow.spec': `unix://${defaultSocket}\n` };
+  const written = writeOwn(host, isKnown ? {} : spec);
+  if (!written.ok) return written;
+  return systemctl(host, 'enable', '--now', 'hedgerow-docker.socket');
+}
+
+async function createNetwork(host: Host, [pool]: readonly PoolReport[]): Promise<Result<unknown>> {
   if (pool === undefined || familyOf(pool.prefix) !== 4) {
     return refuse(
       'install',
       'A Docker bridge needs an IPv4 pool. Add one with "hedgerow pool add", or pass --skip docker.',
     );
   }
+  const cluster = await host.node.clusterId();
+  if (!cluster.ok) return cluster;
   const options = [
     `name=${bridgeName}`,
     'enable_ip_masquerade=false',
-    `trusted_host_interfaces=${tunnelDevice(cluster)}`,
+    `trusted_host_interfaces=${tunnelDevice(cluster.value)}`,
   ];
-  return exec(
+  return host.exec(
     'docker',
     ...['network', 'create', '--ipam-driver', 'hedgerow', '--subnet', pool.prefix],
     ...options.map((option) => `--opt=com.docker.network.bridge.${option}`),

@@ -1,14 +1,12 @@
 /** Forwarding, firewall rules and masquerading for the pools: a script, and a unit that runs it at each boot. */
-import { existsSync } from 'node:fs';
+
 import { ok, type Result } from '@hedgerow/core';
-import type { PoolReport } from '../../../contract/pools.ts';
 import { familyOf } from '../../../support/addresses.ts';
-import { textOrEmpty } from '../../../support/files.ts';
 import { scriptFile } from '../../config/places.ts';
-import type { Io } from '../../io.ts';
+import { type Host, hasService, systemctl, systemPath } from './host.ts';
 import { writeOwn } from './ownFiles.ts';
+import type { Step } from './runner.ts';
 import { bridgeName } from './runtime.ts';
-import { exec, hasService, systemPath } from './steps.ts';
 
 const unit = 'hedgerow-forwarding.service';
 const unitText = `[Unit]
@@ -74,11 +72,18 @@ function rulesOf(pool: string, all: readonly string[]): readonly string[] {
 }
 
 /** Writes the script for the routed pools, and runs it. Code: `install`. */
-export async function startForwarding(
-  io: Io,
-  pools: readonly PoolReport[],
-): Promise<Result<unknown>> {
-  const prefixes = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
+export const forwardingStep: Step = {
+  title: 'Turn on forwarding',
+  detail: `, let containers through the firewall, and masquerade their outbound traffic (${scriptFile})`,
+  run: startForwarding,
+};
+
+async function startForwarding(host: Host): Promise<Result<unknown>> {
+  const pools = await host.node.pools();
+  if (!pools.ok) return pools;
+  const prefixes = pools.value
+    .filter(({ routes }) => routes !== 'none')
+    .map(({ prefix }) => prefix);
   const script = [
     scriptHead,
     ...prefixes.flatMap((prefix) => rulesOf(prefix, prefixes)),
@@ -86,20 +91,24 @@ export async function startForwarding(
     ...new Set(prefixes.map((prefix) => (familyOf(prefix) === 4 ? ipv4Switches : ipv6Switches))),
     '',
   ].join('\n');
-  const cleared = textOrEmpty(scriptFile) === script ? ok(undefined) : await stopForwarding();
-  if (!cleared.ok) return cleared;
+  if (host.read(scriptFile) !== script) {
+    const cleared = await stopForwarding(host);
+    if (!cleared.ok) return cleared;
+  }
   const unitFile = `/etc/systemd/system/${unit}`;
   const links = ['multi-user.target', 'docker.service', 'nftables.service'].map((wanting) => [
     `/etc/systemd/system/${wanting}.wants/${unit}`,
     { link: unitFile },
   ]);
-  const units = hasService() ? { [unitFile]: unitText, ...Object.fromEntries(links) } : {};
-  const written = writeOwn(io, { [scriptFile]: script, ...units });
-  const loaded = written.ok && hasService() ? await exec('systemctl', 'daemon-reload') : written;
-  return loaded.ok ? exec('sh', scriptFile) : loaded;
+  const units = hasService(host) ? { [unitFile]: unitText, ...Object.fromEntries(links) } : {};
+  const written = writeOwn(host, { [scriptFile]: script, ...units });
+  if (!written.ok) return written;
+  const loaded = await systemctl(host, 'daemon-reload');
+  if (!loaded.ok) return loaded;
+  return host.exec('sh', scriptFile);
 }
 
 /** Removes the rules. Forwarding stays on, because other networks may have come to depend on it. */
-export async function stopForwarding(): Promise<Result<unknown>> {
-  return existsSync(scriptFile) ? exec('sh', scriptFile, 'stop') : ok(undefined);
+export async function stopForwarding(host: Host): Promise<Result<unknown>> {
+  return host.exists(scriptFile) ? host.exec('sh', scriptFile, 'stop') : ok(undefined);
 }

@@ -1,17 +1,13 @@
 /** The first step of `up`: create a cluster, join one, or remain a member. */
+
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { decodeGenesis } from '@hedgerow/core/membership';
-import { decodeToken } from '../../../identity/token/index.ts';
-import { checkUnused, openState } from '../../../store/index.ts';
 import { initOptions } from '../../config/index.ts';
-import { earlierCluster } from '../../earlierCluster.ts';
-import { init, parsePools } from '../init.ts';
-import { join, memberHere } from '../join.ts';
-import type { CommandContext } from '../types.ts';
+import { parsePools } from '../init.ts';
+import type { Host } from './host.ts';
 import { ownPaths } from './ownFiles.ts';
-import { checkFree, freePool, hostRanges, type UsedRange } from './ranges.ts';
-import { call, type Step } from './steps.ts';
-import { findMember } from './takeDown.ts';
+import { checkFree, freePool, type UsedRange } from './ranges.ts';
+import type { UpRequest } from './request.ts';
+import type { Plan, Step } from './runner.ts';
 
 /** Ends the refusal of a pool on a host that is a member. */
 export const memberOutcome =
@@ -23,51 +19,65 @@ export const removed: Result<never> = refuse(
   'This host was removed from its cluster. Remove its containers, run "hedgerow down", and then the line that "hedgerow up" prints on an operator.',
 );
 
-/** `networks`: the ranges of other allocators. */
-export async function membershipStep(
-  context: CommandContext,
-  token: string | undefined,
-  networks: readonly UsedRange[],
-): Promise<Result<Step>> {
-  const { config, command, io } = context;
-  const read = token === undefined ? undefined : decodeToken(token);
-  if (read?.ok === false) return read;
-  const member = await memberHere(context);
+/** The relation of this host to a cluster. */
+export interface MembershipFacts {
+  readonly state: 'new' | 'member' | 'left' | 'removed';
+  /** The id of the member's cluster. */
+  readonly cluster?: string;
+  /** True if the member's agent may have run. */
+  readonly hasRun: boolean;
+}
+
+/** Works whether or not the agent runs. Code: `revoked`. */
+export async function gatherMembership(host: Host): Promise<Result<MembershipFacts>> {
+  const { node } = host;
+  const member = await node.currentMember();
   if (!member.ok) return member;
-  const known = member.value && (await findMember(config));
-  if (known?.ok && known.value?.end) return removed;
-  // Once an agent has run, the host's routes and containers include its own.
-  const hasRun =
-    member.value && (ownPaths().length > 0 || earlierCluster(config.run) !== undefined);
-  const host = hasRun ? ok([]) : await hostRanges();
-  if (!host.ok) return host;
-  const used = [...networks, ...host.value];
-  const cluster = member.value?.network ?? read?.value.invitation.network;
-  if (cluster === undefined) return foundingStep(context, used);
-  if (read && read.value.invitation.network !== cluster)
+  if (member.value === undefined)
+    return ok({ state: node.hasState() ? 'left' : 'new', hasRun: false });
+  const last = await node.lastMember();
+  return ok({
+    state: last.ok && last.value?.end ? 'removed' : 'member',
+    cluster: member.value.network,
+    hasRun: ownPaths(host).length > 0 || node.hasRunSinceBoot(),
+  });
+}
+
+/** `used`: the ranges that the pools must not overlap. */
+export function planMembership(
+  { token, waitMs, pools, flags }: UpRequest,
+  facts: MembershipFacts,
+  used: readonly UsedRange[],
+): Result<Plan> {
+  if (facts.state === 'removed') return removed;
+  const cluster = facts.cluster ?? token?.cluster;
+  if (cluster === undefined) return planFounding(pools, facts, used);
+  if (token && token.cluster !== cluster)
     return refuse(
       'other-network',
       'This host is a member of another cluster. Run "hedgerow down" first. Nothing was changed.',
     );
-  for (const { key } of initOptions.filter(({ key }) => key in command.opts()))
-    io.err(`warning: --${key} applies only to a new cluster, so it has no effect now`);
-  return ok({
-    text: `${member.value ? 'Remain a member of' : 'Join'} the cluster ${cluster.slice(0, 19)}`,
-    async run() {
-      const joined = member.value ? member : await joinWith(context, token ?? '');
-      return joined.ok && !hasRun ? checkStoredPools(config.state, used) : joined;
+  const notices = initOptions
+    .filter(({ key }) => flags[key] !== undefined)
+    .map(({ key }) => `warning: --${key} applies only to a new cluster, so it has no effect now`);
+  const mustJoin = token !== undefined && facts.state !== 'member';
+  const step: Step = {
+    title: `${mustJoin ? 'Join' : 'Remain a member of'} the cluster ${cluster.slice(0, 19)}`,
+    async run(host) {
+      if (mustJoin) {
+        const joined = await joinWith(host, token.text, waitMs);
+        if (!joined.ok) return joined;
+      }
+      return facts.hasRun ? ok(undefined) : checkStoredPools(host, used);
     },
-  });
+  };
+  return ok({ notices, steps: [step] });
 }
 
-async function joinWith(context: CommandContext, token: string): Promise<Result<unknown>> {
-  const joined = await call(
-    join,
-    context,
-    { ifNeeded: true, wait: context.command.opts()['wait'] },
-    token,
-  );
-  if (joined.ok || !/^token-(used|expired)$/.test(joined.error.code)) return joined;
+async function joinWith(host: Host, token: string, waitMs: number): Promise<Result<unknown>> {
+  const joined = await host.node.join(token, waitMs);
+  if (joined.ok) return joined;
+  if (!['token-used', 'token-expired'].includes(joined.error.code)) return joined;
   return refuse(
     joined.error.code,
     `${joined.error.message}\nOr repeat "hedgerow up" on the first host or another operator, which prints a new line.`,
@@ -75,37 +85,38 @@ async function joinWith(context: CommandContext, token: string): Promise<Result<
 }
 
 /** A token does not list the pools, so a host learns them only by joining. */
-function checkStoredPools(stateDir: string, used: readonly UsedRange[]): Result<unknown> {
-  const state = openState(stateDir);
-  if (!state.ok) return state;
-  const genesis = decodeGenesis(state.value.store.identity.genesis);
-  state.value.store.close();
-  return genesis.ok ? checkFree(genesis.value.pools, used, memberOutcome) : genesis;
+function checkStoredPools(host: Host, used: readonly UsedRange[]): Result<unknown> {
+  const pools = host.node.genesisPools();
+  if (!pools.ok) return pools;
+  return checkFree(pools.value, used, memberOutcome);
 }
 
-function foundingStep(context: CommandContext, used: readonly UsedRange[]): Result<Step> {
-  const { config, io } = context;
-  if (!checkUnused(config.state).ok)
+function planFounding(
+  requested: readonly string[],
+  { state }: MembershipFacts,
+  used: readonly UsedRange[],
+): Result<Plan> {
+  if (state === 'left')
     return refuse(
       'left',
       'This host has left its cluster. Run "hedgerow up TOKEN" to join one, or "hedgerow down" before you create one.',
     );
-  let { pools } = config.newCluster;
+  let pools = requested;
   if (pools.length === 0) {
     const free = freePool(used);
     if (!free.ok) return free;
     pools = [`default=${free.value}`];
   }
   const parsed = parsePools(pools);
-  const free = parsed.ok ? checkFree(parsed.value, used, 'Nothing was changed.') : parsed;
+  if (!parsed.ok) return parsed;
+  const free = checkFree(parsed.value, used, 'Nothing was changed.');
   if (!free.ok) return free;
-  for (const { user, importer } of used.filter(({ importer }) => importer && importer !== 'docker'))
-    io.err(
-      `note: ${user} keeps its own allocator. To replace it instead, see "hedgerow import ${importer}"`,
+  const notices = used
+    .filter(({ importer }) => importer && importer !== 'docker')
+    .map(
+      ({ user, importer }) =>
+        `note: ${user} keeps its own allocator. To replace it instead, see "hedgerow import ${importer}"`,
     );
-  const founding = { ...config, newCluster: { ...config.newCluster, pools } };
-  return ok({
-    text: `Create a new cluster with the pool ${pools.join(' and ')}`,
-    run: () => call(init, { ...context, config: founding }, {}),
-  });
+  const title = `Create a new cluster with the pool ${pools.join(' and ')}`;
+  return ok({ notices, steps: [{ title, run: (host) => host.node.found(pools) }] });
 }

@@ -1,8 +1,9 @@
 /** Which pools the networks of `up` use. */
+
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { PoolReport } from '../../../contract/pools.ts';
 import { familyOf } from '../../../support/addresses.ts';
-import type { Io } from '../../io.ts';
+import type { Host } from './host.ts';
 import type { Runtime } from './runtime.ts';
 
 type Pools = readonly PoolReport[];
@@ -24,12 +25,12 @@ export function networkPools(all: Pools): Result<Pools> {
 }
 
 /** Refuses networks that cannot start a container. Replacing them would break their stopped containers. Code: `install`. */
-export function checkStored(io: Io, found: readonly Runtime[], all: Pools): Result<void> {
+export function checkStored(host: Host, found: readonly Runtime[], all: Pools): Result<void> {
   const removals = found.flatMap(({ name, stored }) => {
     if (stored === undefined) return [];
     const pools = all.filter(stored.uses);
     const names = pools.map((pool) => pool.name).join(' and ') || 'none of this cluster';
-    if (all.length > pools.length) io.err(`note: the ${name} network keeps its pool: ${names}`);
+    if (all.length > pools.length) host.tell(`note: the ${name} network keeps its pool: ${names}`);
     return pools.some(serves) ? [] : `"${stored.removal}"`;
   });
   if (removals.length === 0) return ok(undefined);

@@ -1,4 +1,5 @@
 /** The address ranges that this host already uses, and the choice of a pool outside them. */
+
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   bitsOf,
@@ -9,10 +10,8 @@ import {
   parseAddress,
   prefixOf,
 } from '@hedgerow/core/address';
-import { addressesSeen } from '../../../host/leaks/index.ts';
 import { rowsOf } from '../../../host/routes/runIp.ts';
-import { textOrEmpty } from '../../../support/files.ts';
-import { exec } from './steps.ts';
+import type { Host } from './host.ts';
 
 /** A range that something other than Hedgerow uses. */
 export interface UsedRange {
@@ -25,7 +24,7 @@ export interface UsedRange {
   readonly isRemote?: boolean;
 }
 
-/** Every CIDR in a text. Host bits are ignored, as other allocators ignore them. */
+/** Every CIDR in plain text, such as `10.1.0.5-10.1.0.9/24`. Host bits are ignored, as other allocators ignore them. */
 export function rangesIn(text: string, user: string, importer?: string): readonly UsedRange[] {
   return [...text.matchAll(/([0-9a-f.:]+)\/(\d+)/gi)].flatMap(([, first = '', length]) => {
     const address = parseAddress(first);
@@ -35,8 +34,8 @@ export function rangesIn(text: string, user: string, importer?: string): readonl
 }
 
 /** The routes of all tables, which include the host's addresses; its name servers; flannel; and running containers. */
-export async function hostRanges(): Promise<Result<readonly UsedRange[]>> {
-  const listed = await exec('ip', '-json', 'route', 'show', 'table', 'all');
+export async function hostRanges(host: Host): Promise<Result<readonly UsedRange[]>> {
+  const listed = await host.exec('ip', '-json', 'route', 'show', 'table', 'all');
   if (!listed.ok) return listed;
   const routes = rowsOf<{ dst: string; dev?: string; gateway?: string }>(listed.value)
     .flatMap(({ dst, dev = 'no device', gateway }) =>
@@ -47,13 +46,13 @@ export async function hostRanges(): Promise<Result<readonly UsedRange[]>> {
     )
     // VPN clients split the default route into halves.
     .filter(({ prefix }) => prefix.length >= 8);
-  const servers = textOrEmpty('/etc/resolv.conf').match(/(?<=^nameserver\s+)\S+/gm) ?? [];
-  const { addresses } = await addressesSeen();
+  const servers = host.read('/etc/resolv.conf').match(/(?<=^nameserver\s+)\S+/gm) ?? [];
+  const addresses = await host.containerAddresses();
   return ok([
-    ...rangesIn(textOrEmpty('/run/flannel/subnet.env'), 'flannel', 'host-local'),
+    ...rangesIn(host.read('/run/flannel/subnet.env'), 'flannel', 'host-local'),
     ...routes,
     ...rangesIn(servers.map(asCidr).join(), 'a name server'),
-    ...addresses.map(({ address }) => ({
+    ...addresses.map((address) => ({
       prefix: enclosingPrefix(address, bitsOf(address.family)),
       user: 'a running container',
     })),

@@ -1,4 +1,5 @@
 /** The end of `hedgerow up`: the findings of `doctor`, what is still to do, and the next commands. */
+
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { authorityKeyPath } from '../../../agent/index.ts';
@@ -14,9 +15,8 @@ import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { diagnose, doctorText, gatherFacts } from '../../doctor/index.ts';
 import { binDirs, confDirs } from '../doctor.ts';
 import type { CommandContext } from '../types.ts';
+import type { UpFacts } from './facts.ts';
 import { networkPools } from './pools.ts';
-import type { Runtime } from './runtime.ts';
-import { hasService } from './steps.ts';
 
 /** Ownership is replicated from this many members up. They all become operators. */
 const safeSize = 3;
@@ -29,7 +29,7 @@ const settleMs = 15_000;
 /** Fails if `doctor` finds a problem, or if no runtime got a network. `given`: the token of this run. */
 export async function report(
   context: CommandContext,
-  runtimes: readonly Runtime[],
+  { runtimes, hasService }: UpFacts,
   given: string | undefined,
 ): Promise<Result<unknown>> {
   const { config, io } = context;
@@ -47,7 +47,7 @@ export async function report(
   const operators = members.filter(({ role }) => role === 'operator');
   const { token, uses } = await nextToken(config.run, operators.length, members.length, given);
   const known = await callAgent(config.run, 'GET /v1/pools');
-  const chosen = known.ok ? networkPools(known.value) : known;
+  const chosen = networkPools(known.ok ? known.value : []);
   const used = chosen.ok ? chosen.value.map(({ name }) => name).join(' and ') : 'none';
   const { member, network, routes, pools } = status.value;
   const flags = [
@@ -65,7 +65,7 @@ export async function report(
     ...(routes === 'vxlan'
       ? ['Traffic between hosts uses VXLAN, which is neither encrypted nor authenticated.']
       : []),
-    ...(hasService() ? [] : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
+    ...(hasService ? [] : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
     `To survive the loss of the first host: ${todo.join(', and ')}.`,
     ...(operators.length < safeSize && !uses ? [fewOperators] : []),
     token === undefined

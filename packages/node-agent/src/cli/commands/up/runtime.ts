@@ -1,6 +1,8 @@
 /** What `up` and `down` know of a container runtime. */
+
 import type { Result } from '@hedgerow/core';
 import type { PoolReport } from '../../../contract/pools.ts';
+import type { Host } from './host.ts';
 import type { UsedRange } from './ranges.ts';
 
 /** The name of the network in every runtime. */
@@ -14,6 +16,8 @@ export const ownLabel = 'hedgerow.up';
 
 /** A runtime that is installed on this host. */
 export interface Runtime {
+  /** Its name in `--skip`. `cni` stands for a runtime that `up` does not know. */
+  readonly id: 'docker' | 'podman' | 'containerd' | 'nomad' | 'cni';
   readonly name: string;
   /** The ranges of its other networks. */
   readonly ranges: readonly UsedRange[];
@@ -24,9 +28,9 @@ export interface Runtime {
   /** The network that the runtime already stores, and the command that removes it. */
   readonly stored?: { uses(pool: PoolReport): boolean; readonly removal: string } | undefined;
   /** Creates the network unless it exists. `pools` has at most one pool of each family, IPv4 first. */
-  create(pools: readonly PoolReport[], cluster: string): Promise<Result<unknown>>;
+  create(host: Host, pools: readonly PoolReport[]): Promise<Result<unknown>>;
   /** Present if the runtime itself stores a network that `up` created. */
-  readonly remove?: () => Promise<Result<unknown>>;
+  readonly remove?: (host: Host) => Promise<Result<unknown>>;
 }
 
 /** The obstacle of a runtime in which the name is not free. */

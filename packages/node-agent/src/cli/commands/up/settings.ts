@@ -1,13 +1,14 @@
 /** The agent's options that `up` stores. They have a file of their own, because config.yaml belongs to the user. */
+
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { defaultRunDir } from '@hedgerow/core/claims';
 import { stringify } from 'yaml';
 import { commonOptions, daemonOptions, nodeOptions, variableOf } from '../../config/index.ts';
-import { readFileConfig } from '../../config/load.ts';
-import { defaultConfigFile, defaultStateDir, upConfigFile } from '../../config/places.ts';
-import { camelCase, valuesOf } from '../../options.ts';
-import type { CommandContext } from '../types.ts';
-import { isUsers } from './ownFiles.ts';
+import { defaultConfigFile, upConfigFile } from '../../config/places.ts';
+import { camelCase } from '../../options.ts';
+import { type Host, systemctl } from './host.ts';
+import { isUsers, writeOwn } from './ownFiles.ts';
+import type { UpRequest } from './request.ts';
+import type { Step } from './runner.ts';
 
 const stored = [
   ...commonOptions.filter(({ key }) => key === 'log-level'),
@@ -15,38 +16,75 @@ const stored = [
   ...daemonOptions,
 ];
 
-/** The units and drivers expect the default directories, which only root can read. Codes: `usage`, `install`. */
-export function checkPlaces({ config, command, io }: CommandContext): Result<void> {
-  const name = `"hedgerow ${command.name()}"`;
-  const file = valuesOf(command)['config'] ?? io.env['HEDGEROW_CONFIG'] ?? defaultConfigFile;
-  if (
-    config.state !== defaultStateDir ||
-    config.run !== defaultRunDir ||
-    file !== defaultConfigFile
-  ) {
-    return refuse(
-      'usage',
-      `${name} manages the whole host, so it needs the defaults of --state, --run and --config. For other paths, use "hedgerow init", "join", "agent" and "leave".`,
-    );
-  }
-  if (process.getuid?.() === 0) return ok(undefined);
-  return refuse('install', `${name} needs root. Run it with sudo. Nothing was changed.`);
+type Settings = Readonly<Record<string, unknown>>;
+
+/** The two configuration files. */
+export interface SettingsFacts {
+  /** The options in config.yaml. */
+  readonly users: Settings;
+  /** The options in up.yaml. */
+  readonly earlier: Settings;
+  readonly earlierText: string;
+  /** True if the user wrote or edited up.yaml. */
+  readonly isEdited: boolean;
 }
 
-/** The options of earlier runs with those of this one. Refuses one that a file of the user would defeat. Code: `config`. */
-export function settingsOf({ command, io }: CommandContext): Result<Record<string, unknown>> {
-  const earlier = readFileConfig(upConfigFile, false);
+/** Code: `config`. */
+export function gatherSettings(host: Host): Result<SettingsFacts> {
+  const earlier = host.readConfig(upConfigFile);
   if (!earlier.ok) return earlier;
-  const users = readFileConfig(defaultConfigFile, false);
+  const users = host.readConfig(defaultConfigFile);
   if (!users.ok) return users;
-  const settings = { ...earlier.value };
-  if (!('routes' in users.value)) settings['routes'] ??= 'vxlan';
+  return ok({
+    users: users.value,
+    earlier: earlier.value,
+    earlierText: host.read(upConfigFile),
+    isEdited: isUsers(host, upConfigFile),
+  });
+}
+
+/** No step if the stored options are current. Code: `config`. */
+export function settingsSteps(request: UpRequest, facts: SettingsFacts): Result<readonly Step[]> {
+  const settings = settingsOf(request, facts);
+  if (!settings.ok) return settings;
+  const text = settingsText(settings.value);
+  if (facts.earlierText === text || facts.isEdited) return ok([]);
+  const values = Object.entries(settings.value).map(([key, value]) => `${key}: ${value}`);
+  return ok([
+    {
+      title: `Write the agent's options to ${upConfigFile}`,
+      detail: ` (${values.join(', ') || 'none'})`,
+      run: (host) => writeSettings(host, text),
+    },
+  ]);
+}
+
+async function writeSettings(host: Host, text: string): Promise<Result<unknown>> {
+  // The agent stops first: after a kill, the next run could not tell that it still has the old options.
+  const stopped = await systemctl(host, 'stop', 'hedgerow');
+  if (!stopped.ok) return stopped;
+  const written = writeOwn(host, { [upConfigFile]: text });
+  if (!written.ok) return written;
+  if (!(await host.node.isRunning())) return ok(undefined);
+  return refuse(
+    'agent-runs',
+    'The options have changed. Restart "hedgerow agent", and repeat "hedgerow up".',
+  );
+}
+
+/** The options of earlier runs with those of this one. Refuses one that a file of the user would defeat. */
+function settingsOf(
+  { flags, env }: UpRequest,
+  { users, earlier, isEdited }: SettingsFacts,
+): Result<Settings> {
+  const settings = { ...earlier };
+  if (!('routes' in users)) settings['routes'] ??= 'vxlan';
   for (const { key, sameAs = key } of stored) {
-    const value = valuesOf(command)[camelCase(key)] ?? (io.env[variableOf(key)] || undefined);
+    const value = flags[camelCase(key)] ?? (env[variableOf(key)] || undefined);
     const alias = stored.find((option) => option.sameAs === sameAs)?.key ?? key;
-    const fixed = users.value[sameAs] ?? users.value[alias];
-    if (value === undefined || `${value}` === `${fixed ?? earlier.value[sameAs]}`) continue;
-    if (fixed !== undefined || isUsers(upConfigFile)) {
+    const fixed = users[sameAs] ?? users[alias];
+    if (value === undefined || `${value}` === `${fixed ?? earlier[sameAs]}`) continue;
+    if (fixed !== undefined || isEdited) {
       const file = fixed === undefined ? upConfigFile : defaultConfigFile;
       return refuse(
         'config',
@@ -59,7 +97,7 @@ export function settingsOf({ command, io }: CommandContext): Result<Record<strin
 }
 
 /** The same options give the same text, whether they came from flags or from the file. */
-export function settingsText(settings: Readonly<Record<string, unknown>>): string {
+function settingsText(settings: Settings): string {
   const entries = stored
     .filter(({ key }) => key in settings)
     .map(({ key, kind }) => [key, kind === 'list' ? [settings[key]].flat() : settings[key]]);

@@ -1,0 +1,47 @@
+/** The step of `up` after which the agent runs and the node can allocate. */
+import { type Result, refuse } from '@hedgerow/core';
+import { defaultSocket } from '../../../integrations/docker/places.ts';
+import type { Host } from './host.ts';
+import { removed } from './membership.ts';
+import type { Step } from './runner.ts';
+import type { Runtime } from './runtime.ts';
+
+/** Without the systemd service, the user starts the agent, and Docker's driver if one of the runtimes needs it. */
+export function agentStep(hasService: boolean, runtimes: readonly Runtime[]): Step {
+  if (hasService)
+    return {
+      title: 'Start the service hedgerow',
+      detail: ', and wait until the node is ready',
+      run: startService,
+    };
+  const needsDriver = runtimes.some(({ id }) => id === 'docker');
+  return {
+    title: 'Check that "hedgerow agent" runs',
+    detail: '; without systemd, you start it',
+    run: (host) => checkStarted(host, needsDriver),
+  };
+}
+
+async function startService(host: Host): Promise<Result<unknown>> {
+  const started = await host.exec('systemctl', 'enable', '--now', 'hedgerow');
+  if (!started.ok) return started;
+  return untilReady(host, ' See "journalctl -u hedgerow", then repeat "hedgerow up".');
+}
+
+async function checkStarted(host: Host, needsDriver: boolean): Promise<Result<unknown>> {
+  const hasAgent = await host.node.isRunning();
+  const lacksDriver = needsDriver && !(await host.isListening(defaultSocket));
+  if (hasAgent && !lacksDriver) return untilReady(host);
+  const commands = needsDriver ? '"hedgerow agent" and "hedgerow docker"' : '"hedgerow agent"';
+  return refuse(
+    'agent-down',
+    `This host is a member, but has no systemd service for Hedgerow. Run ${commands} in the background or from your init system. Then repeat "hedgerow up" to finish.`,
+  );
+}
+
+async function untilReady(host: Host, advice = ''): Promise<Result<unknown>> {
+  const ready = await host.node.waitUntilReady({ unlessRemoved: true });
+  if (ready.ok) return ready;
+  if (ready.error.code === 'forgotten') return removed;
+  return refuse(ready.error.code, `${ready.error.message}${advice}`);
+}

@@ -1,0 +1,80 @@
+/** Reads the user's CNI network files. One that cannot be parsed is reported, never guessed at. */
+import { join } from 'node:path';
+import { fileErrorText } from '../../../support/fileErrorText.ts';
+import type { Host } from './host.ts';
+import { rangesIn, type UsedRange } from './ranges.ts';
+
+/** The networks of containerd, and of Podman on its CNI backend. */
+export const confDir = '/etc/cni/net.d';
+
+/** The networks of Nomad. */
+export const nomadDir = '/opt/cni/config';
+
+/** The file of `up`. It sorts last, because containerd makes the first file the default network. */
+export const fileName = 'zz-hedgerow.conflist';
+
+interface CniNetwork {
+  readonly path: string;
+  readonly name: string | undefined;
+  /** The plugins that it calls, including allocators and delegates. */
+  readonly plugins: readonly string[];
+  readonly usesHedgerow: boolean;
+  /** The ranges of another allocator. */
+  readonly ranges: readonly UsedRange[];
+}
+
+/** All network files but that of `up`. */
+export interface CniFiles {
+  readonly networks: readonly CniNetwork[];
+  readonly unreadable: readonly { readonly path: string; readonly why: string }[];
+}
+
+/** Reads both directories. */
+export function readCniFiles(host: Pick<Host, 'list' | 'readNetworkFile'>): CniFiles {
+  const paths = [confDir, nomadDir].flatMap((directory) =>
+    host
+      .list(directory)
+      .filter((name) => name !== fileName && /\.(conflist|conf|json)$/.test(name))
+      .map((name) => join(directory, name)),
+  );
+  const networks: CniNetwork[] = [];
+  const unreadable: { path: string; why: string }[] = [];
+  for (const path of paths) {
+    try {
+      networks.push(networkOf(path, JSON.parse(host.readNetworkFile(path))));
+    } catch (error) {
+      // The parser's message quotes the file, which may hold credentials.
+      const why = error instanceof SyntaxError ? 'it is not valid JSON' : fileErrorText(error);
+      unreadable.push({ path, why });
+    }
+  }
+  return { networks, unreadable };
+}
+
+function networkOf(path: string, json: unknown): CniNetwork {
+  const name = fieldsOf(json).find(([key]) => key === 'name')?.[1];
+  const plugins = stringsAt(json, ['type']);
+  const usesHedgerow = plugins.includes('hedgerow-ipam');
+  const importer = plugins.find((type) => type === 'host-local' || type === 'whereabouts');
+  const ranges = usesHedgerow ? [] : stringsAt(json, ['subnet', 'range']);
+  return {
+    path,
+    name: typeof name === 'string' ? name : undefined,
+    plugins,
+    usesHedgerow,
+    ranges: ranges.flatMap((range) => rangesIn(range, path, importer)),
+  };
+}
+
+/** The strings under these keys at any depth, because plugins such as Multus and flannel nest other networks. */
+function stringsAt(json: unknown, keys: readonly string[]): readonly string[] {
+  return fieldsOf(json).flatMap(([key, value]) =>
+    typeof value === 'string' && keys.includes(key) ? value : stringsAt(value, keys),
+  );
+}
+
+/** Keys are in lower case, because the JSON parser of Go plugins ignores case. */
+function fieldsOf(json: unknown): readonly (readonly [string, unknown])[] {
+  if (typeof json !== 'object' || json === null) return [];
+  return Object.entries(json).map(([key, value]) => [key.toLowerCase(), value]);
+}

@@ -1,0 +1,58 @@
+/** Connects the stages of `up` and `down` to the command line and the real host. */
+import type { Result } from '@hedgerow/core';
+import { say } from '../../answer.ts';
+import { durableOption } from '../departures.ts';
+import type { CommandContext } from '../types.ts';
+import { planDown } from './downPlan.ts';
+import { gatherDownFacts, gatherUpFacts } from './facts.ts';
+import { realHost } from './realHost.ts';
+import { report } from './report.ts';
+import { readCommonFlags, readUpRequest } from './request.ts';
+import { runPlan } from './runner.ts';
+import { planUp } from './upPlan.ts';
+
+/** Runs `hedgerow up`. Only a terminal is asked for confirmation. */
+export async function bringUp(context: CommandContext): Promise<Result<unknown>> {
+  const { config, io } = context;
+  const flags = readCommonFlags(context);
+  if (!flags.ok) return flags;
+  const { timeout, skip, yes, dryRun } = flags.value;
+  const request = await readUpRequest(context);
+  if (!request.ok) return request;
+  const host = realHost(context, timeout);
+  const facts = await gatherUpFacts(host, skip);
+  if (!facts.ok) return facts;
+  const plan = planUp(request.value, facts.value);
+  if (!plan.ok) return plan;
+  const mustConfirm = !yes && io.ask !== undefined;
+  const outcome = await runPlan(host, plan.value, { io, json: config.json, dryRun, mustConfirm });
+  if (!outcome.ok) return outcome;
+  if (outcome.value === 'dry-run') return outcome;
+  return report(context, facts.value, request.value.token?.text);
+}
+
+/** Runs `hedgerow down`. A script must pass --yes. */
+export async function takeDown(context: CommandContext): Promise<Result<unknown>> {
+  const { config, io } = context;
+  const flags = readCommonFlags(context);
+  if (!flags.ok) return flags;
+  const { timeout, skip, yes, dryRun } = flags.value;
+  const request = durableOption(context);
+  if (!request.ok) return request;
+  const host = realHost(context, timeout);
+  const facts = await gatherDownFacts(host, skip);
+  if (!facts.ok) return facts;
+  const plan = planDown(request.value, facts.value);
+  if (!plan.ok) return plan;
+  const mustConfirm = !yes;
+  const outcome = await runPlan(host, plan.value, { io, json: config.json, dryRun, mustConfirm });
+  if (!outcome.ok) return outcome;
+  if (outcome.value === 'dry-run') return outcome;
+  if (outcome.value === 'empty')
+    return say(context, { changed: false }, () => 'This host is already down.');
+  return say(
+    context,
+    { changed: true },
+    () => 'This host is down. IP forwarding stays on until the next boot.',
+  );
+}

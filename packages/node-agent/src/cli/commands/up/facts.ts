@@ -1,0 +1,86 @@
+/** What the plans know about the host. Gathering it changes nothing. */
+import { ok, type Result } from '@hedgerow/core';
+import { findCni } from './cni.ts';
+import { type CniFiles, readCniFiles } from './cniFiles.ts';
+import { findDocker } from './docker.ts';
+import { type Host, hasService, type Member } from './host.ts';
+import { gatherMembership, type MembershipFacts } from './membership.ts';
+import { ownPaths } from './ownFiles.ts';
+import { findPodman } from './podman.ts';
+import { hostRanges, type UsedRange } from './ranges.ts';
+import type { Runtime } from './runtime.ts';
+import { gatherSettings, type SettingsFacts } from './settings.ts';
+
+interface NetworkFacts {
+  /** The runtimes that are installed and not skipped. */
+  readonly runtimes: readonly Runtime[];
+  readonly cni: CniFiles;
+}
+
+/** The input of `planUp`. */
+export interface UpFacts extends NetworkFacts {
+  readonly hasService: boolean;
+  readonly missingPrograms: readonly string[];
+  readonly settings: SettingsFacts;
+  readonly membership: MembershipFacts;
+  /** Empty once the member's agent has run, because the host's routes and containers then include its own. */
+  readonly hostRanges: readonly UsedRange[];
+}
+
+/** The input of `planDown`. `LocalNode` describes the node's facts. */
+export interface DownFacts extends NetworkFacts {
+  readonly member: Member | undefined;
+  readonly containers: readonly string[];
+  readonly durableCount: number;
+  readonly peerCount: number | undefined;
+  readonly ownPaths: readonly string[];
+}
+
+/** `skip`: the ids of runtimes that must not be called. */
+export async function gatherUpFacts(host: Host, skip: readonly string[]): Promise<Result<UpFacts>> {
+  const networks = await gatherNetworks(host, skip);
+  const missingPrograms = ['ip', 'nft', 'iptables'].filter((name) => !host.isInstalled(name));
+  const settings = gatherSettings(host);
+  if (!settings.ok) return settings;
+  const membership = await gatherMembership(host);
+  if (!membership.ok) return membership;
+  const needsRanges = !membership.value.hasRun && missingPrograms.length === 0;
+  const ranges = needsRanges ? await hostRanges(host) : ok([]);
+  if (!ranges.ok) return ranges;
+  return ok({
+    ...networks,
+    hasService: hasService(host),
+    missingPrograms,
+    settings: settings.value,
+    membership: membership.value,
+    hostRanges: ranges.value,
+  });
+}
+
+/** `skip`: the ids of runtimes that must not be called. */
+export async function gatherDownFacts(
+  host: Host,
+  skip: readonly string[],
+): Promise<Result<DownFacts>> {
+  const networks = await gatherNetworks(host, skip);
+  const member = await host.node.lastMember();
+  if (!member.ok) return member;
+  return ok({
+    ...networks,
+    member: member.value,
+    containers: await host.node.containers(),
+    durableCount: await host.node.durableCount(),
+    peerCount: await host.node.peerCount(),
+    ownPaths: ownPaths(host),
+  });
+}
+
+async function gatherNetworks(host: Host, skip: readonly string[]): Promise<NetworkFacts> {
+  const cni = readCniFiles(host);
+  const engines = [
+    ...(skip.includes('docker') ? [] : await findDocker(host)),
+    ...(skip.includes('podman') ? [] : await findPodman(host, cni)),
+  ];
+  const others = findCni(host, cni, engines.length === 0 && skip.length === 0);
+  return { cni, runtimes: [...engines, ...others.filter(({ id }) => !skip.includes(id))] };
+}

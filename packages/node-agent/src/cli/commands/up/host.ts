@@ -1,0 +1,90 @@
+/** Everything that the facts and steps of `up` and `down` may read or change. Tests replace it. */
+import { ok, type Result } from '@hedgerow/core';
+import type { Address } from '@hedgerow/core/address';
+import type { Pool } from '@hedgerow/core/pool';
+import type { Born } from '../../../agent/index.ts';
+import type { PoolReport } from '../../../contract/pools.ts';
+
+/** The text of a file, or the target of a symbolic link. */
+export type Content = string | { readonly link: string };
+
+/** `end` is set if it has left, or was forgotten or revoked. */
+export type Member = Born & { readonly end?: string | undefined };
+
+/** The machine. */
+export interface Host {
+  readonly node: LocalNode;
+  /** Prints a warning or a note. */
+  tell(line: string): void;
+  /** The output of a program. Code: `install`. */
+  exec(program: string, ...args: string[]): Promise<Result<string>>;
+  isInstalled(program: string): boolean;
+  /** The path of one of Hedgerow's own programs. */
+  programPath(name: 'hedgerow' | 'hedgerow-ipam'): string | undefined;
+  isListening(socket: string): Promise<boolean>;
+  /** The addresses of running containers, whichever allocator they use. */
+  containerAddresses(): Promise<readonly Address[]>;
+  exists(path: string): boolean;
+  /** The sorted names in a directory; none if it cannot be read. */
+  list(directory: string): readonly string[];
+  /** Empty if the file cannot be read. */
+  read(path: string): string;
+  /** What is at this path, without following a link. */
+  contentAt(path: string): Content | undefined;
+  /** Empty if the file is missing. Code: `config`. */
+  readConfig(path: string): Result<Record<string, unknown>>;
+  /** Throws if the file cannot be read, or is too large. */
+  readNetworkFile(path: string): string;
+  /** Also creates the directory. Code: `install`. */
+  write(path: string, content: Content): Result<void>;
+  remove(path: string): void;
+}
+
+/** The node of this host: its agent, its state directory and its run directory. */
+export interface LocalNode {
+  /** The member, unless it has left. Needs no agent. Code: `revoked`. */
+  currentMember(): Promise<Result<Born | undefined>>;
+  /** The member, also one that has ended. Needs no agent. */
+  lastMember(): Promise<Result<Member | undefined>>;
+  hasState(): boolean;
+  hasRunSinceBoot(): boolean;
+  isRunning(): Promise<boolean>;
+  /** The pools that the cluster was created with. The agent must be stopped. */
+  genesisPools(): Result<readonly Pool[]>;
+  pools(): Promise<Result<readonly PoolReport[]>>;
+  clusterId(): Promise<Result<string>>;
+  /** The number of other members. Undefined if the agent does not answer. */
+  peerCount(): Promise<number | undefined>;
+  /** 0 if the agent does not answer. */
+  durableCount(): Promise<number>;
+  /** The names of the containers that have addresses. Needs no agent. */
+  containers(): Promise<readonly string[]>;
+  found(pools: readonly string[]): Promise<Result<unknown>>;
+  join(token: string, waitMs: number): Promise<Result<unknown>>;
+  /** Code: `alone` if the node knows no other member. */
+  leave(durable: { readonly releaseDurable?: number }): Promise<Result<unknown>>;
+  /** Returns when the agent answers, or after the timeout. */
+  waitUntilRunning(): Promise<void>;
+  /** Codes: `timeout`, and with `unlessRemoved`, `forgotten`. */
+  waitUntilReady(options?: { readonly unlessRemoved: boolean }): Promise<Result<unknown>>;
+  removeRouting(cluster: Born['network']): Promise<unknown>;
+  /** Removes the run directory, and moves the keys and the state into this directory. */
+  archive(directory: string): Result<unknown>;
+}
+
+/** `su` and cron leave these directories out of PATH. */
+export const systemPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/** True if systemd runs and has the agent's unit, which the npm package lacks. */
+export function hasService(host: Host): boolean {
+  const units = ['/etc', '/usr/local/lib', '/usr/lib', '/lib'];
+  return (
+    host.exists('/run/systemd/system') &&
+    units.some((top) => host.exists(`${top}/systemd/system/hedgerow.service`))
+  );
+}
+
+/** Runs `systemctl`. Does nothing on a host without the service. */
+export async function systemctl(host: Host, ...args: string[]): Promise<Result<unknown>> {
+  return hasService(host) ? host.exec('systemctl', ...args) : ok(undefined);
+}

@@ -1,0 +1,88 @@
+/** Podman's network: with the netavark driver, or as a file on its CNI backend. */
+import { ok, type Result } from '@hedgerow/core';
+import type { PoolReport } from '../../../contract/pools.ts';
+import { rowsOf } from '../../../host/routes/runIp.ts';
+import { cniRuntime, image, link, missingPlugins, pluginLink } from './cni.ts';
+import type { CniFiles } from './cniFiles.ts';
+import type { Host } from './host.ts';
+import { writeOwn } from './ownFiles.ts';
+import { rangesIn } from './ranges.ts';
+import { nameTaken, networkName, ownLabel, type Runtime } from './runtime.ts';
+
+interface PodmanNetwork {
+  readonly name: string;
+  readonly driver: string;
+  readonly subnets?: readonly { readonly subnet: string }[] | null;
+  readonly options?: Readonly<Record<string, string>>;
+  readonly labels?: Readonly<Record<string, string>>;
+}
+
+const about = {
+  id: 'podman',
+  name: 'Podman',
+  example: `podman run --rm -it --network ${networkName} ${image}`,
+} as const;
+
+const tooOld =
+  'the driver needs Podman 4.5. Upgrade, or select the CNI backend (docs/how-to/cni-runtimes.md#podman)';
+
+/** Podman, if it is installed. */
+export async function findPodman(host: Host, files: CniFiles): Promise<readonly Runtime[]> {
+  if (!host.isInstalled('podman')) return [];
+  const info = await host.exec(
+    'podman',
+    'info',
+    '--format={{.Host.NetworkBackend}} {{.Version.Version}}',
+  );
+  if (!info.ok) return [withDriver([], `${info.error.message}. Fix this`)];
+  const [backend, version = ''] = info.value.split(' ');
+  if (backend === 'cni') return [cniRuntime(host, files, about)];
+  const listed = await host.exec('podman', 'network', 'ls', '--format=json');
+  if (!listed.ok) return [withDriver([], `${listed.error.message}. Fix this`)];
+  const networks = rowsOf<PodmanNetwork>(listed.value);
+  if (/^4\.[0-4]\./.test(version)) return [withDriver(networks, tooOld)];
+  const isTaken = networks.some(
+    ({ name, driver }) => name === networkName && driver !== 'hedgerow',
+  );
+  return [withDriver(networks, isTaken ? nameTaken : missingPlugins(host))];
+}
+
+function withDriver(networks: readonly PodmanNetwork[], obstacle: string | undefined): Runtime {
+  const others = networks.filter(({ driver }) => driver !== 'hedgerow');
+  const existing = networks.find(({ name }) => name === networkName);
+  const { pools: named = 'default', fallback = '' } = existing?.options ?? {};
+  return {
+    ...about,
+    ranges: others.flatMap(({ name, subnets }) =>
+      (subnets ?? []).flatMap(({ subnet }) => rangesIn(subnet, `the Podman network ${name}`)),
+    ),
+    obstacle,
+    stored: existing && {
+      uses: ({ name }) => `${named}+${fallback}`.split(/[+,\s]/).includes(name),
+      removal: `podman network rm ${networkName}`,
+    },
+    async create(host, pools) {
+      const driver = installDriver(host);
+      if (!driver.ok) return driver;
+      return existing ? ok(undefined) : createNetwork(host, pools);
+    },
+    ...(existing?.labels?.[ownLabel] && {
+      remove: (host: Host) => host.exec('podman', 'network', 'rm', networkName),
+    }),
+  };
+}
+
+function installDriver(host: Host): Result<void> {
+  const isPackaged = host.exists('/usr/lib/netavark/hedgerow');
+  const driver = isPackaged
+    ? {}
+    : link(host, '/usr/local/lib/netavark/hedgerow', host.programPath('hedgerow'));
+  return writeOwn(host, { ...pluginLink(host), ...driver });
+}
+
+function createNetwork(host: Host, pools: readonly PoolReport[]): Promise<Result<unknown>> {
+  const names = pools.map(({ name }) => name).join('+');
+  const options = ['--driver=hedgerow', '--opt=masquerade=false', `--opt=pools=${names}`];
+  const label = `--label=${ownLabel}=true`;
+  return host.exec('podman', 'network', 'create', ...options, label, networkName);
+}

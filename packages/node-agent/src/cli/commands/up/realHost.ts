@@ -1,0 +1,62 @@
+/** The `Host` that this process runs on. */
+import { existsSync, lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { addressesSeen } from '../../../host/leaks/index.ts';
+import { namesIn, textOrEmpty } from '../../../support/files.ts';
+import { readInputText } from '../../../support/inputFile.ts';
+import { runProgram } from '../../../support/programs.ts';
+import { answers } from '../../../support/sockets.ts';
+import { readFileConfig } from '../../config/load.ts';
+import { placeFile } from '../../placeFile.ts';
+import { builtAt } from '../install.ts';
+import type { Caller } from '../types.ts';
+import { type Content, type Host, systemPath } from './host.ts';
+import { realNode } from './realNode.ts';
+
+const searchPath = `${process.env['PATH'] ?? systemPath}:${systemPath}`;
+
+/** `timeout` limits each wait for the agent, such as `2m`. */
+export function realHost(caller: Caller, timeout: string): Host {
+  return {
+    node: realNode(caller, timeout),
+    tell: caller.io.err,
+    exec,
+    isInstalled: (program) =>
+      searchPath.split(':').some((directory) => existsSync(join(directory, program))),
+    programPath: builtAt,
+    isListening: answers,
+    containerAddresses: async () => (await addressesSeen()).addresses.map(({ address }) => address),
+    exists: existsSync,
+    list: namesIn,
+    read: textOrEmpty,
+    contentAt,
+    readConfig: (path) => readFileConfig(path, false),
+    readNetworkFile: (path) => readInputText(path, 'network file'),
+    write,
+    remove: (path) => rmSync(path, { force: true }),
+  };
+}
+
+/** The program gets no variable that could point it at the runtime of another host. */
+async function exec(program: string, ...args: string[]): Promise<Result<string>> {
+  const env = { PATH: searchPath, HOME: process.env['HOME'], DOCKER_CONTEXT: 'default' };
+  const { error, stdout, stderr } = await runProgram(program, args, { env, timeout: 120_000 });
+  if (error === null) return ok(stdout.trim());
+  const why = stderr.trim() || error.message;
+  return refuse('install', `"${program} ${args.join(' ')}" failed: ${why}`);
+}
+
+function contentAt(path: string): Content | undefined {
+  const stat = lstatSync(path, { throwIfNoEntry: false });
+  if (stat === undefined) return undefined;
+  return stat.isSymbolicLink() ? { link: readlinkSync(path) } : textOrEmpty(path);
+}
+
+function write(path: string, content: Content): Result<void> {
+  mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
+  if (typeof content === 'string') return placeFile(path, Buffer.from(content), 0o644);
+  rmSync(path, { force: true });
+  symlinkSync(content.link, path);
+  return ok(undefined);
+}

@@ -1,0 +1,90 @@
+/** The `LocalNode` of this machine, built from the functions behind `init`, `join`, `status` and `leave`. */
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { ok, type Result } from '@hedgerow/core';
+import { decodeGenesis } from '@hedgerow/core/membership';
+import type { Pool } from '@hedgerow/core/pool';
+import { authorityKeyPath, liveHolders, memberIn } from '../../../agent/index.ts';
+import { apiSocketPath, callAgent } from '../../../api/index.ts';
+import { removeRouting } from '../../../host/routes/index.ts';
+import { checkUnused, moveState, openState } from '../../../store/index.ts';
+import { tunnelNetwork } from '../../../support/holderNames.ts';
+import { answers } from '../../../support/sockets.ts';
+import { waitFor } from '../../ask.ts';
+import { type Config, parseDuration } from '../../config/index.ts';
+import { withDockerNames } from '../../dockerNames.ts';
+import { poolsIn } from '../../doctor/gatherHost.ts';
+import { earlierCluster } from '../../earlierCluster.ts';
+import { removalOf, waitUntilReady } from '../../readiness.ts';
+import { leaveCluster } from '../departures.ts';
+import { foundCluster } from '../init.ts';
+import { joinIfNeeded, memberHere } from '../join.ts';
+import type { Caller } from '../types.ts';
+import type { LocalNode, Member } from './host.ts';
+
+/** `timeout` limits each wait for the agent, such as `2m`. */
+export function realNode({ config, io }: Caller, timeout: string): LocalNode {
+  const { run, state } = config;
+  const isRunning = (): Promise<boolean> => answers(apiSocketPath(run));
+  return {
+    currentMember: () => memberHere({ config, io }),
+    lastMember: () => lastMember(config),
+    hasState: () => !checkUnused(state).ok,
+    hasRunSinceBoot: () => earlierCluster(run) !== undefined,
+    isRunning,
+    genesisPools: () => genesisPools(state),
+    pools: () => callAgent(run, 'GET /v1/pools'),
+    async clusterId() {
+      const status = await callAgent(run, 'GET /v1/status');
+      return status.ok ? ok(status.value.network) : status;
+    },
+    async peerCount() {
+      const members = await callAgent(run, 'GET /v1/members');
+      return members.ok ? members.value.filter(({ isGone }) => !isGone).length - 1 : undefined;
+    },
+    async durableCount() {
+      const all = await callAgent(run, 'GET /v1/durable');
+      return all.ok ? all.value.length : 0;
+    },
+    containers: () => containerNames(run),
+    found: (pools) =>
+      foundCluster({ io, config: { ...config, newCluster: { ...config.newCluster, pools } } }),
+    join: (token, waitMs) => joinIfNeeded({ config, io }, token, waitMs),
+    leave: (durable) => leaveCluster({ config, io }, timeout, durable),
+    async waitUntilRunning() {
+      await waitFor(async () => ok(await isRunning()), Boolean, parseDuration(timeout) ?? 0);
+    },
+    waitUntilReady: (options) => waitUntilReady(run, timeout, options),
+    removeRouting: (cluster) => removeRouting(cluster, poolsIn(run)),
+    archive: (directory) => archive(config, directory),
+  };
+}
+
+async function lastMember({ state, run }: Config): Promise<Result<Member | undefined>> {
+  const node = await callAgent(run, 'GET /v1/status');
+  if (!node.ok) return memberIn({ stateDir: state, runDir: run, ends: [] });
+  return ok({ ...node.value, end: removalOf(node.value) });
+}
+
+function genesisPools(stateDir: string): Result<readonly Pool[]> {
+  const state = openState(stateDir);
+  if (!state.ok) return state;
+  const genesis = decodeGenesis(state.value.store.identity.genesis);
+  state.value.store.close();
+  return genesis.ok ? ok(genesis.value.pools) : genesis;
+}
+
+async function containerNames(runDir: string): Promise<readonly string[]> {
+  const rows = liveHolders({ runDir })
+    .filter(({ attachment }) => attachment?.network !== tunnelNetwork)
+    .map(({ name, attachment }) => ({ name, container: attachment?.containerId ?? '' }));
+  return (await withDockerNames(rows)).map(({ pod, name }) => pod ?? name);
+}
+
+/** The state moves last: until then, a repeated run finds the member and comes here again. */
+function archive({ run, state }: Config, directory: string): Result<unknown> {
+  rmSync(run, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  const key = authorityKeyPath(state);
+  if (existsSync(key)) renameSync(key, authorityKeyPath(directory));
+  return moveState(state, directory);
+}

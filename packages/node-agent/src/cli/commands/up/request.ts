@@ -1,0 +1,98 @@
+/** What the user asks of `up` and `down`, read from the command line and validated. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { defaultRunDir } from '@hedgerow/core/claims';
+import { decodeToken } from '../../../identity/token/index.ts';
+import { badTimeout } from '../../ask.ts';
+import { parseDuration } from '../../config/index.ts';
+import { defaultConfigFile, defaultStateDir } from '../../config/places.ts';
+import type { Io } from '../../io.ts';
+import { givenToken, waitMsOf } from '../../joining.ts';
+import { valuesOf } from '../../options.ts';
+import type { CommandContext } from '../types.ts';
+
+/** The flags that both commands have. */
+interface CommonFlags {
+  readonly timeout: string;
+  /** The ids of the runtimes to leave alone. */
+  readonly skip: readonly string[];
+  readonly yes: boolean;
+  readonly dryRun: boolean;
+}
+
+/** The input of `planUp`. */
+export interface UpRequest {
+  readonly token?: { readonly text: string; readonly cluster: string };
+  /** How long to retry a join. */
+  readonly waitMs: number;
+  /** The pools of a new cluster, as the user wrote them. */
+  readonly pools: readonly string[];
+  /** The values of all flags, by their names in camel case. */
+  readonly flags: Readonly<Record<string, unknown>>;
+  readonly env: Io['env'];
+}
+
+/** The input of `planDown`. */
+export interface DownRequest {
+  readonly releaseDurable?: number;
+}
+
+const skippable = ['docker', 'podman', 'containerd', 'nomad'];
+
+/** Also checks that the command may manage this host. Codes: `usage`, `install`. */
+export function readCommonFlags(context: CommandContext): Result<CommonFlags> {
+  const {
+    timeout,
+    skip: lists = [],
+    yes = false,
+    dryRun = false,
+  } = context.command.opts<Partial<CommonFlags> & { timeout: string }>();
+  if (parseDuration(timeout) === undefined) return badTimeout(timeout);
+  const skip = lists.flatMap((names) => names.toLowerCase().split(','));
+  const unknown = skip.find((name) => !skippable.includes(name));
+  if (unknown !== undefined)
+    return refuse('usage', `--skip takes docker, podman, containerd or nomad, not "${unknown}".`);
+  const places = checkPlaces(context);
+  if (!places.ok) return places;
+  return ok({ timeout, skip, yes, dryRun });
+}
+
+/** May read the token from a file or from standard input. */
+export async function readUpRequest({
+  config,
+  command,
+  io,
+}: CommandContext): Promise<Result<UpRequest>> {
+  const waitMs = waitMsOf(command);
+  if (!waitMs.ok) return waitMs;
+  const request = {
+    waitMs: waitMs.value,
+    pools: config.newCluster.pools,
+    flags: valuesOf(command),
+    env: io.env,
+  };
+  const hasToken = command.args.length > 0 || 'tokenFile' in command.opts();
+  if (!hasToken) return ok(request);
+  const text = await givenToken(command, io);
+  if (!text.ok) return text;
+  const token = decodeToken(text.value);
+  if (!token.ok) return token;
+  return ok({ ...request, token: { text: text.value, cluster: token.value.invitation.network } });
+}
+
+/** The units and drivers expect the default directories, which only root can read. Codes: `usage`, `install`. */
+function checkPlaces({ config, command, io }: CommandContext): Result<void> {
+  const name = `"hedgerow ${command.name()}"`;
+  const file = valuesOf(command)['config'] ?? io.env['HEDGEROW_CONFIG'] ?? defaultConfigFile;
+  if (
+    config.state !== defaultStateDir ||
+    config.run !== defaultRunDir ||
+    file !== defaultConfigFile
+  ) {
+    return refuse(
+      'usage',
+      `${name} manages the whole host, so it needs the defaults of --state, --run and --config. For other paths, use "hedgerow init", "join", "agent" and "leave".`,
+    );
+  }
+  if (process.getuid?.() === 0) return ok(undefined);
+  return refuse('install', `${name} needs root. Run it with sudo. Nothing was changed.`);
+}

@@ -1,0 +1,60 @@
+// What the runner prints, and when it runs no further step.
+import { must, refuse } from '@hedgerow/core';
+import { beforeEach, expect, it } from 'vitest';
+import type { Plan, Step } from './runner.ts';
+import { FakeHost, refusalOf, run } from './testHost.ts';
+
+const step: Step = {
+  title: 'Write a, b (c)',
+  detail: ' and d',
+  run: async (target) => target.write('/a', ''),
+};
+const plan: Plan = { notices: ['note: n'], steps: [step] };
+const startingWith = (first: Step['run']): Plan => ({
+  notices: [],
+  steps: [{ title: 'First', run: first }, step],
+});
+
+let host: FakeHost;
+beforeEach(() => {
+  host = new FakeHost();
+});
+
+it.each([false, true])('prints the plan and each whole title (json: %s)', async (json) => {
+  const lines = ['Plan:\n  1. Write a, b (c) and d', 'Step 1 of 1: Write a, b (c)'];
+  expect(must(await run(host, plan, { json }))).toBe('done');
+  expect(host.out).toEqual(json ? [] : lines);
+  expect(host.err).toEqual(['note: n', ...(json ? lines : [])]);
+});
+
+it('neither asks nor changes anything in a dry run', async () => {
+  expect(must(await run(host, plan, { json: true, dryRun: true, mustConfirm: true }))).toBe(
+    'dry-run',
+  );
+  expect(JSON.parse(host.out.join())).toEqual({ plan: ['Write a, b (c) and d'] });
+  expect(host.exists('/a')).toBe(false);
+});
+
+it.each([
+  ['yes', 'no refusal'],
+  ['no', 'not-confirmed'],
+  [undefined, 'usage'],
+])('runs only after confirmation (typed: %s)', async (typed, outcome) => {
+  const io = typed ? { ...host.io, ask: async () => typed } : host.io;
+  expect(refusalOf(await run(host, plan, { io, mustConfirm: true }))).toContain(outcome);
+  expect(host.exists('/a')).toBe(typed === 'yes');
+});
+
+it('stops at the first refusal', async () => {
+  const refusing = startingWith(async () => refuse('timeout', 'Late.'));
+  expect(refusalOf(await run(host, refusing))).toBe('timeout: Late.');
+  expect(host.exists('/a')).toBe(false);
+});
+
+it('reports a failed system call, and does not hide a bug', async () => {
+  const error = new Error('EROFS');
+  const throwing = startingWith(() => Promise.reject(error));
+  await expect(run(host, throwing)).rejects.toBe(error);
+  Object.assign(error, { syscall: 'mkdir' });
+  expect(refusalOf(await run(host, throwing))).toContain('install: EROFS. Fix this');
+});

@@ -1,0 +1,67 @@
+/** Prints a plan, asks for confirmation, and runs its steps in order up to the first failure. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { confirm } from '../../answer.ts';
+import type { Io } from '../../io.ts';
+import type { Host } from './host.ts';
+
+/** Running a step again, also after a kill in its middle, has the same effect as running it once. */
+export interface Step {
+  /** Announces the step when it starts. */
+  readonly title: string;
+  /** Continues the title in the printed plan, so it begins with a space or punctuation. */
+  readonly detail?: string;
+  run(host: Host): Promise<Result<unknown>>;
+}
+
+/** What `up` or `down` will do. */
+export interface Plan {
+  /** Warnings and notes, printed before the steps. */
+  readonly notices: readonly string[];
+  readonly steps: readonly Step[];
+}
+
+/** How to run a plan. */
+export interface RunOptions {
+  readonly io: Io;
+  readonly json: boolean;
+  readonly dryRun: boolean;
+  readonly mustConfirm: boolean;
+}
+
+/** With `json`, progress goes to standard error. */
+export async function runPlan(
+  host: Host,
+  { notices, steps }: Plan,
+  { io, json, dryRun, mustConfirm }: RunOptions,
+): Promise<Result<'empty' | 'dry-run' | 'done'>> {
+  for (const notice of notices) io.err(notice);
+  if (steps.length === 0) return ok('empty');
+  const tell = json ? io.err : io.out;
+  const plan = steps.map(({ title, detail = '' }) => `${title}${detail}`);
+  tell(['Plan:', ...plan.map((text, at) => `  ${at + 1}. ${text}`)].join('\n'));
+  if (dryRun) {
+    io.out(json ? JSON.stringify({ plan }, undefined, 2) : 'Nothing was changed.');
+    return ok('dry-run');
+  }
+  if (mustConfirm) {
+    const confirmed = await confirm(io, 'yes');
+    if (!confirmed.ok) return confirmed;
+  }
+  for (const [at, step] of steps.entries()) {
+    tell(`Step ${at + 1} of ${steps.length}: ${step.title}`);
+    const done = await runStep(host, step);
+    if (!done.ok) return done;
+  }
+  return ok('done');
+}
+
+/** A failed system call becomes a refusal. Any other exception is a bug. */
+async function runStep(host: Host, step: Step): Promise<Result<unknown>> {
+  try {
+    return await step.run(host);
+  } catch (error) {
+    const { syscall, message } = error as NodeJS.ErrnoException;
+    if (syscall === undefined) throw error;
+    return refuse('install', `${message}. Fix this, and repeat the command.`);
+  }
+}

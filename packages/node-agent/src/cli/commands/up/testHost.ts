@@ -1,0 +1,249 @@
+/** A `Host` in memory, with Docker, Podman, containerd, Nomad and systemd. A test can kill the command before any change. */
+import { basename, dirname } from 'node:path';
+import { must, ok, type Result, refuse } from '@hedgerow/core';
+import type { Pool } from '@hedgerow/core/pool';
+import type { PoolReport } from '../../../contract/pools.ts';
+import { parseConfigFile } from '../../config/load.ts';
+import type { Io } from '../../io.ts';
+import { parsePools } from '../init.ts';
+import { planDown } from './downPlan.ts';
+import { gatherDownFacts, gatherUpFacts } from './facts.ts';
+import type { Content, Host, LocalNode, Member } from './host.ts';
+import type { DownRequest, UpRequest } from './request.ts';
+import { type Plan, type RunOptions, runPlan } from './runner.ts';
+import { planUp } from './upPlan.ts';
+
+const member = { member: 'member-12345678', network: 'cluster-a' } as Member;
+const done = ok('');
+const agentDown = refuse('agent-down', 'No agent answers.');
+
+/** A token of the cluster that a fake host joins. */
+export const token = { text: 'secret', cluster: 'cluster-a' };
+
+/** Everything that outlives a command. */
+class State {
+  files = new Map<string, Content>([
+    ['/run/systemd/system', ''],
+    ['/usr/lib/systemd/system/hedgerow.service', ''],
+    ...['loopback', 'ptp', 'portmap'].map((name) => [`/usr/lib/cni/${name}`, ''] as const),
+  ]);
+  programs = new Set(['ip', 'nft', 'iptables', 'dockerd', 'podman', 'containerd', 'nomad']);
+  networks: Record<'docker' | 'podman', object[]> = { docker: [], podman: [] };
+  podmanInfo = 'netavark 5.4.2';
+  routes: object[] = [];
+  containers: string[] = [];
+  member: Member | undefined;
+  pools: readonly Pool[] = [];
+  peers = 0;
+  durable = 0;
+  /** The options that the running agent read at its start. */
+  agent: { readonly options: string } | undefined;
+  hasDriver = false;
+  hasRouting = false;
+  /** The forwarding scripts whose rules are in the kernel. */
+  rules = new Set<string>();
+  /** The changes of membership, none of which may happen twice. */
+  history: string[] = [];
+}
+
+/** Like the real programs, it refuses to create a member or a network twice. */
+export class FakeHost implements Host {
+  readonly state = new State();
+  readonly out: string[] = [];
+  readonly err: string[] = [];
+  /** The number of changes after which the next one throws. */
+  changesLeft = Number.POSITIVE_INFINITY;
+  /** Commands that begin with this fail. */
+  failing: string | undefined;
+
+  readonly io: Io = {
+    env: {},
+    colour: false,
+    out: (line) => this.out.push(line),
+    err: (line) => this.err.push(line),
+    input: async () => '',
+    untilStopped: async () => 'SIGTERM',
+  };
+
+  readonly node: LocalNode = {
+    currentMember: async () =>
+      ok(this.state.member?.end === 'left' ? undefined : this.state.member),
+    lastMember: async () => ok(this.state.member),
+    hasState: () => this.state.member !== undefined,
+    hasRunSinceBoot: () => this.state.hasRouting,
+    isRunning: async () => this.state.agent !== undefined,
+    genesisPools: () =>
+      this.state.agent ? refuse('storage-busy', 'Locked.') : ok(this.state.pools),
+    pools: async () => this.ask(this.state.pools as unknown as PoolReport[]),
+    clusterId: async () => this.ask(member.network),
+    peerCount: async () => this.state.agent && this.state.peers,
+    durableCount: async () => this.state.durable,
+    containers: async () => this.state.containers,
+    found: async (pools) => this.admit('found', pools, 0),
+    join: async () => this.admit('join', ['default=10.50.0.0/16'], 2),
+    leave: async () => {
+      if (!this.state.agent) return agentDown;
+      if (this.state.peers === 0) return refuse('alone', 'No other member.');
+      return this.change({ member: { ...member, end: 'left' }, agent: undefined }, 'leave');
+    },
+    waitUntilRunning: async () => undefined,
+    waitUntilReady: async () => this.ask(true),
+    removeRouting: async () => this.change({ hasRouting: false, routes: [] }),
+    archive: () => {
+      this.change({ member: undefined }, 'archive');
+      this.state.files.delete('/run/hedgerow/last-node');
+      return done;
+    },
+  };
+
+  tell = this.io.err;
+  isInstalled: Host['isInstalled'] = (program) => this.state.programs.has(program);
+  programPath: Host['programPath'] = (name) => `/usr/bin/${name}`;
+  isListening: Host['isListening'] = async () => this.state.hasDriver;
+  containerAddresses: Host['containerAddresses'] = async () => [];
+  exists: Host['exists'] = (path) => this.state.files.has(path);
+  contentAt: Host['contentAt'] = (path) => this.state.files.get(path);
+  readConfig: Host['readConfig'] = (path) => parseConfigFile(this.read(path), path);
+  readNetworkFile: Host['readNetworkFile'] = (path) => this.read(path);
+
+  list(directory: string): readonly string[] {
+    const paths = [...this.state.files.keys()].filter((path) => dirname(path) === directory);
+    return paths.map((path) => basename(path)).sort();
+  }
+
+  read(path: string): string {
+    const content = this.contentAt(path) ?? '';
+    return typeof content === 'string' ? content : this.read(content.link);
+  }
+
+  write(path: string, content: Content): Result<void> {
+    this.change();
+    this.state.files.set(path, content);
+    return ok(undefined);
+  }
+
+  remove(path: string): void {
+    this.change();
+    this.state.files.delete(path);
+  }
+
+  async exec(program: string, ...args: string[]): Promise<Result<string>> {
+    const line = [program, ...args].join(' ');
+    if (this.failing && line.startsWith(this.failing)) return refuse('install', `${line} failed`);
+    if (program === 'ip') return ok(JSON.stringify(this.state.routes));
+    if (program === 'docker' || program === 'podman') return this.engine(program, args);
+    if (program === 'systemctl') return this.systemctl(args);
+    if (program !== 'sh') throw new Error(`Unexpected command: ${line}`);
+    const [script = '', action] = args;
+    this.change();
+    this.state.rules[action === 'stop' ? 'delete' : 'add'](this.read(script));
+    return done;
+  }
+
+  startAgent(): Result<string> {
+    const agent = this.state.agent ?? { options: this.read('/etc/hedgerow/up.yaml') };
+    const routes = this.state.pools.map(({ prefix }) => ({ dst: prefix }));
+    return this.change({ agent, routes, hasRouting: true });
+  }
+
+  private systemctl(args: readonly string[]): Result<string> {
+    if (!this.exists('/run/systemd/system')) return refuse('install', 'No systemd.');
+    if (args[0] === 'stop') return this.change({ agent: undefined });
+    if (args.includes('hedgerow')) return this.startAgent();
+    return this.change(args.includes('hedgerow-docker.socket') ? { hasDriver: true } : {});
+  }
+
+  private engine(program: 'docker' | 'podman', args: readonly string[]): Result<string> {
+    const { networks, podmanInfo } = this.state;
+    const [noun, verb] = args;
+    if (noun === 'info') return ok(podmanInfo);
+    if (verb === 'ls' || verb === 'inspect') return ok(JSON.stringify(networks[program]));
+    const others = networks[program].filter((network) => !('args' in network));
+    if (verb === 'rm') return this.change({ networks: { ...networks, [program]: others } });
+    if (others.length < networks[program].length) return refuse('install', 'The network exists.');
+    const labels = { 'hedgerow.up': 'true' };
+    const IPAM = { Driver: 'hedgerow', Config: [{ Subnet: args[args.indexOf('--subnet') + 1] }] };
+    const created =
+      program === 'docker'
+        ? { args, Name: 'hedgerow', Driver: 'bridge', IPAM, Labels: labels }
+        : { args, name: 'hedgerow', driver: 'hedgerow', labels };
+    return this.change({ networks: { ...networks, [program]: [...others, created] } });
+  }
+
+  private admit(event: string, pools: readonly string[], peers: number): Result<string> {
+    if (this.state.member && !this.state.member.end) return refuse('exists', 'Already a member.');
+    return this.change({ member, peers, pools: must(parsePools(pools)) }, event);
+  }
+
+  private ask<T>(answer: T): Result<T> {
+    return this.state.agent ? ok(answer) : agentDown;
+  }
+
+  private change(fields: Partial<State> = {}, ...events: string[]): Result<string> {
+    if (this.changesLeft === 0) throw new Error('killed');
+    this.changesLeft -= 1;
+    Object.assign(this.state, fields);
+    this.state.history.push(...events);
+    return done;
+  }
+}
+
+/** Gathers the facts, and plans `up`. */
+export async function upPlan(
+  host: Host,
+  request: Partial<UpRequest> = {},
+  skip: readonly string[] = [],
+): Promise<Result<Plan>> {
+  const facts = must(await gatherUpFacts(host, skip));
+  return planUp({ waitMs: 0, pools: [], flags: {}, env: {}, ...request }, facts);
+}
+
+/** Gathers the facts, and plans `down`. */
+export async function downPlan(host: Host, request: DownRequest = {}): Promise<Result<Plan>> {
+  return planDown(request, must(await gatherDownFacts(host, [])));
+}
+
+/** Runs a plan, by default without confirmation. */
+export function run(
+  host: FakeHost,
+  plan: Plan,
+  options: Partial<RunOptions> = {},
+): Promise<Result<string>> {
+  return runPlan(host, plan, {
+    io: host.io,
+    json: false,
+    dryRun: false,
+    mustConfirm: false,
+    ...options,
+  });
+}
+
+/** Throws if the plan itself refuses. */
+export async function up(
+  host: FakeHost,
+  request: Partial<UpRequest> = {},
+): Promise<Result<string>> {
+  return run(host, must(await upPlan(host, request)));
+}
+
+/** Throws if the plan itself refuses. */
+export async function down(host: FakeHost): Promise<Result<string>> {
+  return run(host, must(await downPlan(host)));
+}
+
+/** A host on which `up` has succeeded. */
+export async function hostThatIsUp(request: Partial<UpRequest> = {}): Promise<FakeHost> {
+  const host = new FakeHost();
+  must(await up(host, request));
+  return host;
+}
+
+/** The steps as the plan prints them. */
+export function linesOf(plan: Result<Plan>): readonly string[] {
+  return must(plan).steps.map(({ title, detail = '' }) => title + detail);
+}
+
+/** The code and message of a refusal. */
+export function refusalOf(result: Result<unknown>): string {
+  return result.ok ? 'no refusal' : `${result.error.code}: ${result.error.message}`;
+}

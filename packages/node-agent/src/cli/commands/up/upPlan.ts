@@ -1,0 +1,72 @@
+/** The plan of `hedgerow up`: a pure function of the request and the facts. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { agentStep } from './agentStep.ts';
+import type { UpFacts } from './facts.ts';
+import { forwardingStep } from './forwarding.ts';
+import { memberOutcome, planMembership } from './membership.ts';
+import { checkStored, networkPools } from './pools.ts';
+import { checkFree, type UsedRange } from './ranges.ts';
+import type { UpRequest } from './request.ts';
+import type { Plan, Step } from './runner.ts';
+import { networkName, type Runtime } from './runtime.ts';
+import { settingsSteps } from './settings.ts';
+
+/** A refusal comes before any change to the host. */
+export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
+  const { runtimes, cni, missingPrograms: missing } = facts;
+  if (missing.length > 0)
+    return refuse(
+      'install',
+      `This host lacks ${missing.join(' and ')}. On Debian, run "apt install iproute2 nftables iptables". Nothing was changed.`,
+    );
+  const settings = settingsSteps(request, facts.settings);
+  if (!settings.ok) return settings;
+  const used = [...cni.networks, ...runtimes].flatMap(({ ranges }) => ranges);
+  const membership = planMembership(request, facts.membership, [...used, ...facts.hostRanges]);
+  if (!membership.ok) return membership;
+  const usable = runtimes.filter(({ obstacle }) => obstacle === undefined);
+  return ok({
+    notices: [...membership.value.notices, ...warnings(facts)],
+    steps: [
+      ...membership.value.steps,
+      ...settings.value,
+      agentStep(facts.hasService, usable),
+      ...networkSteps(usable, used),
+      forwardingStep,
+    ],
+  });
+}
+
+function warnings({ cni, runtimes }: UpFacts): readonly string[] {
+  return [
+    ...cni.unreadable.map(
+      ({ path, why }) =>
+        `warning: cannot check ${path} for ranges that overlap the pools: ${why}. Fix or remove it, and repeat "hedgerow up"`,
+    ),
+    ...runtimes.flatMap(({ name, obstacle }) =>
+      obstacle ? `warning: ${name} gets no network: ${obstacle}, and repeat "hedgerow up"` : [],
+    ),
+  ];
+}
+
+/** Only a running agent knows the pools, so these steps choose and check them. */
+function networkSteps(runtimes: readonly Runtime[], used: readonly UsedRange[]): readonly Step[] {
+  return runtimes.map((runtime, at) => ({
+    title: `Create the ${runtime.name} network ${networkName}`,
+    detail: ', unless it exists',
+    async run(host) {
+      const all = await host.node.pools();
+      if (!all.ok) return all;
+      const pools = networkPools(all.value);
+      if (!pools.ok) return pools;
+      if (at === 0) {
+        // One refusal names the networks of all runtimes.
+        const usable = checkStored(host, runtimes, all.value);
+        if (!usable.ok) return usable;
+      }
+      const free = checkFree(pools.value, used, memberOutcome);
+      if (!free.ok) return free;
+      return runtime.create(host, pools.value);
+    },
+  }));
+}
