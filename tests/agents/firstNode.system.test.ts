@@ -1,6 +1,8 @@
 // A cluster survives the loss of its first node, or of a database, by the commands that the command line advises.
+
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Condition, warningText } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';
@@ -29,7 +31,7 @@ async function twoNodes() {
   const token = await alder.init('default=10.77.0.0/24,block=28', `--authority-key=${key}`);
   const first = alder.start(...timing);
   await first.untilReady();
-  expect(await warningsOf(alder)).toBe('');
+  expect(await noticesOf(alder)).toBe('');
   await birch.join(token);
   const second = birch.start(...timing);
   await second.untilReady();
@@ -41,19 +43,22 @@ async function twoNodes() {
   return { home, key, token, alder, birch, first, second, follow };
 }
 
-async function warningsOf(node: TestNode): Promise<string> {
-  const { membershipWarnings } = await node.json<{ membershipWarnings: string[] }>('status');
-  return membershipWarnings.join('\n');
+async function noticesOf(node: TestNode): Promise<string> {
+  const { notices = [] } = await node.json<{ notices?: Condition[] }>('status');
+  return notices.map(warningText).join('\n');
 }
 
 describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of two', () => {
-  it('warns of its only operator and its only key until there are two operators and three keys', async () => {
+  it('advises on its only operator and its only key until there are two operators and three keys', async () => {
     const { home, key, alder, birch, follow } = await twoNodes();
-    const warned = await until('birch warns', async () => (await warningsOf(birch)) || false);
+    const warned = await until('birch warns', async () => (await noticesOf(birch)) || false);
     expect(warned).toMatch(/^alder is the only operator.*\n.*only one authority key/);
-    expect((await birch.cli('status')).stdout).toContain('  - alder is the only operator');
+    expect((await birch.cli('status')).stdout).not.toMatch(/warning|operator/);
+    expect((await birch.cli('status', '--verbose')).stdout).toContain(
+      'advice\n  - alder is the only operator',
+    );
     const doctor = await birch.cli('doctor', '--bin-dir', home, '--conf-dir', home);
-    expect(doctor.stdout.match(/\w+ +\w+(?= +alder is the only)/g)).toEqual(['warning  operators']);
+    expect(doctor.stdout.match(/\w+ +\w+(?= +alder is the only)/g)).toEqual(['advice   operators']);
     await follow(birch, warned);
     const create = (file: string) =>
       birch.json<{ key: string }>('authority', 'create', join(home, file));
@@ -61,7 +66,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
     const { authorities } = await birch.json<{ authorities: { key: string }[] }>('authority', 'ls');
     const keys = [...authorities, ...spares].map((each) => each.key);
     await birch.json('authority', 'set', ...keys, '--authority-key', key);
-    await until('alder has no warning', async () => (await warningsOf(alder)) === '');
+    await until('alder has no warning', async () => (await noticesOf(alder)) === '');
     expect((await alder.cli('leave')).stderr).not.toContain('the only member');
   });
 
@@ -73,7 +78,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
       'alder is the only member that may admit nodes and forget members',
     );
     await until('birch warns', async () =>
-      (await warningsOf(birch)).startsWith('no operator is left'),
+      (await noticesOf(birch)).startsWith('no operator is left'),
     );
   });
 
@@ -117,7 +122,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
     const again = birch.start(...timing);
     // The old member counts as the third one, so the new one gets no guardians and no space until it is gone.
     await until('status advises a force-forget', async () =>
-      /hedgerow forget .*--unsafe/.test((await alder.cli('status')).stdout),
+      /hedgerow forget .*--unsafe/.test((await alder.cli('status', '--verbose')).stdout),
     );
     const words = ['forget', member, '--unsafe', '--yes', '--authority-key', key];
     await until('the old member is forgotten', async () => (await alder.cli(...words)).code === 0);

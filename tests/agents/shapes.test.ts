@@ -64,9 +64,17 @@ it('answers status and map in the shapes that programs rely on', async () => {
       isOverdue: false,
       waitsFor: expect.any(Array),
     },
-    // One operator, and one authority key.
-    warnings: [text, text],
-    membershipWarnings: [text, text],
+    notices: ['one-operator', 'few-keys'].map((code) => ({
+      code,
+      cause: text,
+      args: expect.any(Object),
+      severity: 'info',
+      message: text,
+      remedy: text,
+      runbook: text,
+    })),
+    warnings: [],
+    membershipWarnings: [],
     nodes: [node('a', 'here'), node('b', 'connected')],
   });
   const holdings = status.pools[0]?.holdings ?? [];

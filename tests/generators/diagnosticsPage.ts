@@ -1,4 +1,5 @@
 // Renders the diagnostics catalogue: a row for each code in docs/reference/diagnostics.md, and all wording in messages.md.
+
 import { posix } from 'node:path';
 import {
   type Advice,
@@ -10,6 +11,7 @@ import {
   refusals,
   type Wording,
   waits,
+  warnings,
 } from '@hedgerow/core/internal/diagnostics';
 import { inFlags } from '../../packages/node-agent/src/cli/inFlags.ts';
 import {
@@ -20,6 +22,7 @@ import {
   waitingExamples,
 } from './diagnosticExamples.ts';
 import { findingExamples } from './findingExamples.ts';
+import { warningExamples } from './warningExamples.ts';
 
 /** One code with its sample messages, as the command line words them. */
 export interface Rendered extends Advice {
@@ -30,7 +33,7 @@ export interface Rendered extends Advice {
 function sampleText(text: string | Wording): string {
   if (typeof text === 'string') return inFlags(text);
   const { message, remedy, severity } = text;
-  return [message, remedy && `**Remedy:** ${remedy}`, severity && `(${severity})`]
+  return [inFlags(message), remedy && `**Remedy:** ${remedy}`, severity && `(${severity})`]
     .filter(Boolean)
     .join(' ');
 }
@@ -66,6 +69,12 @@ export const sections: readonly { heading: string; intro: string; entries: Rende
     intro:
       'A waiting code says what a node cannot do yet. Short waits are normal; the agent logs those that last 30 s.',
     entries: rendered(waits, waitingExamples),
+  },
+  {
+    heading: 'Warnings and advice',
+    intro:
+      'A warning is a likely misconfiguration; a healthy cluster has none. Codes of severity `info` are advice, which only `status --verbose` and `doctor` print. In JSON, both are in `notices`, with `code`, `cause`, `args`, `severity`, `message`, `remedy` and `runbook`. `warnings` has the text of each warning.',
+    entries: rendered(warnings, warningExamples),
   },
   {
     heading: 'Findings of doctor',

@@ -80,6 +80,7 @@ export type {
   Status,
   StatusAdvice,
   StatusAlarm,
+  StatusNotice,
   TunnelStatus,
 } from './contract/status.ts';
 export type { Prepared, TokenReport, TokenWish } from './contract/tokens.ts';

@@ -26,6 +26,9 @@ export {
   notForgotten,
   refusal,
   waiting,
+  warning,
+  warningText,
 } from './render.ts';
 export type { Advice, Catalogue, Condition, Diagnostic, Wording } from './types.ts';
 export { type Allocation, type WaitingArguments, waits } from './waiting.ts';
+export { membershipCodes, promotionCommand, type WarningArguments, warnings } from './warnings.ts';

@@ -1,4 +1,5 @@
 /** Turns a code, a cause and typed arguments into a diagnostic, and finds the advice for a code. */
+
 import { type Refusal, refuse } from '../result.ts';
 import { type AlarmArguments, alarms } from './alarms.ts';
 import { type FindingArguments, findings } from './findings.ts';
@@ -6,6 +7,7 @@ import { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 import { type RefusalArguments, refusals } from './refusals.ts';
 import type { Advice, Catalogue, Condition, Diagnostic, Wording } from './types.ts';
 import { cooldownAdvice, type WaitingArguments, waits } from './waiting.ts';
+import { type WarningArguments, warnings } from './warnings.ts';
 
 /** Accepts only a cause of the given code, and only the arguments of that cause. */
 type Render<Codes, More = unknown> = <
@@ -40,6 +42,14 @@ function conditionRenderer<Codes>(catalogue: Catalogue<Codes, Wording>): Render<
 
 /** A fault that `doctor` found. */
 export const finding: Render<FindingArguments, Condition> = conditionRenderer(findings);
+
+/** A warning, or advice. */
+export const warning: Render<WarningArguments, Condition> = conditionRenderer(warnings);
+
+/** A warning with its remedy, as one string. */
+export function warningText({ message, remedy }: Wording): string {
+  return remedy === undefined ? message : `${message}. ${remedy}`;
+}
 
 /** An alarm. */
 export const alarm: Render<
@@ -101,6 +111,8 @@ const subjects = [
   'fault',
   'path',
   'setting',
+  'network',
+  'pod',
 ];
 
 /**

@@ -14,6 +14,7 @@ import { assemble, placeOf } from './runtime/assemble.ts';
 import { checkNotLeft, lastWords } from './runtime/memberEnd.ts';
 import { createOutlet } from './runtime/outlet.ts';
 import type { Parts } from './runtime/parts.ts';
+import { endRouting } from './runtime/routing.ts';
 import type { Task, Tasks } from './runtime/tasks.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
 import { type Start, startOf } from './setup/start.ts';
@@ -77,7 +78,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
 
 /** Creates the tasks that other code reads or calls. @internal */
 export function createTasks(parts: Parts): Tasks {
-  return {
+  const tasks: Tasks = {
     kernel: watchKernel(parts),
     telling: createTelling(parts),
     hints: createOwnerHints(parts),
@@ -86,12 +87,17 @@ export function createTasks(parts: Parts): Tasks {
     names: watchNames(parts),
     durable: settleDurable(parts),
     effects: runEffects(parts),
-    host: watchHost(parts),
+    host: watchHost(parts, {
+      onLook: () => tasks.lan.refresh(),
+      onDuplicates: () => tasks.telling.soon(),
+      endRouting: () => endRouting(parts),
+    }),
     migrationHolds: watchHeld(parts),
     strays: watchStrays(parts),
     unreachable: watchUnreachable(parts),
     isolation: watchIsolation(parts),
   };
+  return tasks;
 }
 
 /** Starts every task but `kernel`, which runs for as long as the shell. Returns the function that stops them. */

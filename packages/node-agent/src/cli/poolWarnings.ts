@@ -1,6 +1,8 @@
 /** Warnings about new pools: too small for the cluster, with blocks that are too large, or overlapping a network of this host. */
+
 import { bitsOf, sizeNumber } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
+import { warningText } from '@hedgerow/core/internal/diagnostics';
 import { automaticIn, countSpans, usableBlocks } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import { smallPool } from './text/scattered.ts';
@@ -77,7 +79,9 @@ export async function hostWarnings(
   const { hostRoutes, neighbourhood, overlapWarnings } = await import('../host/routes/index.ts');
   try {
     const migrating = areMigrating ? pools.map(({ name }) => name) : [];
-    return overlapWarnings(pools, await neighbourhood(), await hostRoutes(), migrating);
+    return overlapWarnings(pools, await neighbourhood(), await hostRoutes(), migrating).map(
+      warningText,
+    );
   } catch (error) {
     return [
       `cannot check whether the pools overlap networks of this host: ${(error as Error).message}`,

@@ -2,8 +2,8 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
+import { promotionCommand } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../api/index.ts';
-import { promotionCommand } from '../contract/advice.ts';
 import type { MemberReport } from '../contract/members.ts';
 import { nameOrId } from '../support/text.ts';
 

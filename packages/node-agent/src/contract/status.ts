@@ -39,9 +39,11 @@ export interface Status {
   readonly waiting: readonly (Waiting & StatusAdvice)[];
   /** Conditions that need an operator. */
   readonly alarms: readonly StatusAlarm[];
+  /** Warnings and advice, with their codes. Absent if there are none, and from agents of earlier releases. */
+  readonly notices?: readonly StatusNotice[];
   /**
-   * Possible misconfigurations that do not stop the node, such as a pool that overlaps a network of this host. Absent if there are
-   * none.
+   * Possible misconfigurations that do not stop the node, such as a pool that overlaps a network of this host: the text of each
+   * warning in `notices`. Absent or empty if there are none.
    */
   readonly warnings?: readonly string[];
   /** Those of `warnings` that are about admitting and forgetting members. Agents of earlier releases do not report it. */
@@ -174,8 +176,25 @@ export interface StatusAdvice {
   readonly impact?: string;
   /** What to do, in order. Commands stand in backquotes. */
   readonly steps?: readonly string[];
+  /** What can go wrong, if the message or the steps name a destructive command. */
+  readonly risk?: string;
   /** A page of the documentation, such as `docs/runbooks/dispute.md`. */
   readonly runbook?: string;
+}
+
+/** A warning or, with the severity `info`, advice. docs/reference/diagnostics.md lists the codes. */
+export interface StatusNotice {
+  readonly code: string;
+  readonly cause: string;
+  readonly args: Readonly<Record<string, unknown>>;
+  readonly severity: 'critical' | 'warning' | 'info';
+  readonly message: string;
+  /** What to do. Absent if the message says so. */
+  readonly remedy?: string;
+  /** What can go wrong, if the remedy names a destructive command. */
+  readonly risk?: string;
+  /** A page of the documentation. */
+  readonly runbook: string;
 }
 
 /** An alarm without its proof. */
@@ -229,14 +248,6 @@ export interface Counts {
   readonly messages: { readonly sent: number; readonly received: number };
   /** The size of those messages, without transport overhead. */
   readonly bytes: { readonly sent: number; readonly received: number };
-}
-
-/** The warnings that are about this host, without those about membership. */
-export function hostWarningsOf({
-  warnings = [],
-  membershipWarnings = [],
-}: Status): readonly string[] {
-  return warnings.filter((warning) => !membershipWarnings.includes(warning));
 }
 
 /** A member as this node sees it. */

@@ -33,6 +33,7 @@ import { createPoolFiles, poolsHere } from './poolsHere.ts';
 import { openRoutes } from './routing.ts';
 import { Shell } from './shell.ts';
 import { createLateStore, openSet, storedGenesis } from './storedSet.ts';
+import { emptyReports } from './taskReports.ts';
 import type { Tasks } from './tasks.ts';
 
 type Look = Tasks['kernel']['look'];
@@ -79,6 +80,7 @@ export async function assemble(
     departures: { forgets: new Map(), own: 'no' },
     probeExempt: new Map(),
     blind: new Map(),
+    reports: emptyReports(),
     get pools() {
       return currentPools();
     },

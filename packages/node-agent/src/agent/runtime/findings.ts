@@ -5,7 +5,11 @@
 
 import { type Address, contains, parseAddress } from '@hedgerow/core/address';
 import type { Env, Waiting } from '@hedgerow/core/cluster';
-import { type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
+import {
+  type Condition,
+  type WaitingArguments,
+  waiting,
+} from '@hedgerow/core/internal/diagnostics';
 import { stageOf } from '@hedgerow/core/internal/fence';
 import * as z from 'zod';
 import type { Log } from '../../contract/log.ts';
@@ -118,7 +122,7 @@ const foreignNote = 'foreign-machines';
 export interface Foreign {
   readonly machines: readonly Machine[];
   readonly reports: readonly ForeignStatus[];
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Condition[];
 }
 
 /** What the last start knew. The survey finds machines again, so a note that cannot be read does not stop the agent. */

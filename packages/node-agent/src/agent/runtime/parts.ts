@@ -22,6 +22,7 @@ import type { CheckedVotes } from './checkedVotes.ts';
 import type { FindingsStore } from './findings.ts';
 import type { Shell } from './shell.ts';
 import type { LateStore, StoredSet } from './storedSet.ts';
+import type { TaskReports } from './taskReports.ts';
 import type { Tasks } from './tasks.ts';
 
 /** The parts that need only the options and the state directory. */
@@ -60,6 +61,7 @@ export interface Parts extends StoredNode {
   readonly startedMs: number;
   readonly departures: Departures;
   readonly tasks: Tasks;
+  readonly reports: TaskReports;
   readonly durable: DurableAddresses;
   readonly findings: FindingsStore;
   readonly poolFiles: PoolFiles;

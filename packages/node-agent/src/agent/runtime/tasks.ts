@@ -1,6 +1,5 @@
 /** The shape of background work, and what each task offers to the rest of the agent. Only a task changes its own state. */
-import type { Alarm, Effect } from '@hedgerow/core/cluster';
-import type { PeerStatus } from '../../contract/status.ts';
+import type { Effect } from '@hedgerow/core/cluster';
 
 /** Creating a task starts no timer and writes nothing. `createAgent` starts and stops all tasks in a fixed order. */
 export interface Task {
@@ -41,29 +40,16 @@ export interface Tasks {
     /** Resolves with true once the condition holds, or with false after `waitMs` or when the signal aborts. */
     until(condition: () => boolean, waitMs: number, signal: AbortSignal): Promise<boolean>;
   };
-  readonly effects: Task & { registerWrites(): number };
+  readonly effects: Task;
   readonly host: Task & {
-    /** Conflicts between the pools and networks or hosts. */
-    warnings(): readonly string[];
-    /** The alarms for containers that have the address of a member's host. */
-    duplicates(): readonly Alarm[];
     /** Looks at the networks now, if the task is running. */
     look(): void;
   };
-  /** `problem`: why this node cannot see whether the addresses that a migration holds are still in use. */
-  readonly migrationHolds: Task & { problem(): string | undefined };
+  readonly migrationHolds: Task;
   /** Call `changed` when a fence has changed. */
   readonly strays: Task & { changed(): void };
-  readonly unreachable: Task & {
-    /** Why `forgetAfterMs` has no effect at present. */
-    warning?(): string | undefined;
-    /** The countdown of `forgetAfterMs` for a member, if one runs. */
-    forgetInMs?(peer: PeerStatus): number | undefined;
-  };
-  readonly isolation: Task & {
-    /** With `forgetAfterMs`: how long this node may allocate if it gets no further quorum. Undefined if there is no limit. */
-    readonly allocationLeftMs?: (() => number | undefined) | undefined;
-  };
+  readonly unreachable: Task;
+  readonly isolation: Task;
 }
 
 /** Requests and answers are encoded for the wire. */

@@ -29,7 +29,10 @@ function supplyNote(state: NodeState, pool: string): Readiness['pools'][string] 
 }
 
 /** What agent.json tells plugins. */
-export function readinessOf({ pools: all, shell, tasks }: Parts, status: Status): Readiness {
+export function readinessOf(
+  { pools: all, shell, reports }: Pick<Parts, 'pools' | 'shell' | 'reports'>,
+  status: Status,
+): Readiness {
   const reasons = status.waiting
     .filter((each) => each.code !== 'space')
     .map((each) => each.message);
@@ -50,7 +53,7 @@ export function readinessOf({ pools: all, shell, tasks }: Parts, status: Status)
   return {
     ready,
     confirmed,
-    ...(tasks.isolation.allocationLeftMs && { leftMs: tasks.isolation.allocationLeftMs }),
+    ...(reports.allocationLeftMs && { leftMs: reports.allocationLeftMs }),
     ...(isIsolated(shell.state) ? { isIsolated: true } : {}),
     ...(offlineUntilMs === undefined ? {} : { offlineUntilMs }),
     reasons: [...alarms, ...(ready ? [] : [status.state]), ...reasons],

@@ -5,6 +5,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { describe, expect, it } from 'vitest';
 import { version } from '../../support/version.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { emptyReports } from '../runtime/taskReports.ts';
 import { aboutOf, readAbout } from './about.ts';
 import { readinessOf } from './readiness.ts';
 import { statusOf, withNames } from './reports.ts';
@@ -61,12 +62,7 @@ function node({
     routeProblems: () => [],
     blind: new Map(),
     findings: { held: [], foreign: { machines: [], reports: [], warnings: [] } },
-    tasks: {
-      host: { duplicates: () => [], warnings: () => [] },
-      migrationHolds: { problem: () => undefined },
-      unreachable: {},
-      isolation: {},
-    },
+    reports: emptyReports(),
   } as unknown as Parts;
 }
 
@@ -74,7 +70,7 @@ describe('the status of a node', () => {
   it('shows a duplicate before other alarms, with its runbook', () => {
     const parts = node();
     const args = { address: '10.0.0.7', pool: 'default', container: 'web', member: 'Kb' };
-    parts.tasks.host.duplicates = () => [alarm('duplicate', 'member-host', args)];
+    parts.reports.duplicates = [alarm('duplicate', 'member-host', args)];
     Object.assign(parts.shell.state, { alarms: new Map([['', alarm('revoked', 'revoked', {})]]) });
     expect(statusOf(parts).alarms).toMatchObject([
       {

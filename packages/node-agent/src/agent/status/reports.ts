@@ -46,23 +46,39 @@ import type { Parts } from '../runtime/parts.ts';
 import { sharedWithMachines } from './duplicates.ts';
 import { reportedSize } from './mapReport.ts';
 import { migrationsInForce } from './migrations.ts';
+import { noticeFields } from './notices.ts';
 import { isApart, namedIn, silentFor } from './peers.ts';
 import { dialsOf, whileDialling, withCounts } from './waiting.ts';
-import { membershipWarnings } from './warnings.ts';
-import { outsideZoneOf, unservedWarnings } from './zones.ts';
+import { outsideZoneOf } from './zones.ts';
+
+type Needs = Pick<
+  Parts,
+  | 'blind'
+  | 'env'
+  | 'findings'
+  | 'genesis'
+  | 'name'
+  | 'options'
+  | 'pools'
+  | 'reports'
+  | 'routeProblems'
+  | 'runDirectory'
+  | 'shell'
+  | 'startedMs'
+  | 'state'
+  | 'transport'
+  | 'tunnel'
+>;
 
 /** What `hedgerow status` shows. If `among` is given, it lists only those peers. */
-export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
+export function statusOf(parts: Needs, among?: ReadonlySet<MemberId>): Status {
   const { shell, env, genesis, pools, state, name, routeProblems } = parts;
   const { present } = env.replica;
   const node = shell.state;
   const others = present.size - (present.has(node.member) ? 1 : 0);
   const dials = parts.transport.dials();
   const foreign = parts.findings.foreign.reports;
-  const duplicates = [
-    ...sharedWithMachines(parts.findings.foreign),
-    ...parts.tasks.host.duplicates(),
-  ];
+  const duplicates = [...sharedWithMachines(parts.findings.foreign), ...parts.reports.duplicates];
   const pending = [
     ...waitingForOffline(parts),
     ...waitingOf(node, env).map((each) => whileDialling(dials, withExpiry(parts, each))),
@@ -94,7 +110,7 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
     alarms: [...duplicates, ...alarmsOf(node)].map(({ member, countsLive, ...each }) =>
       described(parts, 'alarm', each),
     ),
-    ...warningsOf(parts, among === undefined),
+    ...noticeFields(parts, among === undefined),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
     ...(foreign.length === 0 ? {} : { foreign }),
@@ -102,37 +118,16 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
 }
 
 /** The reducer does not know when an earlier start last confirmed the blocks; the run directory does. */
-function withExpiry({ runDirectory }: Parts, entry: Waiting): Waiting {
+function withExpiry({ runDirectory }: Needs, entry: Waiting): Waiting {
   if (entry.code !== 'quorum') return entry;
   const args = entry.args as WaitingArguments['quorum']['unreachable'];
   if (args.allocation !== 'expires' || !runDirectory.hasExpired()) return entry;
   return waiting('quorum', 'unreachable', { ...args, allocation: 'expired' });
 }
 
-/** The warnings of the status. Those about membership need a pass over all members, so they require `isWhole`. */
-function warningsOf(
-  parts: Parts,
-  isWhole: boolean,
-): Pick<Status, 'warnings' | 'membershipWarnings'> {
-  const { host, unreachable } = parts.tasks;
-  const warning = unreachable.warning?.();
-  const paused = warning === undefined ? [] : [withNames(parts, warning)];
-  const membership = isWhole ? [...paused, ...membershipWarnings(parts)] : [];
-  const warnings = [
-    ...host.warnings(),
-    ...parts.findings.foreign.warnings,
-    ...unservedWarnings(parts),
-    ...membership,
-  ];
-  return {
-    ...(warnings.length === 0 ? {} : { warnings }),
-    ...(isWhole ? { membershipWarnings: membership } : {}),
-  };
-}
-
 /** Replaces the member ids in the message with names, and adds the advice from the catalogue of diagnostics. */
 function described<Told extends Waiting>(
-  parts: Parts,
+  parts: Needs,
   kind: 'alarm' | 'waiting',
   told: Told,
 ): Told & StatusAdvice {
@@ -149,7 +144,7 @@ function routeWaiting({ prefix, reason: detail, isRefused }: RouteProblem): Wait
 }
 
 /** This node's part of a pool. */
-export function poolStatus({ shell, env }: Parts, pool: Pool): PoolStatus {
+export function poolStatus({ shell, env }: Needs, pool: Pool): PoolStatus {
   const { name, prefix, blockLength, exclude = [] } = pool;
   const { blocks, isLeaving, quarantined } = shell.state;
   const withheld = withheldSpans(bookPool(pool));
@@ -184,7 +179,7 @@ export function poolStatus({ shell, env }: Parts, pool: Pool): PoolStatus {
   };
 }
 
-function guardianStatus({ shell, env }: Parts): GuardianStatus {
+function guardianStatus({ shell, env }: Needs): GuardianStatus {
   const { epoch, members, quorum, reachable } = guardiansOf(shell.state);
   const { member: self, peers } = shell.state;
   const connections = members.map((member) => ({
@@ -195,7 +190,7 @@ function guardianStatus({ shell, env }: Parts): GuardianStatus {
 }
 
 /** The other members. Departed ones are listed only while they are in contact, because an operator must stop them. */
-function peersOf(parts: Parts, among?: ReadonlySet<MemberId>): readonly PeerStatus[] {
+function peersOf(parts: Needs, among?: ReadonlySet<MemberId>): readonly PeerStatus[] {
   const { shell, env } = parts;
   const { members, present, registers, admissions } = env.replica;
   const { member: self, peers } = shell.state;
@@ -221,17 +216,17 @@ function peersOf(parts: Parts, among?: ReadonlySet<MemberId>): readonly PeerStat
       ...(revoked ? { revoked } : {}),
     };
     const peer = { member, name, connected, lastHeardMs, ...more };
-    const forgetInMs = parts.tasks.unreachable.forgetInMs?.(peer);
+    const forgetInMs = parts.reports.forgetInMs?.(peer);
     return [forgetInMs === undefined ? peer : { ...peer, forgetInMs }];
   });
 }
 
-function waitingForHeld({ tasks }: Parts): Status['waiting'] {
-  const detail = tasks.migrationHolds.problem();
+function waitingForHeld({ reports }: Needs): Status['waiting'] {
+  const detail = reports.migrationProblem;
   return detail === undefined ? [] : [waiting('migration', 'cannot-observe', { detail })];
 }
 
-function waitingForUnclaimed({ env, findings, pools }: Parts): Status['waiting'] {
+function waitingForUnclaimed({ env, findings, pools }: Needs): Status['waiting'] {
   const all = heldInForce(env, findings.held);
   return pools.flatMap(({ name: pool }) => {
     const addresses = all
@@ -241,7 +236,7 @@ function waitingForUnclaimed({ env, findings, pools }: Parts): Status['waiting']
   });
 }
 
-function forwarding({ options, pools }: Parts): Status['waiting'] {
+function forwarding({ options, pools }: Needs): Status['waiting'] {
   if ((options.routes ?? 'none') === 'none') return [];
   const routed = pools.filter(({ routes }) => routes !== 'none');
   return forwardingProblems(routed);
@@ -254,7 +249,10 @@ const idShape = /^12D3KooW\w{44}$/;
  * Replaces the member ids in a message with names. An id without a name is shortened, and one whose name is unsafe in a
  * command stays whole. Also applies `reword`, which spells options as the agent's user knows them.
  */
-export function withNames({ env, options }: Parts, message: string): string {
+export function withNames(
+  { env, options }: Pick<Parts, 'env' | 'options'>,
+  message: string,
+): string {
   const worded = options.reword?.(message) ?? message;
   return worded.replace(/\w+/g, (word) => {
     const name = env.replica.members.get(word)?.name;
@@ -264,17 +262,17 @@ export function withNames({ env, options }: Parts, message: string): string {
 }
 
 /** This node's counters of register writes, messages and bytes. */
-export function countsOf({ tasks, transport }: Parts): Counts {
+export function countsOf({ reports, transport }: Pick<Parts, 'reports' | 'transport'>): Counts {
   const stats = transport.stats();
   return {
-    registerWrites: tasks.effects.registerWrites(),
+    registerWrites: reports.registerWrites,
     messages: { sent: stats.sent + stats.published, received: stats.received + stats.gossiped },
     bytes: { sent: stats.bytesSent, received: stats.bytesReceived },
   };
 }
 
 /** True if this node is the last member of a cluster that once had others. */
-function isLast({ env: { replica }, shell }: Parts): boolean {
+function isLast({ env: { replica }, shell }: Needs): boolean {
   const { members, present, admissions } = replica;
   const self = shell.state.member;
   for (const member of present.keys())
@@ -283,7 +281,7 @@ function isLast({ env: { replica }, shell }: Parts): boolean {
 }
 
 /** The status of the offline blocks. Empty without `offlineBlocks`. */
-function offlineStatus({ shell: { state }, env }: Parts): Pick<Status, 'offline'> {
+function offlineStatus({ shell: { state }, env }: Needs): Pick<Status, 'offline'> {
   const wanted = state.offline?.count ?? 0;
   if (wanted === 0) return {};
   const blocks = offlineBlocksOf(state, env);
@@ -296,7 +294,7 @@ function offlineStatus({ shell: { state }, env }: Parts): Pick<Status, 'offline'
 }
 
 /** Why a start that has offline blocks does not use them. */
-function waitingForOffline({ shell: { state }, env }: Parts): readonly Waiting[] {
+function waitingForOffline({ shell: { state }, env }: Needs): readonly Waiting[] {
   if (state.booted || offlineBlocksOf(state, env).length === 0) return [];
   const term = offlineTerm(state, env);
   if (term.state === 'expired')

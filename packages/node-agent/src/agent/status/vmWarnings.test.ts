@@ -1,3 +1,4 @@
+import { warningText } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { expect, it } from 'vitest';
 import type { NamedClaim } from '../../host/leaks/claimList.ts';
@@ -18,7 +19,9 @@ it.each([
   [{ ...single, prefix: 'fd00::/64', blockLength: 120 }, launcher, 'block=128,sticky=1d'],
   [sticky, `lab/virt-launcher-${'a'.repeat(44)}x7k2p`, 'shorter name'],
 ])('names the remedy for a VM that cannot migrate safely (%#)', (pool, pod, remedy) => {
-  const [warning, ...others] = vmWarnings([pool], [claim(pod), claim(pod, 'net2')]);
+  const [warning, ...others] = vmWarnings([pool], [claim(pod), claim(pod, 'net2')]).map(
+    warningText,
+  );
   expect(warning).toContain(`${pod} has an address of pool lan`);
   expect(warning).toContain('live migration');
   expect(warning).toContain(remedy);

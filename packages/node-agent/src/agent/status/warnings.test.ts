@@ -3,7 +3,7 @@ import type { Parts } from '../runtime/parts.ts';
 import { membershipWarnings } from './warnings.ts';
 
 test.each([1, 2, 3, 4, 5])(
-  '%i authority keys are warned of unless the others can replace a lost one',
+  '%i authority keys get advice unless the others can replace a lost one',
   (count) => {
     const yes = (): boolean => true;
     const authorities = { current: Array.from({ length: count }, (_, at) => `K${at}`) };
@@ -13,6 +13,6 @@ test.each([1, 2, 3, 4, 5])(
       env: { replica: { admissions, present } },
     } as unknown as Parts);
     const isMajorityLeft = count - 1 > count / 2;
-    expect(warnings).toEqual(isMajorityLeft ? [] : [expect.stringContaining('set KEY KEY KEY"')]);
+    expect(warnings).toMatchObject(isMajorityLeft ? [] : [{ code: 'few-keys', severity: 'info' }]);
   },
 );

@@ -1,5 +1,6 @@
 /** What reports say about the zones of pools. */
-import { outsideZoneText, servesZone, zoneAdvice } from '@hedgerow/core/internal/zones';
+import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
+import { outsideZoneText, servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import type { PoolReport } from '../../contract/pools.ts';
 import { listed, nameOrId } from '../../support/text.ts';
@@ -9,26 +10,37 @@ import type { Parts } from '../runtime/parts.ts';
 const maxNamed = 8;
 
 /** The field that marks a pool which does not serve this node. */
-export function outsideZoneOf({ options }: Parts, pool: Pool): Pick<PoolReport, 'outsideZone'> {
+export function outsideZoneOf(
+  { options }: Pick<Parts, 'options'>,
+  pool: Pool,
+): Pick<PoolReport, 'outsideZone'> {
   if (pool.zone === undefined || servesZone(pool, options.zone)) return {};
   return { outsideZone: { node: options.zone ?? '', pool: pool.zone } };
 }
 
 /** The field that lists the pool's zones without a member. */
-export function emptyZonesOf({ env }: Parts, { zone = [] }: Pool): Pick<PoolReport, 'emptyZones'> {
+export function emptyZonesOf(
+  { env }: Pick<Parts, 'env'>,
+  { zone = [] }: Pool,
+): Pick<PoolReport, 'emptyZones'> {
   const emptyZones = zone.filter((each) => !env.replica.zones.has(each));
   return emptyZones.length === 0 ? {} : { emptyZones };
 }
 
 /** Warns if no pool serves this node, which usually means that its zone is missing or misspelled. */
-export function unservedWarnings(parts: Parts): readonly string[] {
+export function unservedWarnings(parts: Pick<Parts, 'pools' | 'options'>): readonly Condition[] {
   const pools = parts.pools.map((pool) => ({ name: pool.name, ...outsideZoneOf(parts, pool) }));
   if (pools.length === 0 || pools.some(({ outsideZone }) => outsideZone === undefined)) return [];
-  return [`no container gets an address here: ${outsideZoneText(pools)}; ${zoneAdvice}`];
+  const zone = parts.options.zone ?? '';
+  return [warning('no-pool', 'zone', { zone, detail: outsideZoneText(pools) })];
 }
 
 /** Names the members that lose a pool by a change of its zones. */
-export function zoneChangeWarnings({ env }: Parts, before: Pool, after: Pool): readonly string[] {
+export function zoneChangeWarnings(
+  { env }: Pick<Parts, 'env'>,
+  before: Pool,
+  after: Pool,
+): readonly string[] {
   if (after.zone === undefined) return [];
   const names = [...env.replica.present.values()]
     .filter(({ zone }) => servesZone(before, zone) && !servesZone(after, zone))

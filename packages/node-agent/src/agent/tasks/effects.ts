@@ -29,10 +29,8 @@ function publishFence({ poolFiles }: Parts): boolean {
 
 /** Starting this task connects the shell, which then processes its queued inputs. */
 export function runEffects(parts: Parts): Tasks['effects'] {
-  let registerWrites = 0;
   return {
-    registerWrites: () => registerWrites,
-    start: () => parts.shell.connect(portsOf(parts, () => registerWrites++)),
+    start: () => parts.shell.connect(portsOf(parts, () => parts.reports.registerWrites++)),
   };
 }
 

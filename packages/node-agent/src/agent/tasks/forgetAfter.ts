@@ -5,6 +5,7 @@
 
 import { ok, type Result } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { type Condition, warning, warningText } from '@hedgerow/core/internal/diagnostics';
 import { hasConfirmedQuorum, isIsolated, isKeptAlone } from '@hedgerow/core/internal/recovery';
 import { durationText } from '@hedgerow/core/pool';
 import * as z from 'zod';
@@ -27,8 +28,6 @@ const mostIntervals = 3;
 
 const notOperator =
   'this node is not an operator, so `forgetAfterMs` only stops it when it is isolated. To forget members, also set it on an operator node ("hedgerow member ls" lists them)';
-const cutOff =
-  '`forgetAfterMs` is paused: this node lost contact with half of the members or more at once, so it may be cut off itself. If they are permanently off, run "hedgerow forget"';
 
 interface Run {
   readonly parts: Parts;
@@ -39,8 +38,6 @@ interface Run {
   watch: Watch;
   /** The keys of `watch.forgotten` as last stored, to detect a change. */
   stored: string;
-  /** `status` shows it while it lasts; the log has it once. */
-  warning?: string | undefined;
 }
 
 /** Does nothing without `forgetAfterMs`. */
@@ -61,18 +58,21 @@ export function watchUnreachable(parts: Parts): Tasks['unreachable'] {
   const look = (): void => {
     const nowMs = performance.now();
     lastMs ??= nowMs;
-    const warning = observe(run, Math.min(nowMs - lastMs, mostIntervals * everyMs));
-    if (warning !== undefined && warning !== run.warning) parts.log.warn({}, warning);
-    run.warning = warning;
+    const paused = observe(run, Math.min(nowMs - lastMs, mostIntervals * everyMs));
+    if (paused !== undefined && paused.cause !== parts.reports.forgetPaused?.cause)
+      parts.log.warn({ code: paused.code }, warningText(paused));
+    parts.reports.forgetPaused = paused;
     lastMs = nowMs;
   };
   const timer = every(everyMs, look);
+  parts.reports.forgetInMs = (peer) =>
+    lastMs === undefined ||
+    isIdle(parts) ||
+    !isOperator(parts) ||
+    parts.reports.forgetPaused !== undefined
+      ? undefined
+      : forgetInMs(run.watch, peer, { afterMs, passedMs: performance.now() - lastMs });
   return {
-    warning: () => run.warning,
-    forgetInMs: (peer) =>
-      lastMs === undefined || isIdle(parts) || !isOperator(parts) || run.warning !== undefined
-        ? undefined
-        : forgetInMs(run.watch, peer, { afterMs, passedMs: performance.now() - lastMs }),
     start() {
       if (!isOperator(parts)) parts.log.info({}, withNames(parts, notOperator));
       parts.events.on('forgotten', onEnd);
@@ -95,7 +95,7 @@ function isIdle({ shell: { state } }: Parts): boolean {
 }
 
 /** Returns why this node forgets no member, if its operator should know. */
-function observe(run: Run, passedMs: number): string | undefined {
+function observe(run: Run, passedMs: number): Condition | undefined {
   const { parts, afterMs } = run;
   const { env, transport } = parts;
   if (!isOperator(parts) || isIdle(parts)) {
@@ -109,9 +109,9 @@ function observe(run: Run, passedMs: number): string | undefined {
   // Sending any message opens a connection.
   for (const to of orders.dial) transport.send(to, { type: 'syncHash', hash: env.replica.mark() });
   const stored = storeLimit(run);
-  if (!stored.ok) return `\`forgetAfterMs\` is paused. ${stored.error.message}`;
+  if (!stored.ok) return warning('forget-paused', 'storage', { detail: stored.error.message });
   for (const member of orders.forget) order(run, member);
-  return orders.isCutOff ? cutOff : undefined;
+  return orders.isCutOff ? warning('forget-paused', 'cut-off', {}) : undefined;
 }
 
 function order({ parts, afterMs, ordered }: Run, member: MemberId): void {
@@ -155,7 +155,6 @@ export function watchIsolation(parts: Parts): Tasks['isolation'] {
     };
     return { start };
   }
-  let isStarted = false;
   let [lastMs, writtenMs] = [0, 0];
   const store = (): void => {
     if (writtenMs === lastMs) return;
@@ -178,16 +177,13 @@ export function watchIsolation(parts: Parts): Tasks['isolation'] {
     return hasConfirmedQuorum(shell.state) ? afterMs : lastMs + afterMs - performance.now();
   };
   return {
-    // Absent before the start, so that agent.json is rewritten when the limit appears.
-    get allocationLeftMs() {
-      return isStarted ? leftMs : undefined;
-    },
     start() {
       const ageMs = Date.now() - (storedAtMs(parts) ?? Date.now());
       // A clock that is behind the stored time cannot tell how long ago that was.
       lastMs = performance.now() - (ageMs < 0 ? afterMs : ageMs);
       writtenMs = storedAtMs(parts) === undefined ? Number.NEGATIVE_INFINITY : lastMs;
-      isStarted = true;
+      // Absent before the start, so that agent.json is rewritten when the limit appears.
+      parts.reports.allocationLeftMs = leftMs;
       look();
       timer.start();
     },

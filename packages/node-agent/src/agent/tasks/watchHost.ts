@@ -1,8 +1,14 @@
 /** Watches the networks of this host: removes old routes, warns of conflicts with pools, and keeps the pool files current. */
 
 import { existsSync } from 'node:fs';
-import { type Alarm, isLargeCluster } from '@hedgerow/core/cluster';
+import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberBody } from '@hedgerow/core/entries';
+import {
+  type Condition,
+  identityOf,
+  warning,
+  warningText,
+} from '@hedgerow/core/internal/diagnostics';
 import { isInForce } from '@hedgerow/core/internal/fence';
 import { isLauncher } from '@hedgerow/core/internal/podNames';
 import type { NamedClaim } from '../../host/leaks/claimList.ts';
@@ -19,7 +25,6 @@ import {
 import { databasePath } from '../../store/index.ts';
 import { noteBlind } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { endRouting } from '../runtime/routing.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { sharedWithHosts } from '../status/duplicates.ts';
 import { vmWarnings } from '../status/warnings.ts';
@@ -31,32 +36,53 @@ const lookEveryMs = 60_000;
 /** Changes of members within this time are handled together. */
 const soonMs = 100;
 
-/** The state of the task. */
-interface Watch {
-  warnings: readonly string[];
-  isRunning: boolean;
+type Needs = Pick<
+  Parts,
+  | 'blind'
+  | 'env'
+  | 'events'
+  | 'findings'
+  | 'log'
+  | 'options'
+  | 'poolFiles'
+  | 'pools'
+  | 'reports'
+  | 'routes'
+  | 'runDirectory'
+  | 'shell'
+  | 'state'
+>;
+
+/** What the task triggers elsewhere. */
+interface Hooks {
+  /** The networks of this host may have changed. */
+  onLook(): void;
+  /** The alarm `duplicate` may have changed. */
+  onDuplicates(): void;
+  /** Removes the routes of an earlier start, and returns their number. */
+  endRouting(): Promise<number>;
 }
 
 /**
  * Inspects the host at the start, when pools or networks change, and periodically. New announcements are compared with
  * the last result, because an inspection starts several programs and a large cluster's members change constantly.
  */
-export function watchHost(parts: Parts): Tasks['host'] {
-  const watch: Watch = { warnings: [], isRunning: false };
+export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
+  const { reports } = parts;
+  let isRunning = false;
   const presence = createPresence();
   let isLooking = false;
-  let ofHost: readonly string[] = [];
+  let ofHost: readonly Condition[] = [];
   let claims: readonly NamedClaim[] = [];
-  let duplicates: readonly Alarm[] = [];
   let soon: NodeJS.Timeout | undefined;
   const tellMembers = (): void => {
     soon = undefined;
     parts.poolFiles.write();
-    const before = duplicates;
-    duplicates = sharedWithHosts(parts);
-    if (before.length + duplicates.length > 0) parts.tasks.telling.soon();
+    const before = reports.duplicates;
+    reports.duplicates = sharedWithHosts(parts);
+    if (before.length + reports.duplicates.length > 0) hooks.onDuplicates();
     const ofVms = vmWarnings(parts.pools, claims);
-    warn(parts, watch, [...lostState(parts), ...ofHost, ...ofVms]);
+    warn(parts, [...lostState(parts), ...ofHost, ...ofVms]);
   };
   const lookNow = async (): Promise<void> => {
     presence.show(parts.pools);
@@ -65,7 +91,7 @@ export function watchHost(parts: Parts): Tasks['host'] {
     ofHost = (await look(parts)) ?? ofHost;
     claims = (await parts.runDirectory.claims()).filter(({ pod = '' }) => isLauncher(pod));
     isLooking = false;
-    parts.tasks.lan.refresh();
+    hooks.onLook();
     tellMembers();
   };
   // Batch the changes: many nodes can join at once, and a Byzantine member could announce itself constantly.
@@ -74,13 +100,11 @@ export function watchHost(parts: Parts): Tasks['host'] {
   };
   const timer = every(lookEveryMs, lookNow);
   return {
-    duplicates: () => duplicates,
-    warnings: () => watch.warnings,
-    look: () => watch.isRunning && lookNow(),
+    look: () => isRunning && lookNow(),
     start() {
-      if (parts.routes === undefined) void removeLeft(parts);
+      if (parts.routes === undefined) void removeLeft(parts, hooks);
       void lookNow();
-      watch.isRunning = true;
+      isRunning = true;
       parts.events.on('pools', lookNow);
       parts.events.on('members', tellSoon);
       timer.start();
@@ -89,7 +113,7 @@ export function watchHost(parts: Parts): Tasks['host'] {
       parts.events.off('pools', lookNow);
       parts.events.off('members', tellSoon);
       clearTimeout(soon);
-      watch.isRunning = false;
+      isRunning = false;
       timer.stop();
       presence.stop();
     },
@@ -100,24 +124,21 @@ export function watchHost(parts: Parts): Tasks['host'] {
  * True if these announcements may withhold addresses from containers. In a large cluster, other announcements do not
  * justify a pass over all members: an address that a host has dropped becomes usable at the next periodic look.
  */
-function mayKeepBack({ shell, pools }: Parts, members: readonly MemberBody[]): boolean {
+function mayKeepBack({ shell, pools }: Needs, members: readonly MemberBody[]): boolean {
   if (!isLargeCluster(shell.state)) return true;
   return members.some((body) => pools.some((pool) => toldIn(pool, body).length > 0));
 }
 
 /** Warns if the database file was deleted. The open database keeps working, but the next start would find nothing. */
-function lostState({ options: { stateDir } }: Parts): readonly string[] {
+function lostState({ options: { stateDir } }: Needs): readonly Condition[] {
   const path = databasePath(stateDir);
   if (existsSync(path)) return [];
-  return [
-    `the database ${path} was removed while this agent was running. When the agent stops, this node loses its membership, and its space is unusable until it is forgotten. Run "hedgerow leave" before stopping it, then "hedgerow join"`,
-  ];
+  return [warning('state-removed', 'database', { path })];
 }
 
-async function removeLeft(parts: Parts): Promise<void> {
-  const { log } = parts;
+async function removeLeft({ log }: Needs, { endRouting }: Hooks): Promise<void> {
   try {
-    const routes = await endRouting(parts);
+    const routes = await endRouting();
     if (routes > 0) log.info({ routes }, 'removed the routes that an earlier start had written');
   } catch (error) {
     log.debug({ problem: String(error) }, 'cannot list the routes of an earlier start');
@@ -125,7 +146,7 @@ async function removeLeft(parts: Parts): Promise<void> {
 }
 
 /** Inspects this host's networks, and returns warnings of conflicts with the pools. Undefined if that fails. */
-async function look(parts: Parts): Promise<readonly string[] | undefined> {
+async function look(parts: Needs): Promise<readonly Condition[] | undefined> {
   try {
     const near = await neighbourhood(parts.findings.near.tunnel);
     const routes = (await hostRoutes()).filter(
@@ -151,8 +172,9 @@ async function look(parts: Parts): Promise<readonly string[] | undefined> {
 }
 
 /** Replaces the warnings that `status` shows, and logs the new ones. */
-function warn(parts: Parts, watch: Watch, found: readonly string[]): void {
-  const before = new Set(watch.warnings);
-  for (const warning of found) if (!before.has(warning)) parts.log.warn({}, warning);
-  watch.warnings = found;
+function warn({ reports, log }: Needs, found: readonly Condition[]): void {
+  const before = new Set(reports.hostWarnings.map(identityOf));
+  for (const each of found)
+    if (!before.has(identityOf(each))) log.warn({ code: each.code }, warningText(each));
+  reports.hostWarnings = found;
 }

@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
+import { warningText } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressHolder } from '../../contract/addresses.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
@@ -152,7 +153,8 @@ function publish(parts: Parts, before: Foreign, now: Foreign, proxies: Findings[
   const known = new Set(before.reports.map(({ address }) => address));
   const added = reports.filter(({ address }) => !known.has(address));
   for (const warning of foreignWarnings(added, proxies))
-    if (!before.warnings.includes(warning)) log.warn({}, warning);
+    if (!before.warnings.some((each) => isDeepStrictEqual(each, warning)))
+      log.warn({ code: warning.code }, warningText(warning));
   for (const { address } of reports) known.delete(address);
   for (const address of known)
     log.info({ address }, 'the address is no longer withheld for another machine');

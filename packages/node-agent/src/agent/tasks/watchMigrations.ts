@@ -26,11 +26,10 @@ const lookEveryMs = 5_000;
  */
 export function watchHeld(parts: Parts): Tasks['migrationHolds'] {
   let absentSinceMs = new Map<string, number>();
-  let problem: string | undefined;
   async function check(): Promise<void> {
     const holding = parts.pools.filter(({ name }) => heldIn(parts, name).length > 0);
     const seen = holding.length === 0 ? undefined : await addressesHere();
-    problem = seen?.ok === false ? seen.error.message : undefined;
+    parts.reports.migrationProblem = seen?.ok === false ? seen.error.message : undefined;
     const [before, nowMs] = [absentSinceMs, parts.env.nowMs];
     absentSinceMs = new Map();
     if (seen?.ok !== true) return;
@@ -51,8 +50,8 @@ export function watchHeld(parts: Parts): Tasks['migrationHolds'] {
     }
   }
   // Turning leak collection off means that a container which this agent cannot see may still run.
-  if (parts.options.leakCollection === 'off') return { problem: () => undefined };
-  return { ...every(lookEveryMs, unlessRunning(check)), problem: () => problem };
+  if (parts.options.leakCollection === 'off') return {};
+  return every(lookEveryMs, unlessRunning(check));
 }
 
 function heldIn({ shell: { state } }: Parts, pool: string): readonly Prefix[] {

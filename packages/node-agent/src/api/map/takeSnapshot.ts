@@ -1,13 +1,10 @@
 /** Makes a snapshot of what an agent reports. Pure. */
 
 import type { MemberId } from '@hedgerow/core/crypto';
+import { warningText } from '@hedgerow/core/internal/diagnostics';
 import type { MemberReport } from '../../contract/members.ts';
-import {
-  hostWarningsOf,
-  type MapReport,
-  type PeerStatus,
-  type Status,
-} from '../../contract/status.ts';
+import { noticesOf } from '../../contract/notices.ts';
+import type { MapReport, PeerStatus, Status } from '../../contract/status.ts';
 import { keyOf, type MemberRow, type NoticeRow, type Rows, type Snapshot } from './snapshot.ts';
 
 const minuteMs = 60_000;
@@ -91,7 +88,7 @@ function noticeRows(status: Status): Rows<NoticeRow> {
     rows.push([`waiting ${code} ${pool}${member}`, { kind: 'waiting', code, message: about }]);
   }
   if (recovery !== undefined) rows.push(['recovery', { kind: 'recovery', steps: recovery }]);
-  for (const message of hostWarningsOf(status)) {
+  for (const message of noticesOf(status).host.map(warningText)) {
     rows.push([`warning ${message}`, { kind: 'warning', code: 'network', message }]);
   }
   return Object.fromEntries(rows);

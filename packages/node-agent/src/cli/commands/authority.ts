@@ -1,7 +1,7 @@
 // `hedgerow authority`: the offline keys that control membership.
 import { type Result, refuse } from '@hedgerow/core';
+import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../api/index.ts';
-import { twoKeysWarning } from '../../contract/advice.ts';
 import type { AuthoritiesPlan, AuthoritiesReport } from '../../contract/members.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { show } from '../ask.ts';
@@ -126,7 +126,8 @@ const authoritySet: CommandSpec = {
       signAuthorities(signer.value, vote),
     ]);
     if (!published.ok) return published;
-    if (vote.authorities.length === 2) context.io.err(`warning: ${twoKeysWarning}.`);
+    if (vote.authorities.length === 2)
+      context.io.err(`warning: ${warningText(warning('few-keys', 'two', {}))}.`);
     return say(context, plan.value, (told) => votedText(told, voter));
   },
 };

@@ -1,5 +1,6 @@
 /** Checks of the agent: its service, directories, ports, peers, clocks and operators. */
 
+import { noticesOf } from '../../contract/notices.ts';
 import type { Status } from '../../contract/status.ts';
 import { plural, timeText } from '../../support/text.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
@@ -157,16 +158,17 @@ function heldSpace({ recovery = [] }: Status, { nodes = [] }: AgentFacts): reado
 
 /** Checks whether membership depends on one node or one key. */
 export function checkOperators({ agent: { status } }: Facts): readonly Finding[] {
-  const warnings = status?.membershipWarnings;
-  if (warnings === undefined) return [];
-  if (warnings.length > 0) return warnings.map((message) => reported('warning', { message }));
-  if (status?.peers.length === 0) return [];
+  if (status?.membershipWarnings === undefined) return [];
+  const { membership } = noticesOf(status);
+  if (membership.length > 0)
+    return membership.map((each) => reported(each.severity === 'info' ? 'ok' : 'warning', each));
+  if (status.peers.length === 0) return [];
   return [fine('membership depends on no single node or key')];
 }
 
 /** Reports the warnings about pools, such as an overlap with another network of this host. */
 export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
-  if (overlaps.length > 0) return overlaps.map((message) => reported('warning', { message }));
+  if (overlaps.length > 0) return overlaps.map((each) => reported('warning', each));
   if (pools.length === 0)
     return [skipped('skipped: the agent has not run since boot, so the pools are unknown')];
   return [fine('no pool overlaps another network of this host')];

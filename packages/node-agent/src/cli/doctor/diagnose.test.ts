@@ -153,7 +153,11 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     /^warning .*cedar is 60 s ahead .*do: set the clock there/,
   ],
   ['clocks', { agent: down }, /^skipped/],
-  ['pools', { overlaps: ['pool default overlaps eth0'] }, /^warning pool default overlaps/],
+  [
+    'pools',
+    { overlaps: [{ message: 'pool default overlaps eth0' }] },
+    /^warning pool default overlaps/,
+  ],
   ['pools', { pools: [] }, /^skipped/],
   [
     'forwarding',
@@ -290,7 +294,9 @@ describe('what is wrong is named, with what to do', () => {
 });
 
 test('a diagnosis begins with what is wrong', () => {
-  const text = doctorText(diagnose({ ...well, agent: down, overlaps: ['x'] }), { colour: false });
+  const text = doctorText(diagnose({ ...well, agent: down, overlaps: [{ message: 'x' }] }), {
+    colour: false,
+  });
   expect(text).toMatch(
     /^2 problems, 1 warning\n {2}PROBLEM {2}agent .*\n.*PROBLEM {2}port .*\n +do: /,
   );

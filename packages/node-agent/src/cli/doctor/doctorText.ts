@@ -6,10 +6,11 @@ import { type Screen, type Tone, tint } from '../text/terminal.ts';
 import type { Diagnosis } from './diagnose.ts';
 import type { Diagnosed } from './findings.ts';
 
-const signs: Readonly<Record<Diagnosed['level'], readonly [string, Tone]>> = {
+const signs: Readonly<Record<Diagnosed['level'] | 'advice', readonly [string, Tone]>> = {
   problem: ['PROBLEM', 'bad'],
   warning: ['warning', 'doubtful'],
   skipped: ['skipped', 'quiet'],
+  advice: ['advice', 'quiet'],
   ok: ['ok', 'good'],
 };
 
@@ -19,8 +20,8 @@ export function doctorText(
   { colour }: Screen,
 ): string {
   const width = Math.max(...findings.map(({ check }) => check.length));
-  const lines = findings.flatMap(({ level, check, message, todo }) => {
-    const [sign, tone] = signs[level];
+  const lines = findings.flatMap(({ level, check, code, message, todo }) => {
+    const [sign, tone] = signs[level === 'ok' && code !== undefined ? 'advice' : level];
     const line = `  ${tint(sign.padEnd(7), tone, colour)}  ${check.padEnd(width)}  ${message}`;
     return todo === undefined ? [line] : [line, `${' '.repeat(width + 13)}do: ${todo}`];
   });

@@ -1,5 +1,7 @@
 /** The input of the checks. It is plain data, so tests can describe any host. */
+
 import type { Pool } from '@hedgerow/core/pool';
+import type { Notice } from '../../contract/notices.ts';
 import type { NodeReport, NodeRoutes, Status } from '../../contract/status.ts';
 import type { Config } from '../config/index.ts';
 import type { ForwardChain } from './firewall/chains.ts';
@@ -17,7 +19,7 @@ export interface Facts {
   /** The pools in the run directory of this boot. */
   readonly pools: readonly Pool[];
   /** Warnings about pools, such as overlaps with other networks of this host. */
-  readonly overlaps: readonly string[];
+  readonly overlaps: readonly Notice[];
   /** Sysctl values by name, such as `net.ipv4.ip_forward`. A missing one is ''. */
   readonly switches: Readonly<Record<string, string>>;
   /** Undefined where the firewall cannot be read. */

@@ -5,7 +5,7 @@ import {
   finding,
 } from '@hedgerow/core/internal/diagnostics';
 
-/** One result of a check. A check that passed or was skipped has no code. */
+/** One result of a check. Faults and advice have a code. Advice has the level `ok`. */
 export interface Finding extends Partial<Omit<Condition, 'remedy'>> {
   /** `problem`: something does not work. `warning`: it may not work as intended. `skipped`: the check could not run. */
   readonly level: 'problem' | 'warning' | 'ok' | 'skipped';

@@ -4,7 +4,8 @@ import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { Refusal } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
-import { hostWarningsOf, type NodeReport } from '../../contract/status.ts';
+import { noticesOf } from '../../contract/notices.ts';
+import type { NodeReport } from '../../contract/status.ts';
 import { forwardingSwitches, readSwitch } from '../../host/machine/forwarding.ts';
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
@@ -44,7 +45,7 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
     gatherCni(places),
     gatherFirewall(),
     routesHere(pools),
-    agent.status === undefined ? overlapsOf(pools) : hostWarningsOf(agent.status),
+    agent.status === undefined ? overlapsOf(pools) : noticesOf(agent.status).host,
     tryPorts(agent.status?.listen ?? config.listen),
     tryPeers(agent.nodes, known),
     probeMembers(config.run, agent),

@@ -76,7 +76,7 @@ export function isUnconfirmed(run: string): boolean {
 }
 
 /** Overlaps of the pools with this host's networks. Empty if those cannot be listed. */
-export async function overlapsOf(pools: readonly FencedPool[]): Promise<readonly string[]> {
+export async function overlapsOf(pools: readonly FencedPool[]): Promise<Facts['overlaps']> {
   try {
     const near = await neighbourhood();
     const networks = near.networks.filter((one) => !pools.some((pool) => isPodBridge(one, pool)));

@@ -1,4 +1,4 @@
-/** The networks that this host is on, and the routes that others gave it, as iproute2 tells them. */
+/** Reads this host's networks, and the routes that Hedgerow did not write, through iproute2. */
 import {
   type Address,
   bitsOf,
@@ -23,18 +23,19 @@ export interface HostNetwork {
 /** A route that an administrator, DHCP or a routing daemon wrote. */
 export interface HostRoute {
   readonly prefix: Prefix;
-  /** `via 192.0.2.254 dev eth0` */
-  readonly way: string;
+  /** The next hop. Absent for an on-link, blackhole or multipath route. */
+  readonly gateway?: string;
+  readonly device?: string;
   /** Written by BIRD or FRR. */
   readonly isLearned?: boolean;
 }
 
-/** Of interfaces that are up, with a cable or without: a cable that is pulled for a moment changes nothing. */
+/** The networks of interfaces that are up. A lost carrier does not count, so a brief link failure changes nothing. */
 export async function hostNetworks(run: RunIp = readIp): Promise<readonly HostNetwork[]> {
   return (await hostPlaces(run)).filter(({ prefix }) => prefix.length < bitsOf(prefix.family));
 }
 
-/** The same with addresses that have no network around them: keepalived and the like bring those. */
+/** Like `hostNetworks`, but includes /32 and /128 addresses, such as those of keepalived. */
 export async function hostPlaces(run: RunIp = readIp): Promise<readonly HostNetwork[]> {
   // `-details` would show the kind of each link, but Ubuntu's `ip` then crashes or prints invalid JSON for VXLAN devices.
   const addresses = await ask(run, ['-json', 'address', 'show', 'up']);
@@ -42,7 +43,7 @@ export async function hostPlaces(run: RunIp = readIp): Promise<readonly HostNetw
   return parsePlaces(addresses, bridges);
 }
 
-/** True when a host with these networks is on the same as with those. */
+/** True if both lists have the same devices and addresses, in any order. */
 export function areSame(these: readonly HostNetwork[], those: readonly HostNetwork[]): boolean {
   const textOf = (networks: readonly HostNetwork[]): string =>
     networks
@@ -52,19 +53,19 @@ export function areSame(these: readonly HostNetwork[], those: readonly HostNetwo
   return textOf(these) === textOf(those);
 }
 
-/** Without default routes, those of networks and single addresses, and ours. */
+/** The main table, without default, connected and single-address routes, and without Hedgerow's own. */
 export async function hostRoutes(run: RunIp = readIp): Promise<readonly HostRoute[]> {
   return (await allRoutes(run)).flatMap(parseHostRoutes);
 }
 
-/** As `ip` tells them, of both families. */
+/** The JSON output of `ip route show` for each address family. */
 async function allRoutes(run: RunIp): Promise<readonly string[]> {
   const four = await ask(run, ['-4', '-json', 'route', 'show']);
   // A kernel without IPv6 has no such routes.
   return [four, await ask(run, ['-6', '-json', 'route', 'show']).catch(() => '')];
 }
 
-/** Next hops of this host's default routes. Those of others may be containers. */
+/** Next hops of this host's default routes. The next hop of another route may be a container. */
 export async function hostRouters(run: RunIp = readIp): Promise<readonly Address[]> {
   return (await allRoutes(run)).flatMap(parseRouters);
 }
@@ -96,7 +97,7 @@ function parsePlaces(json: string, bridges: readonly LinkRow[]): readonly HostNe
 interface RouteRow {
   readonly dst?: unknown;
   readonly gateway?: unknown;
-  /** Of a route with several ways. */
+  /** Present for a multipath route. */
   readonly nexthops?: readonly { readonly gateway?: unknown }[];
   readonly dev?: unknown;
   readonly protocol?: unknown;
@@ -116,8 +117,11 @@ function parseHostRoutes(json: string): readonly HostRoute[] {
     if (!isOthers || typeof dst !== 'string' || !dst.includes('/')) return [];
     const prefix = parsePrefix(dst);
     if (!prefix.ok || prefix.value.length === 0) return [];
-    const via = gateway === undefined ? '' : `via ${gateway} `;
+    const hop = {
+      ...(typeof gateway === 'string' && { gateway }),
+      ...(typeof dev === 'string' && { device: dev }),
+    };
     const isLearned = /^(bird|12|bgp|186)$/.test(String(protocol));
-    return [{ prefix: prefix.value, way: `${via}dev ${dev}`, isLearned }];
+    return [{ prefix: prefix.value, ...hop, isLearned }];
   });
 }

@@ -1,4 +1,4 @@
-/** What an operator must know when the addresses of a pool are somebody else's as well on this host. */
+/** Finds overlaps between the pools and this host's networks, routes and addresses. */
 
 import {
   type Address,
@@ -11,6 +11,7 @@ import {
   type Prefix,
   prefixOf,
 } from '@hedgerow/core/address';
+import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { OwnershipView } from '@hedgerow/core/ownership';
 import type { Pool } from '@hedgerow/core/pool';
 import { shellWord } from '../../support/text.ts';
@@ -18,11 +19,11 @@ import { type HostsOfMembers, isGiven, whyKept } from '../machine/poolAddresses.
 import type { Neighbourhood } from './neighbourhood.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
 
-/** Of each kind and pool, so many are told one by one. */
+/** The most networks, and the most routes, to report for one pool. */
 const maxTold = 3;
 
 /**
- * One sentence for each network, route or address of this host that a pool meets; none when all is well.
+ * One warning for each network, route or address of this host that overlaps a pool.
  * `migrating` names the pools that are being migrated: the old allocator's bridges and routes are expected inside them.
  * `migrated` names those whose migration has ended: an imported network may keep its bridge.
  */
@@ -32,7 +33,7 @@ export function overlapWarnings(
   routes: readonly HostRoute[],
   migrating: readonly string[] = [],
   migrated: readonly string[] = [],
-): readonly string[] {
+): readonly Condition[] {
   return pools.flatMap((pool) => {
     const prefix = prefixOf(pool.prefix);
     const near = networks.filter((network) => overlaps(prefix, network.prefix));
@@ -52,23 +53,26 @@ export function overlapWarnings(
             ...near
               .filter((network) => !(isContainerBridge(network, routers) && isOld(network.prefix)))
               .flatMap((network) =>
-                isKept(network) ? keptBridge(pool, network) : networkText(pool, network, routers),
+                isKept(network)
+                  ? keptBridge(pool, network)
+                  : networkOverlap(pool, network, routers),
               )
               .slice(0, maxTold),
             ...routes
               .filter((route) => overlaps(prefix, route.prefix) && !isOld(route.prefix))
               // The blocks that other nodes export.
               .filter((route) => !route.isLearned || route.prefix.length !== pool.blockLength)
-              .map(routeText)
+              .map((route) => routeOverlap(pool, route))
               .slice(0, maxTold),
           ];
-    return [...new Set(found)].map((text) => `pool ${pool.name} (${pool.prefix}) ${text}`);
+    // An interface can have several addresses in one network.
+    return [...new Map(found.map((each) => [JSON.stringify(each.args), each])).values()];
   });
 }
 
 /** True for a route into one member's space that leads to its host, or is for exactly a prefix that it was granted. */
 export function matchesOwnership(
-  { prefix, way }: HostRoute,
+  { prefix, gateway }: HostRoute,
   pools: readonly Pool[],
   { view, members }: { view: Pick<OwnershipView, 'lookup'>; members: HostsOfMembers },
 ): boolean {
@@ -79,7 +83,7 @@ export function matchesOwnership(
   const leadsToOwner = (part: Prefix): boolean => {
     const owner = view.lookup(pool.name, formatPrefix(part))?.owner;
     if (owner === undefined) return halves(part)?.every(leadsToOwner) ?? false;
-    return members.get(owner)?.nodeAddresses.some((at) => way.startsWith(`via ${at} `)) ?? false;
+    return members.get(owner)?.nodeAddresses.some((at) => at === gateway) ?? false;
   };
   return leadsToOwner(prefix);
 }
@@ -94,65 +98,52 @@ function isContainerBridge(
   );
 }
 
-function networkText(
-  { name, range }: Pool,
-  found: HostNetwork,
-  routers: readonly Address[],
-): string {
+function inPool({ name, prefix }: Pool): { pool: string; prefix: string } {
+  return { pool: name, prefix };
+}
+
+function removalOf(bridge: string): string {
+  return `ip link delete ${shellWord(bridge)}`;
+}
+
+function networkOverlap(pool: Pool, found: HostNetwork, routers: readonly Address[]): Condition {
   const { device, prefix } = found;
-  const network = `overlaps ${formatPrefix(prefix)}, the network of ${device} on this host`;
-  const meaning =
-    'containers could get addresses that are in use there, and this host installs no routes between nodes inside that network';
-  if (device.startsWith('docker')) {
-    return `${network}: ${meaning}. Choose another prefix for Docker ("bip" in /etc/docker/daemon.json) or for the pool`;
-  }
-  if (isContainerBridge(found, routers)) {
-    return (
-      `${network}: ${meaning}. To migrate its containers to Hedgerow, run: hedgerow migration begin ${name}. ` +
-      `If no container uses the bridge, remove it: ip link delete ${shellWord(device)}. Otherwise move that network out of the pool`
-    );
-  }
-  // Ranges already say which addresses containers may have.
-  const exclude = range === undefined ? ' exclude=CIDR' : '';
-  return (
-    `${network}: ${meaning}. Choose another prefix for one of them; or, if containers are meant to be on ` +
-    `that network itself (macvlan), run: hedgerow pool set ${name} routes=none gateway=ROUTER${exclude}`
-  );
+  const args = { ...inPool(pool), network: formatPrefix(prefix), device };
+  if (device.startsWith('docker')) return warning('overlap', 'docker', args);
+  if (isContainerBridge(found, routers))
+    return warning('overlap', 'bridge', { ...args, removal: removalOf(device) });
+  return warning('overlap', 'network', { ...args, hasRanges: pool.range !== undefined });
 }
 
 /** Excluding the bridge's address confirms that the bridge is meant to stay. */
-function keptBridge(pool: Pool, { device, prefix, address }: HostNetwork): readonly string[] {
+function keptBridge(pool: Pool, { device, prefix, address }: HostNetwork): readonly Condition[] {
   if (pool.exclude?.some((each) => contains(prefixOf(each), address))) return [];
+  const bridge = { network: formatPrefix(prefix), device, address: formatAddress(address) };
   return [
-    `overlaps ${formatPrefix(prefix)}, the network of ${device} on this host, so this host cannot reach containers of other nodes inside that network. ` +
-      `If an imported network uses the bridge, exclude its gateway: hedgerow pool set ${pool.name} exclude+=${formatAddress(address)}. ` +
-      `If another allocator uses it, import that network. If it is unused, remove it: ip link delete ${shellWord(device)}`,
+    warning('overlap', 'kept-bridge', { ...inPool(pool), ...bridge, removal: removalOf(device) }),
   ];
 }
 
-function routeText({ prefix, way }: HostRoute): string {
-  return (
-    `overlaps the route ${formatPrefix(prefix)} ${way} of this host: nodes and containers cannot reach hosts behind it that ` +
-    'have addresses in the pool. Choose another prefix, or remove the route if it is unused'
-  );
+function routeOverlap(pool: Pool, { prefix, gateway, device }: HostRoute): Condition {
+  const network = formatPrefix(prefix);
+  return warning('overlap', 'route', { ...inPool(pool), network, gateway, device });
 }
 
-/** Agents keep back what they know; there may be others on that network whom no agent knows. */
-function ownAddress(pool: Pool, { device, address }: HostNetwork): readonly string[] {
+/** A host address in the allocatable part of a pool suggests that other machines have addresses there too. */
+function ownAddress(pool: Pool, { device, address }: HostNetwork): readonly Condition[] {
   if (!isGiven(pool, address)) return [];
   return [
-    `contains ${formatAddress(address)}, the address of ${device} on this host. The host addresses of members are never ` +
-      'allocated, but Hedgerow cannot detect every other machine, or DHCP ranges: for each of them run ' +
-      `hedgerow pool set ${pool.name} exclude+=CIDR`,
+    warning('overlap', 'host-address', {
+      ...inPool(pool),
+      address: formatAddress(address),
+      device,
+    }),
   ];
 }
 
-/** The router that containers would have to know, where a pool names another. In words, or nothing. */
-function routerProblem(pool: Pool, router: Address): readonly string[] {
+/** Warns of a router of this host that lies in the pool, but is not its gateway. */
+function routerProblem(pool: Pool, router: Address): readonly Condition[] {
   const why = whyKept(pool, router);
   if (why !== undefined && why !== 'perhaps-router' && why !== 'outside-range') return [];
-  const text = formatAddress(router);
-  return [
-    `contains ${text}, a router of this host: that address is not allocated, but containers do not use it as their gateway: run hedgerow pool set ${pool.name} gateway=${text}`,
-  ];
+  return [warning('overlap', 'router', { ...inPool(pool), address: formatAddress(router) })];
 }

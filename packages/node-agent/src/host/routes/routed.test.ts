@@ -1,5 +1,6 @@
 import { must } from '@hedgerow/core';
 import { covers, enclosingPrefix, parseAddress, prefixOf } from '@hedgerow/core/address';
+import { warningText } from '@hedgerow/core/internal/diagnostics';
 import type { Ownership } from '@hedgerow/core/ownership';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
@@ -65,12 +66,15 @@ test("a route for a whole pool is split, because the pool's bridge has that rout
   ]);
 });
 
+const overlapTexts = (...args: Parameters<typeof overlapWarnings>) =>
+  overlapWarnings(...args).map(warningText);
+
 test('a pool that meets a network, a route or Docker is told with what to do', () => {
   const docker = network('docker0', '172.17.0.1/16', true);
-  const vpn = { prefix: enclosingPrefix(must(parseAddress('10.0.0.0')), 8), way: 'dev tun0' };
+  const vpn = { prefix: enclosingPrefix(must(parseAddress('10.0.0.0')), 8), device: 'tun0' };
   const specs = ['default=10.244.0.0/16', 'lan=192.0.2.0/24', 'd=172.17.0.0/20', 'x=10.0.0.0/30'];
   const near = { networks: [eth0, docker], routers: [] };
-  const found = overlapWarnings(pools(...specs), near, [vpn]);
+  const found = overlapTexts(pools(...specs), near, [vpn]);
   expect(found).toEqual([
     expect.stringMatching(
       /^pool default \(10\.244\.0\.0\/16\) overlaps the route 10\.0\.0\.0\/8 dev/,
@@ -79,15 +83,15 @@ test('a pool that meets a network, a route or Docker is told with what to do', (
     expect.stringMatching(/^pool d .* the network of docker0 .*daemon\.json/),
     expect.stringMatching(/^pool x /),
   ]);
-  expect(overlapWarnings(pools('default=10.244.0.0/16'), near, [])).toEqual([]);
+  expect(overlapTexts(pools('default=10.244.0.0/16'), near, [])).toEqual([]);
 });
 
 test('the bridge and routes of the old allocator are expected while their pool is migrated', () => {
   const all = pools('default=10.244.0.0/16');
   const near = { networks: [eth0, network('cni0', '10.244.1.1/24', true)], routers: [] };
-  const toPeer = { prefix: enclosingPrefix(must(parseAddress('10.244.2.0')), 24), way: 'dev eth0' };
-  expect(overlapWarnings(all, near, [toPeer], ['default'])).toEqual([]);
-  const [before, ...others] = overlapWarnings(all, near, [], ['other']);
+  const toPeer = { prefix: enclosingPrefix(must(parseAddress('10.244.2.0')), 24), device: 'eth0' };
+  expect(overlapTexts(all, near, [toPeer], ['default'])).toEqual([]);
+  const [before, ...others] = overlapTexts(all, near, [], ['other']);
   expect(others).toEqual([]);
   expect(before).toMatch(/cni0 .*hedgerow migration begin default/);
   expect(before).not.toMatch(/another prefix/);
@@ -95,7 +99,7 @@ test('the bridge and routes of the old allocator are expected while their pool i
 
 test('a bridge that outlasts the migration needs only its gateway excluded', () => {
   const near = { networks: [network('cni0', '10.244.1.1/24', true)], routers: [] };
-  const after = (spec: string) => overlapWarnings(pools(spec), near, [], [], ['default']);
+  const after = (spec: string) => overlapTexts(pools(spec), near, [], [], ['default']);
   const [warning] = after('default=10.244.0.0/16');
   expect(warning).toContain('pool set default exclude+=10.244.1.1');
   expect(warning).not.toMatch(/migration begin|no routes/);
@@ -109,8 +113,8 @@ test('a migration hides no overlap with the LAN, with docker0 or with a wider ro
     network('docker0', '10.244.3.1/24', true),
   ];
   const near = { networks, routers: [must(parseAddress('10.244.1.254'))] };
-  const vpn = { prefix: enclosingPrefix(must(parseAddress('10.0.0.0')), 8), way: 'dev tun0' };
-  expect(overlapWarnings(pools('default=10.244.0.0/16'), near, [vpn], ['default'])).toEqual(
+  const vpn = { prefix: enclosingPrefix(must(parseAddress('10.0.0.0')), 8), device: 'tun0' };
+  expect(overlapTexts(pools('default=10.244.0.0/16'), near, [vpn], ['default'])).toEqual(
     ['br0', 'eth1', 'docker0', 'tun0'].map((device) => expect.stringContaining(device)),
   );
 });
@@ -121,30 +125,30 @@ test('a pool that is the LAN is fine once it excludes hosts and names the router
     networks: [network('eth0', '192.0.2.7/24')],
     routers: [must(parseAddress('192.0.2.254'))],
   };
-  expect(overlapWarnings(pools(lan), near, [])).toEqual([
+  expect(overlapTexts(pools(lan), near, [])).toEqual([
     expect.stringMatching(/contains 192\.0\.2\.7, the address of eth0 .*exclude\+=CIDR/),
     expect.stringMatching(/contains 192\.0\.2\.254, a router .*gateway=192\.0\.2\.254/),
   ]);
   const told = `${lan},exclude=192.0.2.0/28,gateway=192.0.2.254`;
-  expect(overlapWarnings(pools(told), near, [])).toEqual([]);
+  expect(overlapTexts(pools(told), near, [])).toEqual([]);
 });
 
 test('a LAN pool with a range is not told to exclude addresses', () => {
   const near = { networks: [eth0], routers: [] };
-  expect(overlapWarnings(pools('lan=192.0.2.200-210/24'), near, [])).toEqual([
+  expect(overlapTexts(pools('lan=192.0.2.200-210/24'), near, [])).toEqual([
     expect.stringMatching(/pool set lan routes=none gateway=ROUTER$/),
   ]);
 });
 
 test.each([
-  ['10.244.0.0/17', 'via 192.0.2.1 dev eth0', true],
-  ['10.244.130.0/24', 'via 192.0.2.2 dev eth0', true],
-  ['10.244.128.0/17', 'dev wg0', true],
-  ['10.244.130.0/24', 'via 192.0.2.1 dev eth0', false],
-  ['10.244.130.0/24', 'via 192.0.2.25 dev eth0', false],
-  ['10.244.0.0/16', 'via 192.0.2.1 dev eth0', false],
-  ['10.0.0.0/8', 'via 192.0.2.1 dev eth0', false],
-])('the route %s %s matches the ownership view: %s', (text, way, matches) => {
+  ['10.244.0.0/17', '192.0.2.1', true],
+  ['10.244.130.0/24', '192.0.2.2', true],
+  ['10.244.128.0/17', undefined, true],
+  ['10.244.130.0/24', '192.0.2.1', false],
+  ['10.244.130.0/24', '192.0.2.25', false],
+  ['10.244.0.0/16', '192.0.2.1', false],
+  ['10.0.0.0/8', '192.0.2.1', false],
+])('the route %s via %s matches the ownership view: %s', (text, gateway, matches) => {
   const pieces = [
     { prefix: '10.244.0.0/18', owner: 'ann' },
     { prefix: '10.244.64.0/18', owner: 'ann' },
@@ -156,7 +160,7 @@ test.each([
     ['ann', { nodeAddresses: ['192.0.2.1'] }],
     ['bob', { nodeAddresses: ['192.0.2.2'] }],
   ]);
-  const route = { prefix: prefixOf(text), way };
+  const route = { prefix: prefixOf(text), ...(gateway && { gateway }) };
   expect(
     matchesOwnership(route, pools('default=10.244.0.0/16'), { view: { lookup }, members }),
   ).toBe(matches);

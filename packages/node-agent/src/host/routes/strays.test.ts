@@ -12,7 +12,7 @@ async function commands(
     apply: async () => [],
   };
   const told = await strayWarnings([{ prefix: '10.99.0.0/20' }], table, present.map(prefixOf));
-  return told.map((text) => text.split('run: ip ')[1]);
+  return told.map(({ remedy }) => remedy?.split('run: ip ')[1]);
 }
 
 test('routes of a cluster without an agent here are told with what removes them all', async () => {

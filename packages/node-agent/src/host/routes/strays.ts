@@ -1,6 +1,6 @@
 /**
- * Routes that an agent wrote for a cluster of which no agent runs here. Nobody can tell whether it is down for a moment, while its
- * containers live, or gone with its state for ever: so they stay, and an operator is told.
+ * Finds the routes of clusters that have no running agent on this host. Such an agent may only be restarting while its containers
+ * run, so the routes are reported and never removed.
  */
 
 import {
@@ -12,21 +12,22 @@ import {
   prefixOf,
   supernet,
 } from '@hedgerow/core/address';
+import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { createRouteTable, type RouteTable } from './kernel.ts';
 import { presentPools } from './presence.ts';
 
-/** So many groups are told; the next ones when these are gone. */
+/** The most groups to report at a time. */
 const maxTold = 3;
-/** What is further apart than this is hardly one cluster's. */
+/** The shortest prefix length of a group. Routes that are further apart probably belong to different clusters. */
 const widest = { 4: 16, 6: 48 } as const;
 
-/** One sentence for each group of such routes, with the command that removes it. */
+/** One warning for each group of such routes, with the command that removes it. */
 export async function strayWarnings(
   pools: readonly Pick<Pool, 'prefix'>[],
   table: RouteTable = createRouteTable(),
   present: readonly Prefix[] = presentPools(),
-): Promise<readonly string[]> {
+): Promise<readonly Condition[]> {
   const kept = [...pools.map(({ prefix }) => prefixOf(prefix)), ...present];
   const strays = (await table.list())
     .map(({ prefix }) => prefixOf(prefix))
@@ -37,19 +38,16 @@ export async function strayWarnings(
       kept,
     ),
   );
-  return groups.slice(0, maxTold).map(strayText);
+  return groups.slice(0, maxTold).map(strayWarning);
 }
 
-function strayText(group: Prefix): string {
+function strayWarning(group: Prefix): Condition {
   const text = formatPrefix(group);
   const command = `ip ${group.family === 6 ? '-6 ' : ''}route flush root ${text} proto 104`;
-  return (
-    `routes into ${text} belong to another cluster, whose agent is not running here: packets to that ` +
-    `prefix go to hosts of that cluster. If that agent will not return, run: ${command}`
-  );
+  return warning('stale-routes', 'other-cluster', { prefix: text, command });
 }
 
-/** The smallest prefixes that hold all of these, none of them too wide and none with an address of `kept`. */
+/** Covers the prefixes with few groups. No group overlaps `kept`, or joins prefixes into one wider than `widest`. */
 function grouped(prefixes: readonly Prefix[], kept: readonly Prefix[]): readonly Prefix[] {
   const [first, ...others] = prefixes;
   if (first === undefined) return [];

@@ -1,0 +1,287 @@
+/**
+ * Warnings: likely misconfigurations that do not stop the node. Entries of severity `info` are advice: nothing is wrong, and
+ * a healthy cluster may have them. Each remedy is one or more sentences without the final period.
+ */
+import { names } from './phrases.ts';
+import type { Catalogue, None, Wording } from './types.ts';
+
+type InPool = { readonly pool: string; readonly prefix: string };
+type Network = InPool & { readonly network: string; readonly device: string };
+/** `removal`: the command that deletes the bridge. */
+type Bridge = Network & { readonly removal: string };
+type Machine = { readonly mac: string; readonly device: string };
+type Vms = { readonly pool: string; readonly pod: string; readonly others: number };
+/** `member` and `name` identify a member that could become an operator. `sponsors` holds names, the operator's included. */
+type Promotion = {
+  readonly member: string;
+  readonly name: string;
+  readonly sponsors: readonly string[];
+};
+
+/** The arguments of each cause of each warning. */
+export interface WarningArguments {
+  overlap: {
+    network: Network & { readonly hasRanges: boolean };
+    docker: Network;
+    bridge: Bridge;
+    'kept-bridge': Bridge & { readonly address: string };
+    route: InPool & {
+      readonly network: string;
+      readonly gateway: string | undefined;
+      readonly device: string | undefined;
+    };
+    'host-address': InPool & { readonly address: string; readonly device: string };
+    router: InPool & { readonly address: string };
+  };
+  'stale-routes': { 'other-cluster': { readonly prefix: string; readonly command: string } };
+  foreign: {
+    machines: {
+      readonly pool: string;
+      readonly machines: readonly (Machine & { readonly address: string })[];
+    };
+    proxy: Machine & { readonly pool: string };
+  };
+  'vm-migration': {
+    'long-name': Vms;
+    'not-sticky': Vms;
+    'large-blocks': Vms & { readonly bits: number };
+  };
+  'no-pool': { zone: { readonly zone: string; readonly detail: string } };
+  'state-removed': { database: { readonly path: string } };
+  'forget-paused': { 'cut-off': None; storage: { readonly detail: string } };
+  'no-operator': { 'none-left': Promotion };
+  'one-operator': { only: Promotion & { readonly operator: string } };
+  'few-keys': { one: None; two: None };
+}
+
+/** The codes that concern the cluster's membership. All others concern one host. */
+export const membershipCodes: ReadonlySet<string> = new Set<keyof WarningArguments>([
+  'forget-paused',
+  'no-operator',
+  'one-operator',
+  'few-keys',
+]);
+
+/** The command that makes a member an operator. */
+export function promotionCommand(member: string): string {
+  return `hedgerow token create --role operator --for ${member} --authority-key FILE`;
+}
+
+/** The most addresses in one suggested command. */
+const maxExcluded = 8;
+
+const steps = ['Apply the remedy that `hedgerow doctor` prints.'];
+const noAdmission = 'no member may admit nodes or forget members, and no token works';
+
+function overlapped({ pool, prefix, network, device }: Network): string {
+  return `pool ${pool} (${prefix}) overlaps ${network}, the network of ${device} on this host`;
+}
+
+function conflicting(args: Network): string {
+  return `${overlapped(args)}: containers could get addresses that are in use there, and this host installs no routes between nodes inside that network`;
+}
+
+function unsafeVms({ pool, pod, others }: Vms): string {
+  const who = others === 0 ? `${pod} has an address` : `${pod} and ${others} more have addresses`;
+  return `the KubeVirt pod ${who} of pool ${pool}: unless the VM uses masquerade, a live migration would release it while the guest still uses it, and another pod could get it`;
+}
+
+function promote({ member, name }: Promotion): string {
+  return `To make ${name} an operator, run "${promotionCommand(member)}"`;
+}
+
+function withoutOperator({ sponsors }: Promotion): string {
+  if (sponsors.length === 0) return noAdmission;
+  const admits = sponsors.length === 1 ? `, and only ${sponsors[0]} may admit nodes` : '';
+  return `no member may forget members${admits}`;
+}
+
+/** All warnings and advice. */
+export const warnings: Catalogue<WarningArguments, Wording> = {
+  overlap: {
+    title: 'A pool overlaps a network of this host',
+    severity: 'warning',
+    impact: 'Containers may get addresses of other machines, or be unreachable.',
+    steps,
+    runbook: 'docs/how-to/pools.md#a-pool-that-overlaps-a-host-network',
+    messages: {
+      network: (args) => ({
+        message: conflicting(args),
+        // Ranges already say which addresses containers may have.
+        remedy: `Choose another prefix for one of them; or, if containers are meant to be on that network itself (macvlan), run: hedgerow pool set ${args.pool} routes=none gateway=ROUTER${args.hasRanges ? '' : ' exclude=CIDR'}`,
+      }),
+      docker: (args) => ({
+        message: conflicting(args),
+        remedy:
+          'Choose another prefix for Docker ("bip" in /etc/docker/daemon.json) or for the pool',
+      }),
+      bridge: (args) => ({
+        message: conflicting(args),
+        remedy: `To migrate its containers to Hedgerow, run: hedgerow migration begin ${args.pool}. If no container uses the bridge, remove it: ${args.removal}. Otherwise move that network out of the pool`,
+      }),
+      'kept-bridge': (args) => ({
+        message: `${overlapped(args)}, so this host cannot reach containers of other nodes inside that network`,
+        remedy: `If an imported network uses the bridge, exclude its gateway: hedgerow pool set ${args.pool} exclude+=${args.address}. If another allocator uses it, import that network. If it is unused, remove it: ${args.removal}`,
+      }),
+      route: ({ pool, prefix, network, gateway, device }) => {
+        const route = [network, gateway && `via ${gateway}`, device && `dev ${device}`];
+        return {
+          message: `pool ${pool} (${prefix}) overlaps the route ${route.filter(Boolean).join(' ')} of this host: nodes and containers cannot reach hosts behind it that have addresses in the pool`,
+          remedy: 'Choose another prefix, or remove the route if it is unused',
+        };
+      },
+      'host-address': ({ pool, prefix, address, device }) => ({
+        message: `pool ${pool} (${prefix}) contains ${address}, the address of ${device} on this host. The host addresses of members are never allocated, but Hedgerow cannot detect every other machine, or DHCP ranges`,
+        remedy: `For each of them run hedgerow pool set ${pool} exclude+=CIDR`,
+      }),
+      router: ({ pool, prefix, address }) => ({
+        message: `pool ${pool} (${prefix}) contains ${address}, a router of this host: that address is not allocated, but containers do not use it as their gateway`,
+        remedy: `To change that, run hedgerow pool set ${pool} gateway=${address}`,
+      }),
+    },
+  },
+  'stale-routes': {
+    title: 'Another cluster left routes on this host',
+    severity: 'warning',
+    impact: 'Packets to those prefixes go to hosts of that cluster.',
+    steps,
+    runbook: 'docs/runbooks/host-setup.md',
+    messages: {
+      'other-cluster': ({ prefix, command }) => ({
+        message: `routes into ${prefix} belong to another cluster, whose agent is not running here: packets to that prefix go to hosts of that cluster`,
+        remedy: `If that agent will not return, run: ${command}`,
+      }),
+    },
+  },
+  foreign: {
+    title: 'Other machines answer for addresses of a pool',
+    severity: 'warning',
+    impact: 'This node does not allocate the addresses of the machines that it detects.',
+    steps,
+    runbook: 'docs/how-to/host-networking.md#other-machines-on-the-lan',
+    messages: {
+      machines: ({ pool, machines }) => {
+        const list = machines.map(({ address, mac, device }) => `${address} (${mac} on ${device})`);
+        const changes = machines.slice(0, maxExcluded).map(({ address }) => `exclude+=${address}`);
+        return {
+          message: `pool ${pool} has addresses that other machines use: ${names(list)}. This node does not allocate them`,
+          remedy: `An address is usable 24 h after its last answer or, if its machine is gone, after \`hedgerow addr release ADDRESS --force\`. To exclude them on all nodes, run: hedgerow pool set ${pool} ${changes.join(' ')}`,
+        };
+      },
+      proxy: ({ pool, device, mac }) => ({
+        message: `${mac} answers for all addresses of pool ${pool} on ${device} (proxy ARP or NDP), so its answers are ignored and machines behind it are not detected`,
+        remedy: `For each of them run: hedgerow pool set ${pool} exclude+=ADDRESS`,
+      }),
+    },
+  },
+  'vm-migration': {
+    title: 'A VM cannot migrate safely',
+    severity: 'warning',
+    impact: 'After a live migration, another pod could get the address of the guest.',
+    steps,
+    runbook: 'docs/how-to/pools.md#keep-a-vms-address-when-it-moves',
+    messages: {
+      'long-name': (args) => ({
+        message: unsafeVms(args),
+        remedy:
+          'Kubernetes cuts the pod name of a VM whose name has more than 42 characters, so the VM cannot be recognized. Give it a shorter name',
+      }),
+      'not-sticky': (args) => ({
+        message: unsafeVms(args),
+        remedy: `Before it migrates, run "hedgerow pool set ${args.pool} sticky=1d"`,
+      }),
+      'large-blocks': (args) => ({
+        message: unsafeVms(args),
+        remedy: `Add a sticky pool of single-address blocks with "hedgerow pool add NAME=CIDR,block=${args.bits},sticky=1d", name it in the network, and restart the VM`,
+      }),
+    },
+  },
+  'no-pool': {
+    title: "No pool serves this node's zone",
+    severity: 'warning',
+    impact: 'No container gets an address on this node.',
+    steps,
+    runbook: 'docs/how-to/pools.md#give-each-rack-its-own-pool',
+    messages: {
+      zone: ({ detail }) => ({
+        message: `no container gets an address here: ${detail}`,
+        remedy: 'Restart the agent in another zone, or run `hedgerow pool set POOL zone+=ZONE`',
+      }),
+    },
+  },
+  'state-removed': {
+    title: 'The state database was deleted',
+    severity: 'warning',
+    impact: 'The node loses its membership when its agent stops.',
+    steps,
+    runbook: 'docs/how-to/membership.md#retire-a-node',
+    messages: {
+      database: ({ path }) => ({
+        message: `the database ${path} was removed while this agent was running. When the agent stops, this node loses its membership, and its space is unusable until it is forgotten`,
+        remedy: 'Run "hedgerow leave" before stopping it, then "hedgerow join"',
+      }),
+    },
+  },
+  'forget-paused': {
+    title: 'Dead members are not forgotten automatically',
+    severity: 'warning',
+    impact: 'Unreachable members keep their address space.',
+    steps,
+    runbook: 'docs/how-to/membership.md#forget-dead-members-automatically',
+    messages: {
+      'cut-off': () => ({
+        message:
+          '`forgetAfterMs` is paused: this node lost contact with half of the members or more at once, so it may be cut off itself',
+        remedy: 'If they are permanently off, run "hedgerow forget"',
+      }),
+      storage: ({ detail }) => ({ message: `\`forgetAfterMs\` is paused. ${detail}` }),
+    },
+  },
+  'no-operator': {
+    title: 'The cluster has no operator',
+    severity: 'warning',
+    impact: 'Forgetting a member needs an authority key.',
+    steps,
+    runbook: 'docs/how-to/membership.md#operators',
+    messages: {
+      'none-left': (args) => ({
+        message: `no operator is left: ${withoutOperator(args)}`,
+        remedy: promote(args),
+      }),
+    },
+  },
+  'one-operator': {
+    title: 'The cluster has only one operator',
+    severity: 'info',
+    impact: 'If it is lost, appointing another needs an authority key.',
+    steps,
+    runbook: 'docs/how-to/membership.md#operators',
+    messages: {
+      only: (args) => ({
+        message: `${args.operator} is the only operator: if it is lost, ${args.sponsors.length === 1 ? noAdmission : 'no member may forget members'}`,
+        remedy: promote(args),
+      }),
+    },
+  },
+  'few-keys': {
+    title: 'The cluster has fewer than three authority keys',
+    severity: 'info',
+    impact: 'A lost key cannot be replaced.',
+    steps,
+    runbook: 'docs/how-to/membership.md#authority-keys',
+    messages: {
+      one: () => ({
+        message:
+          'the cluster has only one authority key. If it is lost, pools cannot be changed and members cannot be revoked or promoted',
+        remedy:
+          'Create two more with "hedgerow authority create FILE", add them with "hedgerow authority set KEY KEY KEY", and keep the three in different places',
+      }),
+      two: () => ({
+        message:
+          'with two authority keys, a change of the keys needs both, so a lost key can never be replaced',
+        remedy:
+          'Create a third with "hedgerow authority create FILE", and add it with "hedgerow authority set KEY KEY KEY", run once with each of the two',
+      }),
+    },
+  },
+};

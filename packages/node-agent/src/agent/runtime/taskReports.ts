@@ -1,0 +1,26 @@
+/** What background tasks contribute to the status. Each field has one task that writes it. */
+import type { Alarm } from '@hedgerow/core/cluster';
+import type { Condition } from '@hedgerow/core/internal/diagnostics';
+import type { PeerStatus } from '../../contract/status.ts';
+
+/** The latest result of each task. */
+export interface TaskReports {
+  /** Conflicts between the pools and this host. */
+  hostWarnings: readonly Condition[];
+  /** The alarms for containers that have the address of a member's host. */
+  duplicates: readonly Alarm[];
+  registerWrites: number;
+  /** Why this node cannot see whether the addresses that a migration holds are still in use. */
+  migrationProblem?: string | undefined;
+  /** Why `forgetAfterMs` has no effect at present. */
+  forgetPaused?: Condition | undefined;
+  /** The countdown of `forgetAfterMs` for a member, if one runs. */
+  forgetInMs?: (peer: PeerStatus) => number | undefined;
+  /** With `forgetAfterMs`: how long this node may allocate if it gets no further quorum. Undefined if there is no limit. */
+  allocationLeftMs?: () => number | undefined;
+}
+
+/** The reports before any task has run. */
+export function emptyReports(): TaskReports {
+  return { hostWarnings: [], duplicates: [], registerWrites: 0 };
+}

@@ -1,0 +1,34 @@
+/** Collects the warnings and the advice of the status. */
+import { type Condition, membershipCodes, warningText } from '@hedgerow/core/internal/diagnostics';
+import type { Status } from '../../contract/status.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { membershipWarnings } from './warnings.ts';
+import { unservedWarnings } from './zones.ts';
+
+type Needs = Pick<Parts, 'env' | 'findings' | 'options' | 'pools' | 'reports'>;
+
+/** Notices about membership need a pass over all members, so they require `isWhole`. */
+export function noticeFields(
+  parts: Needs,
+  isWhole: boolean,
+): Pick<Status, 'notices' | 'warnings' | 'membershipWarnings'> {
+  const notices = [
+    ...parts.reports.hostWarnings,
+    ...parts.findings.foreign.warnings,
+    ...unservedWarnings(parts),
+    ...(isWhole ? [...forgetPaused(parts), ...membershipWarnings(parts)] : []),
+  ];
+  const warnings = notices.filter(({ severity }) => severity !== 'info');
+  const membership = warnings.filter(({ code }) => membershipCodes.has(code));
+  return {
+    ...(notices.length > 0 && { notices, warnings: warnings.map(warningText) }),
+    ...(isWhole && { membershipWarnings: membership.map(warningText) }),
+  };
+}
+
+/** Its message names an option, which `reword` spells as the agent's user knows it. */
+function forgetPaused({ reports, options }: Needs): readonly Condition[] {
+  const paused = reports.forgetPaused;
+  if (paused === undefined) return [];
+  return [{ ...paused, message: options.reword?.(paused.message) ?? paused.message }];
+}

@@ -1,0 +1,43 @@
+// Sample arguments for every cause of the warnings and the advice.
+import type { WarningArguments } from '@hedgerow/core/internal/diagnostics';
+import type { Examples } from './diagnosticExamples.ts';
+
+const [pool, device, address, detail] = ['lan', 'eth0', '192.0.2.7', '<reason>'];
+const inPool = { pool, prefix: '192.0.2.0/24' };
+const network = { ...inPool, network: '192.0.2.0/25', device };
+const bridge = { ...network, device: 'cni0', removal: 'ip link delete cni0' };
+const machine = { mac: '02:00:00:00:00:07', device };
+const vms = { pool, pod: 'lab/virt-launcher-db-x7k2p', others: 0 };
+const promotion = { member: '12D3KooWBirch', name: 'birch', sponsors: ['alder'] };
+
+export const warningExamples: Examples<WarningArguments> = {
+  overlap: {
+    network: [{ ...network, hasRanges: false }],
+    docker: [{ ...network, device: 'docker0' }],
+    bridge: [bridge],
+    'kept-bridge': [{ ...bridge, address }],
+    route: [{ ...network, gateway: '198.51.100.1' }],
+    'host-address': [{ ...inPool, address, device }],
+    router: [{ ...inPool, address }],
+  },
+  'stale-routes': {
+    'other-cluster': [
+      { prefix: '10.9.0.0/16', command: 'ip route flush root 10.9.0.0/16 proto 104' },
+    ],
+  },
+  foreign: {
+    machines: [{ pool, machines: [{ address, ...machine }] }],
+    proxy: [{ pool, ...machine }],
+  },
+  'vm-migration': {
+    'long-name': [vms],
+    'not-sticky': [{ ...vms, others: 2 }],
+    'large-blocks': [{ ...vms, bits: 32 }],
+  },
+  'no-pool': { zone: [{ zone: 'rack-3', detail }] },
+  'state-removed': { database: [{ path: '/var/lib/hedgerow/hedgerow.db' }] },
+  'forget-paused': { 'cut-off': [{}], storage: [{ detail }] },
+  'no-operator': { 'none-left': [promotion, { ...promotion, sponsors: [] }] },
+  'one-operator': { only: [{ ...promotion, operator: 'alder' }] },
+  'few-keys': { one: [{}], two: [{}] },
+};
