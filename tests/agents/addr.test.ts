@@ -38,7 +38,7 @@ describe('addr show', () => {
     expect(code).toBe(0);
     expect(out).toMatch(/block +10\.96\.0\.\d+\/28 +open here/);
     expect(out).toMatch(/owner +this node, .* 10\.96\.0\.0\/24 version 1/);
-    expect(out).toMatch(/held by +pods\/web-1, interface eth0/);
+    expect(out).toMatch(/allocated to +pods\/web-1, interface eth0/);
     expect(out).toMatch(/since +20\d\d-\d\d-\d\dT/);
     expect(out).toContain(`${netns}  present`);
     const json = JSON.parse((await hedgerow('addr', 'show', address, '--json')).out);
@@ -49,8 +49,10 @@ describe('addr show', () => {
     const address = addressOf(await node.cni('ADD', 'web-1'));
     await node.cni('DEL', 'web-1');
     expect((await hedgerow('addr', 'show', address)).out).toMatch(/cooldown for another \d+ s/);
-    expect((await hedgerow('addr', 'show', '10.96.0.1')).out).toMatch(/no container: .*gateway/);
-    expect((await hedgerow('addr', 'show', '10.96.0.9')).out).toMatch(/held by +no container$/m);
+    expect((await hedgerow('addr', 'show', '10.96.0.1')).out).toMatch(/unavailable .*gateway/);
+    expect((await hedgerow('addr', 'show', '10.96.0.9')).out).toMatch(
+      /allocated to +no container$/m,
+    );
     expect((await hedgerow('addr', 'show', '192.0.2.1')).out).toMatch(/no pool contains it/);
     const wrong = await hedgerow('addr', 'show', '10.96.0.300');
     expect(wrong).toMatchObject({ code: 2, out: '' });
@@ -69,7 +71,7 @@ describe('addr show', () => {
     });
     expect(shown).toMatch(new RegExp(`owner +b ${other.member.slice(0, 16)}, .* 10.96.0.\\d+/`));
     expect(shown).toMatch(/not on this node/);
-    expect(shown).toMatch(/held by +library\/on-b/);
+    expect(shown).toMatch(/allocated to +library\/on-b/);
     const released = await hedgerow('addr', 'release', address);
     expect(released.err).toMatch(/belongs to b:/);
     await until('the plugin can say so too', async () => {
@@ -103,7 +105,9 @@ describe('addr release', () => {
     expect(await node.agent.podUse()).toEqual(uses);
     rmSync(netns);
     const { code, out } = await hedgerow('addr', 'release', address);
-    expect(out).toBe(`released ${address} of pool default, which lab/web-1 (pods/web-1:eth0) held`);
+    expect(out).toBe(
+      `released ${address} of pool default, which was allocated to lab/web-1 (pods/web-1:eth0)`,
+    );
     expect(code).toBe(0);
     expect(node.held()).toEqual([]);
     expect(await node.agent.podUse()).toEqual([]);

@@ -174,7 +174,7 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['answers again after #', 'host/lan/machines.ts confirmMs'],
   ['It probes #', 'host/lan/survey.ts maxProbes'],
   ['then every second \\(#', 'host/lan/survey.ts fullLookMs'],
-  ['limited to #(?= prefixes per pool)', 'runtime/heldBack.ts maxHeldBack'],
+  ['limited to #(?= prefixes per pool)', 'runtime/poolFiles.ts maxMachines'],
   ['tries its guardians for #', 'supply/offlineUse.ts patienceMs'],
   ['Event repeats every #', 'integrations/controller/events.ts repeatMs'],
   ['polls only #', 'integrations/controller/alarms.ts batch'],

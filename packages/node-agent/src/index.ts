@@ -26,6 +26,7 @@ export type {
   LossReport,
   LostBlock,
   PodUse,
+  PoolCounts,
   ReleaseReport,
 } from './contract/addresses.ts';
 export type { Agent, AgentEvents, AgentOptions, MachineIds } from './contract/agent.ts';

@@ -154,6 +154,9 @@ async function metricItems(): Promise<readonly NamedItem[]> {
     status: () => ({ ...testAgent.status(), pools, alarms: [{ code: 'dispute', message: '' }] }),
     counts: () => ({ registerWrites: 1, messages: traffic, bytes: traffic }),
     takeAdds: () => [{ isGiven: true, ms: 1 }],
+    poolCounts: async () => [
+      { pool: 'default', used: 1, free: 2, reserve: 3, static: 4, withheld: 5, capacity: 6 },
+    ],
     podUse: async () => [{ pod: 'lab/web', pool: 'default', addresses: 1 }],
     on: () => undefined,
     off: () => undefined,

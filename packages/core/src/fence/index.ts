@@ -11,7 +11,7 @@ export {
   minus,
 } from './fence.ts';
 export { Fences, type FencesByPool, noFences } from './fences.ts';
-export { type FencedPool, withFence, within } from './published.ts';
+export { type FencedPool, fitIntoFile, withFence, within } from './published.ts';
 export { isStatement, maxHeld, type Stage, signStatement } from './statement.ts';
 export {
   afterStep,

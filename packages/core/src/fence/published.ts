@@ -47,18 +47,28 @@ export function withFence(
   fenced: readonly Prefix[],
   blocks: readonly Prefix[],
 ): FencedPool {
-  const exact = within(prefixOf(pool.prefix), fenced);
-  if (exact.length === 0) return pool;
+  const told = fitIntoFile(pool, fenced, blocks);
+  if (told.length === 0) return pool;
+  const exclude = [...(pool.exclude ?? []), ...told.map(formatPrefix)];
+  return { ...pool, exclude, fenced: told.length };
+}
+
+/** Prefixes that cover the pool's part of `prefixes`, and fit into the room that is left in its file. */
+export function fitIntoFile(
+  pool: Pool,
+  prefixes: readonly Prefix[],
+  blocks: readonly Prefix[],
+): readonly Prefix[] {
+  const exact = within(prefixOf(pool.prefix), prefixes);
+  if (exact.length === 0) return [];
   const room = maxPoolFileBytes - formatPoolFile(pool, 0).length - spareBytes;
   const fits = (list: readonly Prefix[]): boolean =>
     list.reduce((bytes, each) => bytes + formatPrefix(each).length + 3, 0) <= room;
-  const told = coarsen(
+  return coarsen(
     prefixOf(pool.prefix),
     exact.length > maxExact ? exactIn(pool, exact, blocks) : exact,
     fits,
   );
-  const exclude = [...(pool.exclude ?? []), ...told.map(formatPrefix)];
-  return { ...pool, exclude, fenced: told.length };
 }
 
 function exactIn(

@@ -78,18 +78,21 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
 
 /** Creates the tasks that other code reads or calls. @internal */
 export function createTasks(parts: Parts): Tasks {
-  const tasks: Tasks = {
-    kernel: watchKernel(parts),
-    telling: createTelling(parts),
+  const kernel = watchKernel(parts);
+  const telling = createTelling(parts);
+  const lan = watchLan(parts, { kernel, telling });
+  return {
+    kernel,
+    telling,
     hints: createOwnerHints(parts),
     requests: answerRequests(parts),
-    lan: watchLan(parts),
+    lan,
     names: watchNames(parts),
     durable: settleDurable(parts),
     effects: runEffects(parts),
     host: watchHost(parts, {
-      onLook: () => tasks.lan.refresh(),
-      onDuplicates: () => tasks.telling.soon(),
+      onLook: () => lan.refresh(),
+      onDuplicates: () => telling.soon(),
       endRouting: () => endRouting(parts),
     }),
     migrationHolds: watchHeld(parts),
@@ -97,7 +100,6 @@ export function createTasks(parts: Parts): Tasks {
     unreachable: watchUnreachable(parts),
     isolation: watchIsolation(parts),
   };
-  return tasks;
 }
 
 /** Starts every task but `kernel`, which runs for as long as the shell. Returns the function that stops them. */

@@ -10,6 +10,7 @@ export type AgentHandle = Omit<
   | 'counts'
   | 'takeAdds'
   | 'podUse'
+  | 'poolCounts'
   | 'untilReady'
   | 'allocate'
   | 'release'

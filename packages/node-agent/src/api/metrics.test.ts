@@ -17,6 +17,9 @@ const agent = {
     bytes: { sent: 20, received: 30 },
   }),
   takeAdds: () => adds.splice(0),
+  poolCounts: async () => [
+    { pool: 'default', used: 1, free: 2, reserve: 3, static: 4, withheld: 5, capacity: 6 },
+  ],
   podUse: async () => [
     { pod: 'lab/web-1', pool: 'default', addresses: 2 },
     { pod: 'a"b\\c\nd', pool: 'default', addresses: 1 },

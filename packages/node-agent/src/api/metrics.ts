@@ -1,19 +1,15 @@
 /** What Prometheus reads of a running agent. Names and units are those of docs/reference/metrics.md, which a test compares. */
 
-import { prefixOf } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
-import { automaticIn, countSpans } from '@hedgerow/core/internal/pool';
 import { type CollectFunction, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { Agent } from '../agent/index.ts';
-import type { PodUse } from '../contract/addresses.ts';
-import type { PoolReport } from '../contract/pools.ts';
-import type { Counts, PoolStatus, Status } from '../contract/status.ts';
+import type { PodUse, PoolCounts } from '../contract/addresses.ts';
+import type { Counts, Status } from '../contract/status.ts';
 import { eachInTurns } from '../support/turns.ts';
 
 /** The part of an agent that is measured. */
 export type Measured = Pick<
   Agent,
-  'status' | 'pools' | 'map' | 'counts' | 'takeAdds' | 'podUse' | 'on' | 'off'
+  'status' | 'poolCounts' | 'map' | 'counts' | 'takeAdds' | 'podUse' | 'on' | 'off'
 >;
 
 /** The Prometheus metrics of one agent. */
@@ -32,9 +28,9 @@ const takeMs = 60_000;
 /** Starts collecting metrics. `version` is the version of this program. */
 export function createMetrics(agent: Measured, version: string): Metrics {
   const registry = new Registry();
-  const look = { status: agent.status(), counts: agent.counts() };
+  const look: Look = { status: agent.status(), counts: agent.counts(), pools: [] };
   ofStatus(registry, look, version);
-  ofSpace(registry, look, agent);
+  ofSpace(registry, look);
   ofForeign(registry, look);
   ofCheckpoint(registry, look);
   ofCounts(registry, look);
@@ -51,7 +47,8 @@ export function createMetrics(agent: Measured, version: string): Metrics {
     async text() {
       const pods = await podMetric(await agent.podUse());
       await takeAdds();
-      Object.assign(look, { status: agent.status(), counts: agent.counts() });
+      const pools = await agent.poolCounts();
+      Object.assign(look, { status: agent.status(), counts: agent.counts(), pools });
       for (const { name, shares } of agent.map().pools) {
         const own = shares.find(({ member }) => member === status.member);
         share.set({ pool: name }, own?.share ?? 0);
@@ -68,6 +65,7 @@ export function createMetrics(agent: Measured, version: string): Metrics {
 interface Look {
   readonly status: Status;
   readonly counts: Counts;
+  readonly pools: readonly PoolCounts[];
 }
 
 const prefix = 'hedgerow_';
@@ -143,24 +141,15 @@ function ofStatus(registry: Registry, look: Look, version: string): void {
   );
 }
 
-function ofSpace(registry: Registry, look: Look, agent: Measured): void {
+function ofSpace(registry: Registry, look: Look): void {
   gauge(registry, 'pool_addresses', 'Addresses of this node', ['pool', 'use'], (it) => {
-    const { pools, migrations = [] } = look.status;
-    const reports = agent.pools();
-    for (const own of pools) {
-      const { name: pool, holdings, free } = own;
-      const used = holdings.reduce((sum, holding) => sum + holding.used, 0);
-      const report = reports.find(({ name }) => name === pool);
-      const isFenced = migrations.some((each) => each.pool === pool);
-      it.set({ pool, use: 'used' }, used);
-      it.set({ pool, use: 'free' }, free.committed);
-      it.set({ pool, use: 'reserve' }, free.reserve);
-      it.set({ pool, use: 'withheld' }, withheldOf(own, report, isFenced));
-    }
+    for (const own of look.pools)
+      for (const use of ['used', 'free', 'reserve', 'static', 'withheld'] as const)
+        it.set({ pool: own.pool, use }, own[use]);
   });
   const help = 'Addresses that this node may allocate automatically, free or in use';
   gauge(registry, 'pool_capacity_addresses', help, ['pool'], (it) => {
-    for (const own of look.status.pools) it.set({ pool: own.name }, capacityOf(own));
+    for (const { pool, capacity } of look.pools) it.set({ pool }, capacity);
   });
 }
 
@@ -299,36 +288,4 @@ async function podMetric(uses: readonly PodUse[]): Promise<string> {
 
 function quoted(value: string): string {
   return `"${value.replace(/[\\"\n]/g, (sign) => (sign === '\n' ? '\\n' : `\\${sign}`))}"`;
-}
-
-/** The addresses that this node may allocate automatically, free or in use. A disabled pool has none. */
-export function capacityOf({ holdings, free }: PoolStatus): number {
-  const used = holdings.reduce((sum, { used, usable = 0 }) => sum + Math.min(used, usable), 0);
-  return used + free.committed + free.reserve;
-}
-
-/** The unallocated addresses that count as neither free nor reserve because they are static or fenced, or the pool is disabled. */
-export function withheldOf(
-  { holdings, free }: PoolStatus,
-  pool: PoolReport | undefined,
-  isFenced: boolean,
-): number {
-  if (pool === undefined || !(isFenced || pool.disabled || pool.static)) return 0;
-  const {
-    name,
-    prefix,
-    blockLength,
-    subnet,
-    exclude,
-    gateway = 'none',
-    range,
-    static: statics = [],
-  } = pool;
-  const ranges = range === undefined ? {} : { range: [...range, ...statics] };
-  const open = bookPool({ name, prefix, blockLength, subnet, exclude, gateway, ...ranges });
-  const unallocated = holdings
-    .filter(({ use }) => use !== 'resting')
-    .map((each) => Number(countSpans(automaticIn(open, prefixOf(each.prefix)))) - each.used)
-    .reduce((sum, count) => Math.min(sum + Math.max(0, count), Number.MAX_SAFE_INTEGER), 0);
-  return Math.max(0, unallocated - free.committed - free.reserve);
 }

@@ -50,6 +50,22 @@ export interface PodUse {
   readonly addresses: number;
 }
 
+/** This node's addresses in one pool, as the metrics report them. Each count is capped at 2^53 - 1. */
+export interface PoolCounts {
+  readonly pool: string;
+  readonly used: number;
+  /** Available for automatic allocation in open blocks, now or after their cooldown. */
+  readonly free: number;
+  /** Available for automatic allocation once their blocks open. */
+  readonly reserve: number;
+  /** Unallocated, and available only on request. */
+  readonly static: number;
+  /** This node's share of `PoolTotals.withheld`. */
+  readonly withheld: number;
+  /** What this node may allocate automatically, free or in use. */
+  readonly capacity: number;
+}
+
 /** The result of `hedgerow addr gc`. */
 export interface GcReport {
   readonly dryRun: boolean;
@@ -66,7 +82,7 @@ export interface AddressDetail {
   readonly block?: Cidr;
   /** The state of its block on this node. */
   readonly blockState?: 'open' | 'draining' | 'absent';
-  /** Why the address is reserved, if it is: for example, as the gateway. */
+  /** Why the address is not allocated even on request: for example, it is the gateway, or fenced. */
   readonly reserved?: string;
   /** The attachment that holds it on this node. */
   readonly holder?: AddressHolder;
@@ -142,7 +158,7 @@ export interface BlockReport {
 /** An address that cannot be allocated now. */
 export interface BlockAddress {
   readonly address: string;
-  /** `resting`: in cooldown. `reserved`: the gateway or a similar address, or one that the pool excludes. */
+  /** `resting`: in cooldown. `reserved`: not allocated even on request, such as the gateway or a fenced address. */
   readonly state: 'used' | 'resting' | 'reserved';
   /** A human-readable reason why it is reserved. */
   readonly reason?: string;
@@ -183,6 +199,8 @@ export interface AddressMethods {
   listAddresses(): Promise<readonly AddressReport[]>;
   /** How many addresses each pod holds, for pods whose names the runtime supplied. */
   podUse(): Promise<readonly PodUse[]>;
+  /** Counts this node's addresses in each pool. It asks no other member. */
+  poolCounts(): Promise<readonly PoolCounts[]>;
   /** Everything that this node knows about an address. Refuses a string that is not an address. */
   showAddress(address: string): Result<AddressDetail>;
   /** Which addresses of a block cannot be allocated now, and why. Refuses a string that is not a block of a pool. */

@@ -7,7 +7,7 @@ export const totalLabels = [
   ['inUse', 'in use'],
   ['kept', 'kept'],
   ['cooldown', 'cooldown'],
-  ['heldDown', 'held down'],
+  ['heldDown', 'in hold-down'],
   ['withheld', 'withheld'],
   ['free', 'free'],
   ['neverAllocatable', 'never allocatable'],

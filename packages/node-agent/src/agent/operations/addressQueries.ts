@@ -16,7 +16,7 @@ import { matchesName } from '../../support/addresses.ts';
 import { inTurns, nextTurn } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { isApart } from '../status/peers.ts';
-import { showAddress } from './addresses.ts';
+import { showAddress } from './addressViews.ts';
 import { type Counts, localTotals } from './localTotals.ts';
 
 /** A reply reads at most `pageRows` allocations, and cuts strings at `maxText` characters. */

@@ -14,8 +14,8 @@ import { eachInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { knownMembers } from '../status/nodes.ts';
 import { namedIn } from '../status/peers.ts';
-import { showAddress } from './addresses.ts';
 import { askMember, decode } from './addressQueries.ts';
+import { showAddress } from './addressViews.ts';
 import { type Binding, checkExactly, stopped } from './guard.ts';
 import { createTotals } from './poolTotals.ts';
 
@@ -58,7 +58,9 @@ async function showOnOwner(parts: Parts, text: string): Promise<Result<ClusterAd
     return ok({ ...known, missing: { ...namedIn(parts.env, owner.member), reason } });
   }
   const { isOwner: __, ...reported } = reply;
-  return ok({ ...known, ...reported, reportedBy: owner.member });
+  // Only the owner's causes count: a range that is fenced here may be open there.
+  const { reserved: _here, ...placed } = known;
+  return ok({ ...placed, ...reported, reportedBy: owner.member });
 }
 
 async function listPage(parts: Parts, name = '', cursor?: string): Promise<Result<AddressPage>> {

@@ -33,7 +33,7 @@ export function agentHandle(parts: Parts, { on, off }: Outlet, stop: () => Promi
     network: parts.state.store.identity.network,
     listening: parts.transport.addresses(),
     ...statusMethods(binding),
-    ...addressMethods(binding),
+    ...addressMethods(binding, parts.tasks),
     ...clusterViewMethods(binding),
     ...durableMethods(binding),
     ...tokenMethods(binding),

@@ -1,21 +1,23 @@
 /** Counts the addresses that this node owns, each under exactly one state. */
-import { type Address, contains, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
+import { type Address, contains, type Prefix, prefixOf, subtract } from '@hedgerow/core/address';
+import { bookPool } from '@hedgerow/core/book';
 import { namesIn, poolsPath, restLeft } from '@hedgerow/core/claims';
+import { shownHoldings } from '@hedgerow/core/cluster';
 import { placeOfBinding } from '@hedgerow/core/internal/durableClaims';
-import { countAllocatable, inSpans, type Span, spanOf } from '@hedgerow/core/internal/pool';
+import { isFollowing } from '@hedgerow/core/internal/names';
+import { countAllocatable } from '@hedgerow/core/internal/pool';
 import { parseAddressName } from '@hedgerow/core/internal/scans';
-import { servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
+import type { PoolCounts } from '../../contract/addresses.ts';
 import { claimedNames, nodeFiles } from '../../rundir/index.ts';
-import { single } from '../../support/addresses.ts';
 import type { Steps } from '../../support/turns.ts';
 import { placeOf, restMsOf } from '../runtime/assemble.ts';
-import { heldInForce } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { withoutHostsHere } from '../runtime/poolsHere.ts';
-import { poolStatus } from '../status/reports.ts';
-import { keptLeftOf } from './addresses.ts';
+import { unavailableHere } from '../runtime/poolsHere.ts';
+import { categoryOf, causesAt, spaceOf, type Unavailable } from '../runtime/unavailable.ts';
+import { keptLeftOf, type ViewSources } from './addressViews.ts';
+
+type Sources = ViewSources & Pick<Parts, 'durable'>;
 
 /** The states of an allocatable address. */
 export const states = ['inUse', 'kept', 'cooldown', 'heldDown', 'withheld', 'free'] as const;
@@ -28,87 +30,146 @@ export function noCounts(): Counts {
   return Object.fromEntries([...states, 'disallowed'].map((state) => [state, 0n])) as Counts;
 }
 
-/** The counts of each pool. */
-export function* localTotals(parts: Parts): Steps<readonly (Counts & { pool: string })[]> {
-  const claimed = [...(yield* claimedNames(nodeFiles, placeOf(parts)))];
-  const totals = [];
-  for (const pool of parts.pools) {
-    const names = claimed.filter(([, at]) => at.pool === pool.name).map(([name]) => name);
-    totals.push({ pool: pool.name, ...(yield* countPool(parts, pool, names)) });
-  }
-  return totals;
+/** An address with causes of several categories counts under the first. */
+const precedence = ['never', 'heldDown', 'withheld', 'static'] as const;
+
+/** Where an address without any cause counts: in an open block, or in the reserve. */
+const supplies = ['open', 'reserve'] as const;
+
+type Supply = (typeof supplies)[number];
+type Tally = Record<(typeof precedence)[number] | Supply, bigint>;
+
+/** The addresses of one pool. `owned` includes the other three, but counts no address under `never`. */
+type Inventory = { readonly pool: Pool } & Record<'owned' | 'inUse' | 'kept' | 'cooldown', Tally>;
+
+function emptyTally(): Tally {
+  return { never: 0n, heldDown: 0n, withheld: 0n, static: 0n, open: 0n, reserve: 0n };
 }
 
-function* countPool(parts: Parts, pool: Pool, claimed: readonly string[]): Steps<Counts> {
-  const [book, place, counts] = [bookPool(pool), placeOf(parts), noCounts()];
-  const withheld = withheldIn(parts, pool);
-  const owned: Record<'heldDown' | 'withheld' | 'free', Span[]> = {
-    heldDown: [],
-    withheld: [],
-    free: [],
-  };
-  const isClosed =
-    pool.disabled || parts.shell.state.quarantined || !servesZone(pool, parts.options.zone);
-  for (const { prefix, use, closed } of poolStatus(parts, pool).holdings) {
-    const area = prefixOf(prefix);
-    const state = use === 'resting' ? 'heldDown' : closed || isClosed ? 'withheld' : 'free';
-    const count = countAllocatable(book, area, state === 'free' ? withheld : []);
-    counts[state] += count;
-    counts.withheld += countAllocatable(book, area) - count;
-    owned[state].push(spanOf(area));
-    yield;
+/** The addresses that are allocated automatically or on request. */
+function available(tally: Tally): bigint {
+  return tally.open + tally.reserve + tally.static;
+}
+
+/** This node's share of each pool's totals. */
+export function* localTotals(parts: Sources): Steps<readonly (Counts & { pool: string })[]> {
+  return (yield* inventories(parts)).map(({ pool, owned, inUse, kept, cooldown }) => ({
+    pool: pool.name,
+    inUse: available(inUse) + inUse.heldDown + inUse.withheld,
+    kept: available(kept),
+    cooldown: available(cooldown),
+    heldDown: owned.heldDown - inUse.heldDown,
+    withheld: owned.withheld - inUse.withheld,
+    free: available(owned) - available(inUse) - available(kept) - available(cooldown),
+    disallowed: inUse.never,
+  }));
+}
+
+/** The same addresses as the metrics group them. */
+export function* poolCounts(parts: Sources): Steps<readonly PoolCounts[]> {
+  const capped = (count: bigint): number => Math.min(Number(count), Number.MAX_SAFE_INTEGER);
+  return (yield* inventories(parts)).map(({ pool, owned, inUse, kept }) => {
+    const keptBlocks = isFollowing(pool) ? kept.open : 0n;
+    return {
+      pool: pool.name,
+      used: capped(Object.values(inUse).reduce((sum, count) => sum + count)),
+      free: capped(owned.open - inUse.open - keptBlocks),
+      reserve: capped(owned.reserve - inUse.reserve),
+      static: capped(owned.static - inUse.static),
+      withheld: capped(owned.withheld - inUse.withheld),
+      capacity: capped(owned.open + owned.reserve - keptBlocks),
+    };
+  });
+}
+
+function* inventories(parts: Sources): Steps<readonly Inventory[]> {
+  const claimed = [...(yield* claimedNames(nodeFiles, placeOf(parts)))];
+  const all: Inventory[] = [];
+  for (const pool of parts.pools) {
+    const names = claimed.filter(([, at]) => at.pool === pool.name).map(([name]) => name);
+    all.push(yield* inventoryOf(parts, pool, names));
   }
+  return all;
+}
+
+function* inventoryOf(parts: Sources, pool: Pool, claimed: readonly string[]): Steps<Inventory> {
+  const unavailable = unavailableHere(parts, pool);
+  const holdings = shownHoldings(parts.shell.state, parts.env.nowMs).filter(
+    (holding) => holding.pool === pool.name,
+  );
+  const space = {
+    open: spaceOf(holdings.filter(({ use }) => use !== 'reserve')),
+    reserve: spaceOf(holdings.filter(({ use }) => use === 'reserve')),
+  };
+  const owned = yield* countOwned(pool, space, unavailable);
+  const [inUse, kept, cooldown] = [emptyTally(), emptyTally(), emptyTally()];
   const seen = new Set<bigint>();
-  /** Recounts an address under `to`, instead of under the state of the holding that contains it. */
-  function move(address: Address, to: 'inUse' | 'kept' | 'cooldown'): void {
-    let from = (['free', 'withheld', 'heldDown'] as const).find((each) =>
-      inSpans(owned[each], address),
-    );
-    if (from === undefined || seen.has(address.value)) return;
+  function add(tally: Tally, address: Address): void {
+    const supply = supplies.find((each) => space[each].some((area) => contains(area, address)));
+    if (supply === undefined || seen.has(address.value)) return;
     seen.add(address.value);
-    if (from === 'free' && withheld.some((each) => contains(each, address))) from = 'withheld';
-    if (reservedReason(book, blockOf(book, address), address)) {
-      if (to === 'inUse') counts.disallowed += 1n;
-    } else if (to === 'inUse' || from === 'free') {
-      counts[from] -= 1n;
-      counts[to] += 1n;
-    }
+    const categories = causesAt(pool, unavailable, address).map(categoryOf);
+    tally[precedence.find((each) => categories.includes(each)) ?? supply] += 1n;
   }
   for (const name of claimed) {
     const address = parseAddressName(name);
-    if (address) move(address, 'inUse');
+    if (address) add(inUse, address);
     yield;
   }
   for (const binding of parts.durable.bound.values()) {
-    if (binding.pool === pool.name) move(placeOfBinding(binding).address, 'inUse');
+    if (binding.pool === pool.name) add(inUse, placeOfBinding(binding).address);
     yield;
   }
-  const cooldown = { name: pool.name, restMs: restMsOf(parts.options, pool) };
+  const place = placeOf(parts);
+  const rest = { name: pool.name, restMs: restMsOf(parts.options, pool) };
   for (const address of releasedIn(parts, pool)) {
-    if (keptLeftOf(parts, pool, address) > 0) move(address, 'kept');
-    else if (restLeft(nodeFiles, place, cooldown, address, Date.now()) > 0)
-      move(address, 'cooldown');
+    if (keptLeftOf(parts, pool, address) > 0) add(kept, address);
+    else if (restLeft(nodeFiles, place, rest, address, Date.now()) > 0) add(cooldown, address);
     yield;
   }
-  return counts;
+  return { pool, owned, inUse, kept, cooldown };
+}
+
+/** Takes each category's prefixes out of this node's space in turn, and counts what that removes. */
+function* countOwned(
+  pool: Pool,
+  space: Record<Supply, readonly Prefix[]>,
+  unavailable: readonly Unavailable[],
+): Steps<Tally> {
+  const tally = emptyTally();
+  for (const supply of supplies) {
+    let left = space[supply];
+    let count = yield* countIn(pool, left);
+    for (const category of precedence) {
+      const cuts = unavailable
+        .filter((each) => categoryOf(each) === category)
+        .map(({ prefix }) => prefix);
+      if (cuts.length === 0) continue;
+      left = left.flatMap((area) => subtract(area, cuts));
+      const before = count;
+      count = yield* countIn(pool, left);
+      tally[category] += before - count;
+    }
+    tally[supply] = count;
+  }
+  return tally;
+}
+
+function* countIn(pool: Pool, areas: readonly Prefix[]): Steps<bigint> {
+  let count = 0n;
+  for (const area of areas) {
+    count += countAllocatable(bookPool(pool), area);
+    yield;
+  }
+  return count;
 }
 
 /** The addresses that may be kept or in cooldown. */
-function* releasedIn(parts: Parts, { name }: Pool): Generator<Address> {
+function* releasedIn(parts: Sources, { name }: Pool): Generator<Address> {
   for (const file of namesIn(nodeFiles, `${poolsPath(placeOf(parts))}/${name}/resting`)) {
     const address = parseAddressName(file);
     if (address) yield address;
   }
   for (const { pool, prefix } of parts.shell.state.names?.kept.values() ?? [])
     if (pool === name) yield prefixOf(prefix);
-}
-
-function withheldIn(parts: Parts, pool: Pool): readonly Prefix[] {
-  const { env, findings, shell } = parts;
-  const live = [...heldInForce(env, findings.held), ...findings.foreign.machines];
-  return [
-    ...live.map(({ address }) => single(address)),
-    ...(withoutHostsHere(parts, [pool])[0]?.exclude ?? []).map(prefixOf),
-    ...(shell.state.fences?.get(pool.name)?.fenced ?? []),
-  ];
 }

@@ -29,7 +29,7 @@ import { CheckedVotes } from './checkedVotes.ts';
 import { openFindings } from './findings.ts';
 import { openTransport } from './network.ts';
 import type { Parts, StoredNode } from './parts.ts';
-import { createPoolFiles, poolsHere } from './poolsHere.ts';
+import { createPoolFiles, publicationsOf } from './poolFiles.ts';
 import { openRoutes } from './routing.ts';
 import { Shell } from './shell.ts';
 import { createLateStore, openSet, storedGenesis } from './storedSet.ts';
@@ -47,14 +47,12 @@ export async function assemble(
   const opened = openNode(options, state);
   if (!opened.ok) return opened;
   const node = opened.value;
-  const { log, env, shell, bootId, register } = node;
+  const { log, env, shell, bootId } = node;
   const currentPools = (): readonly Pool[] => [...env.replica.pools.current.values()];
   // Do this before plugins can allocate, or a pool on the LAN could allocate this host's own address.
   const findings = await openFindings(state, log, bootId);
-  const pools = poolsHere(
-    { pools: currentPools(), ...findings, env },
-    register.estate.holdings,
-    options.zone,
+  const pools = publicationsOf({ ...node, pools: currentPools(), findings }).map(
+    ({ file }) => file,
   );
   const durable = durableOf(node, (message) =>
     parts.journal.write({ level: 'error', code: 'alarm', cause: 'durable-lost', message }),

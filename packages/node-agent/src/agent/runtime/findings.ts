@@ -3,27 +3,34 @@
  * not run. The database keeps the first two across a restart.
  */
 
-import { type Address, contains, parseAddress } from '@hedgerow/core/address';
+import { type Address, parseAddress } from '@hedgerow/core/address';
 import type { Env, Waiting } from '@hedgerow/core/cluster';
 import {
   type Condition,
   type WaitingArguments,
   waiting,
 } from '@hedgerow/core/internal/diagnostics';
-import { stageOf } from '@hedgerow/core/internal/fence';
 import * as z from 'zod';
 import type { Log } from '../../contract/log.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { formatMachines, type Machine, parseMachines } from '../../host/lan/index.ts';
-import { type Neighbourhood, neighbourhood, tunnelDevice } from '../../host/routes/index.ts';
+import {
+  type Neighbourhood,
+  neighbourhood,
+  tunnelDevice,
+  withNewest,
+} from '../../host/routes/index.ts';
 import type { State } from '../../store/index.ts';
+import { awaitsImport, isInMigration } from './unavailable.ts';
 
 const heldNote = 'held-addresses';
 
 /** What this node knows about its host. */
-export interface HostFindings {
+interface HostFindings {
   /** The networks, addresses and routers of this host. */
   readonly near: Neighbourhood;
+  /** The addresses of this host: those of `near`, and any that `readAddresses` last found besides. */
+  readonly addresses: readonly Address[];
   /** Other machines on addresses of this node. */
   readonly foreign: Foreign;
   /** Addresses that are live on this host without a claim. */
@@ -32,6 +39,8 @@ export interface HostFindings {
 
 /** Owns the findings. The task that looks reports each result here, and everything else reads it here. */
 export interface FindingsStore extends HostFindings {
+  /** Reads the addresses of this host's interfaces, without starting a program. */
+  readAddresses(): void;
   setNear(near: Neighbourhood): void;
   setForeign(foreign: Foreign): void;
   setHeld(held: readonly Held[]): void;
@@ -48,8 +57,12 @@ export async function openFindings(state: State, log: Log, bootId: string): Prom
   }));
   const findings = {
     near,
+    addresses: near.addresses,
     foreign: loadForeign(state, log),
     held: loadHeld(state, log, bootId),
+    readAddresses(): void {
+      findings.addresses = withNewest(findings.near).addresses;
+    },
     setNear(found: Neighbourhood): void {
       findings.near = found;
     },
@@ -108,12 +121,9 @@ export function storeHeld({ store }: State, log: Log, bootId: string, all: reado
  */
 export function heldInForce({ replica, signer }: Env, held: readonly Held[]): readonly Held[] {
   const fences = held.length === 0 ? undefined : replica.fences?.of(signer.member);
-  return held.filter(({ pool, address }) => {
-    const fence = fences?.get(pool);
-    if (fence === undefined) return true;
-    const range = stageOf(fence, signer.member) === 'imported' ? [] : fence.range;
-    return ![...range, ...fence.fenced].some((prefix) => contains(prefix, address));
-  });
+  return held.filter(
+    ({ pool, address }) => !awaitsImport(fences?.get(pool), signer.member, address),
+  );
 }
 
 const foreignNote = 'foreign-machines';
@@ -143,10 +153,9 @@ export function storeForeign({ store }: State, log: Log, machines: readonly Mach
   if (!stored.ok) log.warn({}, `cannot store the foreign machines: ${stored.error.message}`);
 }
 
-/** True where the containers of the old allocator are expected. They are not foreign: an import must be able to claim their addresses. */
+/** `isInMigration`, by the pool's current fence. */
 export function isMigrating({ replica, signer }: Env, pool: string, address: Address): boolean {
-  const { range = [], fenced = [] } = replica.fences?.of(signer.member).get(pool) ?? {};
-  return [range, fenced].some((list) => list.some((prefix) => contains(prefix, address)));
+  return isInMigration(replica.fences?.of(signer.member).get(pool), address);
 }
 
 /** Records why a check failed, or with undefined that it ran. `status` shows the failure while it lasts, and the log has each change. */

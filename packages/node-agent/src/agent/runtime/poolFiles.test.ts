@@ -6,11 +6,11 @@ import { formatPoolFile } from '@hedgerow/core/internal/pool';
 import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
 import type { Parts } from './parts.ts';
-import { createPoolFiles } from './poolsHere.ts';
+import { createPoolFiles } from './poolFiles.ts';
 
 type Found = Partial<
   Record<
-    'own' | 'routers' | 'members' | 'foreign' | 'held' | 'fenced' | 'blocks',
+    'own' | 'routers' | 'members' | 'revoked' | 'foreign' | 'held' | 'fenced' | 'blocks',
     readonly string[]
   >
 >;
@@ -37,16 +37,16 @@ function published(spec: string, found: Found): string {
     pools: [pool],
     options: { zone: 'a' },
     env: {
-      signer: { member: 'Ka' },
       replica: {
-        pools: { current: new Map([['p', pool]]) },
         members: new Map(members.map((host) => [host, { nodeAddresses: [host] }])),
-        admissions: { isAdmitted: () => true },
+        admissions: { isAdmitted: (member: string) => !found.revoked?.includes(member) },
         fences: { of: () => new Map([['p', fence]]) },
       },
     },
     findings: {
-      near: { networks: [], addresses: own.map(addressOf), routers: routers.map(addressOf) },
+      readAddresses: () => undefined,
+      addresses: own.map(addressOf),
+      near: { routers: routers.map(addressOf) },
       foreign: { machines: foreign.map(finding) },
       held: held.map(finding),
     },
@@ -115,3 +115,26 @@ test.each([
   });
   expect(createHash('sha256').update(text).digest('hex')).toMatchSnapshot();
 });
+
+test("a revoked member's announcement withholds nothing", () => {
+  const text = published('198.18.0.0/24', {
+    members: ['198.18.0.5', '198.18.0.9'],
+    revoked: ['198.18.0.5'],
+  });
+  expect(text).toContain('"exclude":["198.18.0.9/32"]');
+});
+
+test.each(['members', 'foreign'])(
+  'of too many machines (%s), this host and those in open blocks are listed first',
+  (kind) => {
+    const machines = Array.from(
+      { length: 1000 },
+      (_, at) => `198.18.${at >> 2}.${(at & 3) * 64 + 9}`,
+    );
+    const found = { [kind]: machines, own: ['198.18.255.9'], blocks: ['198.18.249.0/26'] };
+    const [file = ''] = published('198.18.0.0/16', found).split('\n');
+    const { exclude } = JSON.parse(file);
+    expect(exclude.slice(0, 2)).toEqual(['198.18.255.9/32', '198.18.249.9/32']);
+    expect(exclude).toHaveLength(512);
+  },
+);

@@ -1,109 +1,69 @@
-/** Pools as containers of this host may use them. */
-import { type Address, bitsOf, mergePrefixes, type Prefix, prefixOf } from '@hedgerow/core/address';
+/** Collects from a running node what `unavailableIn` needs. */
+import { formatPrefix, type Prefix } from '@hedgerow/core/address';
+import type { NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import type { Holding } from '@hedgerow/core/estate';
-import { type FencedPool, withFence } from '@hedgerow/core/internal/fence';
-import { poolInZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import { toldIn } from '../../host/machine/poolAddresses.ts';
-import { withNewest } from '../../host/routes/index.ts';
-import { single } from '../../support/addresses.ts';
-import { type HostFindings, heldInForce, isMigrating } from './findings.ts';
-import { maxHeldBack, withoutHosts } from './heldBack.ts';
-import type { Parts, PoolFiles } from './parts.ts';
+import type { Parts } from './parts.ts';
+import { prefixesWith, type Unavailable, unavailableIn } from './unavailable.ts';
 
-type Known = Pick<Parts, 'pools' | 'env'> & Pick<HostFindings, 'near'>;
+/** The parts that know why an address is unavailable. */
+export type PoolSources = Pick<Parts, 'pools' | 'env' | 'shell' | 'findings' | 'options'>;
 
-/** Writes nothing before the first call. */
-export function createPoolFiles(parts: () => Parts): PoolFiles {
-  let [isComplete, isFencePublished] = [false, true];
-  /** What the reducer was last told, by pool. */
-  const withheld = new Map<string, string>();
-  /**
-   * Tells the reducer which addresses plugins may not allocate, so that it does not count them as free. In `exclude`,
-   * they come after the pool's own exclusions and before the fence.
-   */
-  function tellWithheld({ name, exclude = [], fenced = 0 }: FencedPool): void {
-    const { env, shell, findings } = parts();
-    const own = env.replica.pools.current.get(name)?.exclude?.length ?? 0;
-    const prefixes = exclude.slice(own, exclude.length - fenced);
-    const held = heldInForce(env, findings.held)
-      .filter(({ pool }) => pool === name)
-      .map(({ address, text }) => `${text}/${bitsOf(address.family)}`);
-    const told = [...prefixes, ...held].join();
-    if (told === (withheld.get(name) ?? '')) return;
-    withheld.set(name, told);
-    shell.dispatch({ type: 'withheld', pool: name, prefixes, held });
-  }
-  function write(): boolean {
-    const { env, pools, shell, findings, runDirectory, options } = parts();
-    const [near, foreign, held] = [findings.near, findings.foreign, findings.held];
-    const { holdings } = shell.state.register.value.estate;
-    const published = poolsHere({ env, pools, near, foreign, held }, holdings, options.zone);
-    const isUnfenced = published.every(({ fenced }) => fenced === undefined);
-    const allHostsFit = published.every(({ exclude = [] }) => exclude.length < maxHeldBack);
-    isComplete = held.length === 0 && isUnfenced && allHostsFit;
-    const isWritten = runDirectory.setPools(published);
-    isFencePublished = isWritten || isUnfenced;
-    for (const pool of published) tellWithheld(pool);
-    return isWritten;
-  }
-  return { write, isComplete: () => isComplete, isFencePublished: () => isFencePublished };
-}
-
-/** The current pools, excluding fenced and held addresses and those of known hosts, routers and foreign machines. */
-export function poolsHere(
-  known: Known & Partial<HostFindings>,
-  holdings: readonly Pick<Holding, 'prefix' | 'use'>[],
-  zone: string = '',
-): readonly FencedPool[] {
-  const { env } = known;
-  const blocks = holdings
-    .filter(({ use }) => use === 'committed')
-    .map(({ prefix }) => prefixOf(prefix));
-  const fences = env.replica.fences?.of(env.signer.member);
-  const foreign = (known.foreign?.machines ?? [])
-    .filter(({ pool, address }) => !isMigrating(env, pool, address))
-    .map(({ address }) => address);
-  const held = heldInForce(env, known.held ?? []).map(({ address }) => single(address));
-  return withoutKnownHosts(known, blocks, foreign).map((pool) => {
-    // Held addresses fit into the pool's file in the same way as the fence, but no import may claim them.
-    const { fenced: _, ...withHeld } = withFence(
-      poolInZone(pool, zone),
-      mergePrefixes(held),
-      blocks,
-    );
-    return withFence(withHeld, fences?.get(pool.name)?.fenced ?? [], blocks);
+/** The unavailable prefixes of a pool on this node. It reads only memory. */
+export function unavailableHere(sources: PoolSources, pool: Pool): readonly Unavailable[] {
+  const { env, shell, findings, options } = sources;
+  const { member: self, register, quarantined } = shell.state;
+  const holdings = register.value.estate.holdings
+    .filter((holding) => holding.pool === pool.name)
+    .map((holding) => ({
+      prefix: holding.prefix,
+      use: holding.use,
+      isClosed: quarantined || isBlockClosed(shell.state, holding),
+    }));
+  // Departed members count, because their hosts may still be on the LAN. Revoked members are not trusted.
+  const memberHosts = hostsInPools(sources)
+    .filter(([member]) => env.replica.admissions.isAdmitted(member))
+    .flatMap(([, , prefixes]) => prefixes);
+  return unavailableIn(pool, {
+    self,
+    zone: options.zone ?? '',
+    fence: env.replica.fences?.of(self).get(pool.name),
+    holdings,
+    hostAndRouters: [...findings.addresses, ...findings.near.routers],
+    memberHosts,
+    foreign: findings.foreign.machines,
+    held: findings.held,
   });
 }
 
-/** These pools without the addresses of hosts and routers. */
-export function withoutHostsHere(
-  { env, findings }: Parts,
-  pools: readonly Pool[],
-  blocks: readonly Prefix[] = [],
-): readonly Pool[] {
-  return withoutKnownHosts({ env, pools, near: findings.near }, blocks, []);
+/** True if plugins may not allocate from the block, because its ownership is in doubt or this node is leaving. */
+export function isBlockClosed(
+  { blocks, isLeaving, quarantined }: NodeState,
+  { pool, prefix }: Pick<Holding, 'pool' | 'prefix'>,
+): boolean {
+  const phase = blocks.get(`${pool} ${prefix}`)?.phase;
+  return phase === 'closed' || (phase === 'withdrawing' && (isLeaving || quarantined));
 }
 
-/**
- * Excludes the addresses of hosts, routers and foreign machines. Departed members count, because their hosts may still
- * be on the LAN. The announcements of revoked members are not trusted.
- */
-function withoutKnownHosts(
-  { pools, near, env }: Known,
-  blocks: readonly Prefix[],
-  foreign: readonly Address[],
-): readonly Pool[] {
-  const { admissions } = env.replica;
-  const believed = hostsInPools({ pools, env }).filter(([member]) => admissions.isAdmitted(member));
-  return withoutHosts(pools, withNewest(near), new Map(believed), blocks, foreign);
+/** These pools without hosts and routers, for checks that must not take those for containers. Reads this host's addresses again. */
+export function withoutHostsHere(sources: PoolSources, pools: readonly Pool[]): readonly Pool[] {
+  sources.findings.readAddresses();
+  return pools.map((pool) =>
+    excluding(pool, prefixesWith(unavailableHere(sources, pool), 'host-or-router', 'member-host')),
+  );
 }
 
-// The members whose hosts have addresses inside a pool. Most clusters have none, and the agent asks once a minute.
+/** The pool with these further exclusions. */
+export function excluding(pool: Pool, prefixes: readonly Prefix[]): Pool {
+  if (prefixes.length === 0) return pool;
+  return { ...pool, exclude: [...(pool.exclude ?? []), ...prefixes.map(formatPrefix)] };
+}
 
-type Hosts = readonly (readonly [MemberId, MemberBody])[];
+/** The members whose hosts have addresses inside a pool, with those addresses. Most clusters have none. */
+type Hosts = readonly (readonly [MemberId, MemberBody, readonly Prefix[]])[];
 
 /** The last result for each replica, and what it was computed from. */
 const last = new WeakMap<object, { readonly from: string; readonly hosts: Hosts }>();
@@ -114,9 +74,10 @@ export function hostsInPools({ pools, env: { replica } }: Pick<Parts, 'pools' | 
   const from = [checkpoint?.id, memberChanges, ...pools.map(({ prefix }) => prefix)].join(' ');
   const known = last.get(replica);
   if (memberChanges !== undefined && known?.from === from) return known.hosts;
-  const hosts = [...members].filter(([, body]) =>
-    pools.some((pool) => toldIn(pool, body).length > 0),
-  );
+  const hosts = [...members].flatMap(([member, body]): Hosts => {
+    const prefixes = pools.flatMap((pool) => toldIn(pool, body));
+    return prefixes.length === 0 ? [] : [[member, body, prefixes]];
+  });
   last.set(replica, { from, hosts });
   return hosts;
 }

@@ -29,7 +29,10 @@ function node({
   quarantined?: boolean;
 } = {}) {
   const members = new Map(
-    Object.entries({ Ka: 'alder', Kb: 'birch', Kc: 'cedar' }).map(([id, name]) => [id, { name }]),
+    Object.entries({ Ka: 'alder', Kb: 'birch', Kc: 'cedar' }).map(([id, name]) => [
+      id,
+      { name, nodeAddresses: [] },
+    ]),
   );
   const state = createNode({ member: 'Ka', genesis, register, store: 's', tuning: {} });
   const peers = new Map(connected.map((id) => [id, { connected: true, lastHeardMs: 60 }]));
@@ -61,7 +64,12 @@ function node({
     runDirectory: { problems: () => [] },
     routeProblems: () => [],
     blind: new Map(),
-    findings: { held: [], foreign: { machines: [], reports: [], warnings: [] } },
+    findings: {
+      addresses: [],
+      near: { routers: [] },
+      held: [],
+      foreign: { machines: [], reports: [], warnings: [] },
+    },
     reports: emptyReports(),
   } as unknown as Parts;
 }

@@ -1,13 +1,7 @@
-/** The status, read from the parts of a running agent. Changes nothing. */
-
-import { prefixOf, sizeNumber, subtract } from '@hedgerow/core/address';
-import { bookPool } from '@hedgerow/core/book';
 import {
   alarmsOf,
-  freeOf,
   guardiansOf,
   phaseOf,
-  shownHoldings,
   turnedAway,
   type Waiting,
   waitingOf,
@@ -21,18 +15,11 @@ import {
 } from '@hedgerow/core/internal/diagnostics';
 import { knownDurable } from '@hedgerow/core/internal/durable';
 import { isServingOffline, offlineBlocksOf, offlineTerm } from '@hedgerow/core/internal/offline';
-import { prefixesOf, withheldSpans } from '@hedgerow/core/internal/pool';
-import {
-  holdDownLeftMs,
-  isHoldDownExtended,
-  waitingForHoldDowns,
-} from '@hedgerow/core/internal/recovery';
-import type { Pool } from '@hedgerow/core/pool';
+import { waitingForHoldDowns } from '@hedgerow/core/internal/recovery';
 import type {
   Counts,
   GuardianStatus,
   PeerStatus,
-  PoolStatus,
   Status,
   StatusAdvice,
 } from '../../contract/status.ts';
@@ -44,10 +31,10 @@ import { heldInForce } from '../runtime/findings.ts';
 import { listenOf } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { sharedWithMachines } from './duplicates.ts';
-import { reportedSize } from './mapReport.ts';
 import { migrationsInForce } from './migrations.ts';
 import { noticeFields } from './notices.ts';
 import { isApart, namedIn, silentFor } from './peers.ts';
+import { poolStatus } from './poolStatus.ts';
 import { dialsOf, whileDialling, withCounts } from './waiting.ts';
 import { outsideZoneOf } from './zones.ts';
 
@@ -141,42 +128,6 @@ function described<Told extends Waiting>(
 function routeWaiting({ prefix, reason: detail, isRefused }: RouteProblem): Waiting {
   if (prefix === '') return waiting('route-refused', 'all', { detail });
   return waiting(isRefused ? 'route-refused' : 'route', 'prefix', { prefix, detail });
-}
-
-/** This node's part of a pool. */
-export function poolStatus({ shell, env }: Needs, pool: Pool): PoolStatus {
-  const { name, prefix, blockLength, exclude = [] } = pool;
-  const { blocks, isLeaving, quarantined } = shell.state;
-  const withheld = withheldSpans(bookPool(pool));
-  const excluded = [
-    ...withheld.flatMap(prefixesOf),
-    ...exclude.map(prefixOf),
-    ...(shell.state.fences?.get(name)?.fenced ?? []),
-  ];
-  const holdings = shownHoldings(shell.state, env.nowMs)
-    .filter((holding) => holding.pool === name)
-    .map(({ prefix, version, use }) => {
-      const { used = 0, usable, phase } = blocks.get(`${name} ${prefix}`) ?? {};
-      const size = reportedSize(prefix);
-      // `usable` is not known yet for a block that was found in the run directory and has not been reopened.
-      const some =
-        use === 'reserve' || !(usable || phase === 'open') ? {} : { usable: usable ?? 0 };
-      const isClosed =
-        phase === 'closed' || (phase === 'withdrawing' && (isLeaving || quarantined));
-      return { prefix, version, use, used, size, ...some, ...(isClosed ? { closed: true } : {}) };
-    });
-  const { committed } = freeOf(shell.state, name);
-  const reserve = holdings
-    .filter(({ use }) => use === 'reserve')
-    .flatMap(({ prefix }) => subtract(prefixOf(prefix), excluded))
-    .reduce((sum, part) => Math.min(sum + sizeNumber(part), Number.MAX_SAFE_INTEGER), 0);
-  const heldMs = holdDownLeftMs(shell.state, name, env.nowMs);
-  return {
-    ...{ name, prefix, blockLength, holdings, free: { committed, reserve } },
-    ...(pool.disabled === true ? { disabled: true } : {}),
-    ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
-    ...(isHoldDownExtended(shell.state, name) ? { holdDownExtended: true } : {}),
-  };
 }
 
 function guardianStatus({ shell, env }: Needs): GuardianStatus {

@@ -17,7 +17,7 @@ import { eachInTurns } from '../../support/turns.ts';
 import { placeOf } from '../runtime/assemble.ts';
 import { type Held, heldInForce, noteBlind, storeHeld } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { withoutHostsHere } from '../runtime/poolsHere.ts';
+import { type PoolSources, withoutHostsHere } from '../runtime/poolsHere.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { every, inSequence } from './schedule.ts';
 
@@ -36,13 +36,15 @@ const [pauseFactor, mostReuseMs] = [4, 1_000];
 /** Any process with a network namespace of its own can give itself addresses, so their number needs a bound. */
 const maxHeld = 1_024;
 
+type Needs = PoolSources & Pick<Parts, 'poolFiles' | 'state' | 'bootId' | 'blind' | 'log'>;
+
 /** The state of the task. */
 interface Watch {
   isRunning: boolean;
 }
 
 /** Starts from the addresses that the last start held. */
-export function watchKernel(parts: Parts): Tasks['kernel'] {
+export function watchKernel(parts: Needs): Tasks['kernel'] {
   const watch: Watch = { isRunning: false };
   /** Released by an operator, and ignored for as long as they stay live. */
   let ignored: readonly string[] = [];
@@ -96,7 +98,7 @@ function reusing(read: () => Promise<AddressesSeen>): Read {
   };
 }
 
-async function check(parts: Parts, watch: Watch, read: Read, isFresh: boolean): Promise<void> {
+async function check(parts: Needs, watch: Watch, read: Read, isFresh: boolean): Promise<void> {
   let seen = await read(isFresh);
   const first = await unclaimed(parts, seen);
   let held: readonly Held[] | undefined;
@@ -133,7 +135,7 @@ async function check(parts: Parts, watch: Watch, read: Read, isFresh: boolean): 
  * Replaces the held addresses, and tells plugins and the reducer before it stores them. That also publishes new
  * addresses of the host itself. True if an address is newly held.
  */
-function publish(parts: Parts, held: readonly Held[]): boolean {
+function publish(parts: Needs, held: readonly Held[]): boolean {
   const { log } = parts;
   const before = parts.findings.held;
   const [had, has] = [before, held].map((list) => new Set(list.map(({ text }) => text)));
@@ -157,7 +159,7 @@ function publish(parts: Parts, held: readonly Held[]): boolean {
  * count as live.
  */
 async function unclaimed(
-  parts: Parts,
+  parts: Needs,
   { addresses, unseen }: AddressesSeen,
 ): Promise<ReadonlyMap<string, Held>> {
   const found = new Map<string, Held>();
@@ -180,7 +182,7 @@ async function unclaimed(
   return found;
 }
 
-function needsHold(parts: Parts, pool: Pool, address: Address): boolean {
+function needsHold(parts: Needs, pool: Pool, address: Address): boolean {
   const block = blockOf(bookPool(pool), address);
   const holding = containing(parts.shell.state.register.value.estate.holdings, pool.name, block);
   // An address that is promised to another node belongs to a VM that runs on both.

@@ -22,7 +22,7 @@ import { isGiven } from '../../host/machine/poolAddresses.ts';
 import { placeIn } from '../runtime/assemble.ts';
 import { type Foreign, isMigrating, noteBlind, storeForeign } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { withoutHostsHere } from '../runtime/poolsHere.ts';
+import { type PoolSources, withoutHostsHere } from '../runtime/poolsHere.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { foreignWarnings } from '../status/warnings.ts';
 import { every, inSequence } from './schedule.ts';
@@ -31,8 +31,20 @@ const lookEveryMs = 1_000;
 /** The longest that a block waits for the survey. The reducer stops counting on a block that is not open after 2 s. */
 const maxDelayMs = 1_000;
 
+type Needs = PoolSources &
+  Pick<
+    Parts,
+    'poolFiles' | 'runDirectory' | 'routes' | 'state' | 'register' | 'events' | 'blind' | 'log'
+  >;
+
+/** The tasks that this one calls. */
+interface Callees {
+  readonly kernel: Pick<Tasks['kernel'], 'look'>;
+  readonly telling: Pick<Tasks['telling'], 'soon'>;
+}
+
 /** Starts before the reducer does, so that the first block waits for the first look. */
-export function watchLan(parts: Parts): Tasks['lan'] {
+export function watchLan(parts: Needs, { kernel, telling }: Callees): Tasks['lan'] {
   const { findings } = parts;
   let links = linksOf(parts.pools, findings.near);
   let isStopped = false;
@@ -42,6 +54,7 @@ export function watchLan(parts: Parts): Tasks['lan'] {
     const reports = machines.map((machine) => reportOf(parts, machine));
     findings.setForeign({ machines, reports, warnings: foreignWarnings(reports, proxies) });
     publish(parts, before, findings.foreign, proxies);
+    if (!isDeepStrictEqual(findings.foreign, before)) telling.soon();
   };
   const survey = surveyOf(parts, findings.foreign.machines, () => links, onFindings);
   const look = inSequence(async (isFull) => {
@@ -65,7 +78,7 @@ export function watchLan(parts: Parts): Tasks['lan'] {
       const waits = type === 'publishBlock' && links.some((link) => link.pool === pool);
       if (waits && parts.options.probeAddresses === 'on') survey.probe(pool, prefixOf(prefix));
       const looks = Promise.all([
-        parts.tasks.kernel.look(true),
+        kernel.look(true),
         waits && inTime(parts, look(true)),
         // Export the route first. Otherwise a crash could leave containers starting in a block that is never announced.
         parts.options.routes === 'export' && parts.routes?.settled(),
@@ -86,14 +99,14 @@ export function watchLan(parts: Parts): Tasks['lan'] {
 }
 
 /** Resolves with the look, or after `maxDelayMs`, which is reported. */
-async function inTime(parts: Parts, look: Promise<void>): Promise<void> {
+async function inTime(parts: Needs, look: Promise<void>): Promise<void> {
   const isLate = await Promise.race([look, sleep(maxDelayMs, true, { ref: false })]);
   if (isLate)
     noteBlind(parts, 'neighbours', `a block opened after ${maxDelayMs} ms without the result`);
 }
 
 function surveyOf(
-  parts: Parts,
+  parts: Needs,
   remembered: readonly Machine[],
   links: () => readonly Link[],
   onFindings: (findings: Findings) => void,
@@ -119,7 +132,7 @@ function surveyOf(
   );
 }
 
-function standings(parts: Parts): (pool: string, address: Address) => Standing {
+function standings(parts: Needs): (pool: string, address: Address) => Standing {
   const { holdings } = parts.shell.state.register.value.estate;
   // In a hold-down, a container of the forgotten member may answer. The hold-down probe reports that.
   const owned = holdings
@@ -136,20 +149,19 @@ function standings(parts: Parts): (pool: string, address: Address) => Standing {
   };
 }
 
-function holderOf(parts: Parts, name: string, address: Address): AddressHolder | undefined {
+function holderOf(parts: Needs, name: string, address: Address): AddressHolder | undefined {
   const pool = parts.pools.find((each) => each.name === name);
   return pool && parts.runDirectory.holder(placeIn(pool, address));
 }
 
 /** Tells plugins first, then the database and the log. */
-function publish(parts: Parts, before: Foreign, now: Foreign, proxies: Findings['proxies']): void {
+function publish(parts: Needs, before: Foreign, now: Foreign, proxies: Findings['proxies']): void {
   const { log } = parts;
   const { machines, reports } = now;
   if (!isDeepStrictEqual(machines, before.machines)) {
     parts.poolFiles.write();
     storeForeign(parts.state, log, machines);
   }
-  if (!isDeepStrictEqual(now, before)) parts.tasks.telling.soon();
   const known = new Set(before.reports.map(({ address }) => address));
   const added = reports.filter(({ address }) => !known.has(address));
   for (const warning of foreignWarnings(added, proxies))
@@ -160,7 +172,7 @@ function publish(parts: Parts, before: Foreign, now: Foreign, proxies: Findings[
     log.info({ address }, 'the address is no longer withheld for another machine');
 }
 
-function reportOf(parts: Parts, machine: Machine): ForeignStatus {
+function reportOf(parts: Needs, machine: Machine): ForeignStatus {
   const { text, address, pool, mac, device, seenAtMs } = machine;
   const holder = holderOf(parts, pool, address);
   return {

@@ -205,7 +205,8 @@ export function addressText(detail: ClusterAddressDetail): string {
     ['pool', pool],
     ['block', `${block}  ${blockState === undefined ? '' : here[blockState]}`],
     ['owner', ownerText(detail)],
-    ['held by', holdText(detail)],
+    ['allocated to', allocationText(detail)],
+    ...obstacleRows(detail),
     ...(detail.holder === undefined ? [] : holderRows(detail.holder)),
   ];
   return `${address}\n${table(rows)}`;
@@ -218,29 +219,47 @@ function ownerText({ owner }: AddressDetail): string {
   return `${who}, as part of ${prefix} version ${version}${disputed ? ', DISPUTED' : ''}`;
 }
 
-function holdText(detail: ClusterAddressDetail): string {
-  const { holder, reserved, restLeftMs, keptLeftMs, holdDownLeftMs, owner } = detail;
-  if (holder !== undefined) {
+function allocationText({
+  holder,
+  missing,
+  owner,
+  reportedBy,
+  holdDownLeftMs,
+  holdDownExtended,
+}: ClusterAddressDetail): string {
+  if (holder !== undefined)
     return `${holder.network}/${holder.container}, interface ${holder.interface}`;
-  }
-  const also = reserved === undefined ? '' : `; also, ${reserved}`;
-  if (detail.missing) return `unknown: ${missingText(detail.missing)}${also}`;
-  const where = detail.reportedBy === undefined ? 'this node' : 'its owner';
-  if (detail.holdDownExtended)
-    return `no container on ${where}; in an extended hold-down, because containers of its forgotten owner may still run (see hedgerow status)${also}`;
-  if (holdDownLeftMs !== undefined) {
-    return `no container on ${where}; in hold-down for another ${timeText(holdDownLeftMs)}, because its previous owner was forgotten${also}`;
-  }
-  if (reserved !== undefined) return `no container: ${reserved}`;
-  if (keptLeftMs !== undefined) {
-    return `no container; reserved for its previous holder for another ${timeText(keptLeftMs)}`;
-  }
-  if (restLeftMs !== undefined) {
-    return `no container; released and in cooldown for another ${Math.ceil(restLeftMs / 1000)} s`;
-  }
-  return owner === undefined || owner.isSelf || detail.reportedBy !== undefined
+  if (missing) return `unknown: ${missingText(missing)}`;
+  // A container of the forgotten member may still have it.
+  if (holdDownLeftMs !== undefined || holdDownExtended) return 'no container of its present owner';
+  return owner === undefined || owner.isSelf || reportedBy !== undefined
     ? 'no container'
     : 'no container on this node; run this command on the owner';
+}
+
+/** What keeps an unallocated address from the next container. */
+function obstacleRows(detail: AddressDetail): readonly (readonly [string, string])[] {
+  if (detail.holder !== undefined) return [];
+  return [detail.reserved, delayText(detail)].flatMap((text) =>
+    text === undefined ? [] : [['unavailable', text] as const],
+  );
+}
+
+function delayText({
+  holdDownExtended,
+  holdDownLeftMs,
+  keptLeftMs,
+  restLeftMs,
+}: AddressDetail): string | undefined {
+  if (holdDownExtended)
+    return 'it is in an extended hold-down, because containers of its forgotten owner may still run; see `hedgerow status`';
+  if (holdDownLeftMs !== undefined)
+    return `it is in hold-down for another ${timeText(holdDownLeftMs)}, because its previous owner was forgotten`;
+  if (keptLeftMs !== undefined)
+    return `it is kept for its sticky name for another ${timeText(keptLeftMs)}`;
+  if (restLeftMs !== undefined)
+    return `it is in cooldown for another ${Math.ceil(restLeftMs / 1000)} s`;
+  return undefined;
 }
 
 function holderRows(holder: AddressHolder): readonly (readonly [string, string])[] {
@@ -259,7 +278,7 @@ function releaseText({ address, pool, holder, foreignMac, probeExempt }: Release
     return `${address} no longer extends the hold-down of its block; keep it excluded from pool ${pool}`;
   if (foreignMac !== undefined)
     return `released ${address} of pool ${pool}; it is withheld again if ${foreignMac} answers for it`;
-  return `released ${address} of pool ${pool}, which ${containerText(holder)} held`;
+  return `released ${address} of pool ${pool}, which was allocated to ${containerText(holder)}`;
 }
 
 /** Text of `addr drop-name`. */

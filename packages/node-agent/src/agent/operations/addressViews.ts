@@ -1,0 +1,182 @@
+/** What this node knows about one address or one block. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import {
+  type Address,
+  addressAt,
+  bitsOf,
+  contains,
+  covers,
+  formatAddress,
+  formatPrefix,
+  overlaps,
+  type Prefix,
+  parseAddress,
+  parsePrefix,
+  prefixOf,
+  sizeNumber,
+} from '@hedgerow/core/address';
+import { blockOf, bookPool, explainReserved } from '@hedgerow/core/book';
+import { blockState, keptLeft, restLeft } from '@hedgerow/core/claims';
+import { containing } from '@hedgerow/core/estate';
+import { isFollowing, keptAt } from '@hedgerow/core/internal/names';
+import { holdDownLeftMs, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
+import type { Pool } from '@hedgerow/core/pool';
+import type { AddressDetail, BlockAddress, BlockReport } from '../../contract/addresses.ts';
+import { nodeFiles } from '../../rundir/index.ts';
+import { placeIn, placeOf, restMsOf } from '../runtime/assemble.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { type PoolSources, unavailableHere } from '../runtime/poolsHere.ts';
+import { causesAt, type Unavailable } from '../runtime/unavailable.ts';
+
+/** The parts that the views read. */
+export type ViewSources = PoolSources & Pick<Parts, 'bootId' | 'runDirectory'>;
+
+interface Located {
+  readonly address: Address;
+  readonly pool: Pool | undefined;
+}
+
+/** Everything this node knows about an address. Refusals: `address`. */
+export function showAddress(parts: ViewSources, text: string): Result<AddressDetail> {
+  const located = locate(parts, text);
+  if (!located.ok) return located;
+  const { address, pool } = located.value;
+  const written = formatAddress(address);
+  if (pool === undefined) return ok({ address: written });
+  const place = placeIn(pool, address);
+  const state = blockState(nodeFiles, placeOf(parts), pool.name, place.block);
+  const holder = parts.runDirectory.holder(place);
+  const rest = { name: pool.name, restMs: restMsOf(parts.options, pool) };
+  const restLeftMs = restLeft(nodeFiles, placeOf(parts), rest, address, Date.now());
+  const keptLeftMs = keptLeftOf(parts, pool, address);
+  const keptFor = keptAt(parts.shell.state, pool.name, formatPrefix(place.block))?.key;
+  const heldMs = holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [place.block]);
+  const owner = ownerIn(parts, pool, address);
+  // The hold-down has fields of its own.
+  const cause = causesAt(pool, unavailableHere(parts, pool), address).find(
+    (each) => each.cause !== 'hold-down',
+  );
+  const reserved = cause && explain(pool, cause);
+  return ok({
+    address: written,
+    pool: pool.name,
+    block: formatPrefix(place.block),
+    ...(typeof state === 'string' ? { blockState: state } : {}),
+    ...(reserved === undefined ? {} : { reserved }),
+    ...(holder === undefined ? {} : { holder }),
+    ...(holder === undefined && restLeftMs > 0 ? { restLeftMs: Math.round(restLeftMs) } : {}),
+    ...(holder === undefined && keptLeftMs > 0 ? { keptLeftMs: Math.round(keptLeftMs) } : {}),
+    ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
+    ...(isHoldDownExtended(parts.shell.state, pool.name, [place.block])
+      ? { holdDownExtended: true }
+      : {}),
+    ...(keptFor === undefined ? {} : { keptFor }),
+    ...(owner === undefined ? {} : { owner }),
+  });
+}
+
+/** Why an address is refused even on request, as a clause. Undefined if a request for it succeeds. */
+function explain(pool: Pool, unavailable: Unavailable): string | undefined {
+  const book = bookPool(pool);
+  const block = blockOf(book, unavailable.prefix);
+  switch (unavailable.cause) {
+    case 'subnet':
+      return explainReserved(book, block, unavailable.role);
+    case 'outside-range':
+    case 'fenced':
+      return explainReserved(book, block, unavailable.cause);
+    case 'pool-excluded':
+      return `pool ${pool.name} excludes it for all networks`;
+    case 'held':
+      return `it is held, because it is live in ${unavailable.where} without an allocation`;
+    case 'foreign':
+      return `another machine uses it (${unavailable.mac} on ${unavailable.device})`;
+    case 'host-or-router':
+    case 'member-host':
+      return "a member's host or a router uses it";
+    case 'closed':
+      return 'its block is closed; `hedgerow status` on its owner says why';
+    case 'outside-zone':
+      return `its owner is outside the zones of pool ${pool.name}`;
+    case 'disabled':
+      return `pool ${pool.name} is disabled`;
+    case 'hold-down':
+      return 'it is in hold-down, because its previous owner was forgotten';
+    case 'static':
+      return undefined;
+  }
+}
+
+/**
+ * For how much longer a sticky address is kept. If the pool's addresses follow their names across nodes, the reducer's
+ * table of names has the answer; otherwise the run directory does.
+ */
+export function keptLeftOf(parts: ViewSources, pool: Pool, address: Address): number {
+  if (!isFollowing(pool)) return keptLeft(nodeFiles, placeOf(parts), pool, address, Date.now());
+  const block = formatPrefix(placeIn(pool, address).block);
+  const releasedAtMs = keptAt(parts.shell.state, pool.name, block)?.releasedAtMs;
+  return releasedAtMs === undefined ? 0 : releasedAtMs + (pool.stickyMs ?? 0) - Date.now();
+}
+
+/** Parses an address and finds its pool. Refusals: `address`. */
+export function locate({ pools }: Pick<Parts, 'pools'>, text: string): Result<Located> {
+  const parsed = parseAddress(text);
+  if (!parsed.ok) return refuse('address', parsed.error.message);
+  const address = parsed.value;
+  const pool = pools.find(({ prefix }) => contains(prefixOf(prefix), address));
+  return ok({ address, pool });
+}
+
+/** The owner according to the ownership view. This is only for display, even if it names this node. */
+export function ownerIn(
+  { env }: Pick<Parts, 'env'>,
+  pool: Pool,
+  address: Address,
+): AddressDetail['owner'] {
+  const { view, members } = env.replica;
+  const piece = view.lookup(pool.name, `${formatAddress(address)}/${bitsOf(address.family)}`);
+  if (piece === undefined) return undefined;
+  const { owner: member, prefix, version, disputed } = piece;
+  const isSelf = member === env.signer.member;
+  return { member, name: members.get(member)?.name ?? '', prefix, version, disputed, isSelf };
+}
+
+type Holders = ReadonlyMap<string, NonNullable<BlockAddress['holder']>>;
+
+function holdersOf({ runDirectory }: ViewSources, block: Prefix): Holders {
+  const allocated = runDirectory.addresses((_, prefix) => covers(block, prefix));
+  return new Map(allocated.map(({ address, pool: _, block: __, ...holder }) => [address, holder]));
+}
+
+/** Refusals: `block` when no pool has a block of this prefix. */
+export function showBlock(parts: ViewSources, text: string): Result<BlockReport> {
+  const parsed = parsePrefix(text);
+  if (!parsed.ok) return refuse('block', parsed.error.message);
+  const prefix = parsed.value;
+  const pool = parts.pools.find((each) => covers(prefixOf(each.prefix), prefix));
+  if (pool === undefined || pool.blockLength !== prefix.length) {
+    const blocks = parts.pools.map((each) => `/${each.blockLength} in ${each.prefix}`);
+    return refuse('block', `${text} is not a block of any pool. Blocks are ${blocks.join(', ')}.`);
+  }
+  const block = formatPrefix(prefix);
+  const place = placeOf(parts);
+  const isHere = blockState(nodeFiles, place, pool.name, prefix) !== 'absent';
+  const owned = containing(parts.shell.state.register.value.estate.holdings, pool.name, prefix);
+  if (!isHere && owned === undefined) return ok({ pool: pool.name, block, addresses: [] });
+  const holders = holdersOf(parts, prefix);
+  const unavailable = unavailableHere(parts, pool).filter((each) => overlaps(each.prefix, prefix));
+  const rest = { name: pool.name, restMs: restMsOf(parts.options, pool) };
+  const addresses = Array.from({ length: sizeNumber(prefix) }, (_, at) => addressAt(prefix, at));
+  const known = addresses.flatMap((each): readonly BlockAddress[] => {
+    if (each === undefined) return [];
+    const address = formatAddress(each);
+    const holder = holders.get(address);
+    if (holder !== undefined) return [{ address, state: 'used', holder }];
+    const [cause] = causesAt(pool, unavailable, each);
+    const reason = cause && explain(pool, cause);
+    if (reason !== undefined) return [{ address, state: 'reserved', reason }];
+    const isResting = restLeft(nodeFiles, place, rest, each, Date.now()) > 0;
+    return isResting ? [{ address, state: 'resting' }] : [];
+  });
+  return ok({ pool: pool.name, block, addresses: known });
+}

@@ -1,0 +1,112 @@
+/** Publishes the unavailable addresses: to plugins in each pool's file, and to the reducer. */
+import {
+  bitsOf,
+  type Cidr,
+  covers,
+  formatPrefix,
+  mergePrefixes,
+  overlaps,
+  type Prefix,
+  prefixOf,
+} from '@hedgerow/core/address';
+import { type FencedPool, fitIntoFile, withFence } from '@hedgerow/core/internal/fence';
+import { poolInZone } from '@hedgerow/core/internal/zones';
+import type { Pool } from '@hedgerow/core/pool';
+import { isGiven } from '../../host/machine/poolAddresses.ts';
+import type { Parts, PoolFiles } from './parts.ts';
+import { excluding, type PoolSources, unavailableHere } from './poolsHere.ts';
+import { prefixesWith, type Unavailable } from './unavailable.ts';
+
+/** The most prefixes of hosts, routers and foreign machines in one file. Plugins parse them at each ADD. */
+const maxMachines = 512;
+
+/** One pool as plugins and the reducer get it. */
+export interface Publication {
+  readonly file: FencedPool;
+  /** What the file excludes because of host findings. The reducer knows the other causes itself. */
+  readonly withheld: readonly Cidr[];
+  /** The held addresses, whose blocks must stay on this node. */
+  readonly held: readonly Cidr[];
+}
+
+/** Writes nothing before the first call. */
+export function createPoolFiles(
+  sources: () => PoolSources & Pick<Parts, 'runDirectory'>,
+): PoolFiles {
+  let [isComplete, isFencePublished] = [false, true];
+  /** The reducer's last input, by pool. */
+  const lastInputs = new Map<string, string>();
+  function tellReducer({ file: { name }, withheld, held }: Publication): void {
+    const input = [...withheld, ...held].join();
+    if (input === (lastInputs.get(name) ?? '')) return;
+    lastInputs.set(name, input);
+    sources().shell.dispatch({ type: 'withheld', pool: name, prefixes: withheld, held });
+  }
+  function write(): boolean {
+    const { findings, runDirectory } = sources();
+    const publications = publicationsOf(sources());
+    const files = publications.map(({ file }) => file);
+    const isUnfenced = files.every(({ fenced }) => fenced === undefined);
+    const allMachinesFit = files.every(({ exclude = [] }) => exclude.length < maxMachines);
+    isComplete = findings.held.length === 0 && isUnfenced && allMachinesFit;
+    const isWritten = runDirectory.setPools(files);
+    isFencePublished = isWritten || isUnfenced;
+    for (const publication of publications) tellReducer(publication);
+    return isWritten;
+  }
+  return { write, isComplete: () => isComplete, isFencePublished: () => isFencePublished };
+}
+
+/** Every pool, after a new reading of this host's addresses. */
+export function publicationsOf(sources: PoolSources): readonly Publication[] {
+  const { pools, findings, shell, options } = sources;
+  findings.readAddresses();
+  const blocks = shell.state.register.value.estate.holdings
+    .filter(({ use }) => use === 'committed')
+    .map(({ prefix }) => prefixOf(prefix));
+  return pools.map((pool) =>
+    publicationOf(pool, unavailableHere(sources, pool), blocks, options.zone ?? ''),
+  );
+}
+
+/** Appends machines, held addresses and the fence to `exclude`. If not all fit, those in the open `blocks` have priority. */
+function publicationOf(
+  pool: Pool,
+  unavailable: readonly Unavailable[],
+  blocks: readonly Prefix[],
+  zone: string,
+): Publication {
+  const machines = machinesToList(pool, unavailable, blocks);
+  const withMachines = poolInZone(excluding(pool, machines), zone);
+  const held = prefixesWith(unavailable, 'held');
+  const heldInFile = fitIntoFile(withMachines, mergePrefixes(held), blocks);
+  const fenced = prefixesWith(unavailable, 'fenced');
+  return {
+    file: withFence(excluding(withMachines, heldInFile), fenced, blocks),
+    withheld: [...machines, ...heldInFile].map(formatPrefix),
+    held: held.map(formatPrefix),
+  };
+}
+
+function machinesToList(
+  pool: Pool,
+  unavailable: readonly Unavailable[],
+  blocks: readonly Prefix[],
+): readonly Prefix[] {
+  const all = prefixesWith(unavailable, 'host-or-router', 'member-host', 'foreign');
+  const needed = mergePrefixes(all.filter((each) => needsListing(pool, each)));
+  if (needed.length <= maxMachines) return needed;
+  const nearest = prefixesWith(unavailable, 'host-or-router');
+  return overlappingFirst(nearest, overlappingFirst(blocks, needed)).slice(0, maxMachines);
+}
+
+/** False if the pool's own settings keep the prefix from containers. */
+function needsListing(pool: Pool, prefix: Prefix): boolean {
+  if (prefix.length === bitsOf(prefix.family)) return isGiven(pool, prefix);
+  return !(pool.exclude ?? []).some((each) => covers(prefixOf(each), prefix));
+}
+
+function overlappingFirst(places: readonly Prefix[], all: readonly Prefix[]): readonly Prefix[] {
+  const isIn = (prefix: Prefix): boolean => places.some((each) => overlaps(prefix, each));
+  return [...all.filter(isIn), ...all.filter((each) => !isIn(each))];
+}

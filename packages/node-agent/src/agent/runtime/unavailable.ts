@@ -1,0 +1,156 @@
+/**
+ * Why this node does not allocate an address. The pool file, the reducer's input and every view read the result of
+ * `unavailableIn`. Allocations and cooldowns are not part of it: the run directory has those.
+ */
+import {
+  type Address,
+  contains,
+  mergePrefixes,
+  overlaps,
+  type Prefix,
+  prefixOf,
+} from '@hedgerow/core/address';
+import { blockOf, bookPool, type ReservedReason, reservedReason } from '@hedgerow/core/book';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { Holding } from '@hedgerow/core/estate';
+import { type Fence, stageOf, within } from '@hedgerow/core/internal/fence';
+import { prefixesOf, spanOf, withoutSpans } from '@hedgerow/core/internal/pool';
+import { servesZone } from '@hedgerow/core/internal/zones';
+import type { Pool } from '@hedgerow/core/pool';
+import { single } from '../../support/addresses.ts';
+
+/** How each cause is counted. A `static` address is allocated on request, and the others not at all. */
+const categories = {
+  subnet: 'never',
+  'pool-excluded': 'never',
+  'outside-range': 'never',
+  held: 'withheld',
+  foreign: 'withheld',
+  'host-or-router': 'withheld',
+  'member-host': 'withheld',
+  fenced: 'withheld',
+  closed: 'withheld',
+  'outside-zone': 'withheld',
+  disabled: 'withheld',
+  'hold-down': 'heldDown',
+  static: 'static',
+} as const;
+
+export type Cause = keyof typeof categories;
+export type Category = (typeof categories)[Cause];
+
+type Detailed =
+  | { readonly cause: 'subnet'; readonly role: ReservedReason }
+  | { readonly cause: 'held'; readonly where: string }
+  | { readonly cause: 'foreign'; readonly mac: string; readonly device: string };
+
+type PlainCause = Exclude<Cause, Detailed['cause']>;
+
+/** A prefix from which this node allocates nothing automatically, and why. */
+export type Unavailable = { readonly prefix: Prefix } & (Detailed | { readonly cause: PlainCause });
+
+/** What decides about a pool's addresses on one node, besides its settings. Findings outside the pool are ignored. */
+export interface PoolFacts {
+  readonly self: MemberId;
+  readonly zone: string;
+  readonly fence: Fence | undefined;
+  readonly holdings: readonly (Pick<Holding, 'prefix' | 'use'> & { readonly isClosed: boolean })[];
+  /** The addresses of this host and of its routers. */
+  readonly hostAndRouters: readonly Address[];
+  /** What members have announced of their hosts. */
+  readonly memberHosts: readonly Prefix[];
+  readonly foreign: readonly { address: Address; mac: string; device: string }[];
+  /** Live on this host without a claim. */
+  readonly held: readonly { address: Address; where: string }[];
+}
+
+/**
+ * The unavailable prefixes of a pool. They may overlap, and the most specific cause comes first. Only `causesAt`
+ * reports the cause `subnet`, because a pool can have a gateway in each of millions of blocks.
+ */
+export function unavailableIn(pool: Pool, facts: PoolFacts): readonly Unavailable[] {
+  const { self, zone, fence, holdings } = facts;
+  const { prefix: whole, excluded = [], ranges, statics = [] } = bookPool(pool);
+  const unlisted =
+    ranges === undefined ? [] : withoutSpans([spanOf(whole)], [...ranges, ...statics]);
+  const held = facts.held
+    .filter(({ address }) => !awaitsImport(fence, self, address))
+    .map(({ address, where }): Unavailable => ({ prefix: single(address), cause: 'held', where }));
+  const foreign = facts.foreign
+    .filter(({ address }) => !isInMigration(fence, address))
+    .map(
+      ({ address, mac, device }): Unavailable => ({
+        prefix: single(address),
+        cause: 'foreign',
+        mac,
+        device,
+      }),
+    );
+  return [
+    ...because('pool-excluded', excluded),
+    ...because('outside-range', unlisted.flatMap(prefixesOf)),
+    ...held,
+    ...foreign,
+    ...because('host-or-router', facts.hostAndRouters.map(single)),
+    ...because('member-host', facts.memberHosts),
+    ...because('fenced', within(whole, fence?.fenced ?? [])),
+    ...because('closed', spaceOf(holdings.filter(({ isClosed }) => isClosed))),
+    ...because('outside-zone', servesZone(pool, zone) ? [] : spaceOf(holdings)),
+    ...because('disabled', pool.disabled ? [whole] : []),
+    ...because('hold-down', spaceOf(holdings.filter(({ use }) => use === 'resting'))),
+    ...because('static', statics.flatMap(prefixesOf)),
+  ].filter(({ prefix }) => overlaps(prefix, whole));
+}
+
+function because(cause: PlainCause, prefixes: readonly Prefix[]): readonly Unavailable[] {
+  return prefixes.map((prefix) => ({ prefix, cause }));
+}
+
+/** The prefixes of these holdings, merged. */
+export function spaceOf(holdings: readonly Pick<Holding, 'prefix'>[]): readonly Prefix[] {
+  return mergePrefixes(holdings.map(({ prefix }) => prefixOf(prefix)));
+}
+
+/** Every cause that applies to one address of the pool, the most specific first. */
+export function causesAt(
+  pool: Pool,
+  unavailable: readonly Unavailable[],
+  address: Address,
+): readonly Unavailable[] {
+  const listed = unavailable.filter(({ prefix }) => contains(prefix, address));
+  const book = bookPool(pool);
+  const reason = reservedReason(book, blockOf(book, address), address);
+  if (reason === undefined || reason === 'pool-excluded' || reason === 'outside-range')
+    return listed;
+  return [{ prefix: single(address), cause: 'subnet', role: reason }, ...listed];
+}
+
+/** How the totals count these addresses. */
+export function categoryOf({ cause }: Unavailable): Category {
+  return categories[cause];
+}
+
+/** The prefixes that have one of these causes. */
+export function prefixesWith(
+  unavailable: readonly Unavailable[],
+  ...causes: readonly Cause[]
+): readonly Prefix[] {
+  return unavailable.filter(({ cause }) => causes.includes(cause)).map(({ prefix }) => prefix);
+}
+
+/** True where containers of the old allocator are expected. They are not foreign: an import must be able to claim their addresses. */
+export function isInMigration(fence: Fence | undefined, address: Address): boolean {
+  return fence !== undefined && (isIn(fence.range, address) || isIn(fence.fenced, address));
+}
+
+/** True if an import on this node may still claim the address. Until then the fence protects it, and it is not held. */
+export function awaitsImport(fence: Fence | undefined, self: MemberId, address: Address): boolean {
+  if (fence === undefined) return false;
+  return stageOf(fence, self) === 'imported'
+    ? isIn(fence.fenced, address)
+    : isInMigration(fence, address);
+}
+
+function isIn(prefixes: readonly Prefix[], address: Address): boolean {
+  return prefixes.some((prefix) => contains(prefix, address));
+}

@@ -1,0 +1,42 @@
+/** One pool in a node's status. */
+import { prefixOf, sizeNumber, subtract } from '@hedgerow/core/address';
+import { freeOf, shownHoldings } from '@hedgerow/core/cluster';
+import { holdDownLeftMs, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
+import type { Pool } from '@hedgerow/core/pool';
+import type { PoolStatus } from '../../contract/status.ts';
+import { isBlockClosed, type PoolSources, unavailableHere } from '../runtime/poolsHere.ts';
+import { reportedSize } from './mapReport.ts';
+
+/** This node's part of a pool. */
+export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
+  const { shell, env } = sources;
+  const { name, prefix, blockLength } = pool;
+  const { blocks } = shell.state;
+  // A quarantined node still shows its reserve: its pool is not full.
+  const excluded = unavailableHere(sources, pool)
+    .filter(({ cause }) => cause !== 'closed')
+    .map(({ prefix }) => prefix);
+  const holdings = shownHoldings(shell.state, env.nowMs)
+    .filter((holding) => holding.pool === name)
+    .map(({ prefix, version, use }) => {
+      const { used = 0, usable, phase } = blocks.get(`${name} ${prefix}`) ?? {};
+      const size = reportedSize(prefix);
+      // `usable` is not known yet for a block that was found in the run directory and has not been reopened.
+      const some =
+        use === 'reserve' || !(usable || phase === 'open') ? {} : { usable: usable ?? 0 };
+      const isClosed = isBlockClosed(shell.state, { pool: name, prefix });
+      return { prefix, version, use, used, size, ...some, ...(isClosed ? { closed: true } : {}) };
+    });
+  const { committed } = freeOf(shell.state, name);
+  const reserve = holdings
+    .filter(({ use }) => use === 'reserve')
+    .flatMap(({ prefix }) => subtract(prefixOf(prefix), excluded))
+    .reduce((sum, part) => Math.min(sum + sizeNumber(part), Number.MAX_SAFE_INTEGER), 0);
+  const heldMs = holdDownLeftMs(shell.state, name, env.nowMs);
+  return {
+    ...{ name, prefix, blockLength, holdings, free: { committed, reserve } },
+    ...(pool.disabled === true ? { disabled: true } : {}),
+    ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
+    ...(isHoldDownExtended(shell.state, name) ? { holdDownExtended: true } : {}),
+  };
+}

@@ -1,0 +1,21 @@
+import type { NetworkInterfaceInfo } from 'node:os';
+import { must } from '@hedgerow/core';
+import { parseAddress } from '@hedgerow/core/address';
+import { expect, test } from 'vitest';
+import { withNewest } from './neighbourhood.ts';
+
+const address = (text: string) => must(parseAddress(text));
+
+const alone = { networks: [], addresses: [], routers: [] };
+
+test('an address that the host got a moment ago counts', () => {
+  const info = (text: string, scopeid = 0) =>
+    ({ address: text, scopeid }) as unknown as NetworkInterfaceInfo;
+  const found = { eth0: [info('192.0.2.7'), info('fe80::1', 2)] };
+  expect(withNewest(alone, found).addresses).toEqual([address('192.0.2.7')]);
+});
+
+test('an address that the host has just lost still counts', () => {
+  const addresses = [address('192.0.2.7')];
+  expect(withNewest({ ...alone, addresses }, {}).addresses).toEqual(addresses);
+});
