@@ -4,15 +4,12 @@ import { spawnSync } from 'node:child_process';
 import { subscribe } from 'node:diagnostics_channel';
 import type { Ownership } from '@hedgerow/core/ownership';
 import {
+  applyState,
+  clearKernel,
   createNextHops,
-  createRoutes,
-  desiredRoutes,
-  removeTunnel,
-  syncDevice,
-  syncPeers,
-  throughTunnel,
-  writeFilter,
+  desiredState,
 } from '../packages/node-agent/src/host/routes/index.ts';
+import { testInputs, testPools } from '../packages/node-agent/src/host/routes/testKernel.ts';
 import { circumstances, createSection, machine } from './page.ts';
 import { table } from './tables.ts';
 
@@ -28,14 +25,7 @@ if (!process.argv.includes('--inside')) {
 }
 
 const network = 'sha256:123456';
-const settings = {
-  network,
-  self: 'self',
-  port: 4710,
-  family: 4,
-  hosts: [],
-  addresses: ['10.255.0.1'],
-} as const;
+const pools = testPools('four=10.0.0.0/8', 'six=fd00::/48');
 let processes = 0;
 subscribe('child_process', () => processes++);
 
@@ -43,39 +33,32 @@ subscribe('child_process', () => processes++);
 async function round(size: number): Promise<string> {
   const hosts = Array.from({ length: size }, (_, at) => `198.18.${at >> 8}.${at & 255}`);
   const pieces = hosts.flatMap((owner, at) =>
-    [`10.${at >> 8}.${at & 255}.0/24`, `fd00:${at + 1}::/64`].map(
+    [`10.${at >> 8}.${at & 255}.0/24`, `fd00:0:0:${at + 1}::/64`].map(
       (prefix) => ({ prefix, owner }) as Ownership,
     ),
   );
   const view = { pools: ['all'], pieces: () => pieces.values() };
-  const members = new Map(hosts.map((host) => [host, { nodeAddresses: [host] }]));
+  const members = new Map(hosts.map((host) => [host, { nodeAddresses: [host], dial: [] }]));
   const here = {
     own: new Set<string>(),
     networks: [],
     connected: new Map(hosts.map((host) => [host, [host]])),
   };
   const hops = createNextHops();
-  const tunnel = { family: 4, route: throughTunnel(network) } as const;
-  const fail = (reason?: string): void => {
-    if (reason !== undefined) throw new Error(reason);
-  };
+  const inputs = testInputs({
+    options: { routes: 'vxlan' },
+    network,
+    pools,
+    view,
+    members,
+    holdings: undefined,
+    tunnelAddresses: ['10.255.0.1'],
+    hopTo: (member, told) => hops.choose(member, told, here),
+  });
   const [beganMs, before] = [performance.now(), processes];
-  await createRoutes({
-    desired: () =>
-      desiredRoutes(
-        view,
-        members,
-        'self',
-        (member, told) => hops.choose(member, told, here),
-        () => true,
-        tunnel,
-      ),
-    steps: [
-      () => syncDevice(settings, () => writeFilter(network, 4710, hosts).then(fail)),
-      (routes) => syncPeers(network, routes),
-    ],
-    onProblems: ([first]) => fail(first?.reason),
-  }).stop();
+  const { failures, refusedRoutes } = await applyState(desiredState(inputs));
+  const failure = Object.values(failures)[0] ?? refusedRoutes[0]?.reason;
+  if (failure !== undefined) throw new Error(failure);
   return `${(performance.now() - beganMs).toFixed(0)} ms, ${processes - before} processes`;
 }
 
@@ -87,7 +70,7 @@ for (const size of [10, 100, 1000]) {
     await round(size + 1),
     await round(size + 1),
   ]);
-  await removeTunnel(network);
+  await clearKernel(network, pools);
 }
 const section = createSection('Routes through the tunnel');
 section.print(

@@ -32,6 +32,14 @@ export const findingExamples: Examples<FindingArguments> = {
   clock: { skewed: [{ offsets: ['birch is 5 min behind'], isOwn: false }] },
   'forwarding-off': { sysctl: [{ family: 4, setting: 'net.ipv4.ip_forward' }] },
   firewall: { drops: [dropped], 'may-drop': [dropped] },
+  'kernel-state': {
+    differs: [undefined, detail].map((each) => ({
+      part: 'forwarding settings',
+      changes: ['sysctl net/ipv4/ip_forward=1'],
+      detail: each,
+    })),
+    unreadable: [{ part: 'routes', detail }],
+  },
   'tunnel-open': { 'no-filter': [{ detail, command }] },
   routing: {
     unreadable: [{ detail }],

@@ -4,24 +4,17 @@ import { describe, expect, it } from 'vitest';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 
-const source = new URL(
-  '../../packages/node-agent/src/host/routes/preserveSources.ts',
-  import.meta.url,
-);
+const source = new URL('../../packages/node-agent/src/host/routes/', import.meta.url);
 
 /** The table that release 43d9bbca wrote for the first cluster, and then the agents of the given clusters, in a new namespace. */
 async function tablesAfter(clusters: readonly number[]): Promise<readonly string[]> {
   const agents = `
-    const { preserveSources } = await import('${source}');
+    const { applyState } = await import('${source}reconcile.ts');
+    const { desiredState } = await import('${source}desiredState.ts');
     for (const at of ${JSON.stringify(clusters)}) {
       const network = 'sha256:ab' + String(at).repeat(62);
-      await new Promise((done) => {
-        const pools = () => {
-          queueMicrotask(() => done(keeper.close()));
-          return [0, 1].map((pool) => ({ prefix: '10.' + at + '.' + pool + '.0/24' }));
-        };
-        const keeper = preserveSources({ network, pools, isOn: true, warn: console.log });
-      });
+      const pools = [0, 1].map((pool) => ({ prefix: '10.' + at + '.' + pool + '.0/24' }));
+      await applyState(desiredState({ network, pools, options: { preserveSource: 'on' }, script: 'absent' }));
     }`;
   const old = 'table inet hedgerow_sha256ab { chain sources { ip saddr 10.1.0.0/24 accept; }; }';
   const script = `nft '${old}' && "$0" --input-type=module --eval "$1" && nft list tables`;

@@ -1,16 +1,11 @@
 // Routes by host-gw in a real kernel, inside namespaces of their own.
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { type KernelAccess, thisKernel } from '../../packages/node-agent/src/host/routes/access.ts';
 import type { DesiredRoutes } from '../../packages/node-agent/src/host/routes/desired.ts';
-import {
-  createRouteTable,
-  routeProtocol,
-} from '../../packages/node-agent/src/host/routes/kernel.ts';
-import {
-  createRoutes,
-  type RouteProblem,
-  type Routes,
-} from '../../packages/node-agent/src/host/routes/routes.ts';
+import { routeProtocol } from '../../packages/node-agent/src/host/routes/kernel.ts';
+import type { RouteProblem } from '../../packages/node-agent/src/host/routes/repair.ts';
+import { planRoutes } from '../../packages/node-agent/src/host/routes/routes.ts';
 import { runIp } from '../../packages/node-agent/src/host/routes/runIp.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createLan, type Host, ip } from '../support/namespaces.ts';
@@ -36,14 +31,12 @@ describe.skipIf(blocked)('routes by host-gw', () => {
     problems = [];
   });
 
-  function start(): Routes {
-    return createRoutes({
-      desired: () => wanted,
-      table: createRouteTable((args, input) => runIp(['-n', host.name, ...args], input)),
-      onProblems: (found) => {
-        problems = found;
-      },
-    });
+  async function reconcile(): Promise<void> {
+    const readIp = (args: readonly string[], input = '') =>
+      runIp(['-n', host.name, ...args], input);
+    const kernel: KernelAccess = { ...thisKernel, readIp, run: (_ip, ...rest) => readIp(...rest) };
+    const [repair] = await planRoutes(kernel, ['10.0.0.0/8', 'fd00::/8'], wanted);
+    problems = (await repair?.apply()) ?? [];
   }
   async function whole(): Promise<readonly string[]> {
     const listed = await Promise.all(['-4', '-6'].map((f) => ip(host, [f, 'route', 'show'])));
@@ -61,8 +54,7 @@ describe.skipIf(blocked)('routes by host-gw', () => {
     await ip(host, ['route', 'add', '198.51.100.0/24', 'via', '192.0.2.9', 'proto', 'static']);
     const before = await whole();
     wants(['10.0.0.0/24', '192.0.2.2'], ['fd00::/64', '2001:db8::2'], ['10.0.9.1/32', '192.0.2.3']);
-    const routes = start();
-    await routes.settled();
+    await reconcile();
     const three = [
       '10.0.0.0/24 via 192.0.2.2',
       '10.0.9.1 via 192.0.2.3',
@@ -71,7 +63,7 @@ describe.skipIf(blocked)('routes by host-gw', () => {
     expect(await ours()).toEqual(three);
 
     await ip(host, ['route', 'del', '10.0.0.0/24']);
-    await routes.settled();
+    await reconcile();
     expect(await ours()).toEqual(three);
 
     wants(
@@ -79,19 +71,15 @@ describe.skipIf(blocked)('routes by host-gw', () => {
       ['10.0.0.128/25', '192.0.2.3'],
       ['fd00::/64', '2001:db8::3'],
     );
-    await routes.settled();
+    await reconcile();
     expect(await ours()).toEqual([
       '10.0.0.0/25 via 192.0.2.2',
       '10.0.0.128/25 via 192.0.2.3',
       'fd00::/64 via 2001:db8::3',
     ]);
-    await routes.stop();
-    expect(await ours()).toHaveLength(3);
 
     wants();
-    const again = start();
-    await again.settled();
-    await again.stop();
+    await reconcile();
     expect(problems).toEqual([]);
     expect(await whole()).toEqual(before);
   });
@@ -103,15 +91,13 @@ describe.skipIf(blocked)('routes by host-gw', () => {
     const address = prefix.replace(/\/.*/, '');
     await ip(host, ['route', 'add', prefix, 'via', via, 'proto', `${routeProtocol}`]);
     wants([prefix, via]);
-    const routes = start();
-    await routes.settled();
+    await reconcile();
     expect(await ours()).toEqual([`${address} via ${via}`]);
 
     await ip(host, ['route', 'add', prefix, 'dev', 'eth0']);
     expect(await ip(host, ['route', 'get', address])).not.toContain('via');
     wants();
-    await routes.settled();
-    await routes.stop();
+    await reconcile();
     expect(problems).toEqual([]);
     expect(await ours()).toEqual([]);
     expect(await whole()).toContainEqual(expect.stringContaining(`${address} dev eth0`));
@@ -125,8 +111,7 @@ describe.skipIf(blocked)('routes by host-gw', () => {
       ['10.1.0.0/24', '192.0.2.2'],
       ['10.2.0.0/24', '192.0.2.2'],
     );
-    const routes = start();
-    await routes.settled();
+    await reconcile();
     expect(await ours()).toEqual(['10.2.0.0/24 via 192.0.2.2']);
     expect(problems).toMatchObject([
       {
@@ -139,8 +124,7 @@ describe.skipIf(blocked)('routes by host-gw', () => {
       expect.stringMatching(/^10\.1\.0\.0\/24 via 192\.0\.2\.9.*static/),
     );
     await ip(host, ['route', 'del', '10.1.0.0/24', 'proto', 'static']);
-    await routes.settled();
+    await reconcile();
     expect(problems).toHaveLength(1);
-    await routes.stop();
   });
 });

@@ -35,6 +35,8 @@ interface View {
   readonly shown: readonly string[];
   /** Undefined: everything is. */
   readonly writable: readonly string[] | undefined;
+  /** /proc/sys is read-only, apart from what `writable` names. */
+  readonly protectsTunables?: boolean;
 }
 
 /** Prepended to a command: the unit's sandbox. `home` holds the node's directories. */
@@ -56,8 +58,13 @@ export async function unitSandbox(home: string): Promise<Prefix> {
     ],
     shown: [home],
     writable: is('ProtectSystem')
-      ? [home, '/tmp', ...all('ReadWritePaths').flatMap((paths) => paths.split(' '))]
+      ? [
+          home,
+          '/tmp',
+          ...all('ReadWritePaths').flatMap((paths) => paths.split(/(?:^| )-?/).filter(Boolean)),
+        ]
       : undefined,
+    protectsTunables: is('ProtectKernelTunables'),
   };
   const calls = await allowedCalls(all('SystemCallFilter'));
   for (const call of is('RestrictNamespaces') ? ['setns', 'unshare'] : []) calls.delete(call);
@@ -85,7 +92,11 @@ export function podSandbox(home: string): Prefix {
   return [...ownPids, ...inView(view), ...onlyRights(agent.securityContext.capabilities.add ?? [])];
 }
 
-function inView({ hidden, shown, writable }: View): Prefix {
+function inView({ hidden, shown, writable, protectsTunables }: View): Prefix {
+  const tunables = [
+    '/proc/sys',
+    ...(writable ?? []).filter((path) => path.startsWith('/proc/sys/')),
+  ];
   const kept = [...shown, tree, dirname(process.execPath)].filter((path) =>
     hidden.some((each) => path.startsWith(`${each}/`)),
   );
@@ -103,6 +114,12 @@ function inView({ hidden, shown, writable }: View): Prefix {
           `for each in $(findmnt -rno TARGET); do case $each/ in ${['/proc', '/dev', '/run/netns', ...writable].map((path) => `${path}/*`).join('|')}) ;;`,
           '*) mount -o remount,bind,ro "$each" 2>/dev/null || : ;; esac; done',
         ]),
+    ...(protectsTunables
+      ? [
+          ...tunables.map((path) => `mount --bind ${path} ${path}`),
+          'mount -o remount,bind,ro /proc/sys',
+        ]
+      : []),
     'exec "$@"',
   ];
   return [

@@ -34,6 +34,15 @@ export interface FindingArguments {
   clock: { skewed: { readonly offsets: readonly string[]; readonly isOwn: boolean } };
   'forwarding-off': { sysctl: { readonly family: number; readonly setting: string } };
   firewall: { drops: Dropped; 'may-drop': Dropped };
+  'kernel-state': {
+    /** `changes`: what a repair would do. `detail`: why the agent's repair failed. */
+    differs: {
+      readonly part: string;
+      readonly changes: readonly string[];
+      readonly detail: string | undefined;
+    };
+    unreadable: Detail & { readonly part: string };
+  };
   'tunnel-open': { 'no-filter': Detail & { readonly command: string } };
   routing: {
     unreadable: Detail;
@@ -277,6 +286,26 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         message: `the chain ${chain} drops packets of pool ${pool} unless a rule for certain interfaces, ports or addresses accepts them`,
         remedy: `if containers cannot reach other nodes, run this now and at each boot: ${command}`,
         severity: 'warning',
+      }),
+    },
+  },
+  'kernel-state': {
+    title: 'The kernel differs from what the agent has set up',
+    severity: 'critical',
+    impact: 'Containers may not reach other nodes or outside networks.',
+    steps,
+    runbook,
+    messages: {
+      differs: ({ part, changes, detail }) => ({
+        message: `the kernel lacks ${counted(changes.length, 'change')} to the ${part}: ${changes.slice(0, 5).join('; ')}${changes.length > 5 ? '; --json lists the rest' : ''}`,
+        remedy:
+          detail === undefined
+            ? 'start the agent, which repairs this. If it runs, stop the program that undoes its changes'
+            : `the agent keeps trying, and reports: ${detail}`,
+      }),
+      unreadable: ({ part, detail }) => ({
+        message: `cannot read the ${part}: ${detail}`,
+        remedy: 'run "hedgerow doctor" as root, with iproute2, nftables and iptables installed',
       }),
     },
   },

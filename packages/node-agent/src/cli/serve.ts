@@ -22,10 +22,9 @@ export async function serve(
   await nextTurn();
   const { startApi } = await import('../api/server.ts');
   const starts: (() => Promise<Result<Closable>>)[] = [() => startApi(config.run, running)];
-  const { http, ui, preserveSource } = config;
+  const { http, ui } = config;
   if (http !== undefined) starts.push(() => serveNumbers(http, running));
   if (ui !== undefined) starts.push(() => serveMap(ui, config.state, running, log));
-  if (preserveSource !== undefined) starts.push(() => serveFirewall(preserveSource, running, log));
   const servers: Closable[] = [tidyMemory()];
   for (const start of starts) {
     await nextTurn();
@@ -53,22 +52,6 @@ async function serveNumbers(endpoint: string, running: Agent): Promise<Result<Cl
     if (health.ok) await health.value.close();
   }
   return ok({ close });
-}
-
-async function serveFirewall(
-  mode: 'on' | 'off',
-  running: Agent,
-  log: Log,
-): Promise<Result<Closable>> {
-  const { preserveSources } = await import('../host/routes/index.ts');
-  const keeper = preserveSources({
-    network: running.status().network,
-    pools: () => running.pools(),
-    isOn: mode === 'on',
-    warn: (message) => log.warn({}, message),
-  });
-  running.on('pools', keeper.update);
-  return ok(keeper);
 }
 
 async function serveMap(

@@ -45,6 +45,13 @@ export interface AgentOptions {
   readonly tunnelMtu?: number;
   /** The kernel routing table of `export`. Default: 104. */
   readonly exportTable?: number;
+  /** `on`: exempt traffic between routed pools from masquerading, with nftables. `off`: remove those rules. Default: change nothing. */
+  readonly preserveSource?: 'on' | 'off';
+  /**
+   * `on`: turn on IP forwarding, let routed pools through iptables, and masquerade their outbound traffic. `off`: remove those rules.
+   * Default: change nothing, unless `hedgerow up` of 0.2.0 set up this node and its script is unedited.
+   */
+  readonly forwarding?: 'on' | 'off';
   readonly tuning?: Partial<Tuning>;
   /** The cooldown: the time before a released address is allocated again. Default: 30 s. */
   readonly restMs?: number;

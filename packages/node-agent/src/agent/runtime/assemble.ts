@@ -12,6 +12,7 @@ import type { Replica } from '@hedgerow/core/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silent } from '../../contract/log.ts';
 import { nodeName } from '../../host/machine/told.ts';
+import { areSame, type HostNetwork } from '../../host/routes/index.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
 import {
   type AddressPlace,
@@ -63,6 +64,10 @@ export async function assemble(
   if (!preSharedKeys.ok) return preSharedKeys;
   const access = { guests: new Guests(env, shell.state), preSharedKeys: preSharedKeys.value };
   const transport = await openTransport({ ...node, ...access }, () => parts);
+  const { network } = state.store.identity;
+  const onNetworks = (networks: readonly HostNetwork[]): void => {
+    if (!areSame(networks, parts.findings.near.networks)) tasks.host.look();
+  };
   const parts: Parts = {
     ...node,
     ...access,
@@ -72,7 +77,7 @@ export async function assemble(
     runDirectory: runDirectory.value,
     findings,
     poolFiles: createPoolFiles(() => parts),
-    ...openRoutes(node, () => parts),
+    ...openRoutes({ ...node, network, transport, pools: currentPools, onNetworks }),
     ...openJournal(log),
     startedMs: performance.now(),
     departures: { forgets: new Map(), own: 'no' },

@@ -11,7 +11,7 @@ import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import type { LeaveReport } from '../../contract/departures.ts';
 import type { Log } from '../../contract/log.ts';
 import type { TunnelStatus } from '../../contract/status.ts';
-import type { Route, RouteProblem, Routes } from '../../host/routes/index.ts';
+import type { Route, RouteProblem } from '../../host/routes/index.ts';
 import type { DurableAddresses, RunDirectory } from '../../rundir/index.ts';
 import type { State } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
@@ -93,12 +93,24 @@ interface Departures {
   own: LeaveReport['state'];
 }
 
+/** The loop that keeps routes, the tunnel and firewall rules in the kernel. */
+export interface Routes {
+  /** Call it when ownership, pools or a node address have changed. */
+  update(): void;
+  /** Resolves when a round that began after this call has ended. */
+  settled(): Promise<void>;
+  /** Replaces the routes of the hold-down probe. Resolves like `settled`. */
+  setTemporary(routes: readonly Route[]): Promise<void>;
+  /** Stops the loop, and leaves the kernel as it is. */
+  stop(): Promise<void>;
+  /** Stops the loop, and applies the empty state. */
+  remove(): Promise<void>;
+}
+
 /** The tunnel of a running agent. */
 export interface Tunnel {
-  /** The family of the outer packets: IPv4, unless this node has only IPv6 node addresses. */
+  /** The family of the outer packets: IPv4, unless this node has only IPv6 node addresses. Throws before the first round. */
   family(): 4 | 6;
   route(prefix: string, member: string, host: string): Route;
-  /** Prepares the kernel for these routes. */
-  sync(routes: readonly Route[]): Promise<void>;
   status(): TunnelStatus;
 }

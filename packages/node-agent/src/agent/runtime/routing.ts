@@ -1,72 +1,171 @@
-/** What each mode of `routes` keeps in the kernel. Routes follow ownership, and never decide it. */
-import { formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
-import { isInForce } from '@hedgerow/core/internal/fence';
-import { defaultExportTable } from '../../contract/routing.ts';
+/** Connects the kernel loop to a running node. The kernel's state follows ownership, and never decides it. */
+import { defaultRunDir } from '@hedgerow/core/claims';
+import type { Pool } from '@hedgerow/core/pool';
+import { hostAddresses } from '../../host/machine/host.ts';
 import {
-  areSame,
-  blackholeTable,
+  applyState,
   createNextHops,
-  createRoutes,
-  desiredRoutes,
+  desiredState,
+  emptyState,
+  type Failures,
+  type HostNetwork,
   hostNetworks,
-  onlyRouted,
+  KernelLoop,
+  type KernelState,
+  type Outcome,
+  type PartName,
+  publishState,
+  type Route,
   type RouteProblem,
-  removeRouting,
-  removeTunnel,
-  skipUnchanged,
-  syncBlackholes,
-  tableOf,
+  routeModeOf,
+  scriptState,
+  thisKernel,
+  unmanagedState,
 } from '../../host/routes/index.ts';
-import { ownAddresses } from '../../transport/index.ts';
-import type { Parts, StoredNode } from './parts.ts';
-import { createTunnel } from './tunnel.ts';
-import { releaseTunnelAddresses } from './tunnelAddresses.ts';
+import { watchKernelEvents } from '../../host/routes/kernelEvents.ts';
+import { ownAddresses, type Transport } from '../../transport/index.ts';
+import { clusterInputs } from './kernelInputs.ts';
+import type { Routes, StoredNode, Tunnel } from './parts.ts';
+import { TunnelTracker } from './tunnel.ts';
+import { releaseTunnelAddresses, tunnelAddresses } from './tunnelAddresses.ts';
 
-/** Starts the routes, if this agent writes any. `parts` is not called during this call. */
-export function openRoutes(
-  node: StoredNode,
-  parts: () => Parts,
-): Pick<Parts, 'routes' | 'routeProblems' | 'tunnel'> {
-  const { routes: mode = 'none' } = node.options;
-  if (mode === 'none') return { routes: undefined, routeProblems: () => [] };
-  let problems: readonly RouteProblem[] = [];
-  const hops = createNextHops();
-  const repairMs = Math.min(30_000, 6 * node.shell.state.tuning.heartbeatMs);
-  const tunnel = mode === 'vxlan' ? createTunnel(node, parts, repairMs) : undefined;
-  // Only exported blackholes carry traffic. An idle agent need not start programs so often for the others.
-  const blackholes = skipUnchanged(mode === 'export' ? repairMs / 6 : 20 * repairMs);
-  const routes = createRoutes({
-    table: tableOf(() => parts().pools),
-    repairMs,
-    async desired() {
-      const networks = await hostNetworks();
-      const { tasks, findings, transport, pools, env, state } = parts();
-      if (!areSame(networks, findings.near.networks)) tasks.host.look();
-      if (mode === 'export') return { routes: [], unroutable: [] };
-      const here = { own: ownAddresses(), connected: transport.remoteAddresses(), networks };
-      const { view, members, admissions } = env.replica;
-      hops.keep(members);
-      const wanted = desiredRoutes(
-        view,
-        members,
-        state.key.member,
-        (member, told) => hops.choose(member, told, here),
-        (owner) => admissions.isAdmitted(owner),
-        tunnel && { family: tunnel.family(), route: tunnel.route },
+interface Needs extends Pick<StoredNode, 'options' | 'log' | 'env' | 'shell' | 'bootId'> {
+  /** The cluster id. */
+  readonly network: string;
+  readonly transport: Pick<Transport, 'remoteAddresses'>;
+  pools(): readonly Pool[];
+  /** Receives the host's networks in each round, but never during `openRoutes`. */
+  onNetworks(networks: readonly HostNetwork[]): void;
+}
+
+/** Starts the kernel loop, if anything asks this agent to manage the kernel. */
+export function openRoutes(needs: Needs): {
+  readonly routes: Routes | undefined;
+  readonly routeProblems: () => readonly RouteProblem[];
+  readonly tunnel?: Tunnel;
+} {
+  const { options } = needs;
+  const isManaging =
+    routeModeOf(options).writesRoutes ||
+    options.preserveSource !== undefined ||
+    options.forwarding !== undefined ||
+    scriptState(options.stateDir) !== 'absent';
+  if (!isManaging) return { routes: undefined, routeProblems: () => [] };
+  const routes = new Routing(needs);
+  const { tunnel } = routes;
+  return { routes, routeProblems: () => routes.problems, ...(tunnel && { tunnel }) };
+}
+
+class Routing implements Routes {
+  readonly tunnel: TunnelTracker | undefined;
+  problems: readonly RouteProblem[] = [];
+  readonly #needs: Needs;
+  readonly #loop: KernelLoop;
+  readonly #hops = createNextHops();
+  #probeRoutes: readonly Route[] = [];
+  #lacksTunnelAddress = false;
+  #logged: Failures = {};
+  #removal: Promise<void> | undefined;
+
+  constructor(needs: Needs) {
+    this.#needs = needs;
+    this.tunnel = routeModeOf(needs.options).hasTunnel ? new TunnelTracker(needs) : undefined;
+    this.#loop = new KernelLoop({
+      kernel: thisKernel,
+      watch: watchKernelEvents,
+      periodMs: Math.min(30_000, 6 * needs.shell.state.tuning.heartbeatMs),
+      desired: () => this.#desired(),
+      onRound: (state, outcome) => {
+        this.#report(state, outcome);
+        return this.#lacksTunnelAddress;
+      },
+      onError: ({ message }) => {
+        this.problems = [{ prefix: '', reason: message, isRefused: true }];
+      },
+    });
+  }
+
+  update(): void {
+    this.#loop.update();
+  }
+
+  settled(): Promise<void> {
+    return this.#loop.settled();
+  }
+
+  setTemporary(routes: readonly Route[]): Promise<void> {
+    this.#probeRoutes = routes;
+    return this.settled();
+  }
+
+  stop(): Promise<void> {
+    return this.#removal ?? this.#loop.stop();
+  }
+
+  remove(): Promise<void> {
+    this.#removal = this.stop().then(async () => {
+      const state = emptyState(this.#needs.network, this.#needs.pools());
+      this.#report(state, await applyState(state));
+    });
+    return this.#removal;
+  }
+
+  async #desired(): Promise<KernelState> {
+    const needs = this.#needs;
+    const { options, network, transport, shell, env } = needs;
+    const networks = await hostNetworks();
+    needs.onNetworks(networks);
+    const pools = needs.pools();
+    const allocated = this.tunnel && (await tunnelAddresses({ ...needs, pools }));
+    this.#lacksTunnelAddress = allocated?.isComplete === false && shell.state.booted;
+    const here = { own: ownAddresses(), connected: transport.remoteAddresses(), networks };
+    this.#hops.keep(env.replica.members);
+    return desiredState({
+      ...clusterInputs(needs),
+      options,
+      network,
+      pools,
+      networks,
+      hopTo: (member, announced) => this.#hops.choose(member, announced, here),
+      hostAddresses: this.tunnel ? hostAddresses(pools) : [],
+      tunnelAddresses: allocated?.addresses ?? [],
+      probeRoutes: this.#probeRoutes,
+      script: scriptState(options.stateDir),
+    });
+  }
+
+  #report(state: KernelState, { failures, refusedRoutes }: Outcome): void {
+    const { options, log } = this.#needs;
+    this.tunnel?.record(state, failures);
+    if (failures['tunnel device'] === undefined)
+      releaseTunnelAddresses(this.#needs, state.tunnel?.device.addresses);
+    const carriers: PartName[] = ['tunnel device', 'tunnel peers', 'routes'];
+    if (routeModeOf(options).exportsBlocks) carriers.push('blackholes');
+    this.problems = [
+      ...state.unroutable.map(({ prefix, reason }) => ({ prefix, reason })),
+      ...carriers
+        .flatMap((part) => failures[part] ?? [])
+        .slice(0, 1)
+        .map((reason) => ({ prefix: '', reason, isRefused: true as const })),
+      ...refusedRoutes,
+    ];
+    for (const [part, reason] of Object.entries(failures)) {
+      if (reason === this.#logged[part as PartName]) continue;
+      log.warn(
+        {},
+        `cannot write the ${part} yet: ${reason}. "hedgerow doctor" shows what is missing`,
       );
-      return onlyRouted(wanted, pools, networks);
-    },
-    steps: [tunnel?.sync ?? (() => endTunnel(parts())), () => keepBlackholes(parts(), blackholes)],
-    cleanUp: () => endRouting(parts()),
-    onProblems: (found) => {
-      problems = found;
-    },
-  });
-  return { routes, routeProblems: () => problems, ...(tunnel && { tunnel }) };
+    }
+    this.#logged = failures;
+    publishState(options.runDir ?? defaultRunDir, { state, failures });
+  }
 }
 
 /** Returns a function to call after the reducer has run. It updates the routes if this node's space or standing has changed. */
-export function followOwnSpace({ routes, shell }: Parts): () => void {
+export function followOwnSpace({
+  routes,
+  shell,
+}: Pick<StoredNode, 'shell'> & { readonly routes: Routes | undefined }): () => void {
   let last: readonly unknown[] = [];
   return () => {
     const { register, booted, isLeaving, quarantined } = shell.state;
@@ -76,45 +175,16 @@ export function followOwnSpace({ routes, shell }: Parts): () => void {
   };
 }
 
-/** Removes what any mode wrote. Resolves to the number of routes to other nodes. */
-export async function endRouting(parts: Parts): Promise<number> {
-  await endTunnel(parts);
-  return removeRouting(parts.state.store.identity.network, parts.pools);
-}
-
-async function endTunnel(parts: Parts): Promise<void> {
-  await removeTunnel(parts.state.store.identity.network);
-  releaseTunnelAddresses(parts);
-}
-
-async function keepBlackholes(parts: Parts, run: ReturnType<typeof skipUnchanged>): Promise<void> {
-  const { options, shell, log } = parts;
-  // The register on disk may be that of a forgotten member.
-  if (!shell.state.booted && shell.state.blocks.size === 0) return;
-  const isExport = options.routes === 'export';
-  const table = isExport ? (options.exportTable ?? defaultExportTable) : blackholeTable;
-  const pools = parts.pools.map(({ prefix }) => prefix);
-  const prefixes = ownSpace(parts, isExport);
-  await run([pools, prefixes], () =>
-    syncBlackholes(pools, table, prefixes).catch((error: Error) => {
-      if (isExport) throw error;
-      log.warn({}, `packets to free addresses may return to the router: ${error.message}`);
-    }),
+/** For an agent without the loop: removes the routing of an earlier start. Resolves to the number of routes removed, or rejects. */
+export async function endRouting(
+  node: Pick<StoredNode, 'options' | 'bootId' | 'state'> & { readonly pools: readonly Pool[] },
+): Promise<number> {
+  publishState(node.options.runDir ?? defaultRunDir, undefined);
+  const { written, failures } = await applyState(
+    unmanagedState(node.state.store.identity.network, node.pools),
   );
-}
-
-/** Reserve is never exported: it moves while its owner's agent is down, and the stale announcement could win. */
-function ownSpace({ pools, shell: { state }, env }: Parts, isExport: boolean): readonly string[] {
-  const { registers, admissions } = env.replica;
-  if (registers.isGone(state.member) || admissions.isRevoked(state.member)) return [];
-  return state.register.value.estate.holdings.flatMap(({ pool: name, prefix, use }) => {
-    const pool = pools.find((each) => each.name === name);
-    if (pool === undefined || pool.routes === 'none' || use === 'resting') return [];
-    if (isExport && use !== 'committed') return [];
-    // Excluded addresses, and those of an allocator that is being replaced, may be live behind the router.
-    const fence = state.fences?.get(name);
-    if (!isExport && fence !== undefined && isInForce(fence)) return [];
-    const elsewhere = (pool.exclude ?? []).map(prefixOf);
-    return isExport ? prefix : subtract(prefixOf(prefix), elsewhere).map(formatPrefix);
-  });
+  if (failures['tunnel device'] === undefined) releaseTunnelAddresses(node);
+  const [failure] = Object.values(failures);
+  if (failure !== undefined) throw new Error(failure);
+  return written.routes ?? 0;
 }

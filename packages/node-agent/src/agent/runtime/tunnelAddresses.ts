@@ -13,21 +13,24 @@ import { type Ground, nodeHost } from '../../allocator/ground.ts';
 import { list, release } from '../../allocator/held.ts';
 import type { Held } from '../../contract/allocator.ts';
 import { familyOf } from '../../support/addresses.ts';
-import type { Parts } from './parts.ts';
+import type { StoredNode } from './parts.ts';
 
-function groundOf({ options, bootId }: Parts): Ground {
+type RunDirNeeds = Pick<StoredNode, 'options' | 'bootId'>;
+type Needs = RunDirNeeds & Pick<StoredNode, 'shell'> & { readonly pools: readonly Pool[] };
+
+function groundOf({ options, bootId }: RunDirNeeds): Ground {
   const host = { ...nodeHost, bootId: () => bootId };
   const root = options.runDir ?? defaultRunDir;
   return { host, root, network: 'hedgerow-tunnel', isAdopting: false };
 }
 
-function claimed(parts: Parts): readonly Held[] {
-  const held = list(groundOf(parts));
+function claimed(node: RunDirNeeds): readonly Held[] {
+  const held = list(groundOf(node));
   return held.ok ? held.value : [];
 }
 
 /** The pools that the device may have an address of. It must not keep a block from draining. */
-function usablePools({ pools, options, shell: { state } }: Parts): readonly Pool[] {
+function usablePools({ pools, options, shell: { state } }: Needs): readonly Pool[] {
   if (state.isLeaving || state.quarantined) return [];
   return pools.filter(
     (pool) => pool.routes !== 'none' && !pool.disabled && servesZone(pool, options.zone),
@@ -36,17 +39,17 @@ function usablePools({ pools, options, shell: { state } }: Parts): readonly Pool
 
 /** The addresses that the device should have now. Allocates those that are missing, without waiting for space. */
 export async function tunnelAddresses(
-  parts: Parts,
+  node: Needs,
 ): Promise<{ readonly addresses: readonly string[]; readonly isComplete: boolean }> {
-  const { register, booted } = parts.shell.state;
-  const pools = usablePools(parts);
+  const { register, booted } = node.shell.state;
+  const pools = usablePools(node);
   // A claim outside this member's blocks is left from an earlier member of this machine.
   const isOwned = ({ address }: Held): boolean =>
     register.value.estate.holdings.some(
       ({ use, prefix }) =>
         use === 'committed' && contains(prefixOf(prefix), must(parseAddress(address))),
     );
-  const held = claimed(parts);
+  const held = claimed(node);
   const addresses = held
     .filter((each) => isOwned(each) && pools.some(({ name }) => name === each.pool))
     .map(({ address }) => address);
@@ -55,22 +58,22 @@ export async function tunnelAddresses(
   for (const pool of booted ? pools : []) {
     if (isServed(pool) || held.some((each) => each.pool === pool.name)) continue;
     const wish = { attachment: `tunnel-${pool.name}`, pools: [pool.name], waitMs: 0 };
-    const allocated = await allocate(groundOf(parts), wish);
+    const allocated = await allocate(groundOf(node), wish);
     if (allocated.ok) addresses.push(...allocated.value.map(({ address }) => address));
   }
   return { addresses, isComplete: pools.every(isServed) };
 }
 
 /** Releases all but `kept`. Call it only when the device no longer has the others. */
-export function releaseTunnelAddresses(parts: Parts, kept: readonly string[] = []): void {
-  const { host, root, network } = groundOf(parts);
-  const place = runPlace(root, parts.bootId);
-  for (const { address, attachment } of claimed(parts)) {
+export function releaseTunnelAddresses(node: RunDirNeeds, kept: readonly string[] = []): void {
+  const { host, root, network } = groundOf(node);
+  const place = runPlace(root, node.bootId);
+  for (const { address, attachment } of claimed(node)) {
     if (place === undefined || kept.includes(address)) continue;
     const name = { network, containerId: attachment.container, ifname: attachment.interface };
     // No container had the address, and a cooldown would delay `leave`.
     for (const { claim } of listAttachment(host.files, place, name)?.claims ?? [])
       undoClaim(host.files, place, name, claim, { rest: false });
-    release(groundOf(parts), { attachment });
+    release(groundOf(node), { attachment });
   }
 }

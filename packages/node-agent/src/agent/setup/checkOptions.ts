@@ -21,6 +21,8 @@ const optionKinds: OptionKinds<AgentOptions> = {
   tunnelPort: 'a number?',
   tunnelMtu: 'a number?',
   exportTable: 'a number?',
+  preserveSource: 'a text?',
+  forwarding: 'a text?',
   tuning: 'an object?',
   restMs: 'a number?',
   offlineBlocks: 'a number?',
@@ -46,7 +48,7 @@ export function checkAgentOptions(options: AgentOptions): Result<unknown> {
   if (!offline.ok) return offline;
   const routing = checkRouting(options);
   if (!routing.ok) return routing;
-  for (const name of ['probeAddresses', 'holdDownProbe'] as const) {
+  for (const name of ['probeAddresses', 'holdDownProbe', 'preserveSource', 'forwarding'] as const) {
     const mode = options[name] ?? 'off';
     if (mode !== 'on' && mode !== 'off')
       return refuse('bad-option', `${name} is "${mode}", but must be on or off.`);

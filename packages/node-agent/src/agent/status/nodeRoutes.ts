@@ -4,6 +4,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeRoutes } from '../../contract/status.ts';
+import { routeModeOf } from '../../host/routes/index.ts';
 import { single, validAddresses } from '../../support/addresses.ts';
 import { placeIn } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -36,7 +37,7 @@ export function routesToTell({ options, tunnel, pools, shell, runDirectory }: Pa
   });
   const { port, addresses: own = [] } = tunnel?.status() ?? {};
   const addresses = [...own, ...containers.map(formatAddress)].slice(0, maxAddresses);
-  return encode({ mode: options.routes ?? 'none', ...(port && { port }), addresses });
+  return encode({ mode: routeModeOf(options).name, ...(port && { port }), addresses });
 }
 
 /** See `Agent.askRoutes`. Drops addresses that the member does not own, so that it cannot direct a probe elsewhere. */

@@ -24,7 +24,7 @@ import type {
   StatusAdvice,
 } from '../../contract/status.ts';
 import { forwardingProblems } from '../../host/machine/forwarding.ts';
-import type { RouteProblem } from '../../host/routes/index.ts';
+import { type RouteProblem, routeModeOf } from '../../host/routes/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
 import { heldInForce } from '../runtime/findings.ts';
@@ -87,7 +87,7 @@ export function statusOf(parts: Needs, among?: ReadonlySet<MemberId>): Status {
     version,
     upMs: Math.round(performance.now() - parts.startedMs),
     listen: listenOf(parts.options),
-    routes: parts.options.routes ?? 'none',
+    routes: routeModeOf(parts.options).name,
     ...(parts.tunnel && { tunnel: parts.tunnel.status() }),
     state: phaseOf(node, others + 1),
     pools: pools.map((pool) => ({ ...poolStatus(parts, pool), ...outsideZoneOf(parts, pool) })),
@@ -188,7 +188,7 @@ function waitingForUnclaimed({ env, findings, pools }: Needs): Status['waiting']
 }
 
 function forwarding({ options, pools }: Needs): Status['waiting'] {
-  if ((options.routes ?? 'none') === 'none') return [];
+  if (!routeModeOf(options).writesRoutes) return [];
   const routed = pools.filter(({ routes }) => routes !== 'none');
   return forwardingProblems(routed);
 }

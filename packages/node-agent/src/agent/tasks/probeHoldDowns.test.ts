@@ -70,7 +70,7 @@ async function probed(prefix: string, pool: object = {}, before: object = {}): P
       routes: { setTemporary: vi.fn() },
       probeExempt,
       log: { info, warn: vi.fn() },
-      options: {},
+      options: { routes: 'host-gw' },
       events: new EventEmitter(),
     } as unknown as Parts);
     task.start?.();
@@ -150,7 +150,7 @@ it('probes behind the former owner although a checkpoint drops the record at onc
     routes: { setTemporary: vi.fn() },
     probeExempt,
     log: { info, warn: vi.fn() },
-    options: {},
+    options: { routes: 'host-gw' },
     events,
   } as unknown as Parts);
   task.start?.();

@@ -33,7 +33,12 @@ import {
 } from '../../host/lan/index.ts';
 import { isExcluded } from '../../host/machine/poolAddresses.ts';
 import type { Route } from '../../host/routes/index.ts';
-import { type Neighbourhood, neighbourhood, onlyRouted } from '../../host/routes/index.ts';
+import {
+  type Neighbourhood,
+  neighbourhood,
+  onlyRouted,
+  routeModeOf,
+} from '../../host/routes/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
 import type { Task } from '../runtime/tasks.ts';
@@ -71,12 +76,13 @@ interface Round {
 export function probeHoldDowns(parts: Parts): Task {
   const { shell, env, options } = parts;
   if (options.holdDownProbe === 'off') return {};
+  const { writesRoutes } = routeModeOf(options);
   const stop = new AbortController();
   const formerHosts = trackFormerHosts(parts);
   const logged = new Map<string, string>();
   let running: Promise<void> | undefined;
   const look = (): void => {
-    const hosts = parts.routes === undefined ? {} : formerHosts();
+    const hosts = writesRoutes ? formerHosts() : {};
     pruneExemptions(parts);
     if (shell.state.rests.size === 0) return logged.clear();
     const due = running === undefined ? dueForProbe(shell.state, env.nowMs) : [];
@@ -95,7 +101,7 @@ export function probeHoldDowns(parts: Parts): Task {
     const isHeir = records.some(
       ({ body }) => body.owner === shell.state.member && body.kind !== 'grant',
     );
-    if (isHeir && parts.routes !== undefined) formerHosts();
+    if (isHeir && writesRoutes) formerHosts();
   };
   return {
     start() {
@@ -193,8 +199,7 @@ function resultText({ targets, answered, ways, failure }: Subject): string {
 
 async function probeAll(round: Round): Promise<void> {
   const { parts, pool, subjects } = round;
-  const isRouted =
-    parts.routes !== undefined && parts.options.routes !== 'export' && pool.routes !== 'none';
+  const isRouted = routeModeOf(parts.options).routesToPeers && pool.routes !== 'none';
   const near = await neighbourhood().catch((error: Error) => {
     // Without `ip`, a pool that is neither routed nor on a link still needs no probe.
     const cidrs = Object.values(networkInterfaces()).flatMap((all = []) => all);

@@ -19,6 +19,7 @@ import {
   type Survey,
 } from '../../host/lan/index.ts';
 import { isGiven } from '../../host/machine/poolAddresses.ts';
+import { routeModeOf } from '../../host/routes/index.ts';
 import { placeIn } from '../runtime/assemble.ts';
 import { type Foreign, isMigrating, noteBlind, storeForeign } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -81,7 +82,7 @@ export function watchLan(parts: Needs, { kernel, telling }: Callees): Tasks['lan
         kernel.look(true),
         waits && inTime(parts, look(true)),
         // Export the route first. Otherwise a crash could leave containers starting in a block that is never announced.
-        parts.options.routes === 'export' && parts.routes?.settled(),
+        routeModeOf(parts.options).exportsBlocks && parts.routes?.settled(),
       ]);
       void looks.then(() => isStopped || open());
     },

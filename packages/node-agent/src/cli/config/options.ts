@@ -27,7 +27,13 @@ import * as types from './values.ts';
 
 /** The options of the agent that have the same name in `Config`, with and without a default. */
 type Defaulted = 'listen' | 'advertise' | 'name' | 'zone' | 'routes' | 'leakCollection' | 'tuning';
-type Optional = 'probeAddresses' | 'holdDownProbe' | 'forgetAfterMs' | 'offlineBlocks';
+type Optional =
+  | 'preserveSource'
+  | 'forwarding'
+  | 'probeAddresses'
+  | 'holdDownProbe'
+  | 'forgetAfterMs'
+  | 'offlineBlocks';
 
 /** All options, with defaults filled in. An empty string or list leaves the choice to the agent. */
 export interface Config
@@ -40,7 +46,6 @@ export interface Config
   readonly newCluster: NewCluster;
   readonly nodeAddress: readonly string[];
   readonly peer: readonly string[];
-  readonly preserveSource?: 'on' | 'off';
   readonly http: string | undefined;
   readonly ui: string | undefined;
   readonly rejoin: string | undefined;
@@ -245,6 +250,15 @@ export const daemonOptions: readonly OptionSpec[] = [
     help: 'on or off: exempt traffic between routed pools from masquerading; needs nft',
     otherwise: 'leave the firewall alone',
     field: 'preserveSource',
+    agent: 'preserveSource',
+  },
+  {
+    key: 'forwarding',
+    ...types.onOff,
+    help: 'on or off: turn on IP forwarding, let routed pools through the firewall, and masquerade their outbound traffic; needs iptables',
+    otherwise: 'leave the firewall alone',
+    field: 'forwarding',
+    agent: 'forwarding',
   },
   {
     key: 'leak-collection',

@@ -59,6 +59,7 @@ const well: Facts = {
   probes: [{ name: 'birch', mode: 'host-gw', addresses: ['10.0.1.2'], answered: ['10.0.1.2'] }],
   ports: [{ address: '/ip4/0.0.0.0/tcp/4710', answers: true }],
   tries: [],
+  kernel: [],
   cni: {
     binDirs: ['/opt/cni/bin'],
     confDirs: ['/etc/cni/net.d'],
@@ -174,6 +175,16 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     'firewall',
     { firewall: [parseIptables('iptables-nft', '-P FORWARD DROP')] },
     /^problem .*FORWARD .*DROP.* pool default.*do: .*iptables-nft -I FORWARD -s 10\.0\.0\.0\/16 /,
+  ],
+  [
+    'kernel',
+    { kernel: [{ part: 'routes', changes: ['ip route add'] }] },
+    /^problem .*1 change to the routes: ip route add/,
+  ],
+  [
+    'kernel',
+    { kernel: [{ part: 'blackholes', changes: ['ip rule add'], failure: 'denied' }] },
+    /^warning .*denied/s,
   ],
   ['directories', { isHalfUp: true }, /^problem .*repeat "hedgerow up"/],
   [

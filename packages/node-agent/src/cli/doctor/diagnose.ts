@@ -13,6 +13,7 @@ import { checkNetworks, checkPlugin } from './cniChecks.ts';
 import type { Facts } from './facts.ts';
 import type { Diagnosed, Finding } from './findings.ts';
 import { checkBridges, checkFirewall, checkForwarding, checkRoutes } from './hostChecks.ts';
+import { checkKernel } from './kernel.ts';
 
 /** Returns at least one finding, unless the check does not apply to this host. */
 type Check = (facts: Facts) => readonly Finding[];
@@ -29,6 +30,7 @@ export const checks: Readonly<Record<string, Check>> = {
   forwarding: checkForwarding,
   firewall: checkFirewall,
   routes: checkRoutes,
+  kernel: checkKernel,
   bridges: checkBridges,
   plugin: checkPlugin,
   networks: checkNetworks,

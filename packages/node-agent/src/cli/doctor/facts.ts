@@ -3,6 +3,7 @@
 import type { Pool } from '@hedgerow/core/pool';
 import type { Notice } from '../../contract/notices.ts';
 import type { NodeReport, NodeRoutes, Status } from '../../contract/status.ts';
+import type { Difference } from '../../host/routes/index.ts';
 import type { Config } from '../config/index.ts';
 import type { ForwardChain } from './firewall/chains.ts';
 
@@ -13,6 +14,8 @@ export interface Facts {
   readonly version: string;
   /** True if `up` wrote its first file, but not its last. */
   readonly isHalfUp?: boolean;
+  /** How the kernel differs from the agent's desired state. Undefined if that is unknown. */
+  readonly kernel?: readonly Difference[] | undefined;
   readonly agent: AgentFacts;
   readonly state: DirectoryFacts;
   readonly run: DirectoryFacts;

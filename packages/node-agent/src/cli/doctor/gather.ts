@@ -7,6 +7,7 @@ import { callAgent } from '../../api/index.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';
 import { forwardingSwitches, readSwitch } from '../../host/machine/forwarding.ts';
+import { routeModeOf } from '../../host/routes/index.ts';
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';
@@ -23,6 +24,7 @@ import {
   runProblem,
 } from './gatherHost.ts';
 import { bridgeSwitches } from './hostChecks.ts';
+import { gatherKernel } from './kernel.ts';
 
 /** The most peer addresses to try. Each attempt can take 1.5 s. */
 const maxTries = 16;
@@ -41,7 +43,7 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
     const checked = opened ?? checkStateDirectory(config.state);
     return checked.ok ? undefined : checked.error.message;
   });
-  const [cni, firewall, routes, overlaps, ports, tries, probes] = await Promise.all([
+  const [cni, firewall, routes, overlaps, ports, tries, probes, kernel] = await Promise.all([
     gatherCni(places),
     gatherFirewall(),
     routesHere(pools),
@@ -49,6 +51,7 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
     tryPorts(agent.status?.listen ?? config.listen),
     tryPeers(agent.nodes, known),
     probeMembers(config.run, agent),
+    gatherKernel(config.run, agent.status !== undefined),
   ]);
   const bridges = cni.networks.flatMap(({ bridge }) => bridge ?? []).map(bridgeSwitches);
   const names = [...Object.values(forwardingSwitches), ...bridges.flatMap((b) => [b.arp, b.delay])];
@@ -68,6 +71,7 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
     ports,
     tries,
     probes,
+    kernel,
     cni,
   };
 }
@@ -118,7 +122,7 @@ function tryPeers(
  * The port is the agent's, which the member's firewall admits.
  */
 async function probeMembers(run: string, { status, nodes }: AgentFacts): Promise<Facts['probes']> {
-  if (nodes === undefined || status?.routes === 'none') return [];
+  if (nodes === undefined || (status && !routeModeOf(status).writesRoutes)) return [];
   const connected = nodes.filter(({ state }) => state === 'connected');
   const sample = connected.filter((_, at) => at % Math.ceil(connected.length / 8) === 0);
   const probes = sample.map(async ({ member, name, dial }) => {

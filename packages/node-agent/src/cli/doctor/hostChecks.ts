@@ -6,6 +6,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { defaultExportTable } from '../../contract/routing.ts';
 import type { Status } from '../../contract/status.ts';
 import { forwardingSwitches } from '../../host/machine/forwarding.ts';
+import { routeModeOf } from '../../host/routes/index.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { plural, shellWord } from '../../support/text.ts';
 import type { Facts } from './facts.ts';
@@ -45,14 +46,14 @@ export function checkRoutes({ agent, config, routes, probes }: Facts): readonly 
     ...(status ? probes.flatMap((probe) => judgeProbe(status, probe)) : []),
   ];
   if (found.length > 0) return found;
-  if (others?.length !== 0 && ((status?.routes ?? config.routes) !== 'none' || routes.count > 0)) {
+  if (others?.length !== 0 && (routeModeOf(status ?? config).writesRoutes || routes.count > 0)) {
     const why = 'a probe needs this agent, and a connected member with a tunnel or a container';
     return [skipped(`${plural(routes.count, 'route')} to other nodes, not probed: ${why}`)];
   }
   if (others === undefined)
     return [skipped('skipped: the space of other nodes is known only while the agent runs')];
   if (others.length === 0) return [fine('no other node has containers')];
-  if (config.routes === 'none') return [fault('routing', 'off', {})];
+  if (!routeModeOf(config).writesRoutes) return [fault('routing', 'off', {})];
   return [fault('routing', 'not-restarted', { mode: config.routes })];
 }
 
@@ -84,7 +85,7 @@ function judgeProbe({ routes, tunnel }: Status, probe: Facts['probes'][number]):
   }
   let hint = 'use routes: vxlan if the network between the hosts drops pool addresses';
   if (tunnel) hint = `allow UDP port ${tunnel.port} between the hosts, in both directions`;
-  if (routes === 'export')
+  if (routeModeOf({ routes }).exportsBlocks)
     hint = `check on both hosts that BIRD or FRR runs, announces kernel table ${defaultExportTable} (or your export-table), and installs the routes that it learns`;
   return [...Map.groupBy(addresses, isIP).values()].map((tried) => {
     const reached = tried.find((address) => answered.includes(address));

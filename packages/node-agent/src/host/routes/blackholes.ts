@@ -5,8 +5,9 @@
  * table of their own, and two rules per pool rank it after all routes of the main table but the default route.
  */
 import { covers, prefixOf } from '@hedgerow/core/address';
+import { type KernelAccess, showRows } from './access.ts';
 import { routeProtocol } from './kernel.ts';
-import { ipRows, runBatch } from './runIp.ts';
+import { batchRepair, type Repair } from './repair.ts';
 
 /** The table of the modes that export nothing. */
 export const blackholeTable = 4710;
@@ -18,12 +19,19 @@ interface Row {
   readonly protocol?: string;
 }
 
-/** Makes `prefixes` in `table` our only blackholes inside these pools. Rejects if the kernel refuses. */
-export async function syncBlackholes(
+/** The blackhole routes of a node. Each pool that has one also gets its two policy rules. */
+export interface Blackholes {
+  readonly table: number;
+  readonly prefixes: readonly string[];
+}
+
+/** Compares our blackholes and policy rules inside these pools, in all tables. */
+export async function planBlackholes(
+  kernel: KernelAccess,
   pools: readonly string[],
-  table: number,
-  prefixes: readonly string[],
-): Promise<void> {
+  { table, prefixes }: Blackholes,
+): Promise<readonly Repair[]> {
+  const repairs: Repair[] = [];
   for (const [family, bits] of [
     [4, 32],
     [6, 128],
@@ -31,7 +39,7 @@ export async function syncBlackholes(
     const own = pools.filter((pool) => prefixOf(pool).family === family);
     if (own.length === 0) continue;
     const list = async (command: string, lineOf: typeof routeLine): Promise<readonly string[]> =>
-      (await ipRows<Row>(`-${family} -N -details ${command}`)).flatMap((row) => {
+      (await showRows<Row>(kernel, `ip -${family} -N -details ${command}`)).flatMap((row) => {
         const { dst = 'default', dstlen = bits } = row;
         if (dst === 'default' || Number(row.protocol) !== routeProtocol) return [];
         const prefix = dst.includes('/') ? dst : `${dst}/${dstlen}`;
@@ -52,8 +60,9 @@ export async function syncBlackholes(
     // The rule for the main table comes first and goes last, so that live containers are never hidden.
     const stale = [...present].filter((line) => !wanted.has(line)).reverse();
     const deleted = stale.map((line) => line.replace(' add ', ' delete '));
-    await runBatch([...added, ...deleted], 'ip', [`-${family}`]);
+    repairs.push(...batchRepair(kernel, `ip -${family}`, [...added, ...deleted]));
   }
+  return repairs;
 }
 
 const mainTable = 254;

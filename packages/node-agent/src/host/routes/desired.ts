@@ -2,7 +2,7 @@
  * Which routes a node wants: for each remote prefix the node address of its owner, in the same family.
  * A pure function of the ownership view and the members' announcements.
  *
- * Neighbouring pieces of one owner are joined, so that the kernel holds as few routes as the map allows.
+ * Adjacent prefixes of one owner are merged, so that the kernel holds as few routes as the map allows.
  */
 /// <reference lib="es2024.collection" />
 
@@ -34,18 +34,24 @@ interface Unroutable {
   readonly isUnannounced?: true;
 }
 
-/** The address that leads to a member, of those that it told in one family; undefined when none does. */
-type HopTo = (member: MemberId, told: readonly string[]) => string | undefined;
+/** Chooses the next hop among the addresses that a member announced in one family. Undefined if none leads to it. */
+export type HopTo = (member: MemberId, told: readonly string[]) => string | undefined;
 
-/** What the node wants in the kernel. */
+/** Builds routes through a tunnel whose outer packets have this family. */
+export interface TunnelRouter {
+  readonly family: 4 | 6;
+  route(prefix: string, owner: MemberId, host: string): Route;
+}
+
+/** The routes to other members, and the prefixes that cannot have one. */
 export interface DesiredRoutes {
   readonly routes: readonly Route[];
   readonly unroutable: readonly Unroutable[];
 }
 
 /**
- * Routes to everything that members other than `self` own. Without `hopTo` each goes by the first address told. Whoever
- * was shut out gets no traffic.
+ * Routes to everything that members other than `self` own. The default next hop is the first announced address. A revoked
+ * member gets no route.
  */
 export function desiredRoutes(
   view: Pick<OwnershipView, 'pools' | 'pieces'>,
@@ -53,7 +59,7 @@ export function desiredRoutes(
   self: MemberId,
   hopTo: HopTo = (_member, [first]) => first,
   isMember: (owner: MemberId) => boolean = () => true,
-  tunnel?: { readonly family: 4 | 6; route(prefix: string, owner: MemberId, host: string): Route },
+  tunnel?: TunnelRouter,
 ): DesiredRoutes {
   const routes: Route[] = [];
   const unroutable: Unroutable[] = [];
@@ -95,9 +101,8 @@ function noHop(owner: MemberId, family: 4 | 6, told: readonly string[]): string 
 }
 
 /**
- * Which of the wanted routes a host may have. What lies in a network that the host is directly on is reached there: a route would lead to
- * it by way of another node, router and neighbours included, and die with that node. Leaves out pools with `routes=none`, and what the host
- * reaches without a route.
+ * Drops the routes into pools with `routes=none`, and into networks that this host is on. Such a route would send the traffic for
+ * the router and the neighbours through another node, and fail with that node.
  */
 export function onlyRouted(
   { routes, unroutable }: DesiredRoutes,
@@ -131,7 +136,7 @@ function isThere(
 ): boolean {
   if (!covers(network.prefix, prefix)) return false;
   if (pool === undefined || !isPodBridge(network, pool)) return true;
-  // Where the next hop is on it too, it is the network of the hosts, whatever it looks like.
+  // A bridge that also has the next hop is the network between the hosts.
   const hop = via === undefined ? undefined : parseAddress(via);
   return hop?.ok === true && contains(network.prefix, hop.value);
 }

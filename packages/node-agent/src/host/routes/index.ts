@@ -1,21 +1,26 @@
-export { blackholeTable, syncBlackholes } from './blackholes.ts';
-export { desiredRoutes, isPodBridge, onlyRouted } from './desired.ts';
+export { thisKernel } from './access.ts';
+export { isPodBridge, onlyRouted } from './desired.ts';
+export { desiredState, emptyState, unmanagedState } from './desiredState.ts';
 export { type Route, tableOf } from './kernel.ts';
+export { KernelLoop } from './loop.ts';
+export { modeOfUp, routeModeOf } from './modes/index.ts';
 export { type Neighbourhood, neighbourhood, withNewest } from './neighbourhood.ts';
 export { areSame, type HostNetwork, hostNetworks, hostRoutes } from './networks.ts';
 export { createNextHops } from './nextHop.ts';
 export { matchesOwnership, overlapWarnings } from './overlaps.ts';
 export { createPresence } from './presence.ts';
-export { preserveSources } from './preserveSources.ts';
-export { removeRouting, removeTunnel } from './removal.ts';
-export { createRoutes, type RouteProblem, type Routes } from './routes.ts';
-export { runIp, skipUnchanged } from './runIp.ts';
-export { strayWarnings } from './strays.ts';
+export { kernelDifferences, publishedState, publishState } from './published.ts';
 export {
-  syncDevice,
-  syncPeers,
-  type TunnelSettings,
-  throughTunnel,
-  tunnelDevice,
-} from './tunnel.ts';
-export { writeFilter } from './tunnelFilter.ts';
+  applyState,
+  clearKernel,
+  type Difference,
+  type Failures,
+  type Outcome,
+  type PartName,
+} from './reconcile.ts';
+export type { RouteProblem } from './repair.ts';
+export { runIp } from './runIp.ts';
+export type { KernelInputs, KernelState } from './state.ts';
+export { strayWarnings } from './strays.ts';
+export { throughTunnel, tunnelDevice } from './tunnel.ts';
+export { scriptFile, scriptState } from './upScript.ts';

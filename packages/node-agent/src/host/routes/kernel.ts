@@ -34,16 +34,18 @@ export interface FailedChange {
   readonly reason: string;
 }
 
-/** The kernel's table as far as it is ours. Both calls reject when `ip` itself cannot run. */
+/** Our routes in the main table. Both calls reject when `ip` itself cannot run. */
 export interface RouteTable {
   list(): Promise<readonly Route[]>;
-  /** Applies in order and goes on after a refusal; answers those that were refused. */
+  /** Applies all changes in order, and resolves to those that the kernel refused. */
   apply(changes: readonly RouteChange[]): Promise<readonly FailedChange[]>;
 }
 
 /** The table of the network namespace that this process is in. */
-export function createRouteTable(run: RunIp = runIp): RouteTable {
-  const read = run === runIp ? readIp : run;
+export function createRouteTable(
+  run: RunIp = runIp,
+  read: RunIp = run === runIp ? readIp : run,
+): RouteTable {
   return {
     async list() {
       const lists = await Promise.all(['-4', '-6'].map((family) => listFamily(read, family)));
@@ -69,7 +71,7 @@ async function listFamily(run: RunIp, family: string): Promise<readonly Route[]>
   return parseRoutes(output.stdout, family === '-4' ? 32 : 128);
 }
 
-/** Reads `ip -json route show`. A host route stands there without its length. */
+/** Reads `ip -json route show`. It prints a host route without a length. */
 export function parseRoutes(json: string, bits: number): readonly Route[] {
   return rowsOf<{ dst?: unknown; gateway?: unknown; metric?: number }>(json).flatMap((row) => {
     if (typeof row.dst !== 'string') return [];
@@ -82,8 +84,8 @@ export function parseRoutes(json: string, bits: number): readonly Route[] {
   });
 }
 
-/** `ip` tells the family from the prefix. */
-function batchLine({ action, route }: RouteChange): string {
+/** The change as a line for `ip -batch`, which infers the family from the prefix. */
+export function batchLine({ action, route }: RouteChange): string {
   const via = action === 'delete' && route.via === '' ? '' : ` via ${route.via}`;
   const verb = action === 'delete' ? 'del' : action;
   const device = route.tunnel === undefined ? '' : ` dev ${route.tunnel.device} onlink`;
@@ -92,7 +94,7 @@ function batchLine({ action, route }: RouteChange): string {
   return `${line} metric ${route.outdatedMetric ?? singleAddressMetric}`;
 }
 
-/** `ip -force -batch` names each failed line after what the kernel said of it. */
+/** `ip -force -batch` prints the kernel's error, and then the number of the failed line. */
 function failedChanges(changes: readonly RouteChange[], output: IpOutput): readonly FailedChange[] {
   const failed: FailedChange[] = [];
   let reason = '';
@@ -113,9 +115,8 @@ function failedChanges(changes: readonly RouteChange[], output: IpOutput): reado
 }
 
 /**
- * Which of the routes with our protocol number are this cluster's: those into its pools. That needs no note anywhere, so it holds after any
- * crash, and agents of several clusters on one host leave each other's routes alone. The table without routes that lead elsewhere than into
- * these pools.
+ * Limits a table to this cluster's routes: those into its pools. That needs no stored record, so it holds after a crash, and
+ * agents of several clusters on one host leave each other's routes alone.
  */
 export function tableOf(
   pools: () => readonly Pick<Pool, 'prefix'>[],
@@ -130,17 +131,6 @@ export function tableOf(
       return (await table.list()).filter((route) => isInside(route.prefix));
     },
   };
-}
-
-/** Takes away what an earlier start of an agent wrote, where this one writes none. Answers how many. */
-export async function removeLeftRoutes(
-  pools: readonly Pick<Pool, 'prefix'>[],
-  all?: RouteTable,
-): Promise<number> {
-  const table = tableOf(() => pools, all);
-  const left = await table.list();
-  const failed = await table.apply(left.map((route) => ({ action: 'delete', route })));
-  return left.length - failed.length;
 }
 
 /** One route: `prefix` is reached over `via`, an address of the same family. Canonical text. */

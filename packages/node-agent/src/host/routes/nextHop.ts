@@ -1,8 +1,7 @@
 /**
- * Over which of its addresses a member's host is reached. The kernel takes only one on a network that this host is on itself,
- * though connections may go over routers. Of several the one by which it is connected is known to work; hosts may tell others
- * first, and some, such as those of NAT, are the same on many hosts. One at which only another member is connected is none:
- * whoever tells it sends its traffic to somebody else's host.
+ * Chooses the next hop among a member's announced addresses. The kernel accepts only one on a network of this host. Among those, the
+ * address of a connection is preferred, because it is known to work. An address at which only another member is connected is
+ * skipped: hosts behind NAT may announce the same one.
  */
 import { contains, formatAddress, parseAddress } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -17,15 +16,15 @@ interface Surroundings {
   readonly connected: ReadonlyMap<MemberId, readonly string[]>;
 }
 
-/** Chooses next hops, and keeps to a choice that worked while its member is away. */
+/** Chooses next hops, and keeps a working choice while its member is unreachable. */
 export interface NextHops {
-  /** One of the addresses that `member` tells, all of one family; undefined when none leads there. */
+  /** One of the addresses that `member` announces, all of one family; undefined when none leads there. */
   choose(member: MemberId, told: readonly string[], surroundings: Surroundings): string | undefined;
   /** Drops the choices for all other members. */
   keep(members: { has(member: MemberId): boolean }): void;
 }
 
-/** Knows of no connection at first. */
+/** Starts without remembered choices. */
 export function createNextHops(): NextHops {
   const worked = new Map<string, string>();
   const connectedHosts = new WeakMap<Surroundings, ReadonlySet<string>>();
@@ -45,7 +44,7 @@ export function createNextHops(): NextHops {
         (address) => !here.has(address) && (address === last || !isOfAnother(address)),
       );
       const near = others.filter((address) => isOn(networks, address));
-      // Where none is near, the kernel has the last word: it knows links that have no network, such as tunnels.
+      // If none is on a local network, the kernel decides: it also knows point-to-point links.
       const able = near.length > 0 ? near : others;
       const reached = able.find((address) => now.includes(address));
       if (reached !== undefined) worked.set(key, reached);

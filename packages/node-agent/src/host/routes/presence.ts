@@ -1,5 +1,5 @@
-// By which agents of several clusters on one host know of each other: each holds a socket named after each of its pools. Abstract
-// names belong to a network namespace, as routes do, need no directory that all see, and end with their process however it ends.
+// Lets agents of several clusters on one host detect each other: each holds an abstract socket per pool. Such sockets belong to a
+// network namespace, as routes do, need no shared directory, and close when their process ends.
 
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -11,12 +11,12 @@ const start = 'hedgerow-pool/';
 
 /** The sockets of one agent. */
 interface Presence {
-  /** These pools are looked after from now on; those named before still are. */
+  /** Adds sockets for these pools, and keeps the earlier ones. */
   show(pools: readonly Pick<Pool, 'prefix'>[]): void;
   stop(): void;
 }
 
-/** Shows nothing yet. Where such sockets cannot be, others may take this agent for one that is down: they only say so. */
+/** If a socket cannot be created, other agents may warn that this one is down, but change nothing. */
 export function createPresence(): Presence {
   // Two agents of one cluster may be in one namespace.
   const own = randomBytes(4).toString('hex');
@@ -38,7 +38,7 @@ export function createPresence(): Presence {
   };
 }
 
-/** Pools of all agents that run in this network namespace. Throws where the kernel does not tell. */
+/** Pools of all agents that run in this network namespace. Throws if /proc cannot be read. */
 export function presentPools(
   table: string = readFileSync('/proc/net/unix', 'utf8'),
 ): readonly Prefix[] {

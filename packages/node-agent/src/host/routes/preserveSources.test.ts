@@ -1,13 +1,19 @@
 import { expect, test } from 'vitest';
-import { sourceRules } from './preserveSources.ts';
+import { sourceTables } from './preserveSources.ts';
 
-const routed = (prefix: string) => ({ prefix, routes: 'default' }) as const;
+const routed = (prefix: string) => ({ prefix });
 const network = `sha256:${'0123456789abcdef'.repeat(4)}`;
 const lan = { prefix: '192.0.2.0/24', routes: 'none' } as const;
+const chainsOf = (pools: Parameters<typeof sourceTables>[1]) =>
+  sourceTables(network, pools, 'on').flatMap(({ chains }) => chains);
+const sourceRules = (pools: Parameters<typeof chainsOf>[0]) =>
+  chainsOf(pools)
+    .flatMap(({ rules }) => rules)
+    .join('\n');
 
 test('exempts traffic from each routed pool to the others of its family', () => {
   const pools = ['10.244.0.0/16', 'fd00:1::/64', '10.245.0.0/20', 'fd00:2::/64'].map(routed);
-  const rules = sourceRules(network, [...pools, lan]);
+  const rules = sourceRules([...pools, lan]);
   expect(rules.match(/ip6? saddr \S+ ip6? daddr \{.*\}/g)).toEqual([
     'ip saddr 10.244.0.0/16 ip daddr { 10.245.0.0/20 }',
     'ip6 saddr fd00:1::/64 ip6 daddr { fd00:2::/64 }',
@@ -18,13 +24,9 @@ test('exempts traffic from each routed pool to the others of its family', () => 
 
 test('exempts traffic inside a pool that has grown', () => {
   const grown = { ...routed('10.244.0.0/15'), grownFrom: ['10.244.0.0/16'] };
-  expect(sourceRules(network, [grown])).toContain(
-    'ip saddr 10.244.0.0/15 ip daddr { 10.244.0.0/15 }',
-  );
+  expect(sourceRules([grown])).toContain('ip saddr 10.244.0.0/15 ip daddr { 10.244.0.0/15 }');
 });
 
 test('leaves no table when no family has two routed pools', () => {
-  expect(sourceRules(network, [routed('10.244.0.0/16'), routed('fd00:1::/64'), lan])).toBe(
-    'add table inet hedgerow_0123456789abcdef\ndelete table inet hedgerow_0123456789abcdef\n',
-  );
+  expect(chainsOf([routed('10.244.0.0/16'), routed('fd00:1::/64'), lan])).toEqual([]);
 });

@@ -1,29 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import {
-  createRouteTable,
-  parseRoutes,
-  type Route,
-  type RouteChange,
-  type RouteTable,
-} from './kernel.ts';
-import { createRoutes, type RouteProblem, routeChanges } from './routes.ts';
-
-function fakeTable(initial: readonly Route[] = []): RouteTable & { rows: Map<string, string> } {
-  const rows = new Map(initial.map((route) => [route.prefix, route.via]));
-  return {
-    rows,
-    async list() {
-      return [...rows].map(([prefix, via]) => ({ prefix, via }));
-    },
-    async apply(changes) {
-      for (const { action, route } of changes) {
-        if (action === 'delete') rows.delete(route.prefix);
-        else rows.set(route.prefix, route.via);
-      }
-      return [];
-    },
-  };
-}
+import { createRouteTable, parseRoutes, type Route, type RouteChange } from './kernel.ts';
+import { routeChanges } from './routes.ts';
 
 const a: Route = { prefix: '10.0.0.0/24', via: '192.0.2.1' };
 const b: Route = { prefix: '10.0.1.0/24', via: '192.0.2.2' };
@@ -40,71 +17,6 @@ describe('the changes of a round', () => {
       { action: 'replace', route: moved },
       { action: 'delete', route: gone },
     ]);
-  });
-});
-
-describe('reconciling', () => {
-  test('a route stays while its owner has not announced itself, and other stale routes go', async () => {
-    const table = fakeTable([a, b]);
-    const unroutable = [
-      { prefix: '10.0.0.0/25', owner: 'x', reason: '', isUnannounced: true as const },
-      { prefix: b.prefix, owner: 'y', reason: '' },
-    ];
-    const routes = createRoutes({
-      table,
-      minGapMs: 1,
-      desired: () => ({ routes: [], unroutable }),
-    });
-    await routes.settled();
-    await routes.stop();
-    expect([...table.rows]).toEqual([[a.prefix, a.via]]);
-  });
-
-  test('a burst of updates makes few rounds and ends in the last wish', async () => {
-    const table = fakeTable([{ prefix: '10.9.0.0/24', via: '192.0.2.9' }]);
-    let rounds = 0;
-    let wanted: Route[] = [];
-    const routes = createRoutes({
-      table,
-      minGapMs: 1,
-      desired: () => {
-        rounds += 1;
-        return { routes: wanted, unroutable: [] };
-      },
-    });
-    for (let i = 0; i < 1000; i++) {
-      wanted = [a, { ...b, via: `192.0.2.${i % 200}` }];
-      routes.update();
-    }
-    await routes.settled();
-    await routes.stop();
-    expect([...table.rows]).toEqual([
-      [a.prefix, a.via],
-      [b.prefix, '192.0.2.199'],
-    ]);
-    expect(rounds).toBeLessThan(5);
-  });
-
-  test('a table that cannot be read is a problem, and the next round tries again', async () => {
-    const table = fakeTable();
-    let broken = true;
-    const seen: (readonly RouteProblem[])[] = [];
-    const routes = createRoutes({
-      minGapMs: 1,
-      table: {
-        list: () => (broken ? Promise.reject(new Error('no ip here')) : table.list()),
-        apply: table.apply,
-      },
-      desired: () => ({ routes: [a], unroutable: [] }),
-      onProblems: (problems) => seen.push(problems),
-    });
-    await routes.settled();
-    broken = false;
-    await routes.settled();
-    await routes.stop();
-    expect(seen[0]).toEqual([{ prefix: '', reason: 'no ip here', isRefused: true }]);
-    expect(seen.at(-1)).toEqual([]);
-    expect([...table.rows]).toEqual([[a.prefix, a.via]]);
   });
 });
 

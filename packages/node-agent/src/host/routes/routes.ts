@@ -1,168 +1,37 @@
-/**
- * Keeps the kernel's routes equal to what the ownership map says, and only those of this cluster.
- *
- * Changes are coalesced: while one round runs, any number of updates makes one more. A round lists what
- * is there, adds and replaces, then removes, so that a prefix that is split never goes unrouted between.
- * Rounds also run now and then, so that routes removed by others, or lost with an interface, come back.
- */
+/** Compares this cluster's routes to other members. A repair adds before it deletes, so a prefix that is split always has a route. */
 import { overlaps, prefixOf } from '@hedgerow/core/address';
+import type { KernelAccess } from './access.ts';
 import type { DesiredRoutes } from './desired.ts';
 import {
+  batchLine,
   createRouteTable,
   type FailedChange,
   type Route,
   type RouteChange,
-  type RouteTable,
+  tableOf,
 } from './kernel.ts';
+import type { Repair, RouteProblem } from './repair.ts';
 
-/** What `createRoutes` needs. */
-interface RoutesOptions {
-  /** Asked at the start of each round. */
-  readonly desired: () => DesiredRoutes | Promise<DesiredRoutes>;
-  /** All that is in it and not desired goes. */
-  readonly table?: RouteTable;
-  /** Run in each round before the routes are written. One that rejects is reported, and stops nothing else. */
-  readonly steps?: readonly ((routes: readonly Route[]) => Promise<unknown>)[];
-  /** Undoes the steps, for `remove`. */
-  readonly cleanUp?: () => Promise<unknown>;
-  /** Told after each round what cannot be routed, and why; empty when all is well. */
-  readonly onProblems?: (problems: readonly RouteProblem[]) => void;
-  /** Least time between two rounds. */
-  readonly minGapMs?: number;
-  /** A round at least this often. */
-  readonly repairMs?: number;
-}
-
-/** A prefix that stays unrouted for now. `prefix` is '' when no route at all can be written. */
-export interface RouteProblem {
-  readonly prefix: string;
-  readonly reason: string;
-  /** This host does not take it, or cannot be asked. Else it is where the other node is that stands in the way. */
-  readonly isRefused?: true;
-}
-
-/** The running reconciliation. */
-export interface Routes {
-  /** The map or a node address changed. */
-  update(): void;
-  /** Resolves when a round that began after this call has ended. */
-  settled(): Promise<void>;
-  /** Replaces the routes that are wanted beside the desired ones. Resolves like `settled`. */
-  setTemporary(routes: readonly Route[]): Promise<void>;
-  /** Stops reconciling; routes stay, because pods go on while the agent is down. */
-  stop(): Promise<void>;
-  /** Stops, and takes all routes away: this node is no member any more. */
-  remove(): Promise<void>;
-}
-
-/** Starts reconciling, with a first round at once. */
-export function createRoutes(options: RoutesOptions): Routes {
-  let temporary: readonly Route[] = [];
-  const withTemporary = ({ routes, unroutable }: DesiredRoutes): DesiredRoutes => ({
-    routes: [...routes, ...temporary],
-    unroutable,
-  });
-  const rounds = startRounds({
-    ...options,
-    desired: async () => withTemporary(await options.desired()),
-  });
-  return {
-    ...rounds,
-    setTemporary(routes) {
-      temporary = routes;
-      return rounds.settled();
+/** Compares our routes into these pools. A route stays while its owner has not announced itself. */
+export async function planRoutes(
+  kernel: KernelAccess,
+  pools: readonly string[],
+  { routes, unroutable }: DesiredRoutes,
+): Promise<readonly Repair[]> {
+  const all = createRouteTable((args, input) => kernel.run('ip', args, input), kernel.readIp);
+  const table = tableOf(() => pools.map((prefix) => ({ prefix })), all);
+  const awaited = unroutable.flatMap((each) => (each.isUnannounced ? prefixOf(each.prefix) : []));
+  const changes = routeChanges(await table.list(), routes).filter(
+    ({ action, route }) =>
+      action !== 'delete' || !awaited.some((prefix) => overlaps(prefix, prefixOf(route.prefix))),
+  );
+  if (changes.length === 0) return [];
+  return [
+    {
+      changes: changes.map((change) => `ip ${batchLine(change)}`),
+      apply: async () => (await table.apply(changes)).map(explain),
     },
-  };
-}
-
-function startRounds(options: RoutesOptions): Omit<Routes, 'setTemporary'> {
-  const { table = createRouteTable(), minGapMs = 20, repairMs = 30_000 } = options;
-  let stopped = false;
-  let timer: NodeJS.Timeout | undefined;
-  let running: Promise<void> | undefined;
-  let removal: Promise<void> | undefined;
-  let again = false;
-  let waiters: (() => void)[] = [];
-
-  async function round(): Promise<void> {
-    const served = waiters;
-    waiters = [];
-    again = false;
-    const problems = await reconcile(table, options.desired, options.steps);
-    options.onProblems?.(problems);
-    for (const done of served) done();
-  }
-  function start(): void {
-    clearTimeout(timer);
-    running = round().finally(() => {
-      running = undefined;
-      if (!stopped) schedule(again ? minGapMs : repairMs);
-    });
-  }
-  function schedule(delayMs: number): void {
-    clearTimeout(timer);
-    timer = setTimeout(start, delayMs);
-    timer.unref();
-  }
-  function update(): void {
-    if (stopped) return;
-    if (running !== undefined) again = true;
-    else if (!again) {
-      again = true;
-      schedule(minGapMs);
-    }
-  }
-  async function stop(): Promise<void> {
-    stopped = true;
-    clearTimeout(timer);
-    await (removal ?? running);
-    for (const done of waiters) done();
-    waiters = [];
-  }
-  start();
-  return {
-    update,
-    settled() {
-      if (stopped) return Promise.resolve();
-      const done = new Promise<void>((resolve) => waiters.push(resolve));
-      update();
-      return done;
-    },
-    stop,
-    remove() {
-      const none = (): DesiredRoutes => ({ routes: [], unroutable: [] });
-      const steps = options.cleanUp && [options.cleanUp];
-      removal = stop().then(() => reconcile(table, none, steps).then(options.onProblems));
-      return removal;
-    },
-  };
-}
-
-/** One round. Never rejects: what went wrong is in the answer. */
-async function reconcile(
-  table: RouteTable,
-  desired: RoutesOptions['desired'],
-  steps: RoutesOptions['steps'] = [],
-): Promise<readonly RouteProblem[]> {
-  let problems: RouteProblem[] = [];
-  try {
-    const { routes, unroutable } = await desired();
-    problems = unroutable.map(({ prefix, reason }) => ({ prefix, reason }));
-    for (const step of steps)
-      await step(routes).catch(({ message }: Error) =>
-        problems.push({ prefix: '', reason: message, isRefused: true }),
-      );
-    const awaited = unroutable.flatMap((each) => (each.isUnannounced ? prefixOf(each.prefix) : []));
-    const changes = routeChanges(await table.list(), routes).filter(
-      ({ action, route }) =>
-        action !== 'delete' || !awaited.some((prefix) => overlaps(prefix, prefixOf(route.prefix))),
-    );
-    const failed = await table.apply(changes);
-    return [...problems, ...failed.map(explain)];
-  } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    return [...problems, { prefix: '', reason, isRefused: true }];
-  }
+  ];
 }
 
 /** The changes from what is there to what is wanted: additions first. */
@@ -177,7 +46,7 @@ export function routeChanges(
   for (const route of wanted) {
     const old = there.get(route.prefix);
     if (old?.via === route.via) continue;
-    // `add` is exclusive, so a route of the same prefix that somebody else wrote is never replaced.
+    // `add` is exclusive, so a route of the same prefix that another program wrote is never replaced.
     changes.push({ action: old === undefined ? 'add' : 'replace', route });
   }
   for (const route of present) {

@@ -3,13 +3,13 @@
  * MAC addresses and next hops follow from member ids, so the device learns and floods nothing, and works while agents are down.
  */
 import { createHash } from 'node:crypto';
+import { type KernelAccess, showRows } from './access.ts';
 import type { Route } from './kernel.ts';
-import { ipRows, runBatch } from './runIp.ts';
+import { planTables } from './nftables.ts';
+import { batchRepair, type Repair } from './repair.ts';
 
 /** What the device is made of. */
 export interface TunnelSettings {
-  /** The cluster id. */
-  readonly network: string;
   readonly self: string;
   readonly port: number;
   readonly mtu?: number | undefined;
@@ -55,55 +55,56 @@ function macOf(member: string): string {
 
 /**
  * Sends the routes through the tunnel. A next hop only selects a neighbour entry, and is in no packet. It is not the host's address,
- * which a replaced machine shares with its predecessor. `taken` has the hops that other routes of the device use.
+ * which a replaced machine shares with its predecessor. It avoids the hops that `others` use for other members.
  */
 export function throughTunnel(
   network: string,
-  taken: Map<string, string> = new Map(),
+  others: readonly Route[] = [],
 ): (prefix: string, member: string, host: string) => Route {
   const device = tunnelDevice(network);
+  const taken = new Map(others.map(({ via, tunnel }) => [via, tunnel?.mac]));
   return (prefix, member, host) => {
+    const mac = macOf(member);
     for (let seed = member; ; seed += '+') {
       const digest = digestOf(seed);
       const groups = [0, 2].map((at) => (digest.readUInt16BE(at) | 0x8000).toString(16));
       const via = prefix.includes(':')
         ? `fe80::${groups.join(':')}`
         : `240.${digest.subarray(0, 3).join('.')}`;
-      if ((taken.get(via) ?? member) !== member) continue;
-      taken.set(via, member);
-      return { prefix, via, tunnel: { device, host, mac: macOf(member) } };
+      if ((taken.get(via) ?? mac) !== mac) continue;
+      taken.set(via, mac);
+      return { prefix, via, tunnel: { device, host, mac } };
     }
   };
 }
 
-/** Creates or corrects the device and its addresses. `protect` runs before the port opens. Rejects if the kernel refuses. */
-export async function syncDevice(
-  settings: TunnelSettings,
-  protect: () => Promise<void>,
-): Promise<void> {
-  const { network, port, family, hosts, source, addresses } = settings;
+/** Compares the device and its addresses. Without `settings`, the device should not exist. */
+export async function planDevice(
+  kernel: KernelAccess,
+  network: string,
+  settings: TunnelSettings | undefined,
+): Promise<readonly Repair[]> {
+  if (settings === undefined) return planRemoval(kernel, tunnelDevice(network));
+  const { port, family, hosts, source, addresses } = settings;
   const [device, mac] = [tunnelDevice(network), macOf(settings.self)];
-  const links = await ipRows<LinkRow>('address show');
+  const links = await showRows<LinkRow>(kernel, 'ip address show');
   const linkWith = (address: string | undefined): LinkRow | undefined =>
     links.find(({ addr_info: infos }) => infos.some(({ local }) => local === address));
   const local = linkWith(source) ? source : { 4: '0.0.0.0', 6: '::' }[family];
   const kind = `vxlan id ${tunnelId(network)} local ${local} dstport ${port} nolearning`;
   const found = links.find(({ ifname }) => ifname === device);
   // The kernel cannot change most of these settings, and does not report all of them. The alias records them.
-  const kept = found?.address === mac && (await aliasOf(device)) === kind ? found : undefined;
-  if (kept === undefined) {
-    if (found !== undefined) await runBatch([`link delete ${device}`]);
-    // udev replaces a MAC address that the creating call did not set.
-    await runBatch([
-      `link add ${device} address ${mac} type ${kind}`,
-      `link set ${device} alias "${kind}"`,
-    ]);
-  }
-  await protect();
+  const kept =
+    found?.address === mac && (await aliasOf(kernel, device)) === kind ? found : undefined;
+  const removal = found && !kept ? [`link delete ${device}`] : [];
+  // udev replaces a MAC address that the creating call did not set.
+  const creation = kept
+    ? []
+    : [`link add ${device} address ${mac} type ${kind}`, `link set ${device} alias "${kind}"`];
   const uplink = hosts.map(linkWith).find((link) => link !== undefined && link.ifname !== 'lo');
   const mtu = settings.mtu ?? Math.max(1280, (uplink?.mtu ?? 1500) - overhead[family]);
   const present = kept?.addr_info.filter(({ scope }) => scope === 'global') ?? [];
-  await runBatch([
+  const corrections = [
     ...(kept?.mtu === mtu && kept.flags.includes('UP') ? [] : [`link set ${device} mtu ${mtu} up`]),
     ...addresses
       .filter((address) => !present.some((each) => each.local === address))
@@ -111,34 +112,57 @@ export async function syncDevice(
     ...present
       .filter((each) => !addresses.includes(each.local))
       .map((each) => `address delete ${each.local}/${each.prefixlen} dev ${device}`),
-  ]);
+  ];
+  // One process of `ip` would remember the index of the deleted device.
+  return [removal, creation, corrections].flatMap((lines) => batchRepair(kernel, 'ip', lines));
+}
+
+/** The port closes before its filter goes. The device goes last, so that a repetition finds what an interrupted removal left. */
+async function planRemoval(kernel: KernelAccess, device: string): Promise<readonly Repair[]> {
+  if (!exists(kernel, device)) return [];
+  return [
+    ...batchRepair(kernel, 'ip', [`link set ${device} down`]),
+    ...(await planTables(kernel, [{ name: device, chains: [] }])),
+    ...batchRepair(kernel, 'ip', [`link delete ${device}`]),
+  ];
+}
+
+function exists(kernel: KernelAccess, device: string): boolean {
+  return kernel.readFile('/proc/self/net/dev').includes(`${device}:`);
 }
 
 /** `ip address` shows the alias only with `-details`, which Ubuntu's `ip` cannot print for a VXLAN device. */
-async function aliasOf(device: string): Promise<string | undefined> {
-  const [link] = await ipRows<{ ifalias?: string }>(`link show dev ${device}`);
+async function aliasOf(kernel: KernelAccess, device: string): Promise<string | undefined> {
+  const [link] = await showRows<{ ifalias?: string }>(kernel, `ip link show dev ${device}`);
   return link?.ifalias;
 }
 
-/** Makes the forwarding and neighbour entries those that the routes need, with at most four processes. */
-export async function syncPeers(network: string, routes: readonly Route[]): Promise<void> {
+/** Compares the device's forwarding and neighbour entries with those that the routes need. Rejects if the device is missing. */
+export async function planPeers(
+  kernel: KernelAccess,
+  network: string,
+  routes: readonly Route[],
+): Promise<readonly Repair[]> {
   const dev = `dev ${tunnelDevice(network)}`;
   const peers = routes.flatMap(({ via, tunnel }) => (tunnel ? [{ via, ...tunnel }] : []));
-  const entries = await ipRows<{ mac: string; dst: string }>(`fdb show ${dev}`, 'bridge');
+  const entries = await showRows<{ mac: string; dst: string }>(kernel, `bridge fdb show ${dev}`);
   const forwarding = entryChanges(
     'fdb',
     new Map(entries.map(({ mac, dst }) => [mac, dst])),
     new Map(peers.map(({ mac, host }) => [mac, host])),
     (host) => `${dev} dst ${host} self permanent`,
   );
-  const known = await ipRows<{ dst: string; lladdr: string }>(`neigh show ${dev} nud permanent`);
+  const known = await showRows<{ dst: string; lladdr: string }>(
+    kernel,
+    `ip neigh show ${dev} nud permanent`,
+  );
   const neighbours = entryChanges(
     'neigh',
     new Map(known.map(({ dst, lladdr }) => [dst, lladdr])),
     new Map(peers.map(({ via, mac }) => [via, mac])),
     (mac) => `${dev} lladdr ${mac} nud permanent`,
   );
-  await runBatch(forwarding, 'bridge').finally(() => runBatch(neighbours));
+  return [...batchRepair(kernel, 'bridge', forwarding), ...batchRepair(kernel, 'ip', neighbours)];
 }
 
 function entryChanges(

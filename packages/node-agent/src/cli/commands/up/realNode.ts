@@ -5,7 +5,7 @@ import { decodeGenesis } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import { authorityKeyPath, liveHolders, memberIn } from '../../../agent/index.ts';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
-import { removeRouting } from '../../../host/routes/index.ts';
+import { clearKernel } from '../../../host/routes/index.ts';
 import { checkUnused, moveState, openState } from '../../../store/index.ts';
 import { tunnelNetwork } from '../../../support/holderNames.ts';
 import { answers } from '../../../support/sockets.ts';
@@ -54,7 +54,7 @@ export function realNode({ config, io }: Caller, timeout: string): LocalNode {
       await waitFor(async () => ok(await isRunning()), Boolean, parseDuration(timeout) ?? 0);
     },
     waitUntilReady: (options) => waitUntilReady(run, timeout, options),
-    removeRouting: (cluster) => removeRouting(cluster, poolsIn(run)),
+    removeRouting: (cluster) => clearKernel(cluster, poolsIn(run)),
     archive: (directory) => archive(config, directory),
   };
 }

@@ -1,0 +1,34 @@
+/** Collects the inputs of the kernel's desired state that come from the cluster. */
+import { isInForce } from '@hedgerow/core/internal/fence';
+import type { KernelInputs } from '../../host/routes/index.ts';
+import type { StoredNode } from './parts.ts';
+
+type Node = Pick<StoredNode, 'env' | 'shell'>;
+
+/** Membership and ownership as this node knows them now. */
+export function clusterInputs(
+  node: Node,
+): Pick<
+  KernelInputs,
+  'self' | 'view' | 'members' | 'isAdmitted' | 'isGone' | 'holdings' | 'fenced'
+> {
+  const { view, members, admissions, registers } = node.env.replica;
+  const { member: self, fences = [] } = node.shell.state;
+  return {
+    self,
+    view,
+    members,
+    isAdmitted: (member) => admissions.isAdmitted(member),
+    isGone: (member) => registers.isGone(member),
+    holdings: confirmedHoldings(node),
+    fenced: [...fences].flatMap(([pool, fence]) => (isInForce(fence) ? [pool] : [])),
+  };
+}
+
+function confirmedHoldings({ env, shell: { state } }: Node): KernelInputs['holdings'] {
+  // The register on disk may be that of a forgotten member.
+  if (!state.booted && state.blocks.size === 0) return undefined;
+  const { registers, admissions } = env.replica;
+  if (registers.isGone(state.member) || admissions.isRevoked(state.member)) return [];
+  return state.register.value.estate.holdings;
+}

@@ -1,0 +1,42 @@
+/** Compares the kernel with the state that the agent has published. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Difference, kernelDifferences, type PartName } from '../../host/routes/index.ts';
+import type { Facts } from './facts.ts';
+import { type Finding, fault, fine } from './findings.ts';
+
+/** The time in which a running agent repairs a difference. */
+const repairMs = 2_000;
+
+/** Containers keep their traffic without these parts. */
+const safeguards: readonly PartName[] = ['tunnel filter', 'blackholes', 'nftables rules'];
+
+/** Omits what a running agent is about to repair. Undefined if the agent manages nothing in the kernel. */
+export async function gatherKernel(
+  runDir: string,
+  isRunning: boolean,
+): Promise<readonly Difference[] | undefined> {
+  const found = await kernelDifferences(runDir);
+  if (!isRunning || !found?.some(({ failure }) => failure === undefined)) return found;
+  await sleep(repairMs);
+  return kernelDifferences(runDir);
+}
+
+/** One finding for each part that differs, unless the check of the routes explains it. */
+export function checkKernel({ kernel, agent: { status } }: Facts): readonly Finding[] {
+  if (kernel === undefined) return [];
+  if (kernel.length === 0) return [fine("the kernel has all of the agent's routes and rules")];
+  return kernel.flatMap(({ part, changes, failure }): Finding[] => {
+    if (part === 'routes' && status?.waiting.some(({ code }) => code.startsWith('route')))
+      return [];
+    if (part === 'tunnel filter' && status?.tunnel?.warning !== undefined) return [];
+    if (changes.length === 0)
+      return [
+        {
+          ...fault('kernel-state', 'unreadable', { part, detail: failure ?? '' }),
+          level: 'warning',
+        },
+      ];
+    const found = fault('kernel-state', 'differs', { part, changes, detail: failure });
+    return [safeguards.includes(part) ? { ...found, level: 'warning' } : found];
+  });
+}

@@ -1,0 +1,38 @@
+/** Decides what the kernel should hold. Pure: it neither reads nor changes the host. */
+import type { Pool } from '@hedgerow/core/pool';
+import { desiredForwarding } from './forwarding.ts';
+import { routeModeOf } from './modes/index.ts';
+import { noRouting } from './modes/none.ts';
+import { sourceTables } from './preserveSources.ts';
+import type { KernelInputs, KernelState } from './state.ts';
+import { tunnelDevice } from './tunnel.ts';
+
+type Pools = readonly Pick<Pool, 'prefix' | 'grownFrom'>[];
+
+/** The state for a member of the cluster. */
+export function desiredState(inputs: KernelInputs): KernelState {
+  const { network, options, pools, script } = inputs;
+  const { preserveSource } = options;
+  return {
+    network,
+    pools: pools.map(({ prefix }) => prefix),
+    ...routeModeOf(options).desired(inputs),
+    ...desiredForwarding(options.forwarding, script, pools),
+    tables: preserveSource === undefined ? [] : sourceTables(network, pools, preserveSource),
+  };
+}
+
+/** The state for an agent that manages nothing: the routes of an earlier start go, and the firewall stays as it is. */
+export function unmanagedState(network: string, pools: Pools): KernelState {
+  const prefixes = pools.map(({ prefix }) => prefix);
+  return { network, pools: prefixes, ...noRouting, tables: [], firewall: undefined, forwarded: [] };
+}
+
+/** The state after `leave` or `down`: nothing that an agent of this cluster wrote remains. */
+export function emptyState(network: string, pools: Pools): KernelState {
+  return {
+    ...unmanagedState(network, pools),
+    tables: [{ name: tunnelDevice(network), chains: [] }, ...sourceTables(network, pools, 'off')],
+    firewall: { rules: [], scriptRules: 'keep' },
+  };
+}

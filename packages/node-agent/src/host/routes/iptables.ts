@@ -1,0 +1,175 @@
+/**
+ * Keeps this cluster's rules in the host's iptables chains. They cannot have an nftables table of their own, because an accept in one
+ * table does not override a drop in another, such as Docker's.
+ *
+ * The comment of a rule names its cluster, its place and a digest of its text. A rule that exists is never moved, and its replacement
+ * takes its position. So a rule that the user puts ahead of ours stays ahead, and no two programs compete for the top of a chain.
+ */
+/// <reference lib="es2024.collection" />
+
+import { hash } from 'node:crypto';
+import { familyOf } from '../../support/addresses.ts';
+import { type KernelAccess, notInstalled, outputOf } from './access.ts';
+import type { Repair } from './repair.ts';
+import { tunnelDevice } from './tunnel.ts';
+import { placeOfScriptRule } from './upScript.ts';
+
+type Place = 'first' | 'last';
+
+/** One rule. Rules of one chain and place keep the order of their list. */
+export interface FirewallRule {
+  readonly family: 4 | 6;
+  readonly table: 'filter' | 'nat' | 'raw';
+  readonly chain: string;
+  /** Where the rule goes in a chain that has none of ours. */
+  readonly place: Place;
+  /** Matches and target, as `iptables-restore` reads them. */
+  readonly text: string;
+  /** Skipped on a host without this chain. */
+  readonly isOptional?: true;
+}
+
+/** The desired rules. */
+export interface Firewall {
+  readonly rules: readonly FirewallRule[];
+  /** How to treat the rules of 0.2.0's script. With `await`, ours stay as they are until the script has added some. */
+  readonly scriptRules: 'replace' | 'keep' | 'await';
+}
+
+interface Cluster {
+  readonly network: string;
+  readonly pools: readonly string[];
+}
+
+/** The rules of one table by chain, without `-A CHAIN`. */
+type Chains = ReadonlyMap<string, readonly string[]>;
+
+/** Compares the rules of one family. A repair changes one table in one transaction, so no packet meets half of it. */
+export async function planFirewall(
+  kernel: KernelAccess,
+  cluster: Cluster,
+  { rules, scriptRules }: Firewall,
+  family: 4 | 6,
+): Promise<readonly Repair[]> {
+  const program = family === 4 ? 'iptables' : 'ip6tables';
+  const wanted = rules.filter((rule) => rule.family === family);
+  if (wanted.length === 0 && !cluster.pools.some((pool) => familyOf(pool) === family)) return [];
+  const saved = await kernel.run(`${program}-save`, []);
+  if (saved.status === notInstalled && wanted.length === 0) return [];
+  const listing = outputOf(`${program}-save`, saved);
+  const isScripts = (line: string): boolean => placeOfScriptRule(line, cluster.pools) !== undefined;
+  if (scriptRules === 'await' && !listing.split('\n').some(isScripts)) return [];
+  const tables = parseTables(listing);
+  const repairs: Repair[] = [];
+  for (const table of ['filter', 'nat', 'raw']) {
+    const chains: Chains = tables.get(table) ?? new Map();
+    const own = wanted.filter((rule) => rule.table === table);
+    // iptables omits such a table, so each round would add the rules again.
+    if (own.length > 0 && listing.includes(`${table}' is incompatible`))
+      throw new Error(`${program} cannot read the table ${table}, which was changed with nft`);
+    const byChain = Map.groupBy(own, ({ chain }) => chain);
+    for (const [chain, all] of byChain) {
+      if (chains.has(chain) || !all.every(({ isOptional }) => isOptional)) continue;
+      if (!(await hasUnusedChain(kernel, program, table, chain))) byChain.delete(chain);
+    }
+    const lines = [...new Set([...chains.keys(), ...byChain.keys()])].flatMap((chain) => {
+      const present = (chains.get(chain) ?? []).map((text) => classify(text, cluster, scriptRules));
+      return chainChanges(cluster.network, chain, present, byChain.get(chain) ?? []);
+    });
+    if (lines.length > 0) repairs.push(transaction(kernel, program, table, lines));
+  }
+  return repairs;
+}
+
+function parseTables(listing: string): ReadonlyMap<string, Chains> {
+  const tables = new Map<string, Chains>();
+  let chains = new Map<string, string[]>();
+  for (const line of listing.split('\n')) {
+    const [head = '', chain = '', ...words] = line.split(' ');
+    if (head.startsWith('*')) {
+      chains = new Map();
+      tables.set(head.slice(1), chains);
+    } else if (head.startsWith(':')) chains.set(head.slice(1), []);
+    else if (head === '-A') chains.get(chain)?.push(words.join(' '));
+  }
+  return tables;
+}
+
+/** `iptables-save` lists a built-in chain only once its table has been used. */
+async function hasUnusedChain(
+  kernel: KernelAccess,
+  program: string,
+  table: string,
+  chain: string,
+): Promise<boolean> {
+  if (!['PREROUTING', 'INPUT', 'FORWARD', 'OUTPUT', 'POSTROUTING'].includes(chain)) return false;
+  return (await kernel.run(program, ['-w', '-t', table, '-S', chain])).status === 0;
+}
+
+interface PresentRule {
+  readonly text: string;
+  readonly owner: 'agent' | 'script' | 'other';
+  readonly place?: string | undefined;
+}
+
+function classify(
+  text: string,
+  { network, pools }: Cluster,
+  scriptRules: Firewall['scriptRules'],
+): PresentRule {
+  const [, cluster, place] = /--comment "?(\w+)-(first|last)-/.exec(text) ?? [];
+  if (cluster === tunnelDevice(network)) return { text, owner: 'agent', place };
+  const ofScript = scriptRules === 'replace' ? placeOfScriptRule(text, pools) : undefined;
+  return { text, owner: ofScript === undefined ? 'other' : 'script', place: ofScript };
+}
+
+function commentOf(network: string, { place, text }: FirewallRule): string {
+  return `${tunnelDevice(network)}-${place}-${hash('sha256', text).slice(0, 8)}`;
+}
+
+/** If any of our rules in the chain differs, all are written again, because their order matters. */
+function chainChanges(
+  network: string,
+  chain: string,
+  present: readonly PresentRule[],
+  rules: readonly FirewallRule[],
+): readonly string[] {
+  const wanted = ['first', 'last'].flatMap((place) => rules.filter((rule) => rule.place === place));
+  const own = present.filter(({ owner }) => owner === 'agent');
+  const deletion = ({ text }: PresentRule): string => `-D ${chain} ${text}`;
+  const ofScript = present.filter(({ owner }) => owner === 'script').map(deletion);
+  const isInPlace = (rule: FirewallRule, at: number): boolean =>
+    own[at]?.text.includes(commentOf(network, rule)) === true;
+  if (own.length === wanted.length && wanted.every(isInPlace)) return ofScript;
+  const others = present.filter(({ owner }) => owner === 'other').length;
+  const first = othersAhead(present, 'first') ?? 0;
+  const ahead = { first, last: Math.max(first, othersAhead(present, 'last') ?? others) };
+  const additions = wanted.map((rule, at) => {
+    const isAtEnd = rule.place === 'last' && ahead.last === others;
+    const command = isAtEnd ? `-A ${chain}` : `-I ${chain} ${ahead[rule.place] + at + 1}`;
+    return `${command} -m comment --comment ${commentOf(network, rule)} ${rule.text}`;
+  });
+  return [...ofScript, ...own.map(deletion), ...additions];
+}
+
+/** How many rules of other programs precede ours of this place. Undefined if the chain has none of ours there. */
+function othersAhead(present: readonly PresentRule[], place: Place): number | undefined {
+  const at = present.findIndex((rule) => rule.place === place);
+  return at < 0 ? undefined : present.slice(0, at).filter(({ owner }) => owner === 'other').length;
+}
+
+function transaction(
+  kernel: KernelAccess,
+  program: string,
+  table: string,
+  lines: readonly string[],
+): Repair {
+  const restore = `${program}-restore`;
+  const input = [`*${table}`, ...lines, 'COMMIT', ''].join('\n');
+  return {
+    changes: lines.map((line) => `${program} -t ${table} ${line}`),
+    async apply() {
+      outputOf(restore, await kernel.run(restore, ['--noflush', '--wait'], input));
+    },
+  };
+}

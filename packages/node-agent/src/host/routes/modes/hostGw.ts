@@ -1,0 +1,13 @@
+/** `routes: host-gw`: the owner's host is the next hop of each remote prefix. */
+import type { RouteMode } from './mode.ts';
+import { peerRouting } from './peerRouting.ts';
+
+/** Needs all hosts on one link. */
+export const hostGw: RouteMode = {
+  name: 'host-gw',
+  writesRoutes: true,
+  routesToPeers: true,
+  hasTunnel: false,
+  exportsBlocks: false,
+  desired: peerRouting,
+};

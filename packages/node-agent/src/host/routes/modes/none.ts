@@ -1,0 +1,21 @@
+/** `routes: none`: another program connects the hosts. */
+import { blackholeTable } from '../blackholes.ts';
+import type { RoutingState } from '../state.ts';
+import type { RouteMode } from './mode.ts';
+
+/** No tunnel, routes, blackholes or policy rules. */
+export const noRouting: RoutingState = {
+  routes: [],
+  unroutable: [],
+  blackholes: { table: blackholeTable, prefixes: [] },
+};
+
+/** Removes what another mode wrote. */
+export const none: RouteMode = {
+  name: 'none',
+  writesRoutes: false,
+  routesToPeers: false,
+  hasTunnel: false,
+  exportsBlocks: false,
+  desired: () => noRouting,
+};

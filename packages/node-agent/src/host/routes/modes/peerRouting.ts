@@ -1,0 +1,24 @@
+/** What the modes with routes to other members share. */
+import { formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
+import { type Blackholes, blackholeTable } from '../blackholes.ts';
+import { desiredRoutes, onlyRouted, type TunnelRouter } from '../desired.ts';
+import type { KernelInputs, RoutingState } from '../state.ts';
+
+/** Routes to the space of other members, and blackholes for this node's. */
+export function peerRouting(inputs: KernelInputs, tunnel?: TunnelRouter): RoutingState {
+  const { view, members, self, hopTo, isAdmitted, pools, networks, probeRoutes } = inputs;
+  const all = desiredRoutes(view, members, self, hopTo, isAdmitted, tunnel);
+  const { routes, unroutable } = onlyRouted(all, pools, networks);
+  return { routes: [...routes, ...probeRoutes], unroutable, blackholes: blackholesOf(inputs) };
+}
+
+function blackholesOf({ holdings, pools, fenced }: KernelInputs): Blackholes | undefined {
+  const prefixes = holdings?.flatMap(({ pool: name, prefix, use }) => {
+    const pool = pools.find((each) => each.name === name);
+    if (pool === undefined || pool.routes === 'none' || use === 'resting') return [];
+    // Excluded addresses, and those of an allocator that is being replaced, may be live behind the router.
+    if (fenced.includes(name)) return [];
+    return subtract(prefixOf(prefix), (pool.exclude ?? []).map(prefixOf)).map(formatPrefix);
+  });
+  return prefixes && { table: blackholeTable, prefixes };
+}

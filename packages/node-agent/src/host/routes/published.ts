@@ -1,0 +1,59 @@
+/**
+ * The agent publishes its desired state in the run directory, so that `doctor` and `up` can compare it with the kernel, even while the
+ * agent is down. The file is no stored format: only the same version reads it, in the same network namespace.
+ */
+import { readlinkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { textOrEmpty } from '../../support/files.ts';
+import { version } from '../../support/version.ts';
+import { type Difference, differencesFrom, type Failures } from './reconcile.ts';
+import type { KernelState } from './state.ts';
+
+/** The desired state, and what the agent could not write of it. */
+interface Published {
+  readonly state: KernelState;
+  readonly failures: Failures;
+}
+
+function pathIn(runDir: string): string {
+  return join(runDir, 'kernel.json');
+}
+
+function writerId(): string {
+  return `${version} ${readlinkSync('/proc/self/ns/net')}`;
+}
+
+/** Replaces the file, or removes it. Never throws, because the agent reports an unwritable run directory elsewhere. */
+export function publishState(runDir: string, published: Published | undefined): void {
+  const path = pathIn(runDir);
+  try {
+    const text = published && JSON.stringify({ writer: writerId(), ...published });
+    if (text === undefined) rmSync(path, { force: true });
+    else if (text !== textOrEmpty(path)) {
+      writeFileSync(`${path}.new`, text, { mode: 0o600 });
+      renameSync(`${path}.new`, path);
+    }
+  } catch {
+    // The next round tries again.
+  }
+}
+
+/** Undefined if no agent has published a state that this process can use. */
+export function publishedState(runDir: string): Published | undefined {
+  try {
+    const { writer, ...published } = JSON.parse(textOrEmpty(pathIn(runDir)));
+    return writer === writerId() ? published : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** How the kernel differs from the published state, with the agent's reasons. Undefined without such a state. */
+export async function kernelDifferences(
+  runDir: string,
+): Promise<readonly Difference[] | undefined> {
+  const published = publishedState(runDir);
+  if (published === undefined) return undefined;
+  const differences = await differencesFrom(published.state);
+  return differences.map((each) => ({ failure: published.failures[each.part], ...each }));
+}

@@ -1,0 +1,164 @@
+/** Compares the kernel with a desired state, part by part, and repairs it. Where the two are equal, nothing is written. */
+
+import type { Pool } from '@hedgerow/core/pool';
+import { type KernelAccess, thisKernel } from './access.ts';
+import { planBlackholes } from './blackholes.ts';
+import { emptyState } from './desiredState.ts';
+import { planFirewall } from './iptables.ts';
+import { planTables } from './nftables.ts';
+import type { Repair, RouteProblem } from './repair.ts';
+import { planRoutes } from './routes.ts';
+import type { KernelState } from './state.ts';
+import { planSysctls } from './sysctls.ts';
+import { planDevice, planPeers } from './tunnel.ts';
+
+/** The parts of the state, as messages name them. */
+export type PartName =
+  | 'tunnel filter'
+  | 'tunnel device'
+  | 'tunnel peers'
+  | 'blackholes'
+  | 'routes'
+  | 'nftables rules'
+  | 'IPv4 firewall rules'
+  | 'IPv6 firewall rules'
+  | 'forwarding settings';
+
+/** A part of the state that is read and written on its own. */
+export interface Part {
+  readonly name: PartName;
+  /** An idle agent reads the part once in this many periodic rounds. 0 means in every round of any kind, for reads that start no program. */
+  readonly idleRounds: number;
+  /** What `plan` uses of the state, apart from the cluster id and the pools. */
+  inputs(state: KernelState): unknown;
+  plan(kernel: KernelAccess, state: KernelState): Promise<readonly Repair[]>;
+}
+
+/** In the order of writing: the filter before its port opens, the device before its routes, and rules before forwarding. */
+const parts: readonly Part[] = [
+  {
+    name: 'tunnel filter',
+    idleRounds: 4,
+    inputs: ({ tunnel }) => tunnel?.filter,
+    plan: (kernel, { tunnel }) => planTables(kernel, tunnel ? [tunnel.filter] : []),
+  },
+  {
+    name: 'tunnel device',
+    idleRounds: 4,
+    inputs: ({ tunnel }) => tunnel?.device,
+    plan: (kernel, { network, tunnel }) => planDevice(kernel, network, tunnel?.device),
+  },
+  {
+    name: 'tunnel peers',
+    idleRounds: 4,
+    inputs: ({ tunnel, routes }) => tunnel && routes,
+    plan: async (kernel, { network, tunnel, routes }) =>
+      tunnel ? planPeers(kernel, network, routes) : [],
+  },
+  {
+    name: 'blackholes',
+    idleRounds: 20,
+    inputs: ({ blackholes }) => blackholes,
+    plan: async (kernel, { pools, blackholes }) =>
+      blackholes ? planBlackholes(kernel, pools, blackholes) : [],
+  },
+  {
+    name: 'routes',
+    idleRounds: 0,
+    inputs: ({ routes, unroutable }) => [routes, unroutable],
+    plan: (kernel, state) => planRoutes(kernel, state.pools, state),
+  },
+  {
+    name: 'nftables rules',
+    idleRounds: 4,
+    inputs: ({ tables }) => tables,
+    plan: (kernel, { tables }) => planTables(kernel, tables),
+  },
+  ...([4, 6] as const).map(
+    (family): Part => ({
+      name: `IPv${family} firewall rules`,
+      idleRounds: 4,
+      inputs: ({ firewall }) => firewall,
+      plan: async (kernel, state) =>
+        state.firewall ? planFirewall(kernel, state, state.firewall, family) : [],
+    }),
+  ),
+  {
+    name: 'forwarding settings',
+    idleRounds: 0,
+    inputs: ({ forwarded }) => forwarded,
+    plan: (kernel, { forwarded }) => planSysctls(kernel, forwarded),
+  },
+];
+
+/** Why parts could not be read or written. */
+export type Failures = Partial<Record<PartName, string>>;
+
+/** What one pass over the parts did. */
+export interface Outcome {
+  /** The number of changes to each part that had any. */
+  readonly written: Partial<Record<PartName, number>>;
+  readonly failures: Failures;
+  readonly refusedRoutes: RouteProblem[];
+}
+
+/** Makes the kernel equal to the state, in the parts that are due. A failure stops no other repair. Never rejects. */
+export async function applyState(
+  state: KernelState,
+  kernel: KernelAccess = thisKernel,
+  isDue: (part: Part) => boolean = () => true,
+): Promise<Outcome> {
+  const { written, failures, refusedRoutes }: Outcome = {
+    written: {},
+    failures: {},
+    refusedRoutes: [],
+  };
+  for (const part of parts) {
+    // A device that was recreated has lost its peers.
+    if (!isDue(part) && written['tunnel device'] === undefined) continue;
+    const fail = ({ message }: Error): void => {
+      failures[part.name] ??= message;
+    };
+    for (const { changes, apply } of (await part.plan(kernel, state).catch(fail)) ?? []) {
+      await apply().then((refused = []) => {
+        refusedRoutes.push(...refused);
+        written[part.name] = (written[part.name] ?? 0) + changes.length - refused.length;
+      }, fail);
+    }
+  }
+  return { written, failures, refusedRoutes };
+}
+
+/** Applies the empty state. Needs no agent, can be repeated, and rejects with the first failure. */
+export async function clearKernel(
+  network: string,
+  pools: readonly Pick<Pool, 'prefix'>[],
+): Promise<void> {
+  const [failure] = Object.values((await applyState(emptyState(network, pools))).failures);
+  if (failure !== undefined) throw new Error(failure);
+}
+
+/** A part of the kernel that is not as desired, or cannot be read. */
+export interface Difference {
+  readonly part: PartName;
+  /** What a repair would do. Empty if the part cannot be read. */
+  readonly changes: readonly string[];
+  readonly failure?: string | undefined;
+}
+
+/** How the kernel differs from the state. Changes nothing, and never rejects. */
+export async function differencesFrom(
+  state: KernelState,
+  kernel: KernelAccess = thisKernel,
+): Promise<readonly Difference[]> {
+  const differences: Difference[] = [];
+  for (const { name: part, plan } of parts) {
+    try {
+      const changes = (await plan(kernel, state)).flatMap((repair) => repair.changes);
+      if (changes.length > 0) differences.push({ part, changes });
+    } catch (error) {
+      differences.push({ part, changes: [], failure: (error as Error).message });
+    }
+  }
+  return differences;
+}

@@ -1,0 +1,35 @@
+/** The result of comparing one part of the kernel with the desired state. Comparing writes nothing. */
+import type { KernelAccess } from './access.ts';
+
+/** A prefix that has no route for now. `prefix` is '' if the problem affects all routes. */
+export interface RouteProblem {
+  readonly prefix: string;
+  readonly reason: string;
+  /** Set if the cause is on this host, and not the location of the other node. */
+  readonly isRefused?: true;
+}
+
+/** Changes that are written together. */
+export interface Repair {
+  /** One line for each change, for people to read. */
+  readonly changes: readonly string[];
+  /** Rejects if the kernel refuses. Routes fail one by one, so their repair resolves to those that did. */
+  apply(): Promise<readonly RouteProblem[] | undefined>;
+}
+
+/** Runs all lines in one process of `command` (`ip` or `bridge`, with flags), and then rejects with the first that failed. */
+export function batchRepair(
+  kernel: KernelAccess,
+  command: string,
+  lines: readonly string[],
+): readonly Repair[] {
+  const [program = '', ...flags] = command.split(' ');
+  const apply = async (): Promise<undefined> => {
+    const args = [...flags, '-force', '-batch', '-'];
+    const { status, stderr } = await kernel.run(program, args, `${lines.join('\n')}\n`);
+    if (status === 0) return;
+    const line = lines[Number(/Command failed -:(\d+)/.exec(stderr)?.[1]) - 1] ?? '-batch';
+    throw new Error(`${program} ${line}: ${stderr.split('\n')[0]}`);
+  };
+  return lines.length === 0 ? [] : [{ changes: lines.map((line) => `${command} ${line}`), apply }];
+}

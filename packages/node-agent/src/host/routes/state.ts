@@ -1,0 +1,74 @@
+/** The desired state of the kernel for one cluster, and the inputs from which it follows. The state is plain JSON data. */
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberBody } from '@hedgerow/core/entries';
+import type { Holding } from '@hedgerow/core/estate';
+import type { OwnershipView } from '@hedgerow/core/ownership';
+import type { Pool } from '@hedgerow/core/pool';
+import type { AgentOptions } from '../../contract/agent.ts';
+import type { Blackholes } from './blackholes.ts';
+import type { DesiredRoutes, HopTo } from './desired.ts';
+import type { Firewall } from './iptables.ts';
+import type { Route } from './kernel.ts';
+import type { HostNetwork } from './networks.ts';
+import type { NftTable } from './nftables.ts';
+import type { TunnelSettings } from './tunnel.ts';
+import type { ScriptState } from './upScript.ts';
+
+/** The part of the state that the route mode decides. The tunnel's peers follow from `routes`. */
+export interface RoutingState extends DesiredRoutes {
+  /** Without it, the device and its filter are removed. */
+  readonly tunnel?: { readonly device: TunnelSettings; readonly filter: NftTable };
+  /** With their policy rules. Undefined leaves both as they are. */
+  readonly blackholes: Blackholes | undefined;
+}
+
+/** What the kernel should hold. `network` and `pools` tell this cluster's objects from all others, which are never changed. */
+export interface KernelState extends RoutingState {
+  /** The cluster id. */
+  readonly network: string;
+  /** The prefixes of all pools. */
+  readonly pools: readonly string[];
+  /** Tables that are not listed stay as they are. */
+  readonly tables: readonly NftTable[];
+  /** Undefined leaves iptables as it is. */
+  readonly firewall: Firewall | undefined;
+  /** The address families to forward. Forwarding is never turned off, because other networks may depend on it. */
+  readonly forwarded: readonly (4 | 6)[];
+}
+
+/** The agent's options that affect the kernel. */
+export type KernelOptions = Pick<
+  AgentOptions,
+  | 'routes'
+  | 'nodeAddresses'
+  | 'tunnelPort'
+  | 'tunnelMtu'
+  | 'exportTable'
+  | 'preserveSource'
+  | 'forwarding'
+>;
+
+/** Everything that the desired state depends on. */
+export interface KernelInputs {
+  readonly options: KernelOptions;
+  readonly network: string;
+  readonly self: MemberId;
+  readonly pools: readonly Pool[];
+  readonly view: Pick<OwnershipView, 'pools' | 'pieces'>;
+  readonly members: ReadonlyMap<MemberId, Pick<MemberBody, 'nodeAddresses' | 'dial'>>;
+  readonly isAdmitted: (member: MemberId) => boolean;
+  readonly isGone: (member: MemberId) => boolean;
+  readonly hopTo: HopTo;
+  /** This node's space. Undefined until it is confirmed after a start. */
+  readonly holdings: readonly Pick<Holding, 'pool' | 'prefix' | 'use'>[] | undefined;
+  /** The names of the pools under migration. */
+  readonly fenced: readonly string[];
+  readonly networks: readonly HostNetwork[];
+  /** This host's addresses, the uplink's first. */
+  readonly hostAddresses: readonly string[];
+  /** The pool addresses that are allocated to the tunnel device. */
+  readonly tunnelAddresses: readonly string[];
+  /** The temporary routes of a hold-down probe. */
+  readonly probeRoutes: readonly Route[];
+  readonly script: ScriptState;
+}

@@ -1,0 +1,121 @@
+// An agent in the sandbox of its unit keeps the whole desired state in a real kernel, with both backends of iptables.
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { requires } from '../support/requires.ts';
+import { createSubnets, type Subnets, shellIn } from '../support/subnets.ts';
+import { createHome, createNode, hedgerow } from '../support/testNode.ts';
+import { leftovers, type Member, startPod, statusOf, untilReached } from './routedCluster.ts';
+import { sandboxPrograms, unitSandbox } from './shippedSandbox.ts';
+
+const binaries = ['ptp', 'nft', 'ping', 'iptables-nft', 'iptables-legacy', ...sandboxPrograms];
+const options = ['--routes', 'vxlan', '--forwarding', 'on', '--preserve-source', 'on'];
+const pools = ['default=10.244.0.0/16', 'more=10.250.0.0/16', 'six=fd00:244::/112,block=122'];
+/** Shorter than the periodic reading of the tunnel and the rules, so only a kernel event can cause their repair. */
+const patience = { timeout: 60_000, interval: 250 };
+
+describe.skipIf(requires({ root: true, netns: true, binaries })).each(['nft', 'legacy'])(
+  'with iptables-%s',
+  (backend) => {
+    const cleanup = createCleanup();
+    let subnets: Subnets;
+    let a: Member;
+    let path: string;
+    let device: string;
+    const sh = (script: string) => shellIn(a.host, `export ${path} device=${device}; ${script}`);
+    const run = (command: string) =>
+      sh(
+        `${hedgerow} ${command} --state ${a.node.place.stateDir} --run ${a.node.place.runDir} || :`,
+      );
+
+    beforeAll(async () => {
+      const home = createHome(cleanup);
+      mkdirSync(`${home}/bin`);
+      for (const name of ['iptables', 'ip6tables'])
+        for (const suffix of ['', '-save', '-restore'])
+          writeFileSync(
+            `${home}/bin/${name}${suffix}`,
+            `#!/bin/sh\nexec ${name}-${backend}${suffix} "$@"`,
+            { mode: 0o755 },
+          );
+      path = `PATH=${home}/bin:${process.env['PATH']}`;
+      subnets = await createSubnets(cleanup);
+      const sandbox = await unitSandbox(home);
+      let token = '';
+      for (const name of ['b', 'a']) {
+        const host = await subnets.addHost(name);
+        await shellIn(
+          host,
+          `iptables-${backend} -P FORWARD DROP; sysctl -qw net.ipv6.conf.default.accept_dad=0`,
+        );
+        const node = await createNode(
+          cleanup,
+          home,
+          name,
+          [...host.enter, ...sandbox, 'env', path],
+          '',
+        );
+        if (token === '') token = await node.init(...pools.map((pool) => `${pool},rest=1s`));
+        else await node.join(token);
+        a = { host, node, agent: node.start(...options) };
+        await a.agent.untilReady();
+      }
+      device = (await statusOf(a)).tunnel?.device ?? '';
+    });
+    afterAll(() => cleanup.run());
+
+    test('a container gets out through a firewall that drops by default', async () => {
+      const pod = await startPod(subnets, a);
+      await untilReached(pod, { addresses: ['198.18.1.2'] });
+      await pod.remove();
+    });
+
+    test.each([
+      ['ip link delete $device', 'ip route show proto 104', 'onlink'],
+      ['ip address flush dev $device', 'ip address show $device', 'inet 10.'],
+      ['ip neigh flush dev $device nud permanent', 'ip neigh show dev $device', 'PERMANENT'],
+      ['bridge fdb delete $(bridge fdb show dev $device) dev $device', 'bridge fdb', '198.18.1.2'],
+      ['ip route flush proto 104', 'ip route show proto 104', 'onlink'],
+      ['ip route flush table 4710', 'ip route show table 4710', 'blackhole'],
+      ['ip -6 rule delete priority 32764', 'ip -6 rule', '32764'],
+      ['nft flush table inet $device', 'nft list table inet $device', 'drop'],
+      ['nft flush ruleset', 'nft list ruleset', 'snat ip to'],
+      ['iptables -w -t nat -F', 'iptables-save', 'MASQUERADE'],
+      ['ip6tables -w -F', 'ip6tables-save', 'ESTABLISHED'],
+      ['iptables -w -N DOCKER-USER', 'iptables-save', '-A DOCKER-USER'],
+      ['sysctl -w net.ipv4.ip_forward=0', 'sysctl -n net.ipv4.ip_forward', '1'],
+      ['ip link add hedgerow0 up type bridge', 'sysctl -n net.ipv4.conf.hedgerow0.proxy_arp', '1'],
+    ])('repairs the kernel after "%s"', async (damage, listing, expected) => {
+      await sh(damage);
+      await expect.poll(() => sh(listing), patience).toContain(expected);
+    });
+
+    test("rewrites its rules where they stood among the user's", async () => {
+      await sh('iptables -w -I FORWARD -p sctp -j DROP; iptables -w -A FORWARD -j REJECT');
+      const before = await sh('iptables -w -S FORWARD');
+      await sh('iptables -w -D FORWARD 3');
+      await expect.poll(() => sh('iptables -w -S FORWARD'), patience).toBe(before);
+    });
+
+    test('the state outlasts the agent, and doctor prints what goes missing', async () => {
+      await expect.poll(() => run('doctor --json'), patience).toContain('the kernel has');
+      await a.agent.stop();
+      expect(await run('doctor --json')).toContain('the kernel has');
+      await sh('iptables -w -t nat -F');
+      expect(await run('doctor --json')).toMatch(/iptables -t nat -A POSTROUTING .*MASQUERADE/);
+    });
+
+    test("leave removes all of it, and keeps the user's rules", async () => {
+      a.agent = a.node.start(...options);
+      await a.agent.untilReady();
+      await run('leave --yes');
+      await expect
+        .poll(() => sh('iptables-save; ip6tables-save'), patience)
+        .not.toContain('hedgerow');
+      await sh('ip link delete hedgerow0');
+      expect(await leftovers(a)).toBe('');
+      expect(await sh('iptables-save')).toContain('-p sctp -j DROP');
+    });
+  },
+);
