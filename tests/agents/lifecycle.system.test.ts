@@ -158,7 +158,9 @@ it('says what it waits for, and why, to people and to the plugin', async () => {
   expect(said).toMatch(/connection: .*nothing listens at/);
   expect(said).toMatch(/space: no free address on this node; no other member is reachable/);
   const shown = await b.cli('status');
-  expect(shown.stdout).toMatch(/no other member is reachable/);
+  expect(shown.stdout).toMatch(/\ncause\n.*nothing listens at/);
+  expect(shown.stdout).not.toMatch(/no other member is reachable/);
+  expect((await b.cli('status', '--verbose')).stdout).toMatch(/no other member is reachable/);
   await until('the plugin can read it', () =>
     readFileSync(`${b.place.runDir}/agent.json`, 'utf8').includes('no other member is reachable'),
   );

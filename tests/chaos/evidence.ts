@@ -14,7 +14,9 @@ export async function keepEvidence({ home, machines }: Cluster): Promise<string>
   for (const { name, node, agent } of machines) {
     const answers = await Promise.allSettled([agent?.status(), agent?.map()]);
     writeFileSync(join(folder, `${name}.json`), JSON.stringify(answers));
-    texts.push(await node.cli('status').then(({ stdout, stderr }) => stdout + stderr, String));
+    texts.push(
+      await node.cli('status', '--verbose').then(({ stdout, stderr }) => stdout + stderr, String),
+    );
   }
   return `${texts.join('\n')}\nThe agents' logs are in ${folder}.\n`;
 }

@@ -1,4 +1,4 @@
-// An operator who knows which machines are permanently off, and otherwise only does what `hedgerow status` prints.
+// An operator who knows which machines are permanently off, and otherwise only does what `hedgerow status --verbose` prints.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AgentStatus } from '../support/agentProcess.ts';
@@ -55,7 +55,7 @@ async function takeStep(
 
 /** A command may fail, as when guardians cannot tell yet whether a member runs. The node then prints it again. */
 async function type(cluster: Cluster, { name, node }: Machine, command: string): Promise<void> {
-  const { stdout } = await node.cli('status');
+  const { stdout } = await node.cli('status', '--verbose');
   if (!stdout.includes(`${command}\n`)) return;
   const [, ...words] = command
     .split(' ')

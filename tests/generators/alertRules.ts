@@ -88,6 +88,7 @@ function ruleLines({ advice, ...rule }: Rule): readonly string[] {
     '    description: |-',
     `      ${advice.impact}`,
     ...advice.steps.map((step, at) => `      ${at + 1}. ${step}`),
+    ...(advice.risk === undefined ? [] : [`      Risk: ${advice.risk}`]),
     `    runbook: ${advice.runbook}`,
   ];
 }

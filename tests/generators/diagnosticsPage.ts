@@ -27,6 +27,7 @@ import { warningExamples } from './warningExamples.ts';
 /** One code with its sample messages, as the command line words them. */
 export interface Rendered extends Advice {
   readonly code: string;
+  readonly riskyCauses?: readonly PropertyKey[];
   readonly samples: readonly { cause: string; args: readonly string[]; message: string }[];
 }
 
@@ -107,7 +108,7 @@ ${note}
 [The full catalogue](../../tests/generators/messages.md) has the impact and causes of each, with arguments and sample messages.
 
 In \`hedgerow status --json\`, each entry of \`alarms\` and \`waiting\` has \`code\`, \`cause\`, \`args\`, \`message\`, \`title\`, \`severity\`,
-\`impact\`, \`steps\` and \`runbook\`. Match on \`code\`: the wording may change, and new codes and causes may be added. Messages name members;
+\`impact\`, \`steps\` and \`runbook\`, and \`risk\` if it names a destructive command. Match on \`code\`: the wording may change, and new codes and causes may be added. Messages name members;
 \`args\` holds their ids. The severity is \`critical\` (act now), \`warning\` (act if it lasts) or \`info\` (normally no action).`;
 
 /** The impact and the steps are left to the runbooks and the full catalogue. */
@@ -119,7 +120,16 @@ function codeTable(entries: readonly Rendered[]): string {
   return ['| code | severity | meaning |', '| --- | --- | --- |', ...rows].join('\n');
 }
 
-function entryText({ code, title, severity, impact, steps, runbook, samples }: Rendered): string {
+function entryText({
+  code,
+  title,
+  severity,
+  impact,
+  steps,
+  risk,
+  runbook,
+  samples,
+}: Rendered): string {
   const rows = samples.map(({ cause, args, message }) => {
     const names = args.map((name) => `\`${name}\``).join(', ');
     return `| \`${cause}\` | ${names} | ${message.replaceAll('<', '\\<')} |`;
@@ -129,13 +139,14 @@ function entryText({ code, title, severity, impact, steps, runbook, samples }: R
     `### \`${code}\`: ${title}`,
     `Severity: ${severity}. ${impact} [Runbook](${link}).`,
     steps.map((step, at) => `${at + 1}. ${step}`).join('\n'),
+    ...(risk === undefined ? [] : [`Risk: ${risk}`]),
     ['| cause | arguments | message |', '| --- | --- | --- |', ...rows].join('\n'),
   ].join('\n\n');
 }
 
 const recoveryIntro = `## Recovery steps
 
-When a node needs an operator, \`hedgerow status\` and \`hedgerow doctor\` print numbered steps. With \`--json\` they are the list \`recovery\`, whose entries
+When a node needs an operator, \`hedgerow status --verbose\` and \`hedgerow doctor\` print numbered steps. With \`--json\` they are the list \`recovery\`, whose entries
 have \`action\`, \`members\` (ids), \`summary\`, \`commands\` and \`risk\`. Do not run the commands from a script: no node can tell whether an
 unreachable machine is off. A member is proposed for removal after the reclaim delay, or after three heartbeats if this node waits for it.
 The [actions](../../tests/generators/messages.md#recovery-steps) are ${Object.keys(recoveryActions)

@@ -62,3 +62,18 @@ it('the plugin does not carry the catalogue', () => {
   expect(plugin.length).toBeGreaterThan(50);
   expect(plugin.filter((file) => /from '[^']*diagnostics/.test(read(file)))).toEqual([]);
 });
+
+it('every condition that suggests a destructive command states its risk', () => {
+  const destructive =
+    /hedgerow (forget|rejoin|member revoke|checkpoint take|migration release)|accept-loss|--(force|unsafe|adopt|alone)|link delete|route flush/;
+  const conditions = sections
+    .filter(({ heading }) => !heading.startsWith('Refusals'))
+    .flatMap(({ entries }) => entries);
+  for (const { code, steps, samples, risk, riskyCauses } of conditions) {
+    const causes = samples
+      .filter(({ message }) => destructive.test(message))
+      .map(({ cause }) => cause);
+    if (causes.length > 0 || destructive.test(steps.join())) expect(risk, code).toBeDefined();
+    if (riskyCauses !== undefined) expect(new Set(riskyCauses), code).toEqual(new Set(causes));
+  }
+});

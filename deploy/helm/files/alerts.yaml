@@ -39,6 +39,7 @@ groups:
             1. Run `hedgerow dispute ls` to see which member granted the addresses twice, and to whom.
             2. If that member is compromised, run `hedgerow member revoke NAME --authority-key FILE`.
             3. Run `hedgerow dispute end --authority-key FILE` on any node.
+            Risk: A revocation cannot be undone: the machine can return only as a new member.
           runbook: docs/runbooks/dispute.md
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="rolled-back"}) > 0
@@ -52,6 +53,7 @@ groups:
             1. Find the node whose state directory was restored from a snapshot or backup: this one, or the member that the message names.
             2. Stop the restored node's containers and agent, move its state directory away and run `hedgerow join TOKEN`.
             3. On another member, remove its old id: `hedgerow forget NAME --unsafe --authority-key FILE`.
+            Risk: A force-forget cannot be undone. If that member still runs, its addresses are allocated twice.
           runbook: docs/runbooks/restored-disk.md#alarm-rolled-back
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="wiped"}) > 0
@@ -65,6 +67,7 @@ groups:
             1. Stop all containers on this node, or drain it.
             2. Run `hedgerow run-dir accept-loss`, or reboot the machine.
             3. Exclude the run directory from cleanup jobs such as systemd-tmpfiles.
+            Risk: If a container still runs after `run-dir accept-loss`, its address is allocated again.
           runbook: docs/runbooks/lost-run-directory.md
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="storage"}) > 0
@@ -92,6 +95,7 @@ groups:
             2. Stop the copy, move its state directory away and run `hedgerow join TOKEN`.
             3. Restart the agent of the original to clear the alarm.
             4. If only the machine id changed and the old machine is permanently off, run `hedgerow agent --adopt` once instead.
+            Risk: If the original still runs, an adopted copy allocates the same addresses.
           runbook: docs/runbooks/clone.md#alarm-clone
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="frozen"}) > 0
@@ -105,6 +109,7 @@ groups:
             1. Find both agents that use the proposer's key. Stop them, and the containers and agent of this node.
             2. On another member, remove this node: `hedgerow forget NAME`, and when that is refused, `hedgerow forget NAME --unsafe --authority-key FILE`.
             3. On this machine, move its state directory away and run `hedgerow join TOKEN`.
+            Risk: A force-forget cannot be undone. If that member still runs, its addresses are allocated twice.
           runbook: docs/runbooks/clone.md#alarm-frozen
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="forgotten"}) > 0
@@ -118,6 +123,7 @@ groups:
             1. Stop the containers of this node, then its agent. `hedgerow addr ls` lists them.
             2. On an operator node, run `hedgerow token create`.
             3. On this machine, run `hedgerow rejoin TOKEN` and start the agent.
+            Risk: The machine returns as a new member. Other nodes can allocate the addresses of containers that still run on it.
           runbook: docs/runbooks/returning-node.md
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="isolated"}) > 0
@@ -130,7 +136,7 @@ groups:
             It allocates no new addresses. If it was forgotten, other nodes may allocate the addresses of its containers after the hold-down.
             1. Repair the network, or start the guardians that `hedgerow status` lists. The node resumes when they confirm it.
             2. If that takes long, run `hedgerow member ls` on another member. If it lists this node as gone, stop the containers here.
-            3. If the guardians are permanently off, follow the recovery steps of `hedgerow status`.
+            3. If the guardians are permanently off, follow the recovery steps of `hedgerow status --verbose`.
           runbook: docs/runbooks/lost-quorum.md
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="abstains"}) > 0
@@ -157,6 +163,7 @@ groups:
             1. Run `hedgerow addr ls` to find the containers.
             2. Stop them. When restarted, they get addresses that this node owns.
             3. Until then, do not run `hedgerow forget NAME --now` for the previous owner.
+            Risk: If a forgotten member still runs containers, their addresses are allocated again. Power it off first.
           runbook: docs/runbooks/orphaned-allocations.md
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="checkpoint"}) > 0
@@ -170,6 +177,7 @@ groups:
             1. Run `hedgerow status` on this node and on two others, and compare their checkpoints.
             2. If checkpoints are overdue, upgrade, start or forget the members that are missing.
             3. If the alarm names a checkpoint and the others have it, run `hedgerow checkpoint take ID` on this node.
+            Risk: Taking a checkpoint replaces this node's ownership view. A wrong one can duplicate addresses. If a forgotten member still runs containers, their addresses are allocated again. Power it off first.
           runbook: docs/runbooks/checkpoint.md
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="revoked"}) > 0
@@ -183,6 +191,7 @@ groups:
             1. Stop the containers of this node, then its agent.
             2. On the node of an operator, run `hedgerow forget NAME` to reclaim its address space.
             3. If the machine can be trusted again, move its state directory away and run `hedgerow join TOKEN` with a new token.
+            Risk: If a forgotten member still runs containers, their addresses are allocated again. Power it off first.
           runbook: docs/runbooks/compromised-node-or-key.md#a-compromised-node
       - alert: HedgerowNotReady
         expr: hedgerow_state{state=~"joining|quarantined"} == 1
@@ -195,6 +204,7 @@ groups:
             The node opens no blocks, so new containers may get no addresses. A start normally takes seconds, or three heartbeats after a power loss.
             1. Run `hedgerow status` and resolve any alarm, `quorum` or `connection` entry first.
             2. Make sure that no other machine runs with a copy of this state directory.
+            Risk: A node that starts without confirmation can allocate addresses that other members own.
           runbook: docs/runbooks/node-not-ready.md
       - alert: HedgerowNoAddress
         expr: increase(hedgerow_add_duration_seconds_count{outcome="none"}[10m]) > 0 or (hedgerow_add_duration_seconds_count{outcome="none"} > 0 and ignoring (outcome) time() - process_start_time_seconds < 600)
@@ -207,6 +217,7 @@ groups:
             1. Run `hedgerow map` to see which nodes own the pool.
             2. Reclaim the space of permanently stopped nodes with `hedgerow forget NAME`.
             3. Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.
+            Risk: If a forgotten member still runs containers, their addresses are allocated again. Power it off first.
           runbook: docs/runbooks/full-pool.md
       - alert: HedgerowPoolNearlyFull
         expr: 1 - sum by (pool) (hedgerow_pool_addresses{use=~"free|reserve"}) / sum by (pool) (hedgerow_pool_capacity_addresses) > 0.9
@@ -220,6 +231,7 @@ groups:
             1. Run `hedgerow map` to see which nodes own the pool.
             2. Reclaim the space of permanently stopped nodes with `hedgerow forget NAME`.
             3. Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.
+            Risk: If a forgotten member still runs containers, their addresses are allocated again. Power it off first.
           runbook: docs/runbooks/full-pool.md
       - alert: HedgerowGuardiansOutOfReach
         expr: hedgerow_guardians{reachable="yes"} <= on (instance) (hedgerow_guardians{reachable="no"} > 0)
@@ -232,7 +244,7 @@ groups:
             The node allocates from its open blocks, but cannot open blocks, transfer space or leave.
             1. Run `hedgerow status` to see which guardians are not connected.
             2. Check on those machines whether they still run: this node may be the one that is cut off. Start their agents or repair the network.
-            3. If they are permanently off, follow the recovery steps of `hedgerow status`. Removing a member that still runs duplicates addresses.
+            3. If they are permanently off, follow the recovery steps of `hedgerow status --verbose`. Removing a member that still runs duplicates addresses.
           runbook: docs/runbooks/lost-quorum.md
       - alert: HedgerowHoldDownExtended
         expr: hedgerow_waiting{code="hold-down"} > 0
@@ -246,6 +258,7 @@ groups:
             1. Stop the containers and the agent of the forgotten member, or power it off.
             2. If another machine rightly has an address that answers, run `hedgerow pool set NAME exclude+=ADDRESS`, then `hedgerow addr release ADDRESS --force` on this node.
             3. If the probe fails, remove the cause that the message names. The agent tries again at each heartbeat.
+            Risk: If a released address is still in use, it can be allocated twice.
           runbook: docs/runbooks/full-pool.md#addresses-in-hold-down
       - alert: HedgerowRoutesFail
         expr: hedgerow_waiting{code="route"} > 0

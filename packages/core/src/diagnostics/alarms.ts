@@ -1,6 +1,8 @@
 /** Alarms: conditions that need an operator. Each stays raised until its cause is gone. */
+
 import { durationText } from '../pool/index.ts';
 import { counted, forceForget, joinAnew, names } from './phrases.ts';
+import { risks } from './risks.ts';
 import type { Catalogue, None } from './types.ts';
 
 type Block = { readonly pool: string; readonly prefix: string };
@@ -103,6 +105,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'If that member is compromised, run `hedgerow member revoke NAME --authority-key FILE`.',
       'Run `hedgerow dispute end --authority-key FILE` on any node.',
     ],
+    risk: risks.revoke,
     runbook: 'docs/runbooks/dispute.md',
     messages: {
       'granted-twice': ({ member, pool, prefix }) =>
@@ -123,6 +126,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       `${replaceRestored}.`,
       `On another member, remove its old id: ${forceForget}.`,
     ],
+    risk: risks.forceForget,
     runbook: 'docs/runbooks/restored-disk.md#alarm-rolled-back',
     messages: {
       'own-grant-lost': ({ member, pool, prefix }) =>
@@ -154,6 +158,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'Run `hedgerow run-dir accept-loss`, or reboot the machine.',
       'Exclude the run directory from cleanup jobs such as systemd-tmpfiles.',
     ],
+    risk: risks.acceptLoss,
     runbook: 'docs/runbooks/lost-run-directory.md',
     messages: {
       block: ({ pool, prefix }) =>
@@ -191,6 +196,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'Restart the agent of the original to clear the alarm.',
       'If only the machine id changed and the old machine is permanently off, run `hedgerow agent --adopt` once instead.',
     ],
+    risk: risks.adopt,
     runbook: 'docs/runbooks/clone.md#alarm-clone',
     messages: {
       'seen-by-guardian': ({ member, start }) =>
@@ -212,6 +218,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       `On another member, remove this node: \`hedgerow forget NAME\`, and when that is refused, ${forceForget}.`,
       `On this machine, ${joinAnew}.`,
     ],
+    risk: risks.forceForget,
     runbook: 'docs/runbooks/clone.md#alarm-frozen',
     messages: {
       'conflicting-writes': ({ proposer }) =>
@@ -228,6 +235,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'On an operator node, run `hedgerow token create`.',
       'On this machine, run `hedgerow rejoin TOKEN` and start the agent.',
     ],
+    risk: risks.rejoin,
     runbook: 'docs/runbooks/returning-node.md',
     messages: {
       forgotten: () => `this node was forgotten (removed from the cluster): ${rejoin}`,
@@ -242,7 +250,7 @@ export const alarms: Catalogue<AlarmArguments> = {
     steps: [
       'Repair the network, or start the guardians that `hedgerow status` lists. The node resumes when they confirm it.',
       'If that takes long, run `hedgerow member ls` on another member. If it lists this node as gone, stop the containers here.',
-      'If the guardians are permanently off, follow the recovery steps of `hedgerow status`.',
+      'If the guardians are permanently off, follow the recovery steps of `hedgerow status --verbose`.',
     ],
     runbook: 'docs/runbooks/lost-quorum.md',
     messages: {
@@ -276,6 +284,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'Stop them. When restarted, they get addresses that this node owns.',
       'Until then, do not run `hedgerow forget NAME --now` for the previous owner.',
     ],
+    risk: risks.forget,
     runbook: 'docs/runbooks/orphaned-allocations.md',
     messages: {
       'block-unlisted': ({ pool, prefix }) =>
@@ -294,6 +303,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'If checkpoints are overdue, upgrade, start or forget the members that are missing.',
       'If the alarm names a checkpoint and the others have it, run `hedgerow checkpoint take ID` on this node.',
     ],
+    risk: `${risks.takeCheckpoint} ${risks.forget}`,
     runbook: 'docs/runbooks/checkpoint.md',
     messages: {
       overdue: ({ members, voters, quorum, unreachable }) =>
@@ -320,6 +330,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'On the node of an operator, run `hedgerow forget NAME` to reclaim its address space.',
       `If the machine can be trusted again, ${joinAnew} with a new token.`,
     ],
+    risk: risks.forget,
     runbook: 'docs/runbooks/compromised-node-or-key.md#a-compromised-node',
     messages: {
       revoked: () =>

@@ -5,6 +5,7 @@
  * @module
  */
 export { type AlarmArguments, alarms } from './alarms.ts';
+export { causesAndEffects, effectText } from './causes.ts';
 export { type FindingArguments, findings } from './findings.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 export { memberWord } from './phrases.ts';
@@ -23,12 +24,14 @@ export {
   finding,
   grantRefusal,
   identityOf,
+  nextCommand,
   notForgotten,
   refusal,
+  riskOf,
   waiting,
   warning,
   warningText,
 } from './render.ts';
 export type { Advice, Catalogue, Condition, Diagnostic, Wording } from './types.ts';
-export { type Allocation, type WaitingArguments, waits } from './waiting.ts';
+export { type Allocation, addAddresses, type WaitingArguments, waits } from './waiting.ts';
 export { membershipCodes, promotionCommand, type WarningArguments, warnings } from './warnings.ts';

@@ -5,7 +5,7 @@ import { type AlarmArguments, alarms } from './alarms.ts';
 import { type FindingArguments, findings } from './findings.ts';
 import { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 import { type RefusalArguments, refusals } from './refusals.ts';
-import type { Advice, Catalogue, Condition, Diagnostic, Wording } from './types.ts';
+import type { Advice, Catalogue, Condition, Diagnostic, Reported, Wording } from './types.ts';
 import { cooldownAdvice, type WaitingArguments, waits } from './waiting.ts';
 import { type WarningArguments, warnings } from './warnings.ts';
 
@@ -32,11 +32,32 @@ function renderer<Codes, More>(
   };
 }
 
+/** An entry of any catalogue, without its messages. */
+type Entry = Advice & { readonly riskyCauses?: readonly PropertyKey[]; readonly next?: string };
+
+function entryOf(kind: 'alarm' | 'waiting', code: string): Entry | undefined {
+  const entries: Readonly<Record<string, Entry>> = kind === 'alarm' ? alarms : waits;
+  return Object.hasOwn(entries, code) ? entries[code] : undefined;
+}
+
+function riskIn({ risk, riskyCauses }: Entry, cause = ''): string | undefined {
+  return riskyCauses?.includes(cause) === false ? undefined : risk;
+}
+
 function conditionRenderer<Codes>(catalogue: Catalogue<Codes, Wording>): Render<Codes, Condition> {
   return (code, cause, typed) => {
     const { severity, runbook, messages } = catalogue[code];
     const args = typed as Diagnostic['args'];
-    return { code, cause, args, severity, runbook, ...messages[cause](typed) };
+    const risk = riskIn(catalogue[code], cause);
+    return {
+      code,
+      cause,
+      args,
+      severity,
+      runbook,
+      ...messages[cause](typed),
+      ...(risk && { risk }),
+    };
   };
 }
 
@@ -93,11 +114,26 @@ export function adviceFor(
   cause?: string,
 ): Advice | undefined {
   if (code === 'run-directory' && cause === 'cooldown') return cooldownAdvice;
-  const entries: Readonly<Record<string, Advice>> = kind === 'alarm' ? alarms : waits;
-  const entry = Object.hasOwn(entries, code) ? entries[code] : undefined;
+  const entry = entryOf(kind, code);
   if (entry === undefined) return undefined;
-  const { title, severity, impact, steps, runbook } = entry;
-  return { title, severity, impact, steps, runbook };
+  const { title, severity, impact, steps, risk, runbook } = entry;
+  return { title, severity, impact, steps, runbook, ...(risk && { risk }) };
+}
+
+/** The risk to print beside an alarm, or beside the message of a waiting entry. Undefined if there is none. */
+export function riskOf(
+  kind: 'alarm' | 'waiting',
+  { code, cause, args }: Reported,
+): string | undefined {
+  // No message suggests forgetting a connected member.
+  if (args?.['isConnected'] === true) return undefined;
+  const entry = entryOf(kind, code);
+  return entry && riskIn(entry, cause);
+}
+
+/** A harmless command that shows more about a waiting entry. Undefined if its message says all. */
+export function nextCommand({ code }: Reported): string | undefined {
+  return entryOf('waiting', code)?.next;
 }
 
 /** Arguments that say what a diagnostic is about. The others are measurements, which change while it lasts. */

@@ -9,6 +9,8 @@ export interface Advice {
   readonly severity: Severity;
   readonly impact: string;
   readonly steps: readonly string[];
+  /** What can go wrong. Required if a message, a remedy or a step names a destructive command. */
+  readonly risk?: string;
   /** A page of the documentation, from the top of the repository, with an optional anchor. */
   readonly runbook: string;
 }
@@ -22,6 +24,10 @@ export interface Advice {
  */
 export type Catalogue<Codes, Text = string> = {
   readonly [Code in keyof Codes]: Advice & {
+    /** The causes whose own text names the command of `risk`. Default: all. */
+    readonly riskyCauses?: readonly (keyof Codes[Code])[];
+    /** A harmless command that shows more. `status` prints it when there are no recovery steps. */
+    readonly next?: string;
     readonly messages: {
       readonly [Cause in keyof Codes[Code]]: (args: Codes[Code][Cause]) => Text;
     };
@@ -52,5 +58,9 @@ export interface Diagnostic<Code extends string = string> {
 export interface Condition<Code extends string = string> extends Diagnostic<Code> {
   readonly severity: Severity;
   readonly remedy?: string;
+  readonly risk?: string;
   readonly runbook: string;
 }
+
+/** A diagnostic from an agent of any release. The earliest send neither a cause nor arguments. */
+export type Reported = Pick<Diagnostic, 'code'> & Partial<Diagnostic>;

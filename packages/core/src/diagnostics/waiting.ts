@@ -1,6 +1,8 @@
 /** Waiting codes: what a node cannot do yet, and why. Most clear without an operator. */
+
 import { durationText } from '../pool/index.ts';
 import { counted, forceForget, names, stillRunning } from './phrases.ts';
+import { risks } from './risks.ts';
 import type { Advice, Catalogue, None } from './types.ts';
 
 type Peer = { readonly member: string };
@@ -153,8 +155,8 @@ function shortage({ free }: Shortage): string {
   return free === 0 ? 'no free address on this node' : 'few free addresses on this node';
 }
 
-/** A wider prefix adds nothing to a pool with ranges. */
-function addAddresses({ pool, hasRanges }: Shortage): string {
+/** The remedy for a full pool. A wider prefix adds nothing to a pool with ranges. */
+export function addAddresses({ pool, hasRanges }: Omit<Shortage, 'free'>): string {
   const command = hasRanges === true ? `set ${pool} range+=FIRST-LAST` : `grow ${pool} CIDR`;
   return `add addresses with \`hedgerow pool ${command}\``;
 }
@@ -176,6 +178,10 @@ function request(args: Request): string {
     return `${facts}. This node has reached its limit of ${partnerLimit} trading partners and asks no new one: run \`hedgerow leave\`, then join again`;
   }
   if (donors === 'unreachable') return `${facts}. Check the network with \`hedgerow doctor\``;
+  // Only donors that have nothing left suggest that the pool is too small.
+  const isUsedUp = answers.length > 0 && answers.every(({ freeBlocks = 0 }) => freeBlocks === 0);
+  if (donors === 'reachable' && !isUsedUp)
+    return `${facts}. If this lasts, check the pool's free addresses with \`hedgerow pool ls\``;
   return `${facts}. If this lasts, stop containers or ${addAddresses(args)}`;
 }
 
@@ -237,6 +243,9 @@ export const waits: Catalogue<WaitingArguments> = {
       'Run `hedgerow status` and resolve any alarm, `quorum` or `connection` entry first.',
       'Make sure that no other machine runs with a copy of this state directory.',
     ],
+    risk: risks.alone,
+    riskyCauses: ['doubted', 'confirmation', 'no-hello', 'suspended'],
+    next: 'hedgerow status --wait ready',
     runbook: 'docs/runbooks/node-not-ready.md',
     messages: {
       'first-write': () => 'the agent is starting and has not written its register yet',
@@ -284,8 +293,9 @@ export const waits: Catalogue<WaitingArguments> = {
     steps: [
       'Run `hedgerow status` to see which guardians are not connected.',
       'Check on those machines whether they still run: this node may be the one that is cut off. Start their agents or repair the network.',
-      'If they are permanently off, follow the recovery steps of `hedgerow status`. Removing a member that still runs duplicates addresses.',
+      'If they are permanently off, follow the recovery steps of `hedgerow status --verbose`. Removing a member that still runs duplicates addresses.',
     ],
+    next: 'hedgerow doctor',
     runbook: 'docs/runbooks/lost-quorum.md',
     messages: {
       unreachable: ({ quorum, guardians, reachable, allocation, limitMs }) =>
@@ -301,6 +311,9 @@ export const waits: Catalogue<WaitingArguments> = {
       'Open the agent port (TCP 4710 by default) between all nodes.',
       'Run `hedgerow forget NAME` for each member that is permanently off or was reinstalled.',
     ],
+    risk: risks.forget,
+    riskyCauses: ['unreachable'],
+    next: 'hedgerow doctor',
     runbook: 'docs/runbooks/unreachable-peers.md#some-nodes-cannot-reach-each-other',
     messages: {
       unreachable: ({ members }) =>
@@ -318,6 +331,9 @@ export const waits: Catalogue<WaitingArguments> = {
       'Check that its agent runs and that its port (TCP 4710 by default) is open.',
       'If the machine is permanently off, run `hedgerow forget NAME`.',
     ],
+    risk: risks.forget,
+    riskyCauses: [],
+    next: 'hedgerow doctor',
     runbook: 'docs/runbooks/unreachable-peers.md',
     messages: {
       failed: ({ target, detail }) => `no connection to ${target}: ${detail}`,
@@ -348,6 +364,9 @@ export const waits: Catalogue<WaitingArguments> = {
       'Reclaim the space of permanently stopped nodes with `hedgerow forget NAME`.',
       'Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.',
     ],
+    risk: risks.forget,
+    riskyCauses: ['owners-unreachable'],
+    next: 'hedgerow pool ls',
     runbook: 'docs/runbooks/full-pool.md',
     messages: {
       requesting: request,
@@ -377,6 +396,8 @@ export const waits: Catalogue<WaitingArguments> = {
       'If another machine rightly has an address that answers, run `hedgerow pool set NAME exclude+=ADDRESS`, then `hedgerow addr release ADDRESS --force` on this node.',
       'If the probe fails, remove the cause that the message names. The agent tries again at each heartbeat.',
     ],
+    risk: risks.release,
+    riskyCauses: ['answers'],
     runbook: 'docs/runbooks/full-pool.md#addresses-in-hold-down',
     messages: {
       contact: () =>
@@ -395,6 +416,7 @@ export const waits: Catalogue<WaitingArguments> = {
       'Stop some containers that have requested addresses. `hedgerow addr ls` lists all allocations.',
       'Choose requested addresses that lie close together.',
     ],
+    next: 'hedgerow addr ls',
     runbook: 'docs/runbooks/full-pool.md#fragmented-space',
     messages: {
       fragmented: ({ fragments }) =>
@@ -409,6 +431,7 @@ export const waits: Catalogue<WaitingArguments> = {
       'If the recipient is down, start it.',
       'If it is permanently off, run `hedgerow forget NAME`.',
     ],
+    risk: risks.forget,
     runbook: 'docs/runbooks/dead-node.md',
     messages: {
       grant: ({ member, prefix, counter, isConnected }) =>
@@ -425,6 +448,8 @@ export const waits: Catalogue<WaitingArguments> = {
       'It ends with the live migration, a few seconds after one of the two pods.',
       'If one of the two nodes is down, start it. If it is permanently off, run `hedgerow forget NAME`.',
     ],
+    risk: risks.forget,
+    riskyCauses: [],
     runbook: 'docs/runbooks/dead-node.md',
     messages: {
       promised: ({ member, pool, prefix }) =>
@@ -441,6 +466,8 @@ export const waits: Catalogue<WaitingArguments> = {
       'Run `hedgerow forget NAME` again to wait for the result.',
       `A force-forget of a member that still runs duplicates addresses. Only if its guardians are permanently off too, run ${forceForget}, naming all of them.`,
     ],
+    risk: risks.forget,
+    riskyCauses: ['no-quorum', 'still-running'],
     runbook: 'docs/runbooks/dead-node.md#if-forget-does-not-finish',
     messages: {
       'no-quorum': ({ member, quorum, guardians, reachable }) =>
@@ -486,6 +513,9 @@ export const waits: Catalogue<WaitingArguments> = {
     steps: [
       'Run `hedgerow doctor`, and correct the permissions or the file system that it reports.',
     ],
+    risk: risks.acceptLoss,
+    riskyCauses: ['records-lost'],
+    next: 'hedgerow doctor',
     runbook: 'docs/runbooks/lost-run-directory.md#other-run-directory-problems',
     messages: {
       block: ({ action, pool, prefix, detail }) =>
@@ -509,6 +539,8 @@ export const waits: Catalogue<WaitingArguments> = {
       'Run `hedgerow migration status` to list the addresses that this node holds.',
       'For each one whose container has stopped, run `hedgerow migration release ADDRESS`.',
     ],
+    risk: risks.release,
+    next: 'hedgerow migration status',
     runbook: 'docs/runbooks/full-pool.md#during-a-migration',
     messages: {
       'cannot-observe': ({ detail }) =>
@@ -563,6 +595,7 @@ export const waits: Catalogue<WaitingArguments> = {
       'Run `hedgerow doctor` to list the routes and the reasons.',
       'Put all nodes on one link, or start the other agent with `hedgerow agent --node-address ADDRESS`.',
     ],
+    next: 'hedgerow doctor',
     runbook: 'docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing',
     messages: routeMessages,
   },
@@ -575,6 +608,7 @@ export const waits: Catalogue<WaitingArguments> = {
       'Run `hedgerow doctor` to list the routes and the reasons.',
       'Remove the conflicting route, or run the agent with CAP_NET_ADMIN and iproute2 installed.',
     ],
+    next: 'hedgerow doctor',
     runbook: 'docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing',
     messages: {
       ...routeMessages,

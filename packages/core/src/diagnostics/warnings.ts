@@ -2,7 +2,9 @@
  * Warnings: likely misconfigurations that do not stop the node. Entries of severity `info` are advice: nothing is wrong, and
  * a healthy cluster may have them. Each remedy is one or more sentences without the final period.
  */
+
 import { names } from './phrases.ts';
+import { risks } from './risks.ts';
 import type { Catalogue, None, Wording } from './types.ts';
 
 type InPool = { readonly pool: string; readonly prefix: string };
@@ -103,6 +105,8 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     severity: 'warning',
     impact: 'Containers may get addresses of other machines, or be unreachable.',
     steps,
+    risk: risks.deleteBridge,
+    riskyCauses: ['bridge', 'kept-bridge'],
     runbook: 'docs/how-to/pools.md#a-pool-that-overlaps-a-host-network',
     messages: {
       network: (args) => ({
@@ -145,6 +149,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     severity: 'warning',
     impact: 'Packets to those prefixes go to hosts of that cluster.',
     steps,
+    risk: risks.flushRoutes,
     runbook: 'docs/runbooks/host-setup.md',
     messages: {
       'other-cluster': ({ prefix, command }) => ({
@@ -158,6 +163,8 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     severity: 'warning',
     impact: 'This node does not allocate the addresses of the machines that it detects.',
     steps,
+    risk: risks.release,
+    riskyCauses: ['machines'],
     runbook: 'docs/how-to/host-networking.md#other-machines-on-the-lan',
     messages: {
       machines: ({ pool, machines }) => {
@@ -214,6 +221,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     severity: 'warning',
     impact: 'The node loses its membership when its agent stops.',
     steps,
+    risk: risks.leave,
     runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
       database: ({ path }) => ({
@@ -227,6 +235,8 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     severity: 'warning',
     impact: 'Unreachable members keep their address space.',
     steps,
+    risk: risks.forget,
+    riskyCauses: ['cut-off'],
     runbook: 'docs/how-to/membership.md#forget-dead-members-automatically',
     messages: {
       'cut-off': () => ({

@@ -27,6 +27,7 @@ import {
   wayToBlocks,
   whyNoSpace,
 } from '@hedgerow/core/claims';
+import { addAddresses } from '@hedgerow/core/internal/diagnostics';
 import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import {
   agentSocketPath,
@@ -301,17 +302,23 @@ async function whyNot(
   wishes: readonly PoolWish[],
   shortage: string | undefined,
 ): Promise<Refused> {
-  const { code, pool = '' } = refused;
-  const message = refused.message.replace(/\(hedgerow\.durable\/\S+\)/, '(a durable name)');
+  const { code, message, pool = '' } = refused;
   switch (code) {
     case 'no-space': {
-      const listens = await answers(agentSocketPath(place.root));
+      const chains = wishes.map(chainOf);
+      const what =
+        noSpaceMessage(host, place, pool, message, shortage) + noSpaceNotes(chains, pool, shortage);
       const excluded = wishes[0]?.excluded ?? [];
-      const notes = noSpaceNotes(wishes.map(chainOf), pool, shortage);
+      // With exclusions, only the agent's reason says whether the whole pool is full.
+      if (shortage === 'full' && excluded.length === 0) {
+        const hasRanges = chains
+          .flat()
+          .some((each) => each.pool.name === pool && each.pool.ranges !== undefined);
+        return refuse(code, `${what}: release addresses, or ${addAddresses({ pool, hasRanges })}`);
+      }
+      const listens = await answers(agentSocketPath(place.root));
       const why = whyNoSpace({ ...host, isListening: () => listens }, place, pool, excluded);
-      const text = `${noSpaceMessage(host, place, pool, message, shortage)}${notes}: ${why}`;
-      const repeated = /(?<=^pool full.*)the pool is full: every address is .*Stop containers/;
-      return refuse(code, text.replace(repeated, 'release addresses'));
+      return refuse(code, `${what}: ${why}`);
     }
     case 'tidied':
       return refuse(code, `${message}: ${rebootAdvice}`);

@@ -79,8 +79,15 @@ export function runbookPath(runbook: string, bundleDir: string = import.meta.dir
 }
 
 /** The status with full paths of runbooks, for display. JSON output keeps the relative ones. */
-export function withRunbookPaths<T extends Pick<Status, 'alarms' | 'waiting'>>(status: T): T {
+export function withRunbookPaths<T extends Pick<Status, 'alarms' | 'waiting' | 'notices'>>(
+  status: T,
+): T {
   const locate = <Entry extends { readonly runbook?: string }>(entry: Entry): Entry =>
     entry.runbook === undefined ? entry : { ...entry, runbook: runbookPath(entry.runbook) };
-  return { ...status, alarms: status.alarms.map(locate), waiting: status.waiting.map(locate) };
+  return {
+    ...status,
+    alarms: status.alarms.map(locate),
+    waiting: status.waiting.map(locate),
+    ...(status.notices && { notices: status.notices.map(locate) }),
+  };
 }

@@ -120,12 +120,12 @@ export function obstacleText(
   switch (obstacle) {
     case 'in-use':
       return isSingle
-        ? `a container there uses the address. Stop it first; ${show} names it`
-        : `containers there use that block. Stop them, or start this container on ${name}`;
+        ? `a durable name or a container there uses the address. Release or stop it first; ${show} names it`
+        : `durable names or containers there use that block. Release or stop them, or allocate on ${name}`;
     case 'idle':
-      return `no container uses it, but it moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s${detail && `, and ${detail}`}. Try again then, raise \`waitMs\`, or start the container on ${name}`;
+      return `no container uses it, but it moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s${detail && `, and ${detail}`}. Try again then, raise \`waitMs\`, or allocate on ${name}`;
     case 'hold-down':
-      return `it is in hold-down, because its previous owner was forgotten. ${show} says for how long`;
+      return `it is in hold-down, because its previous owner was forgotten without --now. That lasts 24 h by default; ${show} prints the time left`;
     case 'unreachable':
       return `that node is unreachable${detail && `, and ${detail}`}. Restore the connection, or run \`hedgerow forget ${name}\` if it is permanently off`;
     case 'requester':

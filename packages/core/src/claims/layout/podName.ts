@@ -5,7 +5,7 @@
 
 import type { Files } from '../types.ts';
 import { namesIn } from './access.ts';
-import { type Attachment, attachmentPath, ownerText } from './attachment.ts';
+import { type Attachment, attachmentPath, durableNetwork, ownerText } from './attachment.ts';
 import { type Ending, endingPath, isEnding } from './ending.ts';
 import type { RunPlace } from './paths.ts';
 
@@ -27,7 +27,8 @@ export function namePod(
 /** An attachment for messages: `lab/web-1 (pods/8f1c:eth0)` where its container has a name. */
 export function calledText(attachment: Attachment, pod: string | undefined): string {
   const text = ownerText(attachment);
-  return pod === undefined ? text : `${pod} (${text})`;
+  if (pod === undefined) return text;
+  return `${pod} (${attachment.network === durableNetwork ? 'a durable name' : text})`;
 }
 
 /** The name of an attachment's container, if its runtime told one. */

@@ -119,7 +119,7 @@ function forgetReport(parts: Parts, member: MemberId): ForgetReport {
   const { view, registers } = env.replica;
   const end = departures.forgets.get(member);
   const isAsked = departures.forgets.has(member);
-  const answers = answeringMembers(parts).get(member);
+  const answers = answeringMembers(parts).get(member)?.message;
   const waits = waitingOf(shell.state, env).find(
     (waiting) => waiting.code === 'forget' && waiting.member === member,
   );

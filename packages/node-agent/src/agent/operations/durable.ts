@@ -200,16 +200,6 @@ function slotsOf(
   return ok(slots);
 }
 
-/** Rewords the plugin's messages, which are about containers. */
-function forNames(message: string): string {
-  const inUse = 'durable names or containers there use that block. Release all of its addresses';
-  const holdDown = 'That lasts 24 h by default; `hedgerow addr show` prints the time left';
-  return message
-    .replace(/(a container|containers) there use.*/, `${inUse}, or allocate on that node`)
-    .replace(/(?<=owner was forgotten).*/, ` without \`now\`. ${holdDown}`)
-    .replace('start the container on', 'allocate on');
-}
-
 /** Claims an address for each slot that has none. After a refusal, `settle` drops those claims. */
 async function claimMissing(
   { parts, signal, until }: Call,
@@ -241,7 +231,7 @@ async function claimMissing(
       signal,
     });
     const address = given.ok ? parseAddress(given.value[0]?.address ?? '') : given;
-    if (!address.ok) return refuse(address.error.code, forNames(address.error.message));
+    if (!address.ok) return refuse(address.error.code, address.error.message);
     claimed.push(bindingAt(key, placeIn(pool, address.value)));
   }
   // Other calls, or a `leave`, may have come in between.

@@ -24,8 +24,8 @@ export function recoveryOf(
     nameOf: (member: MemberId): string => commandLineName(members, member),
     isOperator: admissions.mayOrder(state.member),
     holdDownMs: state.tuning.forgetRestMs,
-    // Keep one reason of each kind. The text before the colon identifies the kind.
-    reasons: [...new Map(reasons.map((each) => [each.split(':')[0], each])).values()].slice(
+    // Keep one reason of each kind.
+    reasons: [...new Map(reasons.map(({ code, message }) => [code, message])).values()].slice(
       0,
       maxReasons,
     ),

@@ -1,4 +1,5 @@
 /** Waiting entries for members that this node cannot reach, and the summary of many similar entries. */
+import type { Refusal } from '@hedgerow/core';
 import { turnedAway, type Waiting } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { identityOf, type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
@@ -57,17 +58,16 @@ export function answeringMembers({
   shell: { state },
   env,
   transport,
-}: Pick<Parts, 'shell' | 'env' | 'transport'>): ReadonlyMap<MemberId, string> {
+}: Pick<Parts, 'shell' | 'env' | 'transport'>): ReadonlyMap<MemberId, Refusal> {
   const { admissions } = env.replica;
-  const answering = new Map<MemberId, string>();
+  const answering = new Map<MemberId, Refusal>();
   for (const { member, connected, refusal } of transport.dials()) {
     // This node itself blocks a dial to a revoked member, which says nothing about that member.
     if (member === undefined || connected || admissions.isRevoked(member)) continue;
-    if (refusal !== undefined && fromAgent.has(refusal.code))
-      answering.set(member, refusal.message);
+    if (refusal !== undefined && fromAgent.has(refusal.code)) answering.set(member, refusal);
   }
   for (const member of turnedAway({ state, env }))
-    if (admissions.isRevoked(member)) answering.set(member, knocking);
+    if (admissions.isRevoked(member)) answering.set(member, { code: 'revoked', message: knocking });
   return answering;
 }
 

@@ -17,6 +17,7 @@ import type { CommandContext, CommandSpec } from './types.ts';
 const watchPauseMs = 2000;
 
 interface Flags {
+  readonly verbose?: boolean;
   readonly watch?: boolean;
   readonly wait?: string;
   readonly timeout: string;
@@ -28,6 +29,10 @@ export const status: CommandSpec = {
   help: 'show the state of this node, its alarms, pools and blocks, and all known members',
   setUp: (command) => {
     command
+      .option(
+        '--verbose',
+        'also show advice, all recovery steps, and conditions that follow from others',
+      )
       .option('-w, --watch', 'refresh every 2 s')
       .option(
         '--wait <state>',
@@ -36,7 +41,7 @@ export const status: CommandSpec = {
       .option('--timeout <time>', 'with --wait: how long to wait, such as 30s or 5m', '1m');
   },
   async run(context) {
-    const { wait, watch = false, timeout } = context.command.opts<Flags>();
+    const { verbose, wait, watch = false, timeout } = context.command.opts<Flags>();
     // Check it even without `--wait`, so that a typo fails now instead of in a script that adds that flag later.
     if (parseDuration(timeout) === undefined) return badTimeout(timeout);
     if (wait !== undefined && wait !== 'ready')
@@ -47,13 +52,14 @@ export const status: CommandSpec = {
     if (watch) return watchStatus(context);
     const look = await askWithNodes(context.config.run, 'GET /v1/status');
     return look.ok
-      ? say(context, look.value, (told) => statusText(withRunbookPaths(told), context.io))
+      ? say(context, look.value, (told) => statusText(withRunbookPaths(told), context.io, verbose))
       : look;
   },
 };
 
 /** Redraws the status until the process is interrupted. With `--json`, prints one line per refresh. */
-async function watchStatus({ config, io }: CommandContext): Promise<Result<unknown>> {
+async function watchStatus({ config, command, io }: CommandContext): Promise<Result<unknown>> {
+  const { verbose } = command.opts<Flags>();
   const ending = io.untilStopped();
   const draw = io.redraw ?? io.out;
   for (;;) {
@@ -62,7 +68,7 @@ async function watchStatus({ config, io }: CommandContext): Promise<Result<unkno
     else
       draw(
         look.ok
-          ? statusText(withRunbookPaths(printable(look.value)), io)
+          ? statusText(withRunbookPaths(printable(look.value)), io, verbose)
           : `hedgerow: ${look.error.message}`,
       );
     const ended = await Promise.race([ending, sleep(watchPauseMs)]);

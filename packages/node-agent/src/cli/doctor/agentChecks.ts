@@ -1,5 +1,6 @@
 /** Checks of the agent: its service, directories, ports, peers, clocks and operators. */
 
+import { riskOf } from '@hedgerow/core/internal/diagnostics';
 import { noticesOf } from '../../contract/notices.ts';
 import type { Status } from '../../contract/status.ts';
 import { plural, timeText } from '../../support/text.ts';
@@ -33,9 +34,7 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
     ...outages(status, agent),
     ...heldSpace(status, agent),
     ...status.alarms.map((alarm) => reported('problem', alarm)),
-    ...status.waiting
-      .filter(({ code }) => !elsewhere.has(code))
-      .map((entry) => reported('warning', { ...entry, message: `waiting: ${entry.message}` })),
+    ...status.waiting.filter(({ code }) => !elsewhere.has(code)).map(waitingFinding),
   ];
   if (status.version !== version) {
     troubles.push(fault('version', 'agent', { version: status.version, ownVersion: version }));
@@ -45,6 +44,16 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
     .filter((pool) => pool.disabled === true)
     .map(({ name }) => fault('pool-disabled', 'disabled', { pool: name }));
   return [...(troubles.length > 0 ? troubles : [well]), ...disabled];
+}
+
+/** `doctor` prints no steps, so the finding has a risk only if its message names the command. */
+function waitingFinding({ risk: _, ...entry }: Status['waiting'][number]): Finding {
+  const risk = riskOf('waiting', entry);
+  return reported('warning', {
+    ...entry,
+    message: `waiting: ${entry.message}`,
+    ...(risk && { risk }),
+  });
 }
 
 /** Checks the owner, mode and free space of the state and run directories. */

@@ -1,7 +1,7 @@
 /** A diagnosis for people. */
 
 import { plural } from '../../support/text.ts';
-import { recoveryLines } from '../text/statusText.ts';
+import { recoveryLines } from '../text/healthText.ts';
 import { type Screen, type Tone, tint } from '../text/terminal.ts';
 import type { Diagnosis } from './diagnose.ts';
 import type { Diagnosed } from './findings.ts';
@@ -14,16 +14,17 @@ const signs: Readonly<Record<Diagnosed['level'] | 'advice', readonly [string, To
   ok: ['ok', 'good'],
 };
 
-/** A line for each finding, and one below it that says what to do; then the recovery plan. */
+/** A line for each finding, with its remedy and risk below it; then the recovery plan. */
 export function doctorText(
   { problems, warnings, findings, recovery }: Diagnosis,
   { colour }: Screen,
 ): string {
   const width = Math.max(...findings.map(({ check }) => check.length));
-  const lines = findings.flatMap(({ level, check, code, message, todo }) => {
+  const lines = findings.flatMap(({ level, check, code, message, todo, risk }) => {
     const [sign, tone] = signs[level === 'ok' && code !== undefined ? 'advice' : level];
     const line = `  ${tint(sign.padEnd(7), tone, colour)}  ${check.padEnd(width)}  ${message}`;
-    return todo === undefined ? [line] : [line, `${' '.repeat(width + 13)}do: ${todo}`];
+    const notes = [todo && `do: ${todo}`, risk && `risk: ${risk}`].filter(Boolean);
+    return [line, ...notes.map((note) => `${' '.repeat(width + 13)}${note}`)];
   });
   const found = [
     ...(problems > 0 ? [plural(problems, 'problem')] : []),

@@ -33,11 +33,12 @@ export function reported(
   level: Finding['level'],
   condition: Partial<Condition> & Pick<Condition, 'message'>,
 ): Finding {
-  const { code, cause, args, severity, message, remedy, runbook } = condition;
+  const { code, cause, args, severity, message, remedy, risk, runbook } = condition;
   return {
     level,
     message,
     ...(remedy && { todo: remedy }),
+    ...(risk && { risk }),
     ...(code && { code }),
     ...(cause && args && { cause, args }),
     ...(severity && { severity }),

@@ -45,8 +45,9 @@ test('a status says first what is wrong, then what is there, and whom this node 
       '',
       'ALARMS',
       '  ! wiped: block 10.0.0.0/28 vanished',
+      '    Risk: If a container still runs after `run-dir accept-loss`, its address is allocated again.',
       '',
-      'waiting',
+      'cause',
       '  - default: no member has a free block',
       '',
       '  cluster  hedge  sha256:0011223344556677',
@@ -174,13 +175,13 @@ test('a status with a thousand disputes tells three, and how many more there are
   }));
   const text = statusText({ ...status, alarms: [...disputes, ...status.alarms] }, plain);
   expect(text.match(/dispute \d+/g)).toEqual(['dispute 0', 'dispute 1', 'dispute 2']);
-  expect(text).toContain(
-    '\n    997 more dispute alarms: hedgerow status --json lists all\n  ! wiped:',
+  expect(text).toMatch(
+    /\n {4}997 more dispute alarms: hedgerow status --json lists all\n.*\n {2}! wiped:/,
   );
 });
 
 test('steps follow the alarms of one code, and each runbook is named once', () => {
-  const advice = { steps: ['Stop it.', 'Start it.'], runbook: 'clone.md' };
+  const advice = { steps: ['Stop it.', 'Start it.'], risk: 'Loss.', runbook: 'clone.md' };
   const alarms = ['one', 'two'].map((message) => ({ code: 'clone' as const, message, ...advice }));
   const waiting = [
     { code: 'route', message: 'a', severity: 'warning', runbook: 'routes.md' },
@@ -189,8 +190,8 @@ test('steps follow the alarms of one code, and each runbook is named once', () =
   ] as const;
   const paragraphs = statusText({ ...status, alarms, waiting }, plain).split('\n\n');
   expect(paragraphs.slice(1, 3)).toEqual([
-    'ALARMS\n  ! clone: one\n  ! clone: two\n    1. Stop it.\n    2. Start it.\n    Runbook: clone.md',
-    'waiting\n  - a\n  - b\n  - c\n    Runbook: routes.md',
+    'ALARMS\n  ! clone: one\n  ! clone: two\n    1. Stop it.\n    2. Start it.\n    Risk: Loss.\n    Runbook: clone.md',
+    'cause\n  - a\n  - b\n  - c\n    Runbook: routes.md',
   ]);
 });
 
@@ -240,7 +241,7 @@ describe('a pool in the status', () => {
 
 test('a status lists only the first few waits of one cause', () => {
   const waiting = Array.from({ length: 100 }, () => status.waiting).flat();
-  const text = statusText({ ...status, waiting }, plain);
+  const text = statusText({ ...status, waiting }, plain, true);
   expect(text.match(/no member has a free block/g)).toHaveLength(8);
   expect(text).toContain('92 more like these');
 });

@@ -7,9 +7,7 @@ import type {
   NodeReport,
   OfflineStatus,
   PoolStatus,
-  RecoveryStatus,
   Status,
-  StatusAdvice,
 } from '../../contract/status.ts';
 import {
   addressCount,
@@ -20,6 +18,7 @@ import {
   shortId,
   timeText,
 } from '../../support/text.ts';
+import { healthText } from './healthText.ts';
 import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
 import { scatteredText, strandedText } from './scattered.ts';
@@ -27,10 +26,6 @@ import { type Screen, type Tone, table, tint } from './terminal.ts';
 
 /** For each use, the most prefixes to list separately. More are summarized in one row. */
 const maxRows = { committed: 8, reserve: 4, resting: 4 } as const;
-/** The most waiting entries to list for one cause. */
-const maxWaiting = 8;
-/** The most alarms to list for one code. */
-const maxAlike = 3;
 
 const tones: Readonly<Record<Status['state'], Tone>> = {
   ready: 'good',
@@ -45,13 +40,14 @@ const tones: Readonly<Record<Status['state'], Tone>> = {
 export function statusText(
   status: Status & { readonly nodes?: readonly NodeReport[] },
   screen: Screen,
+  isVerbose: boolean = false,
 ): string {
   const { colour } = screen;
   const hasNoQuorum = status.waiting.some(({ code }) => code === 'quorum');
   const tone = hasNoQuorum && status.state === 'ready' ? 'doubtful' : tones[status.state];
   return [
     `${status.name}  ${tint(status.state, tone, colour)}`,
-    ...troubles(status, colour),
+    ...healthText(status, colour, isVerbose),
     selfText(status),
     ...status.pools.map((pool) => poolText(pool, status.nodes)),
     ...offlineText(status),
@@ -60,53 +56,6 @@ export function statusText(
     guardianText(status, colour),
     nodesText(status, status.nodes, screen),
   ].join('\n\n');
-}
-
-/** One paragraph each for alarms, waiting entries, recovery steps and warnings. Empty ones are omitted. */
-function troubles(status: Status, colour: boolean): readonly string[] {
-  const { alarms, waiting, warnings = [], recovery = [] } = status;
-  const said: readonly (readonly [string, Tone, readonly string[]])[] = [
-    ['ALARMS', 'bad', alarmLines(alarms)],
-    ['waiting', 'doubtful', waitingLines(waiting)],
-    ['recovery steps', 'doubtful', recoveryLines(recovery)],
-    ['warnings', 'doubtful', warnings.map((warning) => `  - ${warning}`)],
-  ];
-  return said
-    .filter(([, , lines]) => lines.length > 0)
-    .map(([title, tone, lines]) => [tint(title, tone, colour), ...lines].join('\n'));
-}
-
-/** The first few alarms of each code, followed by that code's steps and runbooks. */
-function alarmLines(alarms: Status['alarms']): readonly string[] {
-  return [...new Set(alarms.map(({ code }) => code))].flatMap((code) => {
-    const alike = alarms.filter((one) => one.code === code);
-    const left = alike.length - maxAlike;
-    const lines = alike.slice(0, maxAlike).map(({ message }) => `  ! ${code}: ${message}`);
-    if (left > 0) lines.push(`    ${left} more ${code} alarms: hedgerow status --json lists all`);
-    const steps = (alike[0]?.steps ?? []).map((step, at) => `    ${at + 1}. ${step}`);
-    return [...lines, ...steps, ...runbookLines(alike)];
-  });
-}
-
-/** The runbooks follow the list, each once. An entry that normally clears without action needs none. */
-function waitingLines(waiting: Status['waiting']): readonly string[] {
-  const counts = new Map<string, number>();
-  const shown = waiting.filter(({ code, cause }) => {
-    const count = (counts.get(`${code} ${cause}`) ?? 0) + 1;
-    counts.set(`${code} ${cause}`, count);
-    return count <= maxWaiting;
-  });
-  const left = waiting.length - shown.length;
-  return [
-    ...shown.map(({ pool, message }) => `  - ${pool === undefined ? '' : `${pool}: `}${message}`),
-    ...(left > 0 ? [`    ${left} more like these: hedgerow status --json lists all`] : []),
-    ...runbookLines(waiting.filter(({ severity }) => severity !== 'info')),
-  ];
-}
-
-function runbookLines(all: readonly StatusAdvice[]): readonly string[] {
-  const pages = new Set(all.flatMap(({ runbook }) => runbook ?? []));
-  return [...pages].map((page) => `    Runbook: ${page}`);
 }
 
 function selfText({ member, cluster, network, zone, version, upMs, listen }: Status): string {
@@ -250,15 +199,4 @@ export function checkpointText(report: CheckpointReport | undefined): readonly s
   return [
     `checkpoint  the first one waits for ${plural(names.length, 'member')} to be upgraded: ${listed(names, maxNamed)}`,
   ];
-}
-
-// A recovery plan for people. A command never appears without its condition and its risk.
-
-/** The numbered steps, indented for a place below a title. */
-export function recoveryLines(steps: readonly RecoveryStatus[]): readonly string[] {
-  return steps.flatMap(({ summary, commands, risk }, at) => [
-    `  ${at + 1}. ${summary}`,
-    ...(risk === undefined ? [] : [`     Risk: ${risk}`]),
-    ...commands.map((command) => `       ${command}`),
-  ]);
 }

@@ -79,17 +79,13 @@ export async function report(
 }
 
 /** Problems and warnings. Those about membership have their own line, and Docker and Podman need no CNI network. */
-async function examine(
-  { config }: CommandContext,
-  { routes, membershipWarnings = [] }: Status,
-): Promise<Result<Diagnosis>> {
+async function examine({ config }: CommandContext, { routes }: Status): Promise<Result<Diagnosis>> {
   const facts = await gatherFacts({ ...config, routes }, { binDirs, confDirs });
   const cni =
     facts.cni.networks.length > 0 ? facts.cni : { ...facts.cni, binDirs: [], confDirs: [] };
   const all = diagnose({ ...facts, cni });
   const findings = all.findings.filter(
-    ({ level, message }) =>
-      level === 'problem' || (level === 'warning' && !membershipWarnings.includes(message)),
+    ({ level, check }) => level === 'problem' || (level === 'warning' && check !== 'operators'),
   );
   return ok({ ...all, findings, warnings: findings.length - all.problems });
 }

@@ -1,0 +1,99 @@
+/**
+ * Which conditions cause which, so that `status` can show a cause without its effects. Tailscale's `health` package has the same idea.
+ * Alarms are never hidden. The rules have no cycle, so each hidden entry leads to a cause that is shown.
+ */
+import type { AlarmArguments } from './alarms.ts';
+import type { Reported } from './types.ts';
+import type { WaitingArguments } from './waiting.ts';
+
+interface Conditions<Entry> {
+  readonly alarms: readonly Reported[];
+  readonly waiting: readonly Entry[];
+}
+
+/** What the rules may ask about the other conditions. */
+interface Present {
+  alarm(code: keyof AlarmArguments): boolean;
+  waiting(code: keyof WaitingArguments): boolean;
+  /** True if each of these members has a `connection` entry. */
+  areUnreachable(members: unknown): boolean;
+}
+
+/** A node that is no longer a member waits for these forever. */
+const afterRemoval: ReadonlySet<string> = new Set<keyof WaitingArguments>([
+  'start',
+  'quorum',
+  'guardians',
+  'connection',
+  'space',
+  'acknowledgement',
+]);
+
+function isEffect({ code, cause, args = {} }: Reported, present: Present): boolean {
+  if (afterRemoval.has(code) && (present.alarm('forgotten') || present.alarm('revoked')))
+    return true;
+  switch (`${code}/${cause}`) {
+    case 'storage/retrying':
+    case 'space/storage':
+      return present.alarm('storage');
+    case 'start/no-hello':
+    case 'words/no-announcement':
+      return present.alarm('clone');
+    case 'start/behind':
+      return present.alarm('checkpoint');
+    case 'start/no-quorum':
+    case 'space/no-quorum':
+    case 'forget/no-own-quorum':
+      return present.waiting('quorum') || present.waiting('guardians');
+    case 'quorum/unreachable':
+    case 'start/confirmation':
+    case 'leaving/no-recipient':
+      return present.waiting('connection');
+    case 'guardians/unreachable':
+    case 'space/owners-unreachable':
+      return present.areUnreachable(args['members']);
+    case 'acknowledgement/grant':
+    case 'acknowledgement/several':
+      return present.areUnreachable([args['member']]);
+    case 'space/requesting':
+      return args['donors'] === 'unreachable'
+        ? present.waiting('connection')
+        : present.waiting('guardians');
+    default:
+      return false;
+  }
+}
+
+/** Splits the waiting entries into those that no other condition explains, and the rest. Unknown codes count as causes. */
+export function causesAndEffects<Entry extends Reported>({
+  alarms,
+  waiting,
+}: Conditions<Entry>): Record<'causes' | 'effects', readonly Entry[]> {
+  const alarmCodes = new Set(alarms.map(({ code }) => code));
+  const waitingCodes = new Set(waiting.map(({ code }) => code));
+  const failed = waiting.filter(({ code }) => code === 'connection');
+  const targets = new Set(failed.map(({ args }) => args?.['target']));
+  const present: Present = {
+    alarm: (code) => alarmCodes.has(code),
+    waiting: (code) => waitingCodes.has(code),
+    areUnreachable: (members) =>
+      Array.isArray(members) && members.length > 0 && members.every((each) => targets.has(each)),
+  };
+  return {
+    causes: waiting.filter((each) => !isEffect(each, present)),
+    effects: waiting.filter((each) => isEffect(each, present)),
+  };
+}
+
+/** A hidden entry in one short sentence. It says so if containers get no addresses. */
+export function effectText({
+  code,
+  args = {},
+  title = code,
+}: Reported & { readonly title?: string }): string {
+  if (code === 'space' && 'pool' in args)
+    return `This node has ${args['free'] === 0 ? 'no' : 'few'} free addresses of pool ${args['pool']}.`;
+  if (code !== 'quorum') return `${title}.`;
+  const allocates = ['continues', 'expires', 'offline'].includes(String(args['allocation']));
+  return `This node has no quorum, and ${allocates ? 'cannot open more blocks' : 'containers get no addresses'}.`;
+}

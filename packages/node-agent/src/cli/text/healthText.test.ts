@@ -1,0 +1,100 @@
+import {
+  adviceFor,
+  alarm,
+  recoveryStep,
+  waiting,
+  warning,
+} from '@hedgerow/core/internal/diagnostics';
+import { expect, test } from 'vitest';
+import type { Status } from '../../contract/status.ts';
+import { healthText } from './healthText.ts';
+
+function textOf({ waiting: entries = [], ...more }: Partial<Status>, isVerbose = false): string {
+  const described = entries.map((each) => ({ ...each, ...adviceFor('waiting', each.code) }));
+  return healthText({ alarms: [], waiting: described, ...more } as Status, false, isVerbose).join(
+    '\n\n',
+  );
+}
+
+function plan(...actions: Parameters<typeof recoveryStep>[0]['action'][]) {
+  const context = { nameOf: String, isOperator: true, holdDownMs: 86_400_000 };
+  return actions.map((action) => recoveryStep({ action, members: ['birch'] }, context));
+}
+
+const down = waiting('connection', 'failed', {
+  target: 'birch',
+  fault: 'refused',
+  detail: 'refused',
+});
+const quorum = waiting('quorum', 'unreachable', {
+  quorum: 2,
+  guardians: 3,
+  reachable: 1,
+  allocation: 'no-block',
+  limitMs: 1000,
+});
+const short = { pool: 'default', free: 0 };
+const noSpace = waiting('space', 'no-quorum', short);
+const noGuardian = (member: string) => waiting('guardians', 'unreachable', { members: [member] });
+
+test('advice appears only with --verbose, and never as a warning', () => {
+  const status = { notices: [warning('few-keys', 'one', {})], warnings: [] };
+  expect(textOf(status)).toBe('');
+  expect(textOf(status, true)).toMatch(/^advice\n.*only one authority key/);
+});
+
+test('the warnings of an older agent, which have no codes, are printed once', () => {
+  expect(textOf({ warnings: ['a', 'b'], membershipWarnings: ['b'] })).toBe(
+    'warnings\n  - a\n  - b',
+  );
+});
+
+test('an unreachable member hides what it causes, but not that containers get no addresses', () => {
+  const status = { waiting: [quorum, noSpace, down] };
+  expect(textOf(status).split('\n\n')).toEqual([
+    'cause\n  - no connection to birch: refused\n    Runbook: docs/runbooks/unreachable-peers.md',
+    expect.stringMatching(/^effect\n.*containers get no addresses.*--verbose$/),
+    'next\n  hedgerow doctor',
+  ]);
+  for (const { message } of status.waiting) expect(textOf(status, true)).toContain(message);
+});
+
+test.each([
+  noGuardian('cedar'),
+  waiting('space', 'full', { ...short, isRestricted: false }),
+  { code: 'of-a-later-release', message: 'something new' },
+])('an unreachable member does not hide the unrelated $code', (other) => {
+  expect(textOf({ waiting: [down, other] })).toContain(other.message);
+});
+
+test.each([quorum, noSpace, noGuardian('birch')])(
+  '$code is shown if nothing explains it',
+  (entry) => {
+    expect(textOf({ waiting: [entry] })).toContain(entry.message);
+  },
+);
+
+test('a removed node is not told to repair its connections', () => {
+  const text = textOf({ alarms: [alarm('revoked', 'revoked', {})], waiting: [down, quorum] });
+  expect(text).toMatch(/^ALARMS\n.*revoked/);
+  expect(text).not.toContain(down.message);
+});
+
+test('a pool that no donor has reported empty is not said to be too small', () => {
+  const asking = waiting('space', 'requesting', { ...short, donors: 'reachable', answers: [] });
+  expect(textOf({ waiting: [asking] }, true)).not.toContain('pool grow');
+});
+
+test('a force-forget appears only with the checks before it', () => {
+  const status = { waiting: [down], recovery: plan('check-others', 'reconnect', 'force-forget') };
+  expect(textOf(status)).toMatch(/next\n {2}1\. Start birch.*\n.*--verbose$/);
+  expect(textOf(status, true)).toMatch(/1\. Check from.*Risk: This cannot be undone.*--unsafe/s);
+});
+
+test('the risk stands beside a destructive command in a step, a message and a remedy', () => {
+  expect(textOf({ recovery: plan('reconnect', 'forget') })).toMatch(/Risk: .*\n +hedgerow forget/);
+  expect(textOf({ waiting: [noGuardian('birch')] })).toMatch(/hedgerow forget.*\n +Risk: /);
+  expect(textOf({ notices: [warning('forget-paused', 'cut-off', {})] })).toMatch(
+    /hedgerow forget.*\n +Risk: /,
+  );
+});

@@ -1,0 +1,128 @@
+/**
+ * The opening of `hedgerow status`: what is wrong, and what to do next. A destructive command never appears without its
+ * condition and its risk.
+ */
+import {
+  causesAndEffects,
+  effectText,
+  nextCommand,
+  riskOf,
+  warningText,
+} from '@hedgerow/core/internal/diagnostics';
+import { type Notice, noticesOf } from '../../contract/notices.ts';
+import type { RecoveryStatus, Status, StatusAdvice } from '../../contract/status.ts';
+import { type Tone, tint } from './terminal.ts';
+
+/** The most alarms to list for one code and, without `--verbose`, the most waiting entries for one cause. */
+const maxAlike = 3;
+/** The most waiting entries to list for one cause with `--verbose`. */
+const maxVerbose = 8;
+
+type Paragraph = readonly [title: string, tone: Tone, lines: readonly string[]];
+
+/** The paragraphs below the state. Without `isVerbose`, a healthy node has none. */
+export function healthText(status: Status, colour: boolean, isVerbose: boolean): readonly string[] {
+  const { host, membership } = noticesOf(status);
+  const notices = [...host, ...membership];
+  const warnings = notices.filter(({ severity }) => severity !== 'info');
+  const advice = isVerbose ? notices.filter(({ severity }) => severity === 'info') : [];
+  const paragraphs: readonly Paragraph[] = [
+    ['ALARMS', 'bad', alarmLines(status.alarms)],
+    ...(isVerbose ? everything(status) : causeAndNextStep(status)),
+    ['warnings', 'doubtful', noticeLines(warnings, isVerbose)],
+    ['advice', 'quiet', noticeLines(advice, isVerbose)],
+  ];
+  return paragraphs
+    .filter(([, , lines]) => lines.length > 0)
+    .map(([title, tone, lines]) => [tint(title, tone, colour), ...lines].join('\n'));
+}
+
+function everything({ waiting, recovery = [] }: Status): readonly Paragraph[] {
+  return [
+    ['waiting', 'doubtful', waitingLines(waiting, maxVerbose)],
+    ['recovery steps', 'doubtful', recoveryLines(recovery)],
+  ];
+}
+
+function causeAndNextStep(status: Status): readonly Paragraph[] {
+  const { causes, effects } = causesAndEffects(status);
+  const sentences = [...new Set(effects.map(effectText))];
+  const effect = `  ${sentences.join(' ')} Details: hedgerow status --verbose`;
+  return [
+    [causes.some(isFault) ? 'cause' : 'waiting', 'doubtful', waitingLines(causes, maxAlike)],
+    ['effect', 'doubtful', effects.length === 0 ? [] : [effect]],
+    ['next', 'doubtful', nextLines(status, causes)],
+  ];
+}
+
+/** False for an entry that normally clears without action. */
+function isFault({ severity }: StatusAdvice): boolean {
+  return severity !== 'info';
+}
+
+function nextLines(
+  { alarms, recovery = [] }: Status,
+  causes: Status['waiting'],
+): readonly string[] {
+  // This node may be the one that is cut off. Removing members is then safe only as part of the whole plan.
+  if (recovery.some(({ action }) => action === 'check-others')) {
+    const harmless = recovery.filter(({ risk }) => risk === undefined);
+    const rest =
+      '  If that fails, read all recovery steps and their risks: hedgerow status --verbose';
+    return [...recoveryLines(harmless), rest];
+  }
+  // An alarm has its own steps.
+  if (recovery.length > 0 || alarms.length > 0) return recoveryLines(recovery);
+  const [command] = causes.filter(isFault).flatMap((each) => nextCommand(each) ?? []);
+  return command === undefined ? [] : [`  ${command}`];
+}
+
+/** The first few alarms of each code, followed by that code's steps, risk and runbooks. */
+function alarmLines(alarms: Status['alarms']): readonly string[] {
+  return [...Map.groupBy(alarms, ({ code }) => code)].flatMap(([code, alike]) => {
+    const left = alike.length - maxAlike;
+    const lines = alike.slice(0, maxAlike).map(({ message }) => `  ! ${code}: ${message}`);
+    if (left > 0) lines.push(`    ${left} more ${code} alarms: hedgerow status --json lists all`);
+    const steps = (alike[0]?.steps ?? []).map((step, at) => `    ${at + 1}. ${step}`);
+    const risk = alike[0]?.risk ?? riskOf('alarm', { code });
+    return [...lines, ...steps, ...riskLines(risk), ...runbookLines(alike)];
+  });
+}
+
+/** At most `most` entries of each cause. The runbooks follow the list, each once. */
+function waitingLines(waiting: Status['waiting'], most: number): readonly string[] {
+  const groups = Map.groupBy(waiting, ({ code, cause }) => `${code} ${cause}`);
+  const shown = [...groups.values()].flatMap((alike) => alike.slice(0, most));
+  const left = waiting.length - shown.length;
+  return [
+    ...shown.flatMap((each) => [
+      `  - ${each.pool === undefined ? '' : `${each.pool}: `}${each.message}`,
+      ...riskLines(riskOf('waiting', each)),
+    ]),
+    ...(left > 0 ? [`    ${left} more like these: hedgerow status --json lists all`] : []),
+    ...runbookLines(waiting.filter(isFault)),
+  ];
+}
+
+function noticeLines(notices: readonly Notice[], isVerbose: boolean): readonly string[] {
+  const lines = notices.flatMap((each) => [`  - ${warningText(each)}`, ...riskLines(each.risk)]);
+  return isVerbose ? [...lines, ...runbookLines(notices)] : lines;
+}
+
+function riskLines(risk: string | undefined): readonly string[] {
+  return risk === undefined ? [] : [`    Risk: ${risk}`];
+}
+
+function runbookLines(all: readonly StatusAdvice[]): readonly string[] {
+  const pages = new Set(all.flatMap(({ runbook }) => runbook ?? []));
+  return [...pages].map((page) => `    Runbook: ${page}`);
+}
+
+/** The numbered steps, indented for a place below a title. */
+export function recoveryLines(steps: readonly RecoveryStatus[]): readonly string[] {
+  return steps.flatMap(({ summary, commands, risk }, at) => [
+    `  ${at + 1}. ${summary}`,
+    ...(risk === undefined ? [] : [`     Risk: ${risk}`]),
+    ...commands.map((command) => `       ${command}`),
+  ]);
+}
