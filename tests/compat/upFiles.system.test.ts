@@ -33,6 +33,32 @@ describe.skipIf(requires(needs)).each(readdirSync(upRecordingsDir))('the files i
     expect(stdout).not.toMatch(/10\.45\.0\.0|fd00:45:/);
   });
 
+  const startAgent = `hedgerow init --pool default=10.45.0.0/16 --pool six=fd00:45::/64 >&2
+    systemctl start hedgerow; hedgerow status --wait ready >&2`;
+
+  it('hand their rules to the agent, which changes only the comments', async () => {
+    const { stdout } = await withFiles(`
+      rules() { (iptables-save; ip6tables-save) | grep '^-A'; }
+      taken() { while rules | grep 'comment hedgerow ' >&2; do sleep 0.2; done; }
+      iptables -I FORWARD -p sctp -j DROP; iptables -A FORWARD -j REJECT
+      rules; echo; ${startAgent}
+      taken; rules; echo
+      sh /etc/hedgerow/forwarding.sh; taken; rules; echo`);
+    const [before, ...after] = stdout
+      .replace(/comment hedgerow\S*/g, '')
+      .trim()
+      .split('\n\n');
+    expect(before).toContain('MASQUERADE');
+    expect(after).toEqual([before, before]);
+  });
+
+  it('stay in charge if the script is edited', async () => {
+    const { stdout } = await withFiles(`echo '# mine' >>/etc/hedgerow/forwarding.sh; ${startAgent}
+      hedgerow up ${upFlags} >&2; iptables-save; cat /etc/hedgerow/forwarding.sh`);
+    expect(stdout).toMatch(/^-A POSTROUTING .*comment hedgerow .*# mine/ms);
+    expect(stdout).not.toMatch(/comment hedgerow\w/);
+  });
+
   it('are removed by down, with their rules', async () => {
     const { stdout } = await withFiles(`hedgerow down ${upFlags} >&2
       find /etc/hedgerow /etc/cni /etc/systemd/system /opt/cni ! -type d

@@ -17,8 +17,10 @@ const shape = z.object({
   addresses: z.array(z.string()).max(maxAddresses),
 });
 
+type Needs = Pick<Parts, 'options' | 'tunnel' | 'pools' | 'shell' | 'runDirectory'>;
+
 /** What this node answers: the addresses of its tunnel, and of two containers in the fullest blocks of each routed pool. */
-export function routesToTell({ options, tunnel, pools, shell, runDirectory }: Parts): Uint8Array {
+export function routesToTell({ options, tunnel, pools, shell, runDirectory }: Needs): Uint8Array {
   const blocks = [...shell.state.blocks.values()].sort((a, b) => b.used - a.used);
   const containers = pools.flatMap((pool) => {
     if (pool.routes === 'none') return [];
@@ -41,7 +43,10 @@ export function routesToTell({ options, tunnel, pools, shell, runDirectory }: Pa
 }
 
 /** See `Agent.askRoutes`. Drops addresses that the member does not own, so that it cannot direct a probe elsewhere. */
-export async function askRoutes(parts: Parts, member: MemberId): Promise<NodeRoutes | undefined> {
+export async function askRoutes(
+  parts: Needs & Pick<Parts, 'env' | 'state' | 'transport'>,
+  member: MemberId,
+): Promise<NodeRoutes | undefined> {
   const { members, view } = parts.env.replica;
   if (!members.has(member)) return undefined;
   const isSelf = member === parts.shell.state.member;

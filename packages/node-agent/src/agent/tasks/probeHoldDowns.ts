@@ -44,6 +44,21 @@ import { withoutHostsHere } from '../runtime/poolsHere.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { every } from './schedule.ts';
 
+type Needs = Pick<
+  Parts,
+  | 'options'
+  | 'log'
+  | 'state'
+  | 'env'
+  | 'shell'
+  | 'events'
+  | 'pools'
+  | 'findings'
+  | 'routes'
+  | 'tunnel'
+  | 'probeExempt'
+>;
+
 /** Addresses in one round, which then takes about a minute. A larger prefix has a round to itself. */
 const mostAddresses = 4_096;
 /** A prefix of this size takes 17 minutes. Of a larger one, `sampleSize` addresses show whether this host reaches it. */
@@ -63,7 +78,7 @@ interface Subject {
 }
 
 interface Round {
-  readonly parts: Parts;
+  readonly parts: Needs;
   readonly pool: Pool;
   readonly subjects: readonly Subject[];
   readonly hosts: FormerHosts;
@@ -73,7 +88,7 @@ interface Round {
 }
 
 /** Does nothing if `holdDownProbe` is off. */
-export function probeHoldDowns(parts: Parts): Task {
+export function probeHoldDowns(parts: Needs): Task {
   const { shell, env, options } = parts;
   if (options.holdDownProbe === 'off') return {};
   const { writesRoutes } = routeModeOf(options);
@@ -117,7 +132,7 @@ export function probeHoldDowns(parts: Parts): Task {
 }
 
 /** An exemption ends with the address's exclusion or hold-down. */
-function pruneExemptions({ probeExempt, pools, shell }: Parts): void {
+function pruneExemptions({ probeExempt, pools, shell }: Needs): void {
   for (const [text, address] of probeExempt) {
     const isHeld = shell.state.register.value.estate.holdings.some(
       ({ use, prefix }) => use === 'resting' && contains(prefixOf(prefix), address),
@@ -126,7 +141,7 @@ function pruneExemptions({ probeExempt, pools, shell }: Parts): void {
   }
 }
 
-function subjectsOf(parts: Parts, pool: Pool, due: readonly Holding[]): readonly Subject[] {
+function subjectsOf(parts: Needs, pool: Pool, due: readonly Holding[]): readonly Subject[] {
   const subjects: Subject[] = [];
   // A container keeps an address that is excluded later, and the exclusion can be removed again.
   const pools = [{ ...pool, exclude: [] }];
@@ -284,7 +299,7 @@ async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void
 
 /** Throws if the tunnel cannot carry the probe or its answer. */
 function routeTo(
-  { tunnel }: Parts,
+  { tunnel }: Needs,
   told: readonly string[],
   prefix: string,
   near: Neighbourhood,
@@ -335,7 +350,7 @@ const mostOwners = 4;
 type FormerHosts = Readonly<Record<RecordId, readonly (readonly string[])[]>>;
 
 /** Returns a function that brings the stored list up to date, and returns it. */
-function trackFormerHosts({ state, shell, env, log }: Parts): () => FormerHosts {
+function trackFormerHosts({ state, shell, env, log }: Needs): () => FormerHosts {
   const stored = state.store.note(note);
   let known: FormerHosts = shape.parse(JSON.parse((stored.ok && stored.value) || '{}'));
   let searched = '';

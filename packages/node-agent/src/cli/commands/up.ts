@@ -1,19 +1,24 @@
 /** `hedgerow up` and `down`: the whole set-up of a host in one command, and its removal. */
 
 import type { Command } from 'commander';
+import { modeOfUp } from '../../host/routes/index.ts';
 import { daemonOptions, initOptions, nodeOptions } from '../config/index.ts';
 import { tokenOptions, waitOption } from '../joining.ts';
 import { collect } from '../options.ts';
 import { durableFlag } from './departures.ts';
 import type { CommandSpec } from './types.ts';
 
+/** The options that `up` stores unless the user sets them. */
+const upDefaults: Readonly<Record<string, string>> = { routes: modeOfUp.name, forwarding: 'on' };
+
 /** Succeeds only if the host is ready for containers. */
 export const up: CommandSpec = {
   usage: 'up [token]',
   help: 'set up this host: create a cluster or join one with a token, start the agent, and create a network for each container runtime',
-  options: [...initOptions, ...nodeOptions, ...daemonOptions].map((option) =>
-    option.key === 'routes' ? { ...option, otherwise: 'vxlan' } : option,
-  ),
+  options: [...initOptions, ...nodeOptions, ...daemonOptions].map((option) => {
+    const otherwise = upDefaults[option.key];
+    return otherwise === undefined ? option : { ...option, otherwise };
+  }),
   setUp: (command) => {
     tokenOptions(command);
     waitOption(command);

@@ -9,5 +9,5 @@ export const defaultStateDir = '/var/lib/hedgerow';
 /** The options that `hedgerow up` stored. They apply with `defaultConfigFile`, which overrides them. */
 export const upConfigFile = '/etc/hedgerow/up.yaml';
 
-/** Adds the firewall rules of `hedgerow up`, or with the argument `stop` removes them. */
-export const scriptFile = '/etc/hedgerow/forwarding.sh';
+/** The last file that `hedgerow up` writes. */
+export const upDoneFile = '/etc/hedgerow/up.done';

@@ -7,11 +7,11 @@ import { callAgent } from '../../api/index.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';
 import { forwardingSwitches, readSwitch } from '../../host/machine/forwarding.ts';
-import { routeModeOf } from '../../host/routes/index.ts';
+import { routeModeOf, scriptFile } from '../../host/routes/index.ts';
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';
-import { defaultStateDir, scriptFile, upConfigFile } from '../config/places.ts';
+import { defaultStateDir, upConfigFile, upDoneFile } from '../config/places.ts';
 import type { AgentFacts, Facts, PortFacts, TryFacts } from './facts.ts';
 import { gatherFirewall } from './firewall/gather.ts';
 import { type CniPlaces, gatherCni } from './gatherCni.ts';
@@ -59,7 +59,9 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
     config,
     version,
     isHalfUp:
-      config.state === defaultStateDir && existsSync(upConfigFile) && !existsSync(scriptFile),
+      config.state === defaultStateDir &&
+      existsSync(upConfigFile) &&
+      ![upDoneFile, scriptFile].some(existsSync),
     agent,
     state,
     run: aboutDirectory(config.run, () => runProblem(config.run)),

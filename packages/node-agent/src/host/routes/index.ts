@@ -14,6 +14,7 @@ export {
   applyState,
   clearKernel,
   type Difference,
+  differencesFrom,
   type Failures,
   type Outcome,
   type PartName,
@@ -22,5 +23,6 @@ export type { RouteProblem } from './repair.ts';
 export { runIp } from './runIp.ts';
 export type { KernelInputs, KernelState } from './state.ts';
 export { strayWarnings } from './strays.ts';
+export { bridgeName } from './sysctls.ts';
 export { throughTunnel, tunnelDevice } from './tunnel.ts';
-export { scriptFile, scriptState } from './upScript.ts';
+export { type ScriptState, scriptFile, scriptState } from './upScript.ts';

@@ -3,14 +3,14 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { PoolReport } from '../../../contract/pools.ts';
-import { tunnelDevice } from '../../../host/routes/index.ts';
+import { bridgeName, tunnelDevice } from '../../../host/routes/index.ts';
 import { rowsOf } from '../../../host/routes/runIp.ts';
 import { defaultSocket } from '../../../integrations/docker/places.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import { type Host, systemctl } from './host.ts';
 import { writeOwn } from './ownFiles.ts';
 import { rangesIn, type UsedRange } from './ranges.ts';
-import { bridgeName, nameTaken, networkName, ownLabel, type Runtime } from './runtime.ts';
+import { nameTaken, networkName, ownLabel, type Runtime } from './runtime.ts';
 
 interface Network {
   readonly Name: string;

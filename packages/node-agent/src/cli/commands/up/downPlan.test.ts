@@ -23,7 +23,7 @@ it('plans without changing the host', async () => {
     'Remove the Docker network hedgerow',
     'Remove the Podman network hedgerow',
     'Leave the cluster permanently, after the address cooldown (30 s by default). The cluster continues with 2 nodes',
-    'Stop the agent, remove its routes, and move its state and keys to /var/lib/hedgerow/down-12345678',
+    'Stop the agent, remove its routes and firewall rules, and move its state and keys to /var/lib/hedgerow/down-12345678',
     expect.stringContaining('unless you edited them:\n       /etc/hedgerow/up.yaml\n'),
   ]);
 });

@@ -6,7 +6,7 @@ import { listed, plural } from '../../../support/text.ts';
 import { defaultStateDir } from '../../config/places.ts';
 import { isNeeded } from './cni.ts';
 import type { DownFacts } from './facts.ts';
-import { stopForwarding } from './forwarding.ts';
+import { removeScriptRules } from './forwarding.ts';
 import { type Host, hasService, type Member, systemctl } from './host.ts';
 import { removeOwn } from './ownFiles.ts';
 import type { DownRequest } from './request.ts';
@@ -108,7 +108,7 @@ function retireStep({ member, network }: Member): Step {
   const archive = join(defaultStateDir, `down-${member.slice(-8)}`);
   return {
     title: 'Stop the agent',
-    detail: `, remove its routes, and move its state and keys to ${archive}`,
+    detail: `, remove its routes and firewall rules, and move its state and keys to ${archive}`,
     async run(host) {
       const stopped = await systemctl(host, 'stop', 'hedgerow', 'hedgerow-docker.service');
       if (!stopped.ok) return stopped;
@@ -125,10 +125,10 @@ function retireStep({ member, network }: Member): Step {
 
 function filesStep(paths: readonly string[]): Step {
   return {
-    title: 'Remove the firewall rules',
-    detail: [', and these files unless you edited them:', ...paths].join('\n       '),
+    title: 'Remove the files of "up"',
+    detail: [', unless you edited them:', ...paths].join('\n       '),
     async run(host) {
-      const stopped = await stopForwarding(host);
+      const stopped = await removeScriptRules(host);
       if (!stopped.ok) return stopped;
       removeOwn(host, paths);
       return systemctl(host, 'daemon-reload');

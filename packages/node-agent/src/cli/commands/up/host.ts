@@ -67,6 +67,9 @@ export interface LocalNode {
   waitUntilRunning(): Promise<void>;
   /** Codes: `timeout`, and with `unlessRemoved`, `forgotten`. */
   waitUntilReady(options?: { readonly unlessRemoved: boolean }): Promise<Result<unknown>>;
+  /** Returns when the kernel has the agent's firewall rules and forwarding settings. Code: `install`. */
+  waitForForwarding(): Promise<Result<unknown>>;
+  /** Applies the empty state. */
   removeRouting(cluster: Born['network']): Promise<unknown>;
   /** Removes the run directory, and moves the keys and the state into this directory. */
   archive(directory: string): Result<unknown>;

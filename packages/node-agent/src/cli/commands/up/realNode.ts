@@ -1,11 +1,16 @@
 /** The `LocalNode` of this machine, built from the functions behind `init`, `join`, `status` and `leave`. */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import { ok, type Result } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import { authorityKeyPath, liveHolders, memberIn } from '../../../agent/index.ts';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
-import { clearKernel } from '../../../host/routes/index.ts';
+import {
+  clearKernel,
+  differencesFrom,
+  type PartName,
+  publishedState,
+} from '../../../host/routes/index.ts';
 import { checkUnused, moveState, openState } from '../../../store/index.ts';
 import { tunnelNetwork } from '../../../support/holderNames.ts';
 import { answers } from '../../../support/sockets.ts';
@@ -54,9 +59,44 @@ export function realNode({ config, io }: Caller, timeout: string): LocalNode {
       await waitFor(async () => ok(await isRunning()), Boolean, parseDuration(timeout) ?? 0);
     },
     waitUntilReady: (options) => waitUntilReady(run, timeout, options),
+    waitForForwarding: () => waitForForwarding(run),
     removeRouting: (cluster) => clearKernel(cluster, poolsIn(run)),
     archive: (directory) => archive(config, directory),
   };
+}
+
+/** Longer than the agent's periodic round, for a host on which it gets no kernel events. */
+const forwardingWaitMs = 40_000;
+const forwardingParts: readonly PartName[] = [
+  'IPv4 firewall rules',
+  'IPv6 firewall rules',
+  'forwarding settings',
+];
+
+async function waitForForwarding(runDir: string): Promise<Result<unknown>> {
+  const checked = await waitFor(
+    async () => ok(await checkForwarding(runDir)),
+    (result) => result.ok,
+    forwardingWaitMs,
+  );
+  return checked.ok ? checked.value : checked;
+}
+
+async function checkForwarding(runDir: string): Promise<Result<void>> {
+  const published = publishedState(runDir);
+  if (published?.state.firewall === undefined)
+    return refuse(
+      'install',
+      'The agent does not manage forwarding: it runs with earlier options or another version. Restart it, and repeat "hedgerow up".',
+    );
+  const differences = await differencesFrom(published.state);
+  const missing = differences.find(({ part }) => forwardingParts.includes(part));
+  if (missing === undefined) return ok(undefined);
+  const why = published.failures[missing.part] ?? missing.failure ?? 'see "hedgerow doctor"';
+  return refuse(
+    'install',
+    `The agent has not written the ${missing.part}: ${why}. Fix this, and repeat "hedgerow up".`,
+  );
 }
 
 async function lastMember({ state, run }: Config): Promise<Result<Member | undefined>> {

@@ -2,7 +2,7 @@
 import { must, type Result } from '@hedgerow/core';
 import { describe, expect, it } from 'vitest';
 import { parsePools } from '../init.ts';
-import { down, FakeHost, hostThatIsUp, refusalOf, token, up } from './testHost.ts';
+import { down, FakeHost, hostThatIsUp, hostWithScript, refusalOf, token, up } from './testHost.ts';
 
 type Arrange = () => Promise<FakeHost>;
 type Command = (host: FakeHost) => Promise<Result<unknown>>;
@@ -36,6 +36,8 @@ describe.each<[string, Arrange, Command]>([
   ['up that joins', bare, (host) => up(host, { token })],
   ['up with a new option', hostThatIsUp, (host) => up(host, { flags: { zone: 'b' } })],
   ['up after a new pool', withNewPool, up],
+  ['up after an upgrade from 0.2.0', hostWithScript, up],
+  ['down after an upgrade from 0.2.0', hostWithScript, down],
   ['down of a member', () => hostThatIsUp({ token }), down],
   ['down of the last node', hostThatIsUp, down],
 ])('%s', (_name, arrange, command) => {
@@ -66,18 +68,14 @@ it('down removes all that a killed up has created', async () => {
   }
 });
 
-it.each([
-  'systemctl stop',
-  'systemctl enable',
-  'systemctl daemon-reload',
-  'docker network create',
-  'podman network create',
-  'sh',
-])('up reports a failure of %s, and completes afterwards', async (failing) => {
-  const host = new FakeHost();
-  host.failing = failing;
-  expect(refusalOf(await up(host))).toContain(`install: ${failing}`);
-  host.failing = undefined;
-  must(await up(host));
-  expect(host.state).toEqual((await hostThatIsUp()).state);
-});
+it.each(['systemctl stop', 'systemctl enable', 'docker network create', 'podman network create'])(
+  'up reports a failure of %s, and completes afterwards',
+  async (failing) => {
+    const host = new FakeHost();
+    host.failing = failing;
+    expect(refusalOf(await up(host))).toContain(`install: ${failing}`);
+    host.failing = undefined;
+    must(await up(host));
+    expect(host.state).toEqual((await hostThatIsUp()).state);
+  },
+);

@@ -6,11 +6,11 @@ import { authorityKeyPath } from '../../../agent/index.ts';
 import { callAgent } from '../../../api/index.ts';
 import type { MemberReport } from '../../../contract/members.ts';
 import type { Status } from '../../../contract/status.ts';
+import { modeOfUp, routeModeOf, scriptFile, scriptState } from '../../../host/routes/index.ts';
 import { decodeToken } from '../../../identity/token/index.ts';
 import { nameOrId, plural } from '../../../support/text.ts';
 import { alreadySaid, say } from '../../answer.ts';
 import { waitFor } from '../../ask.ts';
-import { scriptFile } from '../../config/places.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { diagnose, doctorText, gatherFacts } from '../../doctor/index.ts';
 import { binDirs, confDirs } from '../doctor.ts';
@@ -51,7 +51,7 @@ export async function report(
   const used = chosen.ok ? chosen.value.map(({ name }) => name).join(' and ') : 'none';
   const { member, network, routes, pools } = status.value;
   const flags = [
-    ...(routes === 'vxlan' ? [] : [`--routes ${routes}`]),
+    ...(routes === modeOfUp.name ? [] : [`--routes ${routes}`]),
     ...(config.tunnelPort === undefined ? [] : [`--tunnel-port ${config.tunnelPort}`]),
   ];
   const examples = runtimes.flatMap(({ obstacle, example }) => (obstacle ? [] : example));
@@ -62,10 +62,12 @@ export async function report(
     isReady
       ? `This host is up. Pools: ${pools.map(({ name, prefix }) => `${name}=${prefix}`).join(', ')}. The networks that "up" creates here use ${used}.`
       : 'This host is not ready for containers. Fix the problems above, and repeat "hedgerow up".',
-    ...(routes === 'vxlan'
+    ...(routeModeOf({ routes }).hasTunnel
       ? ['Traffic between hosts uses VXLAN, which is neither encrypted nor authenticated.']
       : []),
-    ...(hasService ? [] : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
+    ...(hasService || scriptState(config.state) !== 'edited'
+      ? []
+      : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
     `To survive the loss of the first host: ${todo.join(', and ')}.`,
     ...(operators.length < safeSize && !uses ? [fewOperators] : []),
     token === undefined

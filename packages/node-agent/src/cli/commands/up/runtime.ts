@@ -8,9 +8,6 @@ import type { UsedRange } from './ranges.ts';
 /** The name of the network in every runtime. */
 export const networkName = 'hedgerow';
 
-/** The bridge of Docker's network. */
-export const bridgeName = 'hedgerow0';
-
 /** Marks the Docker and Podman networks that `down` may remove. */
 export const ownLabel = 'hedgerow.up';
 

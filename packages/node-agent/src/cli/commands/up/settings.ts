@@ -2,8 +2,9 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { stringify } from 'yaml';
+import { modeOfUp, type ScriptState, scriptFile, scriptState } from '../../../host/routes/index.ts';
 import { commonOptions, daemonOptions, nodeOptions, variableOf } from '../../config/index.ts';
-import { defaultConfigFile, upConfigFile } from '../../config/places.ts';
+import { defaultConfigFile, defaultStateDir, upConfigFile } from '../../config/places.ts';
 import { camelCase } from '../../options.ts';
 import { type Host, systemctl } from './host.ts';
 import { isUsers, writeOwn } from './ownFiles.ts';
@@ -27,6 +28,8 @@ export interface SettingsFacts {
   readonly earlierText: string;
   /** True if the user wrote or edited up.yaml. */
   readonly isEdited: boolean;
+  /** The firewall script of 0.2.0. */
+  readonly script: ScriptState;
 }
 
 /** Code: `config`. */
@@ -40,30 +43,43 @@ export function gatherSettings(host: Host): Result<SettingsFacts> {
     earlier: earlier.value,
     earlierText: host.read(upConfigFile),
     isEdited: isUsers(host, upConfigFile),
+    script: scriptState(defaultStateDir, (path) => host.read(path)),
   });
 }
 
-/** No step if the stored options are current. Code: `config`. */
-export function settingsSteps(request: UpRequest, facts: SettingsFacts): Result<readonly Step[]> {
-  const settings = settingsOf(request, facts);
-  if (!settings.ok) return settings;
-  const text = settingsText(settings.value);
-  if (facts.earlierText === text || facts.isEdited) return ok([]);
-  const values = Object.entries(settings.value).map(([key, value]) => `${key}: ${value}`);
-  return ok([
+/** `up` cannot add `forwarding` to an up.yaml of the user. An unedited script asks the agent for the same, as after an upgrade. */
+const emptyScriptStep: Step = {
+  title: `Write ${scriptFile}`,
+  detail: `, which asks the agent for forwarding, because you edited ${upConfigFile}`,
+  run: (host) =>
+    writeSettings(
+      host,
+      scriptFile,
+      '# While this file is unchanged, "forwarding" defaults to on.\n',
+    ),
+};
+
+/** No step if the stored options are current. */
+export function settingsSteps(settings: Settings, facts: SettingsFacts): readonly Step[] {
+  const isUndecided = !('forwarding' in { ...settings, ...facts.users });
+  if (isUndecided && facts.script === 'absent') return [emptyScriptStep];
+  const text = settingsText(settings);
+  if (facts.earlierText === text || facts.isEdited) return [];
+  const values = Object.entries(settings).map(([key, value]) => `${key}: ${value}`);
+  return [
     {
       title: `Write the agent's options to ${upConfigFile}`,
       detail: ` (${values.join(', ') || 'none'})`,
-      run: (host) => writeSettings(host, text),
+      run: (host) => writeSettings(host, upConfigFile, text),
     },
-  ]);
+  ];
 }
 
-async function writeSettings(host: Host, text: string): Promise<Result<unknown>> {
+async function writeSettings(host: Host, path: string, text: string): Promise<Result<unknown>> {
   // The agent stops first: after a kill, the next run could not tell that it still has the old options.
   const stopped = await systemctl(host, 'stop', 'hedgerow');
   if (!stopped.ok) return stopped;
-  const written = writeOwn(host, { [upConfigFile]: text });
+  const written = writeOwn(host, { [path]: text });
   if (!written.ok) return written;
   if (!(await host.node.isRunning())) return ok(undefined);
   return refuse(
@@ -73,12 +89,13 @@ async function writeSettings(host: Host, text: string): Promise<Result<unknown>>
 }
 
 /** The options of earlier runs with those of this one. Refuses one that a file of the user would defeat. */
-function settingsOf(
+export function settingsOf(
   { flags, env }: UpRequest,
-  { users, earlier, isEdited }: SettingsFacts,
+  { users, earlier, isEdited, script }: SettingsFacts,
 ): Result<Settings> {
   const settings = { ...earlier };
-  if (!('routes' in users)) settings['routes'] ??= 'vxlan';
+  if (!('routes' in users)) settings['routes'] ??= modeOfUp.name;
+  if (!('forwarding' in users) && !isEdited && script !== 'edited') settings['forwarding'] ??= 'on';
   for (const { key, sameAs = key } of stored) {
     const value = flags[camelCase(key)] ?? (env[variableOf(key)] || undefined);
     const alias = stored.find((option) => option.sameAs === sameAs)?.key ?? key;

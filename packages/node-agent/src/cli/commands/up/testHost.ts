@@ -1,14 +1,18 @@
 /** A `Host` in memory, with Docker, Podman, containerd, Nomad and systemd. A test can kill the command before any change. */
+
 import { basename, dirname } from 'node:path';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/pool';
 import type { PoolReport } from '../../../contract/pools.ts';
+import { scriptFile } from '../../../host/routes/index.ts';
 import { parseConfigFile } from '../../config/load.ts';
+import { upConfigFile, upDoneFile } from '../../config/places.ts';
 import type { Io } from '../../io.ts';
 import { parsePools } from '../init.ts';
 import { planDown } from './downPlan.ts';
 import { gatherDownFacts, gatherUpFacts } from './facts.ts';
 import type { Content, Host, LocalNode, Member } from './host.ts';
+import { writeOwn } from './ownFiles.ts';
 import type { DownRequest, UpRequest } from './request.ts';
 import { type Plan, type RunOptions, runPlan } from './runner.ts';
 import { planUp } from './upPlan.ts';
@@ -88,6 +92,7 @@ export class FakeHost implements Host {
     },
     waitUntilRunning: async () => undefined,
     waitUntilReady: async () => this.ask(true),
+    waitForForwarding: async () => this.ask(true),
     removeRouting: async () => this.change({ hasRouting: false, routes: [] }),
     archive: () => {
       this.change({ member: undefined }, 'archive');
@@ -235,6 +240,24 @@ export async function down(host: FakeHost): Promise<Result<string>> {
 export async function hostThatIsUp(request: Partial<UpRequest> = {}): Promise<FakeHost> {
   const host = new FakeHost();
   must(await up(host, request));
+  return host;
+}
+
+/** The unit that runs the script of 0.2.0. */
+export const scriptUnitFile = '/etc/systemd/system/hedgerow-forwarding.service';
+
+/** A host as `up` of 0.2.0 left it. */
+export async function hostWithScript(): Promise<FakeHost> {
+  const host = await hostThatIsUp();
+  host.remove(upDoneFile);
+  must(
+    writeOwn(host, {
+      [upConfigFile]: 'routes: vxlan',
+      [scriptFile]: 'rules',
+      [scriptUnitFile]: 'unit',
+    }),
+  );
+  must(await host.exec('sh', scriptFile));
   return host;
 }
 

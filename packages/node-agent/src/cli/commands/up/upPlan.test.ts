@@ -19,12 +19,12 @@ it('plans a new host without changing it', async () => {
   host.changesLeft = 0;
   expect(linesOf(await upPlan(host))).toEqual([
     'Create a new cluster with the pool default=10.244.0.0/16',
-    "Write the agent's options to /etc/hedgerow/up.yaml (routes: vxlan)",
+    "Write the agent's options to /etc/hedgerow/up.yaml (routes: vxlan, forwarding: on)",
     'Start the service hedgerow, and wait until the node is ready',
     ...['Docker', 'Podman', 'containerd', 'Nomad'].map(
       (name) => `Create the ${name} network hedgerow, unless it exists`,
     ),
-    'Turn on forwarding, let containers through the firewall, and masquerade their outbound traffic (/etc/hedgerow/forwarding.sh)',
+    'Turn on forwarding, let containers through the firewall, and masquerade their outbound traffic',
   ]);
   expect(host.err).toEqual([]);
 });

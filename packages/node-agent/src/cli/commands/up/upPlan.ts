@@ -9,7 +9,7 @@ import { checkFree, type UsedRange } from './ranges.ts';
 import type { UpRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
 import { networkName, type Runtime } from './runtime.ts';
-import { settingsSteps } from './settings.ts';
+import { settingsOf, settingsSteps } from './settings.ts';
 
 /** A refusal comes before any change to the host. */
 export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
@@ -19,8 +19,9 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
       'install',
       `This host lacks ${missing.join(' and ')}. On Debian, run "apt install iproute2 nftables iptables". Nothing was changed.`,
     );
-  const settings = settingsSteps(request, facts.settings);
+  const settings = settingsOf(request, facts.settings);
   if (!settings.ok) return settings;
+  const option = facts.settings.users['forwarding'] ?? settings.value['forwarding'];
   const used = [...cni.networks, ...runtimes].flatMap(({ ranges }) => ranges);
   const membership = planMembership(request, facts.membership, [...used, ...facts.hostRanges]);
   if (!membership.ok) return membership;
@@ -29,10 +30,10 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
     notices: [...membership.value.notices, ...warnings(facts)],
     steps: [
       ...membership.value.steps,
-      ...settings.value,
+      ...settingsSteps(settings.value, facts.settings),
       agentStep(facts.hasService, usable),
       ...networkSteps(usable, used),
-      forwardingStep,
+      forwardingStep(option, facts.settings),
     ],
   });
 }

@@ -1,0 +1,56 @@
+// Who is in charge of the firewall after `up`, on a new host and on one that 0.2.0 set up.
+import { must, refuse } from '@hedgerow/core';
+import { expect, it } from 'vitest';
+import { scriptFile } from '../../../host/routes/index.ts';
+import { upConfigFile, upDoneFile } from '../../config/places.ts';
+import { gatherSettings } from './settings.ts';
+import {
+  FakeHost,
+  hostWithScript,
+  linesOf,
+  refusalOf,
+  scriptUnitFile,
+  up,
+  upPlan,
+} from './testHost.ts';
+
+it('replaces an unedited script with the option', async () => {
+  const host = await hostWithScript();
+  must(await up(host));
+  expect(host.state.agent?.options).toContain('forwarding: on');
+  expect([scriptFile, scriptUnitFile].filter(host.exists)).toEqual([]);
+  expect(host.state.rules.size).toBe(0);
+});
+
+it("keeps the script's rules until the agent has written its own", async () => {
+  const host = await hostWithScript();
+  host.node.waitForForwarding = async () => refuse('install', 'No rules.');
+  expect(refusalOf(await up(host))).toBe('install: No rules.');
+  expect([scriptFile, upDoneFile].filter(host.exists)).toEqual([scriptFile]);
+  expect(host.state.rules.size).toBe(1);
+});
+
+it('runs an edited script, and does not ask the agent for rules', async () => {
+  const host = await hostWithScript();
+  host.write(scriptFile, 'edited');
+  must(await up(host));
+  expect(host.state.agent?.options).not.toContain('forwarding');
+  expect(host.state.rules).toContain('edited');
+  expect(host.exists(scriptUnitFile)).toBe(true);
+});
+
+it.each([scriptUnitFile, upConfigFile])('keeps the script if %s is edited', async (path) => {
+  const host = await hostWithScript();
+  host.write(path, '# edited');
+  must(await up(host));
+  expect(host.exists(scriptFile)).toBe(true);
+});
+
+it('asks the agent for forwarding despite an up.yaml of the user, unless that turns it off', async () => {
+  const host = new FakeHost();
+  host.write(upConfigFile, 'zone: a');
+  must(await up(host));
+  expect(must(gatherSettings(host)).script).toBe('unedited');
+  host.write(upConfigFile, 'forwarding: off');
+  expect(linesOf(await upPlan(host)).at(-1)).toBe('Leave forwarding and the firewall to you');
+});
