@@ -1,3 +1,5 @@
+/** The status, read from the parts of a running agent. Changes nothing. */
+
 import {
   alarmsOf,
   guardiansOf,

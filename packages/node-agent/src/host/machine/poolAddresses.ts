@@ -1,3 +1,4 @@
+/** The addresses that hosts have inside pools, and whether a pool's own settings would allocate them. */
 import {
   type Address,
   type Cidr,
