@@ -94,6 +94,9 @@ export function effectText({
   if (code === 'space' && 'pool' in args)
     return `This node has ${args['free'] === 0 ? 'no' : 'few'} free addresses of pool ${args['pool']}.`;
   if (code !== 'quorum') return `${title}.`;
-  const allocates = ['continues', 'expires', 'offline'].includes(String(args['allocation']));
-  return `This node has no quorum, and ${allocates ? 'cannot open more blocks' : 'containers get no addresses'}.`;
+  const allocation = args['allocation'];
+  if (allocation === 'continues') return 'This node has no quorum, and cannot open more blocks.';
+  if (allocation === 'expires' || allocation === 'offline')
+    return 'This node has no quorum, and can use its blocks only for a limited time.';
+  return 'This node has no quorum, and containers get no addresses.';
 }

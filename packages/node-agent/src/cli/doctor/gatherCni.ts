@@ -21,7 +21,7 @@ const plugin = z.looseObject({
     })
     .optional(),
 });
-/** A list, or a single plugin as older runtimes have it. */
+/** A network configuration: a plugin list, or the older form with a single plugin. */
 const network = z.union([
   z.looseObject({ name: z.string(), plugins: z.array(plugin).min(1) }),
   plugin.extend({ name: z.string() }).transform((one) => ({ name: one.name, plugins: [one] })),
@@ -29,10 +29,10 @@ const network = z.union([
 
 type Plugin = z.infer<typeof plugin>;
 
-/** Where to look. */
+/** The directories to search. */
 export type CniPlaces = Pick<CniFacts, 'binDirs' | 'confDirs'>;
 
-/** Runs each copy of the plugin, and asks the first how each network is. */
+/** Runs each copy of the plugin, and calls STATUS on the first for each network. */
 export async function gatherCni({ binDirs, confDirs }: CniPlaces): Promise<CniFacts> {
   const paths = binDirs
     .map((directory) => join(directory, ours))
@@ -44,7 +44,7 @@ export async function gatherCni({ binDirs, confDirs }: CniPlaces): Promise<CniFa
   return { binDirs, confDirs, plugins, networks: networks.flatMap((each) => each ?? []) };
 }
 
-/** Without a verb it says what it is. */
+/** Without a CNI command, the plugin prints its version. */
 async function aboutPlugin(path: string): Promise<PluginFacts> {
   const { stderr, problem } = await runPlugin(path, {}, '');
   const version = / v(\S+)/.exec(stderr)?.[1];
@@ -59,7 +59,7 @@ function networkFiles(directory: string): readonly string[] {
   return names.map((name) => join(directory, name));
 }
 
-/** Undefined for a network of others. */
+/** Undefined for a network that does not use hedgerow-ipam. */
 async function aboutNetwork(
   file: string,
   binDirs: readonly string[],
@@ -92,7 +92,7 @@ async function aboutNetwork(
   }
 }
 
-/** What the plugin itself says of the network's keys, the run directory and the pools. Only 1.1.0 has that question. */
+/** Calls STATUS, which validates the network's keys, the run directory and the pools. STATUS needs CNI 1.1.0. */
 async function statusOf(path: string, name: string, main: Plugin): Promise<string | undefined> {
   const input = JSON.stringify({ ...main, name, cniVersion: '1.1.0' });
   const { stdout, problem } = await runPlugin(path, { CNI_COMMAND: 'STATUS' }, input);
