@@ -1,4 +1,5 @@
 // Durable allocations beside other features, on one cluster of real agents. The tests build on each other.
+
 import { randomUUID } from 'node:crypto';
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { encodeEntry, signProperties } from '@hedgerow/core/entries';
@@ -11,6 +12,7 @@ import {
 } from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { inFlags } from '../../packages/node-agent/src/cli/inFlags.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';
 import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
@@ -270,7 +272,7 @@ test('forget needs the number, and the forgotten node then drops its claims', as
     .map(({ address }) => address);
   const move = () => alder.allocateDurable({ name: 'new', pools: ['lan'], requested, waitMs: 500 });
   await expect
-    .poll(async () => JSON.stringify(await move()), { timeout: waitMs })
+    .poll(async () => inFlags(JSON.stringify(await move())), { timeout: waitMs })
     .toMatch(/--now.*24 h/);
   birch = await start(cleanup, { ...optionsOf('birch'), bootId });
   await until('the claims are gone', () => birch.addresses().length === 0);

@@ -25,6 +25,7 @@ const flags: Readonly<Record<string, string>> = {
   ignoreBlind: '--ignore-blind',
   isEnd: '--end',
   unsafe: '--unsafe',
+  now: '--now',
   releaseDurable: '--release-durable',
   against: '--against',
 };
