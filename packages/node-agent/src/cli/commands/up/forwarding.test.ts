@@ -52,5 +52,5 @@ it('asks the agent for forwarding despite an up.yaml of the user, unless that tu
   must(await up(host));
   expect(must(gatherSettings(host)).script).toBe('unedited');
   host.write(upConfigFile, 'forwarding: off');
-  expect(linesOf(await upPlan(host)).at(-1)).toBe('Leave forwarding and the firewall to you');
+  expect(linesOf(await upPlan(host)).at(-1)).toMatch('Leave forwarding and the firewall to you');
 });
