@@ -10,6 +10,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sysexits.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "netlink.h"
@@ -28,6 +29,7 @@ enum { RT_SCOPE_LINK = 253, RT_TABLE_LOCAL = 255, NUD_PERMANENT = 0x80, IPT_SO_G
 #define LEGACY_MS 1000
 #define NO_LEGACY_MS 30000
 #define LEGACY_TABLES 3
+#define REPEAT_SECONDS 2
 
 #define GROUP(number) (1u << ((number) - 1))
 #define ROUTING_GROUPS                                                                                                              \
@@ -155,6 +157,33 @@ static int read_legacy(const char *list, int family, int level, LegacyTable tabl
   return has_any;
 }
 
+typedef struct {
+  LegacyTable tables[2 * LEGACY_TABLES];
+  int is_used;
+  /** When to repeat the last report, in monotonic seconds, or 0. */
+  time_t repeat_at;
+} Legacy;
+
+/**
+ * iptables-legacy sends no events, so this compares sizes, and misses a rule that is replaced by one of the same size.
+ * It reports a change twice, because a repair and a second deletion between two comparisons leave the sizes unchanged.
+ */
+static int compare_legacy(Legacy *legacy) {
+  LegacyTable tables[2 * LEGACY_TABLES] = {0};
+  legacy->is_used = read_legacy("/proc/self/net/ip_tables_names", AF_INET, IPPROTO_IP, tables);
+  legacy->is_used |= read_legacy("/proc/self/net/ip6_tables_names", AF_INET6, IPPROTO_IPV6, tables + LEGACY_TABLES);
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  if (memcmp(legacy->tables, tables, sizeof tables) != 0) {
+    memcpy(legacy->tables, tables, sizeof tables);
+    legacy->repeat_at = now.tv_sec + REPEAT_SECONDS;
+    return 1;
+  }
+  if (legacy->repeat_at == 0 || now.tv_sec < legacy->repeat_at) return 0;
+  legacy->repeat_at = 0;
+  return 1;
+}
+
 /** Returns the exit status. */
 int watch_kernel(void) {
   enum { READER, ROUTING, NFTABLES, SOURCES };
@@ -165,20 +194,15 @@ int watch_kernel(void) {
       [NFTABLES] = {subscribe(NETLINK_NETFILTER, GROUP(NFNLGRP_NFTABLES)), POLLIN},
   };
   if (sources[ROUTING].fd < 0) return EX_TEMPFAIL;
-  LegacyTable before[2 * LEGACY_TABLES] = {0};
+  Legacy legacy = {0};
   for (int is_changed = 1;;) {
-    // iptables-legacy sends no events. Comparing sizes misses only a rule that is replaced by one of the same size.
-    LegacyTable now[2 * LEGACY_TABLES] = {0};
-    int has_legacy = read_legacy("/proc/self/net/ip_tables_names", AF_INET, IPPROTO_IP, now);
-    has_legacy |= read_legacy("/proc/self/net/ip6_tables_names", AF_INET6, IPPROTO_IPV6, now + LEGACY_TABLES);
-    is_changed |= memcmp(before, now, sizeof now) != 0;
-    memcpy(before, now, sizeof now);
+    is_changed |= compare_legacy(&legacy);
     if (is_changed) {
       static const char line[] = "changed\n";
       if (write(STDOUT_FILENO, line, sizeof line - 1) < 0 && errno != EAGAIN) return 0;
       poll(0, 0, PAUSE_MS);
     }
-    if (poll(sources, SOURCES, has_legacy ? LEGACY_MS : NO_LEGACY_MS) < 0 && errno != EINTR) return EX_TEMPFAIL;
+    if (poll(sources, SOURCES, legacy.is_used ? LEGACY_MS : NO_LEGACY_MS) < 0 && errno != EINTR) return EX_TEMPFAIL;
     if (sources[READER].revents) return 0;
     is_changed = 0;
     for (int at = ROUTING; at < SOURCES; at++)

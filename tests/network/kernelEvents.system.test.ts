@@ -102,6 +102,8 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('kernel events'
 
   test.each(changes)('reports %s', async (change, before) => {
     const { child, reports, sh } = await startWatch(before);
+    // The listener repeats a report about iptables-legacy, also the first.
+    if (change.includes('legacy')) await expect.poll(reports).toBe(1);
     const earlier = reports();
     await sh(change);
     await expect.poll(reports).toBeGreaterThan(earlier);
