@@ -1,4 +1,5 @@
 // `hedgerow-ipam watch-kernel` prints "changed" once it listens, and then whenever the host's network configuration may have changed.
+// It prints "routing" instead if only main-table routes or forwarding settings changed, and "firewall" if only firewall rules did.
 // It exits when its reader is gone.
 //
 // Node has no netlink sockets, and `ip monitor` with `nft monitor` would take 6 MB and wake the agent for each ARP reply.
@@ -15,13 +16,17 @@
 
 #include "netlink.h"
 
-enum { NETLINK_ROUTE = 0, NETLINK_NETFILTER = 12, NFNLGRP_NFTABLES = 7 };
+enum { NETLINK_ROUTE = 0, NETLINK_NETFILTER = 12, NFNLGRP_NFTABLES = 7, NFNL_SUBSYS_NFTABLES = 10 };
 enum { RTNLGRP_LINK = 1, RTNLGRP_NEIGH = 3, RTNLGRP_IPV4_IFADDR = 5, RTNLGRP_IPV4_ROUTE = 7, RTNLGRP_IPV4_RULE = 8, RTNLGRP_IPV4_NETCONF = 24 };
 enum { RTNLGRP_IPV6_IFADDR = 9, RTNLGRP_IPV6_ROUTE = 11, RTNLGRP_IPV6_RULE = 19, RTNLGRP_IPV6_NETCONF = 25 };
 enum { RTM_NEWLINK = 16, RTM_DELLINK, RTM_NEWADDR = 20, RTM_DELADDR, RTM_NEWROUTE = 24, RTM_DELROUTE };
 enum { RTM_NEWNEIGH = 28, RTM_DELNEIGH, RTM_GETNEIGH, RTM_NEWNETCONF = 80, RTM_DELNETCONF };
 enum { IFLA_IFNAME = 3, IFLA_WIRELESS = 11, RTA_DST = 1, NDA_MASTER = 9, NETCONFA_FORWARDING = 2, NETCONFA_PROXY_NEIGH = 5 };
-enum { RT_SCOPE_LINK = 253, RT_TABLE_LOCAL = 255, NUD_PERMANENT = 0x80, IPT_SO_GET_INFO = 64 };
+enum { RT_SCOPE_LINK = 253, RT_TABLE_MAIN = 254, RT_TABLE_LOCAL = 255, RTN_BLACKHOLE = 6, NUD_PERMANENT = 0x80, IPT_SO_GET_INFO = 64 };
+
+/** What changed, as bits, and the line that reports it. */
+enum { ROUTING_CHANGE = 1, FIREWALL_CHANGE = 2, ANY_CHANGE = 3 };
+static const char *const reports[] = {[ROUTING_CHANGE] = "routing\n", [FIREWALL_CHANGE] = "firewall\n", [ANY_CHANGE] = "changed\n"};
 
 /** The pause after a report, which merges a burst of events. */
 #define PAUSE_MS 50
@@ -110,6 +115,15 @@ static int matters(const Header *message) {
   }
 }
 
+static int change_of(const Header *message) {
+  if (!matters(message)) return 0;
+  if (message->type >> 8 == NFNL_SUBSYS_NFTABLES) return FIREWALL_CHANGE;
+  if (message->type == RTM_NEWNETCONF) return ROUTING_CHANGE;
+  if (message->type != RTM_NEWROUTE && message->type != RTM_DELROUTE) return ANY_CHANGE;
+  const Route *route = (const void *)(message + 1);
+  return route->table == RT_TABLE_MAIN && route->type != RTN_BLACKHOLE ? ROUTING_CHANGE : ANY_CHANGE;
+}
+
 /** Returns a socket that receives the groups' events, or -1. */
 static int subscribe(int protocol, uint32_t groups) {
   struct {
@@ -122,16 +136,16 @@ static int subscribe(int protocol, uint32_t groups) {
   return -1;
 }
 
-/** Empties a socket, and returns whether an event matters. Events that were lost or cut off count as a change. */
+/** Empties a socket, and returns what changed. Events that were lost or cut off may have changed anything. */
 static int drain(int link) {
   uint32_t buffer[8192];
-  for (int is_changed = 0;;) {
+  for (int change = 0;;) {
     ssize_t size = recv(link, buffer, sizeof buffer, MSG_TRUNC);
-    if (size < 0 && errno != ENOBUFS) return is_changed || errno != EAGAIN;
-    if (size < 0 || size > (ssize_t)sizeof buffer) is_changed = 1;
-    for (ssize_t at = 0; !is_changed && at < size;) {
+    if (size < 0 && errno != ENOBUFS) return errno == EAGAIN ? change : ANY_CHANGE;
+    if (size < 0 || size > (ssize_t)sizeof buffer) change = ANY_CHANGE;
+    for (ssize_t at = 0; change != ANY_CHANGE && at < size;) {
       const Header *message = (const void *)((const char *)buffer + at);
-      is_changed = message->length < sizeof *message || matters(message);
+      change |= message->length < sizeof *message ? ANY_CHANGE : change_of(message);
       at += ALIGNED(message->length);
     }
   }
@@ -195,17 +209,17 @@ int watch_kernel(void) {
   };
   if (sources[ROUTING].fd < 0) return EX_TEMPFAIL;
   Legacy legacy = {0};
-  for (int is_changed = 1;;) {
-    is_changed |= compare_legacy(&legacy);
-    if (is_changed) {
-      static const char line[] = "changed\n";
-      if (write(STDOUT_FILENO, line, sizeof line - 1) < 0 && errno != EAGAIN) return 0;
+  for (int change = ANY_CHANGE;;) {
+    if (compare_legacy(&legacy)) change |= FIREWALL_CHANGE;
+    if (change) {
+      if (write(STDOUT_FILENO, reports[change], strlen(reports[change])) < 0 && errno != EAGAIN) return 0;
       poll(0, 0, PAUSE_MS);
     }
-    if (poll(sources, SOURCES, legacy.is_used ? LEGACY_MS : NO_LEGACY_MS) < 0 && errno != EINTR) return EX_TEMPFAIL;
+    // The agent's response to a report may create the first legacy table.
+    if (poll(sources, SOURCES, legacy.is_used || change ? LEGACY_MS : NO_LEGACY_MS) < 0 && errno != EINTR) return EX_TEMPFAIL;
     if (sources[READER].revents) return 0;
-    is_changed = 0;
+    change = 0;
     for (int at = ROUTING; at < SOURCES; at++)
-      if (sources[at].revents) is_changed |= drain(sources[at].fd);
+      if (sources[at].revents) change |= drain(sources[at].fd);
   }
 }

@@ -20,9 +20,9 @@ const source = new URL(
   '../../packages/node-agent/src/host/routes/kernelEvents.ts',
   import.meta.url,
 );
-/** Prints a dot for each change. Only its input keeps it alive, and any input stops the watch. */
+/** Prints the scope of each change. Only its input keeps it alive, and any input stops the watch. */
 const watcher = `const { watchKernelEvents } = await import('${source}');
-  const watch = watchKernelEvents(() => process.stdout.write('.'));
+  const watch = watchKernelEvents((scope = 'any') => console.log(scope));
   process.stdin.on('data', () => watch.stop());`;
 
 const mac = '02:00:00:00:00:01';
@@ -51,10 +51,16 @@ const changes: readonly (readonly [change: string, before: string])[] = [
   ['ip link set tunnel mtu 1300', ''],
 ];
 
+function scopeOf(change: string): string {
+  if (/nft|legacy/.test(change)) return 'firewall';
+  return /^sysctl|^ip route .* dev/.test(change) ? 'routing' : 'any';
+}
+
 interface Watch {
   readonly child: ReturnType<typeof spawn>;
   /** The process id of the first listener. */
   readonly listener: number;
+  readonly scopes: readonly string[];
   /** Counts from the report that listening has begun. */
   reports(): number;
   sh(script: string): Promise<string>;
@@ -92,21 +98,30 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('kernel events'
     const [command = '', ...args] = [...host.enter, ...sandbox, process.execPath, '-e', watcher];
     const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] });
     cleanup.add('the watcher', () => child.kill('SIGKILL'));
-    let dots = 0;
+    const scopes: string[] = [];
     child.stdout.on('data', (chunk: Buffer) => {
-      dots += chunk.length;
+      scopes.push(...chunk.toString().trim().split('\n'));
     });
-    const listener = await until('it listens', () => dots > 0 && childrenOf(Number(child.pid))[0]);
-    return { child, listener, reports: () => dots - 1, sh: (script) => shellIn(host, script) };
+    const listener = await until(
+      'it listens',
+      () => scopes.length > 0 && childrenOf(Number(child.pid))[0],
+    );
+    return {
+      child,
+      listener,
+      scopes,
+      reports: () => scopes.length - 1,
+      sh: (script) => shellIn(host, script),
+    };
   }
 
   test.each(changes)('reports %s', async (change, before) => {
-    const { child, reports, sh } = await startWatch(before);
+    const { child, scopes, reports, sh } = await startWatch(before);
     // The listener repeats a report about iptables-legacy, also the first.
     if (change.includes('legacy')) await expect.poll(reports).toBe(1);
-    const earlier = reports();
+    const earlier = scopes.length;
     await sh(change);
-    await expect.poll(reports).toBeGreaterThan(earlier);
+    await expect.poll(() => scopes.slice(earlier)).toContain(scopeOf(change));
     child.kill();
   });
 

@@ -3,6 +3,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 import { ownPlugin } from '../../support/ownPlugin.ts';
 
+/** Limits a change to main-table routes and forwarding settings, or to nftables and iptables. Without one, anything may have changed. */
+export type ChangeScope = 'routing' | 'firewall';
+
 /** The pause before a listener that worked is started again. */
 const restartMs = 500;
 /** How often a change is assumed while no listener works. */
@@ -16,7 +19,7 @@ const temporaryFailure = 75;
  * are lost, and every 30 s where the plugin cannot listen. Never throws, and does not keep the process alive.
  */
 export function watchKernelEvents(
-  onChange: () => void,
+  onChange: (scope?: ChangeScope) => void,
   plugin: string | undefined = ownPlugin,
 ): { stop(): void } {
   let program = plugin;
@@ -39,8 +42,12 @@ export function watchKernelEvents(
     }
     let hasReported = false;
     listener.stdout?.on('data', (chunk: Buffer) => {
-      hasReported ||= chunk.toString().startsWith('changed\n');
-      if (hasReported && !isStopped) onChange();
+      const lines = new Set(chunk.toString().trim().split('\n'));
+      hasReported ||= lines.has('changed');
+      for (const line of lines) {
+        if (!hasReported || isStopped) return;
+        onChange(line === 'routing' || line === 'firewall' ? line : undefined);
+      }
     });
     listener.on('close', (status) => {
       if (isStopped) return;

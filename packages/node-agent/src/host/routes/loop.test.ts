@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { desiredState } from './desiredState.ts';
+import type { ChangeScope } from './kernelEvents.ts';
 import { KernelLoop } from './loop.ts';
 import { FakeKernel, testInputs } from './testKernel.ts';
 
@@ -7,7 +8,7 @@ const desired = vi.fn(async () => desiredState(testInputs()));
 const onError = vi.fn();
 let kernel: FakeKernel;
 let loop: KernelLoop;
-let notify: () => void;
+let notify: (scope?: ChangeScope) => void;
 
 beforeEach(async () => {
   vi.useFakeTimers();
@@ -52,6 +53,20 @@ test('constant kernel events cause one round a second, and the last is not lost'
   notify();
   await vi.advanceTimersByTimeAsync(1_000);
   expect(kernel.rows.rule.size).toBe(2);
+});
+
+test('an event of limited scope reads only the parts in it', async () => {
+  kernel.rows.route.clear();
+  notify('routing');
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(kernel.rows.route.size).toBe(1);
+  expect(kernel.started.splice(0)).toEqual(['ip']);
+  kernel.tables.clear();
+  notify('firewall');
+  notify('routing');
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(kernel.tables.size).toBe(1);
+  expect(new Set(kernel.started)).toEqual(new Set(['nft', 'iptables-save']));
 });
 
 test('periodic rounds repair without an event, and start few programs', async () => {

@@ -3,7 +3,8 @@
  * cause one more. Reading the kernel starts programs, so a round reads only the parts that may differ.
  */
 import type { KernelAccess } from './access.ts';
-import { applyState, type Outcome, type Part, type PartName } from './reconcile.ts';
+import type { ChangeScope } from './kernelEvents.ts';
+import { applyState, partsIn, type Outcome, type Part, type PartName } from './reconcile.ts';
 import type { KernelState } from './state.ts';
 
 interface LoopOptions {
@@ -11,7 +12,7 @@ interface LoopOptions {
   /** Called at the start of each round. */
   desired(): Promise<KernelState>;
   /** Reports that the kernel may have changed. */
-  watch(onChange: () => void): { stop(): void };
+  watch(onChange: (scope?: ChangeScope) => void): { stop(): void };
   /** Returns true to ask for another round soon. */
   onRound(state: KernelState, outcome: Outcome): boolean;
   /** Called if `desired` or `onRound` fails. */
@@ -35,6 +36,8 @@ export class KernelLoop {
   readonly #watcher: { stop(): void };
   /** The inputs with which each part was last found or made equal, and when. */
   readonly #verified = new Map<PartName, { readonly inputs: string; readonly atMs: number }>();
+  /** The parts that kernel events have touched since the last round for events. */
+  readonly #touched = new Set<PartName>();
   #waiters: (() => void)[] = [];
   #running: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -46,7 +49,7 @@ export class KernelLoop {
 
   constructor(options: LoopOptions) {
     this.#options = options;
-    this.#watcher = options.watch(() => this.#onEvent());
+    this.#watcher = options.watch((scope) => this.#onEvent(scope));
     this.#start();
   }
 
@@ -72,12 +75,14 @@ export class KernelLoop {
     for (const done of this.#waiters.splice(0)) done();
   }
 
-  #onEvent(): void {
+  #onEvent(scope: ChangeScope | undefined): void {
+    for (const name of partsIn(scope)) this.#touched.add(name);
     const delayMs = Math.max(eventDelayMs, this.#lastEventMs + eventGapMs - performance.now());
     this.#eventTimer ??= setTimeout(() => {
       this.#eventTimer = undefined;
       this.#lastEventMs = performance.now();
-      this.#verified.clear();
+      for (const name of this.#touched) this.#verified.delete(name);
+      this.#touched.clear();
       this.#schedule(0);
     }, delayMs).unref();
   }

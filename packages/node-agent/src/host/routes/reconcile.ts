@@ -5,6 +5,7 @@ import { type KernelAccess, thisKernel } from './access.ts';
 import { planBlackholes } from './blackholes.ts';
 import { emptyState } from './desiredState.ts';
 import { planFirewall } from './iptables.ts';
+import type { ChangeScope } from './kernelEvents.ts';
 import { planTables } from './nftables.ts';
 import type { Repair, RouteProblem } from './repair.ts';
 import { planRoutes } from './routes.ts';
@@ -27,6 +28,8 @@ export type PartName =
 /** A part of the state that is read and written on its own. */
 export interface Part {
   readonly name: PartName;
+  /** The limited kernel events that affect it, if any. */
+  readonly scope?: ChangeScope;
   /** An idle agent reads the part once in this many periodic rounds. 0 means in every round of any kind, for reads that start no program. */
   readonly idleRounds: number;
   /** What `plan` uses of the state, apart from the cluster id and the pools. */
@@ -38,6 +41,7 @@ export interface Part {
 const parts: readonly Part[] = [
   {
     name: 'tunnel filter',
+    scope: 'firewall',
     idleRounds: 4,
     inputs: ({ tunnel }) => tunnel?.filter,
     plan: (kernel, { tunnel }) => planTables(kernel, tunnel ? [tunnel.filter] : []),
@@ -64,12 +68,14 @@ const parts: readonly Part[] = [
   },
   {
     name: 'routes',
+    scope: 'routing',
     idleRounds: 0,
     inputs: ({ routes, unroutable }) => [routes, unroutable],
     plan: (kernel, state) => planRoutes(kernel, state.pools, state),
   },
   {
     name: 'nftables rules',
+    scope: 'firewall',
     idleRounds: 4,
     inputs: ({ tables }) => tables,
     plan: (kernel, { tables }) => planTables(kernel, tables),
@@ -77,6 +83,7 @@ const parts: readonly Part[] = [
   ...([4, 6] as const).map(
     (family): Part => ({
       name: `IPv${family} firewall rules`,
+      scope: 'firewall',
       idleRounds: 4,
       inputs: ({ firewall }) => firewall,
       plan: async (kernel, state) =>
@@ -85,11 +92,19 @@ const parts: readonly Part[] = [
   ),
   {
     name: 'forwarding settings',
+    scope: 'routing',
     idleRounds: 0,
     inputs: ({ forwarded }) => forwarded,
     plan: (kernel, { forwarded }) => planSysctls(kernel, forwarded),
   },
 ];
+
+/** The parts that a kernel event may have changed. */
+export function partsIn(scope: ChangeScope | undefined): readonly PartName[] {
+  return parts
+    .filter((part) => scope === undefined || part.scope === scope)
+    .map(({ name }) => name);
+}
 
 /** Why parts could not be read or written. */
 export type Failures = Partial<Record<PartName, string>>;
