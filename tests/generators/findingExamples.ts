@@ -8,6 +8,7 @@ const room = { what: 'state directory', path: '/var/lib/hedgerow' };
 const address = '/ip4/0.0.0.0/tcp/4710';
 const target = 'birch at 192.0.2.2:4710';
 const dropped = { chain: 'FORWARD of iptables (policy DROP)', pool, command };
+const difference = { part: 'forwarding settings', changes: ['sysctl net/ipv4/ip_forward=1'] };
 const plugin = '/opt/cni/bin/hedgerow-ipam';
 const path = '/etc/cni/net.d/10-pods.conflist';
 
@@ -33,11 +34,10 @@ export const findingExamples: Examples<FindingArguments> = {
   'forwarding-off': { sysctl: [{ family: 4, setting: 'net.ipv4.ip_forward' }] },
   firewall: { drops: [dropped], 'may-drop': [dropped] },
   'kernel-state': {
-    differs: [undefined, detail].map((each) => ({
-      part: 'forwarding settings',
-      changes: ['sysctl net/ipv4/ip_forward=1'],
-      detail: each,
-    })),
+    differs: [
+      { ...difference, detail: undefined },
+      { ...difference, detail },
+    ],
     unreadable: [{ part: 'routes', detail }],
   },
   'tunnel-open': { 'no-filter': [{ detail, command }] },

@@ -47,8 +47,10 @@ test('routes are those of others, also on a kernel without IPv6', async () => {
     { dst: '172.16.0.0/12', gateway: '192.0.2.9', dev: 'eth0', protocol: 'bird' },
   ];
   const found = await hostRoutes(answers({ '-4 -json route show': JSON.stringify(rows) }));
-  expect(found.map(({ prefix, way }) => `${formatPrefix(prefix)} ${way}`)).toEqual([
-    '10.0.0.0/8 dev tun0',
-    '172.16.0.0/12 via 192.0.2.9 dev eth0',
+  expect(
+    found.map(({ prefix, gateway, device }) => [formatPrefix(prefix), gateway, device]),
+  ).toEqual([
+    ['10.0.0.0/8', undefined, 'tun0'],
+    ['172.16.0.0/12', '192.0.2.9', 'eth0'],
   ]);
 });
