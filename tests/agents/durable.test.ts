@@ -127,7 +127,7 @@ test('a release keeps other pools, and a name moves once its block is empty', as
   expect(await refusal(birch)).toContain('in use by mover (a durable name)');
   await expect
     .poll(() => refusal(cedar), { timeout: waitMs })
-    .toContain('durable names or containers');
+    .toContain('a durable name or a container there uses the address');
   expect(await birch.releaseDurable({ address: 'junk' })).toMatchObject(refused('bad-request'));
   for (const pool of ['vms', 'six'])
     expect(must(await birch.releaseDurable({ name: 'mover', pools: [pool] }))).toMatchObject([
