@@ -4,6 +4,8 @@ import { type child, nodes, packageSources, problem, type Rule } from '../source
  * diagnostics, which quote whole commands (tests/tidy/diagnostics.test.ts checks those). */
 const LIBRARY =
   /^packages\/(core\/src\/(?!(testing|diagnostics)\/)|node-agent\/src\/(?!(api|cli|integrations\/(docker|import|release623671a))\/|contract\/advice))/;
+/** These build the command lines of iptables, nft and systemctl. */
+const CALLERS = /\/host\/routes\/(forwarding|iptables|nftables|sysctls|upScript)\.ts$/;
 const FLAG = /(^|[\s(])--[a-z]/;
 
 /** The command line puts its flags in place of the names that programs use. */
@@ -12,6 +14,7 @@ export const noFlags: Rule = {
   check: (files) =>
     packageSources(files)
       .filter(({ path }) => LIBRARY.test(path) && !/\/test[A-Z]\w*\.ts$/.test(path))
+      .filter(({ path }) => !CALLERS.test(path))
       .flatMap((file) =>
         [...nodes(file)]
           .filter(({ node }) => FLAG.test(textOf(node)))

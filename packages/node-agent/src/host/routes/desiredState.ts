@@ -1,7 +1,7 @@
 /** Decides what the kernel should hold. Pure: it neither reads nor changes the host. */
 import type { Pool } from '@hedgerow/core/pool';
 import { desiredForwarding } from './forwarding.ts';
-import { routeModeOf } from './modes/index.ts';
+import { routeModeOf } from './modes/all.ts';
 import { noRouting } from './modes/none.ts';
 import { sourceTables } from './preserveSources.ts';
 import type { KernelInputs, KernelState } from './state.ts';

@@ -3,7 +3,7 @@ export { isPodBridge, onlyRouted } from './desired.ts';
 export { desiredState, emptyState, unmanagedState } from './desiredState.ts';
 export { type Route, tableOf } from './kernel.ts';
 export { KernelLoop } from './loop.ts';
-export { modeOfUp, routeModeOf } from './modes/index.ts';
+export { modeOfUp, routeModeOf } from './modes/all.ts';
 export { type Neighbourhood, neighbourhood, withNewest } from './neighbourhood.ts';
 export { areSame, type HostNetwork, hostNetworks, hostRoutes } from './networks.ts';
 export { createNextHops } from './nextHop.ts';
