@@ -21,7 +21,7 @@ export function summaryOf(report: string): string {
 These figures come from [the full report](${reportLink}), which has the command and set-up of every run. The runs used different
 machines and builds, so compare figures only within one run.
 
-${[peers, agent, scale].map((part) => part(report)).join('\n\n')}
+${[peers, agent, repair, scale].map((part) => part(report)).join('\n\n')}
 `;
 }
 
@@ -87,6 +87,18 @@ Machine: ${machine}.
 The [largest cluster of real agents](${joined.link}) had ${cellOf(joined.rows, 'agents')}, all on one machine (${joined.machine}).
 At the median, a joining agent had its first address ${cellOf(joined.rows, 'first address, s')} s after its start.
 The README's memory figure comes from [a smaller cluster](${sourceOf(report, 'Start-up and memory').link}).`;
+}
+
+function repair(report: string): string {
+  const { rows, link, machine } = sourceOf(report, 'Repair of kernel state');
+  const slowest = (column: string): number =>
+    Math.max(...valuesOf(rows, column).map((cell) => Number(cell.split(' / ')[1])));
+  const idle = (measure: string): string => cellOf(rows, 'this build', { 'idle agent': measure });
+  return `## Repair of kernel state
+
+In [a cluster of three](${link}), a deleted tunnel, route or firewall rule was back after at most ${slowest('back after, ms')} ms, or ${slowest('deleted again, ms')} ms if it was
+deleted again at once. An idle agent and its child processes used ${idle('resident MB')} MB, and ${idle('CPU in ms per minute')} ms of CPU per minute.
+Machine: ${machine}.`;
 }
 
 function scale(report: string): string {

@@ -4,7 +4,7 @@
  */
 import type { KernelAccess } from './access.ts';
 import type { ChangeScope } from './kernelEvents.ts';
-import { applyState, partsIn, type Outcome, type Part, type PartName } from './reconcile.ts';
+import { applyState, type Outcome, type Part, type PartName, partsIn } from './reconcile.ts';
 import type { KernelState } from './state.ts';
 
 interface LoopOptions {

@@ -1,0 +1,190 @@
+// How soon the agent restores deleted kernel state, and what it costs when idle. Run as root with
+//   npm run bench -- --only repair [--runs 5] [--idle 600] [--write]
+import { loadavg } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { type Member, statusOf } from '../tests/network/routedCluster.ts';
+import { unitSandbox } from '../tests/network/shippedSandbox.ts';
+import { createCleanup } from '../tests/support/cleanup.ts';
+import { type ProcessUsage, usageWithChildren } from '../tests/support/processUsage.ts';
+import { releaseBuild } from '../tests/support/releases.ts';
+import { createSubnets, forward, shellIn } from '../tests/support/subnets.ts';
+import { createHome, createNode, type Programs, thisBuild } from '../tests/support/testNode.ts';
+import { until } from '../tests/support/until.ts';
+import { circumstances, createSection, machine, median, progress } from './page.ts';
+import { table } from './tables.ts';
+
+const { values } = parseArgs({
+  options: {
+    runs: { type: 'string', default: '5' },
+    idle: { type: 'string', default: '600' },
+    write: { type: 'boolean' },
+  },
+});
+const [runs, idleSeconds] = [Number(values.runs), Number(values.idle)];
+const settleSeconds = Math.min(120, idleSeconds);
+const release = 'cab37533';
+const cleanup = createCleanup();
+
+/** A part of the kernel's state, as two shell scripts. */
+interface Part {
+  readonly remove: string;
+  readonly show: string;
+}
+
+function partsOf(device: string): Readonly<Record<string, Part>> {
+  const ip = (words: string): string => `ip -4 ${words}; ip -6 ${words}`;
+  const iptables = (words: string): string => `iptables -w ${words}; ip6tables -w ${words}`;
+  const flushed = (object: string, selector: string): Part => ({
+    remove: ip(`${object} flush ${selector}`),
+    show: ip(`-brief ${object} show ${selector}`),
+  });
+  const addresses = flushed('address', `dev ${device} scope global`);
+  const neighbours = flushed('neigh', `dev ${device} nud permanent`);
+  const routes = flushed('route', 'proto 104');
+  const peers = `bridge fdb show dev ${device}`;
+  return {
+    'tunnel device, with its addresses, peers and routes': {
+      remove: `ip link delete ${device}`,
+      show: [addresses.show, neighbours.show, peers, routes.show].join(';'),
+    },
+    'tunnel addresses': addresses,
+    "peers' neighbour entries": neighbours,
+    "peers' forwarding entries": {
+      remove: `${peers} | sed 's/.*/fdb delete & dev ${device}/' | bridge -batch -`,
+      show: peers,
+    },
+    routes,
+    'policy rules': flushed('rule', 'protocol 104'),
+    blackholes: flushed('route', 'table 4710'),
+    'tunnel filter': {
+      remove: `nft delete table inet ${device}`,
+      show: `nft list table inet ${device}`,
+    },
+    'forwarding rules': { remove: iptables('-F'), show: iptables('-S') },
+    'NAT rules': { remove: iptables('-t nat -F'), show: iptables('-t nat -S') },
+    'the whole nftables ruleset': {
+      remove: 'nft flush ruleset',
+      show: 'nft --stateless list ruleset',
+    },
+    'forwarding settings': {
+      remove: forward.replaceAll('=1', '=0'),
+      show: 'sysctl net.ipv4.ip_forward net.ipv6.conf.all.forwarding',
+    },
+  };
+}
+
+/** Three agents with default timers, each in the unit's sandbox on a subnet of its own. */
+async function startCluster(
+  programs: Programs,
+  ...options: readonly string[]
+): Promise<readonly [Member, ...Member[]]> {
+  const home = createHome(cleanup);
+  const [subnets, sandbox] = [await createSubnets(cleanup), await unitSandbox(home)];
+  let token = '';
+  const add = async (name: string): Promise<Member> => {
+    const host = await subnets.addHost(name);
+    await shellIn(host, forward);
+    const node = await createNode(cleanup, home, name, [...host.enter, ...sandbox], '');
+    node.install(programs);
+    if (token === '')
+      token = await node.init('default=10.244.0.0/16', 'six=fd00:244::/112,block=122');
+    else await node.join(token);
+    const agent = node.start('--routes', 'vxlan', '--preserve-source', 'on', ...options);
+    await agent.untilReady();
+    return { host, node, agent };
+  };
+  return [await add('a'), await add('b'), await add('c')];
+}
+
+/** Medians over the agents, with CPU time per minute. */
+async function idleUsage(members: readonly Member[]): Promise<ProcessUsage> {
+  const all = await Promise.all(
+    members.map(async ({ agent }) => {
+      const read = (): Promise<ProcessUsage> => until('usage', () => usageWithChildren(agent.pid));
+      const before = await read();
+      const resident: number[] = [];
+      for (let sample = 0; sample < 21; sample++) {
+        await sleep((idleSeconds * 1000) / 21);
+        resident.push((await read()).residentMb);
+      }
+      return { cpuMs: (await read()).cpuMs - before.cpuMs, residentMb: median(resident) };
+    }),
+  );
+  return {
+    cpuMs: (median(all.map(({ cpuMs }) => cpuMs)) * 60) / idleSeconds,
+    residentMb: median(all.map(({ residentMb }) => residentMb)),
+  };
+}
+
+/** Milliseconds from the start of the deletion until the listing is as before. */
+async function timeRepair({ host, agent }: Member, { remove, show }: Part): Promise<number> {
+  const list = (): Promise<string> => shellIn(host, `{ ${show}; } | sort`);
+  const before = await list();
+  const beganMs = performance.now();
+  // The agent is suspended until the deletion is confirmed, so that one without effect cannot pass for a quick repair.
+  process.kill(agent.pid, 'SIGSTOP');
+  try {
+    await shellIn(host, remove);
+    if ((await list()) === before) throw new Error(`"${remove}" changed nothing`);
+  } finally {
+    process.kill(agent.pid, 'SIGCONT');
+  }
+  await until(`"${remove}" is undone`, async () => (await list()) === before);
+  return performance.now() - beganMs;
+}
+
+async function repairRows(member: Member): Promise<readonly (readonly string[])[]> {
+  const rows: string[][] = [];
+  const { tunnel } = await statusOf(member);
+  for (const [name, part] of Object.entries(partsOf(tunnel?.device ?? ''))) {
+    progress(name);
+    const [first, again]: [number[], number[]] = [[], []];
+    for (let run = 0; run < runs; run++) {
+      await sleep(2_500);
+      first.push(await timeRepair(member, part));
+      again.push(await timeRepair(member, part));
+    }
+    const cell = (times: readonly number[]): string =>
+      `${median(times).toFixed(0)} / ${Math.max(...times).toFixed(0)}`;
+    rows.push([name, cell(first), cell(again)]);
+  }
+  return rows;
+}
+
+try {
+  const released = await releaseBuild(release);
+  const began = circumstances();
+  const theirs = await startCluster(released);
+  const ours = await startCluster(thisBuild, '--forwarding', 'on');
+  progress(`idle for ${settleSeconds + idleSeconds} s`);
+  await sleep(settleSeconds * 1000);
+  const [now, then] = await Promise.all([idleUsage(ours), idleUsage(theirs)]);
+  const idleRow = (title: string, key: keyof ProcessUsage): readonly string[] => [
+    title,
+    now[key].toFixed(1),
+    then[key].toFixed(1),
+    (now[key] / then[key]).toFixed(2),
+  ];
+  const rows = await repairRows(ours[0]);
+  const section = createSection('Repair of kernel state');
+  section.print(`Three agents run with \`routes: vxlan\`, \`forwarding: on\`, \`preserve-source: on\` and a pool of each family (\`npm run bench -- --only repair\`). They have the
+capabilities and the system call filter of the shipped unit. On one host, each part is deleted ${runs} times after a pause, and each time again as soon as
+it is back, which meets the agent's rate limit. A time runs from the start of the deleting command until a listing is as before. The goal is 2,000 ms.
+
+Machine: ${machine('.')};
+${began}, and ${loadavg()[0]?.toFixed(1)} at the end of the deletions; ${(await shellIn(ours[0].host, 'iptables --version')).trim()}.
+
+${table(['<deleted', 'back after, ms', 'deleted again, ms'], rows)}
+
+Before that, the cluster is idle beside one of \`${release}\`, whose agents neither listen for kernel events nor manage forwarding. The figures are medians over
+the agents for ${idleSeconds} s, from ${settleSeconds} s after the last join. They include child processes, both running and reaped. The goal is a ratio of at most 1.05.
+
+${table(
+  ['<idle agent', 'this build', release, 'ratio'],
+  [idleRow('CPU in ms per minute', 'cpuMs'), idleRow('resident MB', 'residentMb')],
+)}`);
+  if (values.write) section.write();
+} finally {
+  await cleanup.run();
+}
