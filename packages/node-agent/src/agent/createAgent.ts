@@ -81,22 +81,25 @@ export function createTasks(parts: Parts): Tasks {
   const kernel = watchKernel(parts);
   const telling = createTelling(parts);
   const lan = watchLan(parts, { kernel, telling });
-  return {
+  const callees = {
     kernel,
     telling,
     hints: createOwnerHints(parts),
-    requests: answerRequests(parts),
     lan,
     names: watchNames(parts),
     durable: settleDurable(parts),
-    effects: runEffects(parts),
     host: watchHost(parts, {
       onLook: () => lan.refresh(),
       onDuplicates: () => telling.soon(),
       endRouting: () => endRouting(parts),
     }),
-    migrationHolds: watchHeld(parts),
     strays: watchStrays(parts),
+  };
+  return {
+    ...callees,
+    requests: answerRequests(parts, callees),
+    effects: runEffects(parts, callees),
+    migrationHolds: watchHeld(parts),
     unreachable: watchUnreachable(parts),
     isolation: watchIsolation(parts),
   };

@@ -19,6 +19,20 @@ import { isApart } from '../status/peers.ts';
 import { showAddress } from './addressViews.ts';
 import { type Counts, localTotals } from './localTotals.ts';
 
+/** The parts that asking and answering a query use. */
+export type QueryNeeds = Pick<
+  Parts,
+  | 'bootId'
+  | 'durable'
+  | 'env'
+  | 'findings'
+  | 'options'
+  | 'pools'
+  | 'runDirectory'
+  | 'shell'
+  | 'transport'
+>;
+
 /** A reply reads at most `pageRows` allocations, and cuts strings at `maxText` characters. */
 const [pageRows, pageBytes, maxText] = [500, 200_000, 512];
 
@@ -103,7 +117,7 @@ export function decode<T>(schema: z.ZodType<T>, bytes: Uint8Array | undefined): 
 
 /** The reply of a member, which may be this node, or why there is none. */
 export async function askMember<Type extends keyof Replies>(
-  parts: Parts,
+  parts: QueryNeeds,
   member: MemberId,
   question: Question & { type: Type },
 ): Promise<Replies[Type] | MissingMember['reason']> {
@@ -121,7 +135,7 @@ export async function askMember<Type extends keyof Replies>(
 
 /** This node's reply. Undefined for a malformed question. */
 export async function answerQuery(
-  parts: Parts,
+  parts: QueryNeeds,
   bytes: Uint8Array,
 ): Promise<Uint8Array | undefined> {
   const question = decode(questions, bytes);
@@ -133,7 +147,11 @@ export async function answerQuery(
   return encode({ ...detail, isOwner: detail.owner?.isSelf === true });
 }
 
-async function localPage(parts: Parts, name: string, after?: string): Promise<Replies['list']> {
+async function localPage(
+  parts: QueryNeeds,
+  name: string,
+  after?: string,
+): Promise<Replies['list']> {
   const start = after === undefined ? undefined : must(parseAddress(after));
   const read: Address[] = [];
   const found = await parts.runDirectory.listAddresses((_, prefix) => {

@@ -11,10 +11,9 @@ import type {
 } from '../../contract/clusterView.ts';
 import { withLength } from '../../support/addresses.ts';
 import { eachInTurns } from '../../support/turns.ts';
-import type { Parts } from '../runtime/parts.ts';
 import { knownMembers } from '../status/nodes.ts';
 import { namedIn } from '../status/peers.ts';
-import { askMember, decode } from './addressQueries.ts';
+import { askMember, decode, type QueryNeeds } from './addressQueries.ts';
 import { showAddress } from './addressViews.ts';
 import { type Binding, checkExactly, stopped } from './guard.ts';
 import { createTotals } from './poolTotals.ts';
@@ -46,7 +45,7 @@ export function clusterViewMethods({ parts, ending, guard }: Binding): ClusterVi
   };
 }
 
-async function showOnOwner(parts: Parts, text: string): Promise<Result<ClusterAddressDetail>> {
+async function showOnOwner(parts: QueryNeeds, text: string): Promise<Result<ClusterAddressDetail>> {
   const local = showAddress(parts, text);
   if (!local.ok) return local;
   const { restLeftMs: _, ...known } = local.value;
@@ -63,7 +62,11 @@ async function showOnOwner(parts: Parts, text: string): Promise<Result<ClusterAd
   return ok({ ...placed, ...reported, reportedBy: owner.member });
 }
 
-async function listPage(parts: Parts, name = '', cursor?: string): Promise<Result<AddressPage>> {
+async function listPage(
+  parts: QueryNeeds,
+  name = '',
+  cursor?: string,
+): Promise<Result<AddressPage>> {
   const from = cursor ? decode(cursors, Buffer.from(cursor, 'base64url')) : { last: '', open: [] };
   if (from === undefined)
     return refuse('bad-option', 'The cursor is not valid. Pass `next` of the previous page.');

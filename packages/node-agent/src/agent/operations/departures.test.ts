@@ -121,10 +121,12 @@ describe('a forget', () => {
 describe('leaving', () => {
   it('is refused where nobody is left to take over, and in quarantine', () => {
     const alone = node(['Kb']);
-    expect(leave(alone.parts)).toMatchObject({ error: { code: 'alone' } });
+    expect(leave(alone.parts, alone.parts.tasks)).toMatchObject({ error: { code: 'alone' } });
     const suspect = node();
     Object.assign(suspect.parts.shell.state, { quarantined: true });
-    expect(leave(suspect.parts)).toMatchObject({ error: { code: 'quarantined' } });
+    expect(leave(suspect.parts, suspect.parts.tasks)).toMatchObject({
+      error: { code: 'quarantined' },
+    });
     expect([...alone.told, ...suspect.told]).toEqual([]);
   });
 
@@ -163,6 +165,8 @@ describe('leaving', () => {
       /has not left: .* forgotten by birch.* 3 addresses are still/,
     );
     expect(leaveReport(parts)).toEqual({ state: 'quarantined', waiting: [], message: why });
-    expect(leave(parts)).toMatchObject({ error: { code: 'quarantined', message: why } });
+    expect(leave(parts, parts.tasks)).toMatchObject({
+      error: { code: 'quarantined', message: why },
+    });
   });
 });

@@ -24,12 +24,20 @@ import type {
 import type { NamedMember } from '../../contract/members.ts';
 import { plural } from '../../support/text.ts';
 import type { Forgotten, Parts } from '../runtime/parts.ts';
+import type { Tasks } from '../runtime/tasks.ts';
 import { reportedSize } from '../status/mapReport.ts';
 import { namedIn, silentFor } from '../status/peers.ts';
-import { statusOf, withNames } from '../status/reports.ts';
+import { type StatusSources, statusOf, withNames } from '../status/reports.ts';
 import { answeringMembers } from '../status/waiting.ts';
 import { findMember } from './findMember.ts';
 import { type Binding, checkExactly, flagsOf } from './guard.ts';
+
+/** The parts that `forget` and `leave` use. */
+export type DepartureNeeds = StatusSources &
+  Pick<Parts, 'departures' | 'durable' | 'events' | 'log'>;
+
+/** The tasks that `leave` calls. */
+export type LeaveCallees = Pick<Tasks, 'kernel' | 'durable'>;
 
 const ordersNeeded =
   'forget: `unsafe` needs `orders`, because only an authority may force-forget a member. Nothing was changed. Sign an order for each lost member with `signGiveUp` of @hedgerow/core/entries.';
@@ -42,7 +50,7 @@ const forgetKinds = {
 } as const;
 
 /** Binds this area's operations to an agent. */
-export function departureMethods({ parts, guard }: Binding): DepartureMethods {
+export function departureMethods({ parts, guard }: Binding, tasks: LeaveCallees): DepartureMethods {
   const guardedForget = guard(forget, { member: 'a text', ...forgetKinds });
   return {
     aboutForget: guard(aboutForget, { member: 'a text' }),
@@ -55,7 +63,9 @@ export function departureMethods({ parts, guard }: Binding): DepartureMethods {
         return refuse('input', ordersNeeded);
       return guardedForget(member, now, unsafe, order, releaseDurable);
     },
-    leave: guard(leave, { options: 'an object?' }),
+    leave: guard((node: DepartureNeeds, options?: LeaveOptions) => leave(node, tasks, options), {
+      options: 'an object?',
+    }),
     orderLeave: guard(orderLeave, { member: 'a text', order: 'an object?' }),
     leaving: () => leaveReport(parts),
   };
@@ -65,7 +75,7 @@ export function departureMethods({ parts, guard }: Binding): DepartureMethods {
 const leavingNote = 'leaving';
 
 /** Records and reports the outcome of a `forget`. */
-export function onForgotten(parts: Parts, event: Forgotten): void {
+export function onForgotten(parts: DepartureNeeds, event: Forgotten): void {
   parts.departures.forgets.set(event.member, event);
   const { member, state } = forgetReport(parts, event.member);
   const gap = { code: 'allocation-gap', cause: 'forget', member };
@@ -74,14 +84,14 @@ export function onForgotten(parts: Parts, event: Forgotten): void {
 }
 
 /** See `Agent.aboutForget`. */
-export function aboutForget(parts: Parts, text: string): Result<ForgetReport> {
+export function aboutForget(parts: DepartureNeeds, text: string): Result<ForgetReport> {
   const found = findMember(parts, text);
   return found.ok ? ok(forgetReport(parts, found.value)) : found;
 }
 
 /** See `Agent.forget`. */
 export function forget(
-  parts: Parts,
+  parts: DepartureNeeds,
   text: string,
   now: boolean,
   unsafe?: Unsafe,
@@ -110,11 +120,11 @@ export function forget(
 }
 
 /** What is needed to verify an order's signature, and its signer's right to give it. */
-function trustOf({ env }: Parts): Parameters<typeof isOrdered>[1] {
+function trustOf({ env }: DepartureNeeds): Parameters<typeof isOrdered>[1] {
   return { admissions: env.replica.admissions, verify: env.verify };
 }
 
-function forgetReport(parts: Parts, member: MemberId): ForgetReport {
+function forgetReport(parts: DepartureNeeds, member: MemberId): ForgetReport {
   const { env, shell, departures } = parts;
   const { view, registers } = env.replica;
   const end = departures.forgets.get(member);
@@ -147,7 +157,7 @@ function forgetReport(parts: Parts, member: MemberId): ForgetReport {
 
 /** For a revoked member: how long ago it last tried to connect to this node. */
 function triedOf(
-  { shell, env }: Parts,
+  { shell, env }: DepartureNeeds,
   member: MemberId,
 ): Pick<ForgetReport, 'triedMs' | 'isRevoked'> {
   if (!env.replica.admissions.isRevoked(member)) return {};
@@ -157,7 +167,11 @@ function triedOf(
 }
 
 /** See `Agent.leave`. */
-export function leave(parts: Parts, options: LeaveOptions = {}): Result<LeaveReport> {
+export function leave(
+  parts: DepartureNeeds,
+  tasks: LeaveCallees,
+  options: LeaveOptions = {},
+): Result<LeaveReport> {
   const given = checkExactly(options, { releaseDurable: 'a number?' });
   if (!given.ok) return given;
   const { env, shell, state, departures } = parts;
@@ -182,10 +196,10 @@ export function leave(parts: Parts, options: LeaveOptions = {}): Result<LeaveRep
     const noted = state.store.putNotes({ [leavingNote]: 'yes' });
     if (!noted.ok) return noted;
     departures.own = 'leaving';
-    void parts.tasks.kernel.look().then(() => shell.dispatch({ type: 'leave' }));
+    void tasks.kernel.look().then(() => shell.dispatch({ type: 'leave' }));
   }
   for (const binding of bound.values()) parts.durable.change('unbindDurable', binding);
-  parts.tasks.durable.look();
+  tasks.durable.look();
   return ok(leaveReport(parts));
 }
 
@@ -197,7 +211,7 @@ function keepsDurable(who: string, count: number, where = ''): Result<never> {
 }
 
 /** The refusal for a quarantined node. It may hand over nothing, because others may already own its space. */
-function whyNotLeaving(parts: Parts): string {
+function whyNotLeaving(parts: DepartureNeeds): string {
   const standing = alarmsOf(parts.shell.state);
   const alarms = standing.map(({ message }) => withNames(parts, message));
   const isForgotten = standing.some(({ code }) => code === 'forgotten');
@@ -205,7 +219,7 @@ function whyNotLeaving(parts: Parts): string {
 }
 
 /** Resumes a `leave` that a stop or a crash interrupted. Returns true if there is one. */
-export function resumeLeave({ state, log, departures }: Parts): boolean {
+export function resumeLeave({ state, log, departures }: DepartureNeeds): boolean {
   const noted = state.store.note(leavingNote);
   if (!noted.ok || noted.value === undefined) return false;
   log.info({}, 'resuming the leave that was ordered before this start');
@@ -223,7 +237,7 @@ const holdsUp: ReadonlySet<string> = new Set([
 ]);
 
 /** See `Agent.leaving`. */
-export function leaveReport(parts: Parts): LeaveReport {
+export function leaveReport(parts: DepartureNeeds): LeaveReport {
   const { own } = parts.departures;
   if (own !== 'leaving') return { state: own, waiting: [] };
   if (parts.shell.state.quarantined)
@@ -237,7 +251,7 @@ export function leaveReport(parts: Parts): LeaveReport {
  * of `findMember`.
  */
 function giveUp(
-  parts: Parts,
+  parts: DepartureNeeds,
   member: MemberId,
   now: boolean,
   { orders }: Unsafe,
@@ -260,7 +274,7 @@ function giveUp(
  * True if the order names this node as heir and a current authority signed it. The ownership view also accepts the
  * orders of former authorities, but a new force-forget must not.
  */
-function isForUs({ env, state }: Parts, order: GiveUpOrder): boolean {
+function isForUs({ env, state }: DepartureNeeds, order: GiveUpOrder): boolean {
   const authorities = new Set(env.replica.admissions.authorities.current);
   const trust = { authorities, verify: env.verify };
   const { network } = state.store.identity;
@@ -280,7 +294,11 @@ function notOrdered(by: string = 'that signed'): ReturnType<typeof refuse<'not-a
 const signatureBytes = 64;
 
 /** See `Agent.orderLeave`. */
-async function orderLeave(parts: Parts, text: string, said?: Order): Promise<Result<NamedMember>> {
+async function orderLeave(
+  parts: DepartureNeeds,
+  text: string,
+  said?: Order,
+): Promise<Result<NamedMember>> {
   const found = findMember(parts, text);
   if (!found.ok) return found;
   const { env, state, transport } = parts;
@@ -306,7 +324,7 @@ async function orderLeave(parts: Parts, text: string, said?: Order): Promise<Res
 }
 
 /** Handles an order to leave. Ignores one that has an unauthorized signer, or names another node. */
-export function obeyLeave(parts: Parts, bytes: Uint8Array): void {
+export function obeyLeave(parts: DepartureNeeds, tasks: LeaveCallees, bytes: Uint8Array): void {
   const { state, log } = parts;
   const signature = bytes.subarray(0, signatureBytes);
   const order = { by: Buffer.from(bytes.subarray(signatureBytes)).toString(), signature };
@@ -314,7 +332,7 @@ export function obeyLeave(parts: Parts, bytes: Uint8Array): void {
   if (!isLeaveOrdered(network, trustOf(parts), state.key.member, order)) {
     return log.warn({ by: order.by }, 'ignored a leave order from an unauthorized sender');
   }
-  const begun = leave(parts);
+  const begun = leave(parts, tasks);
   if (begun.ok) log.info({ by: order.by }, 'this node was ordered to leave');
   else
     log.warn(

@@ -34,13 +34,23 @@ import { eachInTurns } from '../../support/turns.ts';
 import { checkLevel } from '../admission/levels.ts';
 import { placeIn, placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
+import type { Tasks } from '../runtime/tasks.ts';
 import { type Binding, checkExactly, stopped } from './guard.ts';
+
+type Needs = Pick<
+  Parts,
+  'bootId' | 'departures' | 'durable' | 'env' | 'options' | 'pools' | 'shell'
+>;
+
+/** The task that these operations call. */
+type Callees = Pick<Tasks, 'durable'>;
 
 type Outcome = Promise<Result<readonly DurableAllocation[]>>;
 
 /** One call. `until` waits for a condition, and resolves with false at the call's time limit. */
 interface Call {
-  readonly parts: Parts;
+  readonly parts: Needs;
+  readonly tasks: Callees;
   readonly signal: AbortSignal;
   until(condition: () => boolean, leastMs?: number): Promise<boolean>;
 }
@@ -70,7 +80,7 @@ const unconfirmed =
   'The change is not stored yet, and may still take effect. Repeat the request; "hedgerow status" shows what this node waits for.';
 
 /** Binds this area's operations to an agent. */
-export function durableMethods({ parts, ending }: Binding): DurableMethods {
+export function durableMethods({ parts, ending }: Binding, tasks: Callees): DurableMethods {
   async function run(
     work: (call: Call) => Outcome,
     { waitMs = defaultWaitMs, signal: own = ending }: Partial<DurableRequest> = {},
@@ -78,8 +88,8 @@ export function durableMethods({ parts, ending }: Binding): DurableMethods {
     if (waitMs < 0) return refuse('bad-option', `\`waitMs\` must be 0 or more, not ${waitMs}.`);
     const signal = AbortSignal.any([own, ending]);
     const until: Call['until'] = (condition, leastMs = 0) =>
-      parts.tasks.durable.until(condition, Math.max(waitMs, leastMs), signal);
-    const outcome = await work({ parts, signal, until });
+      tasks.durable.until(condition, Math.max(waitMs, leastMs), signal);
+    const outcome = await work({ parts, tasks, signal, until });
     if (outcome.ok || !signal.aborted) return outcome;
     if (ending.aborted) return stopped();
     return outcome.error.code === 'not-ready'
@@ -136,12 +146,12 @@ async function allocate(call: Call, request: DurableRequest): Outcome {
 
 /** Runs `work` once the register is confirmed, and no other call or write concerns these allocations. */
 async function exclusively(
-  { parts, until }: Call,
+  { parts, tasks, until }: Call,
   ids: readonly string[],
   isPossible: () => boolean,
   work: () => Outcome,
 ): Outcome {
-  const { durable, shell, tasks } = parts;
+  const { durable, shell } = parts;
   const isBusy = (): boolean =>
     ids.some((id) => durable.claiming.has(id) || durable.pending.has(id));
   const enter = (): boolean => {
@@ -167,7 +177,7 @@ function untilStored({ parts, until }: Call, ids: readonly string[]): Promise<bo
 }
 
 function slotsOf(
-  parts: Parts,
+  parts: Needs,
   { name, pools, requested = [] }: DurableRequest,
 ): Result<readonly Slot[]> {
   const checked = checkHolderName(name);
@@ -239,7 +249,7 @@ async function claimMissing(
   return allowed.ok ? ok(claimed) : allowed;
 }
 
-function checkRoom(parts: Parts, more: number): Result<void> {
+function checkRoom(parts: Needs, more: number): Result<void> {
   const { durable, shell, departures } = parts;
   if (departures.own !== 'no')
     return refuse('leaving', 'This node is leaving the cluster. Allocate on another node.');
@@ -290,7 +300,7 @@ async function list({ parts, until }: Call): Outcome {
   return ok(all);
 }
 
-function reportOf({ env, durable }: Parts, binding: DurableBinding): readonly DurableAllocation[] {
+function reportOf({ env, durable }: Needs, binding: DurableBinding): readonly DurableAllocation[] {
   const pool = env.replica.pools.current.get(binding.pool);
   if (pool === undefined) return [];
   const name = durable.names.get(durableId(binding));

@@ -35,14 +35,14 @@ export function agentHandle(parts: Parts, { on, off }: Outlet, stop: () => Promi
     ...statusMethods(binding),
     ...addressMethods(binding, parts.tasks),
     ...clusterViewMethods(binding),
-    ...durableMethods(binding),
+    ...durableMethods(binding, parts.tasks),
     ...tokenMethods(binding),
     ...memberMethods(binding),
     ...poolMethods(binding),
     ...migrationMethods(binding),
     ...disputeMethods(binding),
     ...checkpointMethods(binding),
-    ...departureMethods(binding),
+    ...departureMethods(binding, parts.tasks),
     untilReady: async (options = {}) => {
       const given = checkOptions(options, { signal: 'an AbortSignal?' });
       return given.ok ? untilReady(agent, ending.signal, given.value.signal) : given;

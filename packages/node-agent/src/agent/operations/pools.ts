@@ -64,6 +64,11 @@ import { emptyZonesOf, outsideZoneOf, zoneChangeWarnings } from '../status/zones
 import type { Binding } from './guard.ts';
 import { checkAuthority } from './members.ts';
 
+type Needs = Pick<
+  Parts,
+  'env' | 'genesis' | 'options' | 'pools' | 'runDirectory' | 'shell' | 'state'
+>;
+
 /** Binds this area's operations to an agent. */
 export function poolMethods({ guard }: Binding): PoolMethods {
   return {
@@ -78,13 +83,13 @@ const keys = poolProperties.flatMap(({ key, alias }) => (alias === undefined ? k
 const keysText = `The properties are: ${keys.join(', ')}.`;
 
 /** See `Agent.pools`. */
-function listPools(parts: Parts): readonly PoolReport[] {
+function listPools(parts: Needs): readonly PoolReport[] {
   return parts.pools.map((pool) => reportOf(parts, pool));
 }
 
 /** See `Agent.planPool`. */
 function planPool(
-  parts: Parts,
+  parts: Needs,
   name: string,
   changes: readonly string[],
   writer: MemberId,
@@ -141,7 +146,7 @@ function planPool(
 }
 
 /** Refuses settings that some member's agent could not read, and names them. Codes: those of `checkLevel`. */
-function checkSettings(parts: Parts, settings: Pool | Properties): Result<void> {
+function checkSettings(parts: Needs, settings: Pool | Properties): Result<void> {
   const newer = poolProperties
     .filter(({ field }) => field in settings && levelOfPool({ [field]: null }) > 0)
     .map(({ key }) => `"${key}"`);
@@ -149,7 +154,7 @@ function checkSettings(parts: Parts, settings: Pool | Properties): Result<void> 
 }
 
 /** The refusal of a name that no pool has. */
-function unknownPool({ pools }: Parts, name: string): Result<never> {
+function unknownPool({ pools }: Needs, name: string): Result<never> {
   const names = pools.map((pool) => pool.name);
   const guess = suggest(name, names);
   const meant = guess === undefined ? '' : ` Did you mean "${guess}"?`;
@@ -180,7 +185,7 @@ function unchanged(code: string, message: string): Result<never> {
 }
 
 /** The pool as this node sees it. */
-function reportOf(parts: Parts, pool: Pool): PoolReport {
+function reportOf(parts: Needs, pool: Pool): PoolReport {
   const { name, prefix, blockLength, subnet } = pool;
   const { state } = parts.shell;
   const router = pool.gateway === 'none' ? undefined : gatewayOf(bookPool(pool));
@@ -207,7 +212,7 @@ function reportOf(parts: Parts, pool: Pool): PoolReport {
 }
 
 /** Allocated addresses that the pool would no longer allocate. Blocks that cannot have one are not read. */
-function keptIn({ runDirectory, options }: Parts, pool: Pool): readonly AddressReport[] {
+function keptIn({ runDirectory, options }: Needs, pool: Pool): readonly AddressReport[] {
   const book = bookPool(pool);
   return runDirectory.addresses((name, prefix) => {
     if (name !== pool.name) return false;
@@ -218,7 +223,7 @@ function keptIn({ runDirectory, options }: Parts, pool: Pool): readonly AddressR
 }
 
 /** The prefixes that the change stops excluding, but that no member owns because the pool was created without them. */
-function ownerless(parts: Parts, before: Pool, after: Pool): readonly Prefix[] {
+function ownerless(parts: Needs, before: Pool, after: Pool): readonly Prefix[] {
   const { genesis, env } = parts;
   const born = genesis.founders
     .flatMap(({ prefixes }) => prefixes)
@@ -274,7 +279,7 @@ function warningsOf({ name, gateway = 'none' }: PoolReport, next: Pool): readonl
 }
 
 /** See `Agent.planAddition`. */
-function planAddition(parts: Parts, text: string, writer: MemberId): Result<AdditionPlan> {
+function planAddition(parts: Needs, text: string, writer: MemberId): Result<AdditionPlan> {
   const read = parseNewPools([text], parts.pools);
   if (!read.ok) return refuseUnchanged(read.error);
   const isSized = namesBlock(text);
@@ -308,7 +313,7 @@ function isWider(outer: Cidr, inner: Cidr): boolean {
  * Keeps a new pool's exclusions removable although its block size was fitted to the pool. That takes a newer field; if
  * some member cannot read it, the pool gets large blocks instead.
  */
-function withExclusionsKept(parts: Parts, pool: Pool): Pool {
+function withExclusionsKept(parts: Needs, pool: Pool): Pool {
   const marked = withLiftableExclusions(pool);
   if (marked === pool || checkSettings(parts, marked).ok) return marked;
   return { ...pool, blockLength: largeBlockLength(pool) };
@@ -327,7 +332,7 @@ function refuseUnchanged({ code, message }: Refusal): Result<never> {
 }
 
 /** Describes the keystone's owner, which adds pools, in words that complete "it waits ...". */
-function waitsFor({ genesis, env, shell, state }: Parts): string {
+function waitsFor({ genesis, env, shell, state }: Needs): string {
   const keystone = keystoneOf(genesis);
   const { view, members } = env.replica;
   const piece = keystone && view.lookup(keystone.pool, keystone.prefix);
@@ -345,7 +350,7 @@ function waitsFor({ genesis, env, shell, state }: Parts): string {
 
 /** See `Agent.planGrowth`. */
 function planGrowth(
-  parts: Parts,
+  parts: Needs,
   name: string,
   text: string,
   writer: MemberId,

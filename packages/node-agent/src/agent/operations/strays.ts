@@ -11,6 +11,8 @@ import { single } from '../../support/addresses.ts';
 import { placeIn } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 
+type Needs = Pick<Parts, 'pools' | 'runDirectory' | 'shell'>;
+
 /** How often this node checks whether the migration has ended. Milliseconds. */
 export const tickMs = 200;
 /** A container that is being removed loses its allocation a moment before its interface. Milliseconds. */
@@ -18,10 +20,10 @@ const lookAgainMs = 1_500;
 /** A step that cannot be taken within this time is left to the next look. Milliseconds. */
 const patienceMs = 2_000;
 
-const lastLooks = new WeakMap<Parts, Promise<unknown>>();
+const lastLooks = new WeakMap<Needs, Promise<unknown>>();
 
 /** Finds and holds stray addresses, if this node has imported in the pool's open migration. True if it found any. */
-export function holdStrays(parts: Parts, pool: string): Promise<boolean> {
+export function holdStrays(parts: Needs, pool: string): Promise<boolean> {
   // An overlapping look would skip the addresses that the other has just held, while the node still counts as imported.
   const next = (): Promise<boolean> => lookForStrays(parts, pool);
   const look = lastLooks.get(parts)?.then(next, next) ?? next();
@@ -29,7 +31,7 @@ export function holdStrays(parts: Parts, pool: string): Promise<boolean> {
   return look;
 }
 
-async function lookForStrays(parts: Parts, pool: string): Promise<boolean> {
+async function lookForStrays(parts: Needs, pool: string): Promise<boolean> {
   const first = await straysIn(parts, pool, oldRangeOf(parts, pool));
   if (first.length === 0) return false;
   // An undo, an import or the end may come in between.
@@ -49,7 +51,7 @@ async function lookForStrays(parts: Parts, pool: string): Promise<boolean> {
 
 /** The last look, after the migration has ended. `range`: where this node's old allocator allocated. */
 export async function holdLastStrays(
-  parts: Parts,
+  parts: Needs,
   pool: string,
   range: readonly Prefix[],
 ): Promise<void> {
@@ -58,7 +60,7 @@ export async function holdLastStrays(
 }
 
 /** Where this node's old allocator allocated. Empty unless the node has imported in an open migration. */
-export function oldRangeOf({ shell: { state } }: Parts, pool: string): readonly Prefix[] {
+export function oldRangeOf({ shell: { state } }: Needs, pool: string): readonly Prefix[] {
   const fence = state.fences?.get(pool);
   if (fence?.state !== 'open' || stageOf(fence, state.member) !== 'imported') return [];
   const own = fence.statements.get(state.member)?.own ?? [];
@@ -66,14 +68,14 @@ export function oldRangeOf({ shell: { state } }: Parts, pool: string): readonly 
 }
 
 /** True while this node's import is unfinished, or after it was taken back. */
-export function isImporting({ shell: { state } }: Parts, pool: string): boolean {
+export function isImporting({ shell: { state } }: Needs, pool: string): boolean {
   const fence = state.fences?.get(pool);
   return fence?.state === 'open' && stageOf(fence, state.member) === 'importing';
 }
 
 /** The stray addresses within `range`, in the network namespaces that this agent can inspect. */
 async function straysIn(
-  parts: Parts,
+  parts: Needs,
   name: string,
   range: readonly Prefix[],
 ): Promise<readonly Prefix[]> {
@@ -93,7 +95,7 @@ async function straysIn(
 
 /** Takes a migration step. Calls `stepOf` only after waiting for any earlier fence statement to be stored. */
 async function take(
-  parts: Parts,
+  parts: Needs,
   pool: string,
   stepOf: () => FenceStep | undefined,
 ): Promise<void> {
@@ -102,7 +104,7 @@ async function take(
   if (step !== undefined) parts.shell.dispatch({ type: 'migration', pool, step });
 }
 
-async function untilStored({ shell }: Parts): Promise<void> {
+async function untilStored({ shell }: Needs): Promise<void> {
   const untilMs = performance.now() + patienceMs;
   while (isStating(shell.state) && performance.now() < untilMs) await sleep(20);
 }

@@ -43,7 +43,7 @@ export function checkNotLeft(parts: Pick<Parts, 'state' | 'runDirectory' | 'pool
 export type MemberEnd = 'left' | 'forgotten' | 'revoked';
 
 /** Stores that this member was forgotten or revoked, for commands that read the state directory without an agent. */
-export function noteEnd({ state, log }: Parts, { code }: Alarm): void {
+export function noteEnd({ state, log }: Pick<Parts, 'state' | 'log'>, { code }: Alarm): void {
   if (code !== 'forgotten' && code !== 'revoked') return;
   const noted = state.store.putNotes({ [endNote]: code });
   if (!noted.ok)
@@ -60,7 +60,13 @@ export function endOf({ store }: Pick<State, 'store'>): Result<MemberEnd | undef
 }
 
 /** Records that this node has left, removes its routes, and emits `left`. */
-export function onLeft({ departures, events, state, log, routes }: Parts): void {
+export function onLeft({
+  departures,
+  events,
+  state,
+  log,
+  routes,
+}: Pick<Parts, 'departures' | 'events' | 'state' | 'log' | 'routes'>): void {
   const noted = state.store.putNotes({ [leftNote]: 'yes' });
   if (!noted.ok) log.warn({ problem: noted.error.message }, 'cannot record that this node left');
   departures.own = 'left';

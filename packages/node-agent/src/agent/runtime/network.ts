@@ -112,7 +112,13 @@ const partingMs = 1000;
  * Tells the transport which members to stay connected to: all current ones or, in a large cluster, those that the
  * reducer chose. Disconnects revoked members after `partingMs`.
  */
-export function learnPeers({ env, transport, state, shell, options }: Parts): void {
+export function learnPeers({
+  env,
+  transport,
+  state,
+  shell,
+  options,
+}: Pick<Parts, 'env' | 'transport' | 'state' | 'shell' | 'options'>): void {
   const { members, registers, admissions } = env.replica;
   const known = shell.state.stayConnectedTo?.keys() ?? members.keys();
   const others = [...known].flatMap((member) => {

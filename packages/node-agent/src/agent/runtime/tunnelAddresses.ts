@@ -13,6 +13,7 @@ import { type Ground, nodeHost } from '../../allocator/ground.ts';
 import { list, release } from '../../allocator/held.ts';
 import type { Held } from '../../contract/allocator.ts';
 import { familyOf } from '../../support/addresses.ts';
+import { tunnelNetwork } from '../../support/holderNames.ts';
 import type { StoredNode } from './parts.ts';
 
 type RunDirNeeds = Pick<StoredNode, 'options' | 'bootId'>;
@@ -21,7 +22,7 @@ type Needs = RunDirNeeds & Pick<StoredNode, 'shell'> & { readonly pools: readonl
 function groundOf({ options, bootId }: RunDirNeeds): Ground {
   const host = { ...nodeHost, bootId: () => bootId };
   const root = options.runDir ?? defaultRunDir;
-  return { host, root, network: 'hedgerow-tunnel', isAdopting: false };
+  return { host, root, network: tunnelNetwork, isAdopting: false };
 }
 
 function claimed(node: RunDirNeeds): readonly Held[] {

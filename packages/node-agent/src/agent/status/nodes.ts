@@ -9,7 +9,11 @@ import { isApart } from './peers.ts';
 import { statusOf } from './reports.ts';
 
 /** The current members, and former ones that are connected or still own space. */
-export function knownMembers({ env, shell, pools }: Parts): readonly MemberId[] {
+export function knownMembers({
+  env,
+  shell,
+  pools,
+}: Pick<Parts, 'env' | 'shell' | 'pools'>): readonly MemberId[] {
   const owners = pools.flatMap(({ name }) => [...env.replica.view.shares(name).keys()]);
   const { members, registers, admissions } = env.replica;
   const living = [...admissions.members(), ...members.keys()].filter(

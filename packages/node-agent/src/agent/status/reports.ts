@@ -40,7 +40,8 @@ import { poolStatus } from './poolStatus.ts';
 import { dialsOf, whileDialling, withCounts } from './waiting.ts';
 import { outsideZoneOf } from './zones.ts';
 
-type Needs = Pick<
+/** The parts that the status is read from. */
+export type StatusSources = Pick<
   Parts,
   | 'blind'
   | 'env'
@@ -60,7 +61,7 @@ type Needs = Pick<
 >;
 
 /** What `hedgerow status` shows. If `among` is given, it lists only those peers. */
-export function statusOf(parts: Needs, among?: ReadonlySet<MemberId>): Status {
+export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): Status {
   const { shell, env, genesis, pools, state, name, routeProblems } = parts;
   const { present } = env.replica;
   const node = shell.state;
@@ -107,7 +108,7 @@ export function statusOf(parts: Needs, among?: ReadonlySet<MemberId>): Status {
 }
 
 /** The reducer does not know when an earlier start last confirmed the blocks; the run directory does. */
-function withExpiry({ runDirectory }: Needs, entry: Waiting): Waiting {
+function withExpiry({ runDirectory }: StatusSources, entry: Waiting): Waiting {
   if (entry.code !== 'quorum') return entry;
   const args = entry.args as WaitingArguments['quorum']['unreachable'];
   if (args.allocation !== 'expires' || !runDirectory.hasExpired()) return entry;
@@ -116,7 +117,7 @@ function withExpiry({ runDirectory }: Needs, entry: Waiting): Waiting {
 
 /** Replaces the member ids in the message with names, and adds the advice from the catalogue of diagnostics. */
 function described<Told extends Waiting>(
-  parts: Needs,
+  parts: StatusSources,
   kind: 'alarm' | 'waiting',
   told: Told,
 ): Told & StatusAdvice {
@@ -132,7 +133,7 @@ function routeWaiting({ prefix, reason: detail, isRefused }: RouteProblem): Wait
   return waiting(isRefused ? 'route-refused' : 'route', 'prefix', { prefix, detail });
 }
 
-function guardianStatus({ shell, env }: Needs): GuardianStatus {
+function guardianStatus({ shell, env }: StatusSources): GuardianStatus {
   const { epoch, members, quorum, reachable } = guardiansOf(shell.state);
   const { member: self, peers } = shell.state;
   const connections = members.map((member) => ({
@@ -143,7 +144,7 @@ function guardianStatus({ shell, env }: Needs): GuardianStatus {
 }
 
 /** The other members. Departed ones are listed only while they are in contact, because an operator must stop them. */
-function peersOf(parts: Needs, among?: ReadonlySet<MemberId>): readonly PeerStatus[] {
+function peersOf(parts: StatusSources, among?: ReadonlySet<MemberId>): readonly PeerStatus[] {
   const { shell, env } = parts;
   const { members, present, registers, admissions } = env.replica;
   const { member: self, peers } = shell.state;
@@ -174,12 +175,12 @@ function peersOf(parts: Needs, among?: ReadonlySet<MemberId>): readonly PeerStat
   });
 }
 
-function waitingForHeld({ reports }: Needs): Status['waiting'] {
+function waitingForHeld({ reports }: StatusSources): Status['waiting'] {
   const detail = reports.migrationProblem;
   return detail === undefined ? [] : [waiting('migration', 'cannot-observe', { detail })];
 }
 
-function waitingForUnclaimed({ env, findings, pools }: Needs): Status['waiting'] {
+function waitingForUnclaimed({ env, findings, pools }: StatusSources): Status['waiting'] {
   const all = heldInForce(env, findings.held);
   return pools.flatMap(({ name: pool }) => {
     const addresses = all
@@ -189,7 +190,7 @@ function waitingForUnclaimed({ env, findings, pools }: Needs): Status['waiting']
   });
 }
 
-function forwarding({ options, pools }: Needs): Status['waiting'] {
+function forwarding({ options, pools }: StatusSources): Status['waiting'] {
   if (!routeModeOf(options).writesRoutes) return [];
   const routed = pools.filter(({ routes }) => routes !== 'none');
   return forwardingProblems(routed);
@@ -207,7 +208,8 @@ export function withNames(
   message: string,
 ): string {
   const worded = options.reword?.(message) ?? message;
-  return worded.replace(/\w+/g, (word) => {
+  // A multiaddr can be dialled only with its whole id.
+  return worded.replace(/(?<!\/p2p\/)\b\w+/g, (word) => {
     const name = env.replica.members.get(word)?.name;
     if (name) return memberWord(name, word);
     return idShape.test(word) ? shortId(word) : word;
@@ -225,7 +227,7 @@ export function countsOf({ reports, transport }: Pick<Parts, 'reports' | 'transp
 }
 
 /** True if this node is the last member of a cluster that once had others. */
-function isLast({ env: { replica }, shell }: Needs): boolean {
+function isLast({ env: { replica }, shell }: StatusSources): boolean {
   const { members, present, admissions } = replica;
   const self = shell.state.member;
   for (const member of present.keys())
@@ -234,7 +236,7 @@ function isLast({ env: { replica }, shell }: Needs): boolean {
 }
 
 /** The status of the offline blocks. Empty without `offlineBlocks`. */
-function offlineStatus({ shell: { state }, env }: Needs): Pick<Status, 'offline'> {
+function offlineStatus({ shell: { state }, env }: StatusSources): Pick<Status, 'offline'> {
   const wanted = state.offline?.count ?? 0;
   if (wanted === 0) return {};
   const blocks = offlineBlocksOf(state, env);
@@ -247,7 +249,7 @@ function offlineStatus({ shell: { state }, env }: Needs): Pick<Status, 'offline'
 }
 
 /** Why a start that has offline blocks does not use them. */
-function waitingForOffline({ shell: { state }, env }: Needs): readonly Waiting[] {
+function waitingForOffline({ shell: { state }, env }: StatusSources): readonly Waiting[] {
   if (state.booted || offlineBlocksOf(state, env).length === 0) return [];
   const term = offlineTerm(state, env);
   if (term.state === 'expired')

@@ -15,6 +15,22 @@ import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { every } from './schedule.ts';
 
+type Needs = Pick<
+  Parts,
+  | 'env'
+  | 'events'
+  | 'findings'
+  | 'log'
+  | 'name'
+  | 'options'
+  | 'poolFiles'
+  | 'pools'
+  | 'routes'
+  | 'shell'
+  | 'state'
+  | 'transport'
+>;
+
 /** How often the addresses of this host are checked. */
 const lookMs = 30_000;
 
@@ -22,7 +38,7 @@ type Body = Extract<Input, { type: 'announce' }>['body'];
 
 /** Announces at its start, and after each change. */
 export function announceAddresses(
-  parts: Parts,
+  parts: Needs,
   look: () => readonly string[] = () => hostAddresses(parts.pools),
   lookInPools: () => readonly Cidr[] = () =>
     ownInPools(parts.pools, withNewest(parts.findings.near)),
@@ -83,7 +99,7 @@ function createAllowance(): () => boolean {
 }
 
 /** This node's announcement. A host without addresses has lost its network, so it repeats the last ones announced. */
-function bodyOf(parts: Parts, hosts: readonly string[], here: readonly Cidr[]): Body {
+function bodyOf(parts: Needs, hosts: readonly string[], here: readonly Cidr[]): Body {
   const { options, state, transport, name, env } = parts;
   const { advertise = [], nodeAddresses = [], zone = '' } = options;
   const last = env.replica.members.get(state.key.member);

@@ -7,7 +7,7 @@ import { recordId, type SignedRecord } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import { bytesOf } from '@hedgerow/core/replica';
 import type { RunDirectory } from '../../rundir/index.ts';
-import { onForgotten, resumeLeave } from '../operations/departures.ts';
+import { type DepartureNeeds, onForgotten, resumeLeave } from '../operations/departures.ts';
 import { pruneTokens } from '../operations/tokens.ts';
 import { noteEnd, onLeft } from '../runtime/memberEnd.ts';
 import { learnPeers } from '../runtime/network.ts';
@@ -18,23 +18,43 @@ import type { Tasks } from '../runtime/tasks.ts';
 import { type Start, storeOfflineMarks } from '../setup/start.ts';
 import { withNames } from '../status/reports.ts';
 
+type Needs = DepartureNeeds &
+  Pick<
+    Parts,
+    | 'compact'
+    | 'guests'
+    | 'journal'
+    | 'lateStore'
+    | 'poolFiles'
+    | 'preSharedKeys'
+    | 'routes'
+    | 'shelve'
+    | 'votes'
+  >;
+
+/** The tasks that this one calls. */
+type Callees = Pick<
+  Tasks,
+  'durable' | 'hints' | 'host' | 'kernel' | 'lan' | 'names' | 'strays' | 'telling'
+>;
+
 const unpublishedFence =
   'the migration fence must first be written to the run directory, which is not writable';
 
 /** True once plugins have the fence. Until then this node stores nothing, and so does not confirm the fence to others. */
-function publishFence({ poolFiles }: Parts): boolean {
+function publishFence({ poolFiles }: Needs): boolean {
   if (!poolFiles.isFencePublished()) poolFiles.write();
   return poolFiles.isFencePublished();
 }
 
 /** Starting this task connects the shell, which then processes its queued inputs. */
-export function runEffects(parts: Parts): Tasks['effects'] {
+export function runEffects(parts: Needs, tasks: Callees): Tasks['effects'] {
   return {
-    start: () => parts.shell.connect(portsOf(parts, () => parts.reports.registerWrites++)),
+    start: () => parts.shell.connect(portsOf(parts, tasks, () => parts.reports.registerWrites++)),
   };
 }
 
-function storagePorts(parts: Parts, onRegisterWrite: () => void): StoragePorts {
+function storagePorts(parts: Needs, onRegisterWrite: () => void): StoragePorts {
   const { state, lateStore, log } = parts;
   return {
     persist: ({ register, update }) => {
@@ -74,9 +94,9 @@ function storagePorts(parts: Parts, onRegisterWrite: () => void): StoragePorts {
   };
 }
 
-function portsOf(parts: Parts, onRegisterWrite: () => void): ShellPorts {
+function portsOf(parts: Needs, tasks: Callees, onRegisterWrite: () => void): ShellPorts {
   const { transport, runDirectory, log, events } = parts;
-  const { telling, hints, lan, names } = parts.tasks;
+  const { telling, hints, lan, names } = tasks;
   const updateRoutes = followOwnSpace(parts);
   let isPruningDue = false;
   return {
@@ -103,7 +123,7 @@ function portsOf(parts: Parts, onRegisterWrite: () => void): ShellPorts {
         const { generation, id, isChecked } = event;
         log.info({ generation, id, isRecomputed: isChecked }, 'took a checkpoint');
       }
-      onEvent(parts, event);
+      onEvent(parts, tasks, event);
     },
     idle: () => {
       // While inputs are left, an update may be stored and not yet in the set, and compaction would lose it.
@@ -111,7 +131,7 @@ function portsOf(parts: Parts, onRegisterWrite: () => void): ShellPorts {
       isPruningDue = false;
       telling.soon();
       hints.look();
-      parts.tasks.durable.look();
+      tasks.durable.look();
       updateRoutes();
     },
     fail: (error) => {
@@ -125,11 +145,11 @@ function portsOf(parts: Parts, onRegisterWrite: () => void): ShellPorts {
 }
 
 /** The test is false for a record that a dispute resolution has voided, and that therefore transferred nothing. */
-function isInForce({ env }: Parts): (record: SignedRecord) => boolean {
+function isInForce({ env }: Needs): (record: SignedRecord) => boolean {
   return ({ body }) => env.replica.view.status(recordId(body)) !== 'fallen';
 }
 
-function onEvent(parts: Parts, event: ClusterEvent): void {
+function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
   const { events, journal, routes } = parts;
   switch (event.type) {
     case 'ownership':
@@ -137,7 +157,7 @@ function onEvent(parts: Parts, event: ClusterEvent): void {
       events.emit('ownership', event.records);
       // Containers of an earlier member of this machine may run in space that has just arrived.
       if (event.records.some(({ body }) => body.owner === parts.state.key.member))
-        void parts.tasks.kernel.look(true);
+        void tasks.kernel.look(true);
       routes?.update();
       return;
     case 'members':
@@ -154,9 +174,9 @@ function onEvent(parts: Parts, event: ClusterEvent): void {
       return;
     case 'fences':
       parts.poolFiles.write();
-      parts.tasks.strays.changed();
+      tasks.strays.changed();
       // Which overlaps with host networks are expected depends on the migrations.
-      return parts.tasks.host.look();
+      return tasks.host.look();
     case 'alarm':
       noteEnd(parts, event.alarm);
       events.emit('alarm', event.alarm);
@@ -171,7 +191,7 @@ function onEvent(parts: Parts, event: ClusterEvent): void {
 }
 
 /** Starts the reducer, with the blocks that were found in the run directory. */
-export function greet(parts: Parts, start: Start, found: readonly BlockUsage[]): void {
+export function greet(parts: Needs, start: Start, found: readonly BlockUsage[]): void {
   learnPeers(parts);
   parts.shell.dispatch({ ...start, isLeaving: resumeLeave(parts), found });
 }
@@ -179,7 +199,7 @@ export function greet(parts: Parts, start: Start, found: readonly BlockUsage[]):
 /** Performs an effect on a block in the run directory. */
 function runBlock(
   runDirectory: RunDirectory,
-  lan: Parts['tasks']['lan'],
+  lan: Tasks['lan'],
   effect: Extract<Effect, { pool: string }>,
 ): void {
   if (effect.type === 'withdrawBlock') return runDirectory.withdraw(effect);
@@ -189,7 +209,7 @@ function runBlock(
 }
 
 /** After a checkpoint, drops what the agent kept about the history that it replaces. */
-function prune(parts: Parts): void {
+function prune(parts: Needs): void {
   const { env, state, log, departures } = parts;
   parts.lateStore.flush();
   parts.compact();

@@ -15,7 +15,7 @@ import {
   unattendedOrders,
   type Watch,
 } from '../forgetting/unattended.ts';
-import { forget } from '../operations/departures.ts';
+import { type DepartureNeeds, forget } from '../operations/departures.ts';
 import type { Forgotten, Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { statusOf, withNames } from '../status/reports.ts';
@@ -30,7 +30,7 @@ const notOperator =
   'this node is not an operator, so `forgetAfterMs` only stops it when it is isolated. To forget members, also set it on an operator node ("hedgerow member ls" lists them)';
 
 interface Run {
-  readonly parts: Parts;
+  readonly parts: DepartureNeeds;
   readonly afterMs: number;
   /** Members whose `forget` this watch ordered and that has not ended. */
   readonly ordered: Set<MemberId>;
@@ -41,7 +41,7 @@ interface Run {
 }
 
 /** Does nothing without `forgetAfterMs`. */
-export function watchUnreachable(parts: Parts): Tasks['unreachable'] {
+export function watchUnreachable(parts: DepartureNeeds): Tasks['unreachable'] {
   const afterMs = parts.options.forgetAfterMs;
   if (afterMs === undefined) return {};
   const watch = { gone: {}, forgotten: storedLimit(parts) };
@@ -86,11 +86,11 @@ export function watchUnreachable(parts: Parts): Tasks['unreachable'] {
   };
 }
 
-function isOperator({ env, shell }: Parts): boolean {
+function isOperator({ env, shell }: DepartureNeeds): boolean {
   return env.replica.admissions.mayOrder(shell.state.member);
 }
 
-function isIdle({ shell: { state } }: Parts): boolean {
+function isIdle({ shell: { state } }: DepartureNeeds): boolean {
   return !state.booted || state.quarantined || state.isLeaving;
 }
 
@@ -124,7 +124,7 @@ function order({ parts, afterMs, ordered }: Run, member: MemberId): void {
   forget(parts, member, false);
 }
 
-function storedLimit({ state }: Parts): Watch['forgotten'] {
+function storedLimit({ state }: Pick<Parts, 'state'>): Watch['forgotten'] {
   const note = state.store.note(limitNote);
   return limitShape.parse(JSON.parse((note.ok && note.value) || '{}'));
 }
@@ -145,7 +145,9 @@ function storeLimit(run: Run): Result<void> {
 const quorumNote = 'last quorum';
 
 /** Does nothing without `forgetAfterMs`. */
-export function watchIsolation(parts: Parts): Tasks['isolation'] {
+export function watchIsolation(
+  parts: Pick<Parts, 'log' | 'options' | 'reports' | 'shell' | 'state'>,
+): Tasks['isolation'] {
   const { shell, state, log } = parts;
   const afterMs = parts.options.forgetAfterMs;
   if (afterMs === undefined) {
@@ -194,7 +196,7 @@ export function watchIsolation(parts: Parts): Tasks['isolation'] {
   };
 }
 
-function storedAtMs({ state }: Parts): number | undefined {
+function storedAtMs({ state }: Pick<Parts, 'state'>): number | undefined {
   const stored = state.store.note(quorumNote);
   return stored.ok && stored.value !== undefined ? Number(stored.value) || 0 : undefined;
 }

@@ -1,7 +1,7 @@
 /** The exchanges with other members that bypass the reducer. */
 
 import { answerQuery } from '../operations/addressQueries.ts';
-import { obeyLeave } from '../operations/departures.ts';
+import { type LeaveCallees, obeyLeave } from '../operations/departures.ts';
 import { hearRevocation } from '../operations/members.ts';
 import { answerLook } from '../operations/migratingMembers.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -12,7 +12,7 @@ import { alarmsToTell } from '../status/nodes.ts';
 import { every } from './schedule.ts';
 
 /** Answers from its start until the transport stops. */
-export function answerRequests(parts: Parts): Tasks['requests'] {
+export function answerRequests(parts: Parts, tasks: LeaveCallees): Tasks['requests'] {
   let handlers: RequestHandlers | undefined;
   return {
     handlers: () => handlers,
@@ -23,7 +23,7 @@ export function answerRequests(parts: Parts): Tasks['requests'] {
         routes: () => routesToTell(parts),
         query: (question) => answerQuery(parts, question),
         look: () => answerLook(parts),
-        obey: (order) => void (hearRevocation(parts, order) || obeyLeave(parts, order)),
+        obey: (order) => void (hearRevocation(parts, order) || obeyLeave(parts, tasks, order)),
       };
     },
   };

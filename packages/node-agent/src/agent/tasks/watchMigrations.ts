@@ -14,6 +14,11 @@ import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { every, unlessRunning } from './schedule.ts';
 
+type Needs = Pick<
+  Parts,
+  'bootId' | 'env' | 'options' | 'pools' | 'reports' | 'runDirectory' | 'shell'
+>;
+
 /** Between two looks at the interfaces. Milliseconds. */
 const lookEveryMs = 5_000;
 
@@ -24,7 +29,7 @@ const lookEveryMs = 5_000;
  * looks at least. Where some namespace cannot be seen, nothing is released. An address that an import found on no interface stays
  * until its sandbox has ended. All stay while the import is unfinished, because the old allocator may still list them.
  */
-export function watchHeld(parts: Parts): Tasks['migrationHolds'] {
+export function watchHeld(parts: Needs): Tasks['migrationHolds'] {
   let absentSinceMs = new Map<string, number>();
   async function check(): Promise<void> {
     const holding = parts.pools.filter(({ name }) => heldIn(parts, name).length > 0);
@@ -54,12 +59,12 @@ export function watchHeld(parts: Parts): Tasks['migrationHolds'] {
   return every(lookEveryMs, unlessRunning(check));
 }
 
-function heldIn({ shell: { state } }: Parts, pool: string): readonly Prefix[] {
+function heldIn({ shell: { state } }: Needs, pool: string): readonly Prefix[] {
   return state.fences?.get(pool)?.held.get(state.member) ?? [];
 }
 
 /** Looks for stray addresses while this node has imported and the migration is open, and once more when it ends. */
-export function watchStrays(parts: Parts): Tasks['strays'] {
+export function watchStrays(parts: Needs): Tasks['strays'] {
   const watched = new Map<string, readonly Prefix[]>();
   let lookedMs = performance.now();
   async function check(): Promise<void> {
