@@ -74,7 +74,7 @@ it('answers status and map in the shapes that programs rely on', async () => {
       runbook: text,
     })),
     warnings: [],
-    membershipWarnings: [],
+    membershipWarnings: [text, text],
     nodes: [node('a', 'here'), node('b', 'connected')],
   });
   const holdings = status.pools[0]?.holdings ?? [];

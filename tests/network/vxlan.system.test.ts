@@ -47,8 +47,8 @@ describe.skipIf(blocked)('routes: vxlan', () => {
   test('containers and hosts reach all containers in both families', async () => {
     for (const from of [pa, pb, pc, a.host, b.host, c.host])
       for (const to of [pa, pb, pc]) await untilReached(from, to);
-    const { warnings = [], membershipWarnings = [] } = await statusOf(a);
-    expect(warnings).toEqual(membershipWarnings);
+    const { warnings = [] } = await statusOf(a);
+    expect(warnings).toEqual([]);
   });
 
   test("the totals count each host's tunnel address as in use, and the list names it", async () => {

@@ -121,7 +121,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
       }),
       bridge: (args) => ({
         message: conflicting(args),
-        remedy: `To migrate its containers to Hedgerow, run: hedgerow migration begin ${args.pool}. If no container uses the bridge, remove it: ${args.removal}. Otherwise move that network out of the pool`,
+        remedy: `To migrate its containers to Hedgerow, run: hedgerow migration begin ${args.pool}. If the bridge is this host's LAN uplink, keep it; to put containers on that LAN, run: hedgerow pool set ${args.pool} routes=none. If nothing uses the bridge, remove it: ${args.removal}. Otherwise move that network out of the pool`,
       }),
       'kept-bridge': (args) => ({
         message: `${overlapped(args)}, so this host cannot reach containers of other nodes inside that network`,

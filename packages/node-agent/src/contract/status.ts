@@ -46,7 +46,7 @@ export interface Status {
    * warning in `notices`. Absent or empty if there are none.
    */
   readonly warnings?: readonly string[];
-  /** Those of `warnings` that are about admitting and forgetting members. Agents of earlier releases do not report it. */
+  /** The text of all `notices` about membership, including advice. Agents of earlier releases do not report it. */
   readonly membershipWarnings?: readonly string[];
   /** Migrations from other allocators that still fence addresses. Missing when there are none. */
   readonly migrations?: readonly MigrationReport[];

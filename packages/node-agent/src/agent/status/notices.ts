@@ -5,7 +5,7 @@ import type { Parts } from '../runtime/parts.ts';
 import { membershipWarnings } from './warnings.ts';
 import { unservedWarnings } from './zones.ts';
 
-type Needs = Pick<Parts, 'env' | 'findings' | 'options' | 'pools' | 'reports'>;
+type Needs = Pick<Parts, 'env' | 'findings' | 'options' | 'pools' | 'reports' | 'shell'>;
 
 /** Notices about membership need a pass over all members, so they require `isWhole`. */
 export function noticeFields(
@@ -19,7 +19,7 @@ export function noticeFields(
     ...(isWhole ? [...forgetPaused(parts), ...membershipWarnings(parts)] : []),
   ];
   const warnings = notices.filter(({ severity }) => severity !== 'info');
-  const membership = warnings.filter(({ code }) => membershipCodes.has(code));
+  const membership = notices.filter(({ code }) => membershipCodes.has(code));
   return {
     ...(notices.length > 0 && { notices, warnings: warnings.map(warningText) }),
     ...(isWhole && { membershipWarnings: membership.map(warningText) }),

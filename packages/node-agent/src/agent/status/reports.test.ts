@@ -193,6 +193,27 @@ it('a text has names for ids, but for members without one', () => {
   );
 });
 
+it('a multiaddr keeps its id', () => {
+  const address = '/ip4/192.0.2.1/tcp/4001/p2p/Kb';
+  expect(withNames(node(), `Kb is at ${address}`)).toBe(`birch is at ${address}`);
+});
+
+it('advice about membership is in membershipWarnings, and not in warnings', () => {
+  const parts = node();
+  Object.assign(parts.env.replica.admissions, {
+    authorities: { current: ['Kx'] },
+    roots: { founders: [{ member: 'Ka' }] },
+    mayOrder: (member: string) => member === 'Ka',
+  });
+  expect(statusOf(parts)).toMatchObject({
+    warnings: [],
+    membershipWarnings: [
+      expect.stringContaining('alder is the only operator'),
+      expect.stringContaining('only one authority key'),
+    ],
+  });
+});
+
 it.each(['n2;date', '$(date)', 'a`date`', '--now', 'a"b', '*'])(
   'a text has the id of a member that is named %s',
   (name) => {

@@ -16,3 +16,23 @@ test.each([1, 2, 3, 4, 5])(
     expect(warnings).toMatchObject(isMajorityLeft ? [] : [{ code: 'few-keys', severity: 'info' }]);
   },
 );
+
+test.each([
+  { known: ['birch'], codes: [] },
+  { known: ['alder', 'birch'], codes: ['no-operator'] },
+])('a lack of operators is reported only after synchronizing: $known', ({ known, codes }) => {
+  const no = (): boolean => false;
+  const admissions = {
+    authorities: { current: ['Kx', 'Ky', 'Kz'] },
+    roots: { founders: [{ member: 'alder' }] },
+    isAdmitted: () => true,
+    mayAdmit: no,
+    mayOrder: no,
+  };
+  const members = new Map(known.map((name) => [name, { name }]));
+  const warnings = membershipWarnings({
+    env: { replica: { admissions, members, present: members, registers: { isGone: no } } },
+    shell: { state: { member: 'birch' } },
+  } as unknown as Parts);
+  expect(warnings.map(({ code }) => code)).toEqual(codes);
+});

@@ -5,6 +5,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { isFollowing } from '@hedgerow/core/internal/names';
 import { isLauncher, lastingName } from '@hedgerow/core/internal/podNames';
+import { hasSynchronized } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { ForeignStatus } from '../../contract/status.ts';
 import type { NamedClaim } from '../../host/leaks/claimList.ts';
@@ -15,7 +16,10 @@ import type { Parts } from '../runtime/parts.ts';
  * Reports if the loss of one node or key would leave the cluster unable to manage its members. A cluster whose only
  * member is an operator gets no advice, because it ends with that member anyway.
  */
-export function membershipWarnings({ env }: Pick<Parts, 'env'>): readonly Condition[] {
+export function membershipWarnings({
+  env,
+  shell,
+}: Pick<Parts, 'env' | 'shell'>): readonly Condition[] {
   const { admissions, present } = env.replica;
   const members = [...present.keys()].filter((member) => admissions.isAdmitted(member));
   const nameOf = (member: MemberId): string => present.get(member)?.name || shortId(member);
@@ -26,6 +30,8 @@ export function membershipWarnings({ env }: Pick<Parts, 'env'>): readonly Condit
   const keys = few === undefined ? [] : [warning('few-keys', few, {})];
   const candidate = members.find((member) => !operators.includes(member));
   if (operators.length > 1 || candidate === undefined) return keys;
+  // A node that has never synchronized does not know the cluster's operators.
+  if (!hasSynchronized({ state: shell.state, env })) return keys;
   const args = { member: candidate, name: nameOf(candidate), sponsors: sponsors.map(nameOf) };
   const [operator] = operators.map(nameOf);
   if (operator === undefined) return [warning('no-operator', 'none-left', args), ...keys];

@@ -94,6 +94,7 @@ test('the bridge and routes of the old allocator are expected while their pool i
   const [before, ...others] = overlapTexts(all, near, [], ['other']);
   expect(others).toEqual([]);
   expect(before).toMatch(/cni0 .*hedgerow migration begin default/);
+  expect(before).toMatch(/LAN uplink.*pool set default routes=none.*ip link delete cni0/);
   expect(before).not.toMatch(/another prefix/);
 });
 
