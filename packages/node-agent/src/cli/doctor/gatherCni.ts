@@ -107,7 +107,7 @@ async function runPlugin(
   env: NodeJS.ProcessEnv,
   input: string,
 ): Promise<{ stdout: string; stderr: string; problem?: string }> {
-  const { error, ...output } = await runProgram(path, [], { env, input, timeout: 5000 });
+  const { error, ...output } = await runProgram(path, [], { env, input, timeout: 30_000 });
   const hasRun = error === null || typeof error.code === 'number';
   return hasRun ? output : { ...output, problem: `${error.code ?? error.message}` };
 }

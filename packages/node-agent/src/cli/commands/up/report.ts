@@ -35,11 +35,7 @@ export async function report(
   const { config, io } = context;
   const status = await callAgent(config.run, 'GET /v1/status');
   if (!status.ok) return status;
-  const doctor = await waitFor(
-    () => examine(context, status.value),
-    ({ problems }) => problems === 0,
-    settleMs,
-  );
+  const doctor = await examineUntilSettled(context, status.value);
   if (!doctor.ok) return doctor;
   const all = await callAgent(config.run, 'GET /v1/members');
   if (!all.ok) return all;
@@ -78,6 +74,17 @@ export async function report(
   const result = { member, network, token, todo, examples, doctor: doctor.value };
   const told = say(context, result, () => lines.join('\n'));
   return isReady ? told : refuse(alreadySaid, 'the host is not ready');
+}
+
+/** The wait starts after the first examination, which on a busy host can take all of `settleMs` and time out its probes. */
+async function examineUntilSettled(
+  context: CommandContext,
+  status: Status,
+): Promise<Result<Diagnosis>> {
+  const isHealthy = ({ problems }: Diagnosis): boolean => problems === 0;
+  const first = await examine(context, status);
+  if (!first.ok || isHealthy(first.value)) return first;
+  return waitFor(() => examine(context, status), isHealthy, settleMs);
 }
 
 /** Problems and warnings. Those about membership have their own line, and Docker and Podman need no CNI network. */
