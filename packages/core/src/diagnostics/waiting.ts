@@ -338,7 +338,7 @@ export const waits: Catalogue<WaitingArguments> = {
     messages: {
       failed: ({ target, detail }) => `no connection to ${target}: ${detail}`,
       'all-moved': () =>
-        "no member answers at its known address. If the hosts have new addresses, start this agent once with `peers` and one member's new address, as /ip4/ADDRESS/tcp/PORT",
+        "no member answers at its known address: check that the other hosts are on and run their agents. If the hosts have new addresses, start this agent once with `peers` and one member's new address, as /ip4/ADDRESS/tcp/PORT",
     },
   },
   words: {
