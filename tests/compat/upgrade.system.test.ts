@@ -10,8 +10,11 @@ import { createHome, createNode, type TestNode, thisBuild } from '../support/tes
 import { until } from '../support/until.ts';
 import { Workload } from './workload.ts';
 
-/** The last release first. The soak tier also skips releases. */
-const releases = sample(['cab37533', 'e8c07f81', '43d9bbca', '45f18412'], Number.MAX_SAFE_INTEGER);
+/** The last release, and the last one with the previous direct protocol. The soak tier adds the older ones. */
+const releases = [
+  'c46d6a8b',
+  ...sample(['cab37533', 'e8c07f81', '43d9bbca', '45f18412'], Number.MAX_SAFE_INTEGER),
+];
 /** Small, so that a node must ask the others for space. Four of the 128 addresses are reserved. */
 const pool = 'default=10.87.0.0/25,block=29,rest=0s';
 const usable = 124;

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { sectionAt } from './anchors.ts';
 
-/** The links of the releases from 0.1.2 to cab37533 below `docs/`, each with phrases of the steps that it must lead to. */
+/** The links of the releases from 0.1.2 to 0.2.1 below `docs/`, each with phrases of the steps that it must lead to. */
 const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/cni-runtimes.md': ['.conflist', 'hedgerow install --bin-dir'],
   'how-to/install.md': ['npm install -g', 'apt install'],
@@ -23,6 +23,7 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'runbooks/dead-node.md': ['Power the machine off', 'hedgerow forget'],
   'runbooks/dead-node.md#if-forget-does-not-finish': ['in contact', 'lost-quorum.md'],
   'runbooks/dispute.md': ['`dispute`', 'hedgerow dispute end'],
+  'runbooks/duplicate-address.md': ['`duplicate`', 'hedgerow addr show'],
   'runbooks/full-pool.md': ['`space`', 'hedgerow pool grow'],
   'runbooks/full-pool.md#during-a-migration': ['`migration`', 'hedgerow migration release'],
   'runbooks/full-pool.md#fragmented-space': ['`pieces`', 'close together'],
