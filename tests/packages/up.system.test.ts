@@ -278,7 +278,9 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
       await refusal(cedar, 'hedgerow up --pool default=10.9.0.0/16 --pool six=fd00:9::/64'),
     ).toContain('Run "hedgerow agent"');
     const agent = await cedar.sh('hedgerow agent &>agent.log & echo $!');
-    expect(await cedar.sh('hedgerow status --wait ready; hedgerow up')).toContain('at each boot');
+    expect(await cedar.sh('hedgerow status --wait ready; hedgerow up')).toContain('host is up');
+    for (const program of ['iptables', 'ip6tables'])
+      expect(await cedar.sh(`${program} -t nat -S`)).toMatch(/hedgerow.*MASQUERADE/);
     expect(
       await cedar.sh('ctr run --rm --cni --env PATH=/bin --rootfs /srv/busybox both ip address'),
     ).toMatch(/inet 10\.9\..*inet6 fd00:9:/s);
