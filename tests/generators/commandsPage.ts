@@ -48,7 +48,8 @@ const repeated = [
   /, as HOST:PORT or a multiaddr/,
 ];
 
-const configuration = `The command line overrides the environment, which overrides the configuration file. That file is
+const configuration = `The command line overrides the environment, which overrides the configuration file, which overrides the options that
+\`up\` stored in \`/etc/hedgerow/up.yaml\`. The configuration file is
 \`--config FILE\`, \`HEDGEROW_CONFIG\`, or \`${defaultConfigFile}\`, which is optional. Its format is YAML:
 
 \`\`\`yaml

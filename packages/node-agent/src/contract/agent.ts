@@ -53,7 +53,7 @@ export interface AgentOptions {
    */
   readonly forwarding?: 'on' | 'off';
   readonly tuning?: Partial<Tuning>;
-  /** The cooldown: the time before a released address is allocated again. Default: 30 s. */
+  /** The cooldown: how long a released address stays unused, unless the node has no other free one. Default: 30 s. */
   readonly restMs?: number;
   /**
    * How many blocks of each pool to keep open, 0 to 256. After a reboot, the node allocates from them without reaching any member, for
