@@ -33,5 +33,5 @@ export {
   warningText,
 } from './render.ts';
 export type { Advice, Catalogue, Condition, Diagnostic, Wording } from './types.ts';
-export { type Allocation, addAddresses, type WaitingArguments, waits } from './waiting.ts';
+export { type Allocation, type WaitingArguments, waits } from './waiting.ts';
 export { membershipCodes, promotionCommand, type WarningArguments, warnings } from './warnings.ts';

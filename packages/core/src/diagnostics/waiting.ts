@@ -1,6 +1,7 @@
 /** Waiting codes: what a node cannot do yet, and why. Most clear without an operator. */
 
 import { durationText } from '../pool/index.ts';
+import { addAddresses } from './fullPool.ts';
 import { counted, forceForget, names, stillRunning } from './phrases.ts';
 import { risks } from './risks.ts';
 import type { Advice, Catalogue, None } from './types.ts';
@@ -153,12 +154,6 @@ const allocations: Readonly<Record<Allocation, (limit: string) => string>> = {
 
 function shortage({ free }: Shortage): string {
   return free === 0 ? 'no free address on this node' : 'few free addresses on this node';
-}
-
-/** The remedy for a full pool. A wider prefix adds nothing to a pool with ranges. */
-export function addAddresses({ pool, hasRanges }: Omit<Shortage, 'free'>): string {
-  const command = hasRanges === true ? `set ${pool} range+=FIRST-LAST` : `grow ${pool} CIDR`;
-  return `add addresses with \`hedgerow pool ${command}\``;
 }
 
 function request(args: Request): string {

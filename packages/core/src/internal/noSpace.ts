@@ -13,3 +13,4 @@ export {
   ticketsPath,
 } from '../claims/messages/tickets.ts';
 export { type FoundWish, wishId } from '../claims/messages/wanted.ts';
+export { addAddresses } from '../diagnostics/fullPool.ts';

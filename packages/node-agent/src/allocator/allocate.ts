@@ -27,9 +27,9 @@ import {
   wayToBlocks,
   whyNoSpace,
 } from '@hedgerow/core/claims';
-import { addAddresses } from '@hedgerow/core/internal/diagnostics';
 import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import {
+  addAddresses,
   agentSocketPath,
   chainOf,
   noSpaceMessage,

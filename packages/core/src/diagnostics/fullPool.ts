@@ -1,0 +1,12 @@
+/** The remedy for a full pool. It imports nothing, so that the allocator and the Docker driver can use it without loading the catalogue. */
+
+interface FullPool {
+  readonly pool: string;
+  readonly hasRanges?: boolean | undefined;
+}
+
+/** Names the command that adds addresses. A wider prefix adds nothing to a pool with ranges. */
+export function addAddresses({ pool, hasRanges }: FullPool): string {
+  const command = hasRanges === true ? `set ${pool} range+=FIRST-LAST` : `grow ${pool} CIDR`;
+  return `add addresses with \`hedgerow pool ${command}\``;
+}
