@@ -33,6 +33,8 @@ interface Options {
   readonly runtimes: readonly Runtime[];
   /** The Debian package, which is copied to /root. */
   readonly debian: string;
+  /** Further packages of Debian, which are unpacked but not configured. Each distinct list costs a root in .cache. */
+  readonly extraPackages?: readonly string[];
 }
 
 /** The runtimes get no cgroup controllers and no overlay file system. Their network settings are the defaults. */
@@ -61,7 +63,7 @@ const env = ['env', '-i', 'HOME=/root', 'PATH=/usr/local/bin:/usr/sbin:/usr/bin:
 
 /** Boots a host in the network namespace `on`. Docker needs containerd. */
 export async function createBareHost(cleanup: Cleanup, options: Options): Promise<BareHost> {
-  const { name, on, home, runtimes, debian } = options;
+  const { name, on, home, runtimes, debian, extraPackages = [] } = options;
   const disk = join(home, name);
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(disk, 'upper', path)), { recursive: true });
@@ -69,7 +71,7 @@ export async function createBareHost(cleanup: Cleanup, options: Options): Promis
   }
   mkdirSync(join(disk, 'upper/root'));
   copyFileSync(debian, join(disk, 'upper/root', basename(debian)));
-  const args = [name, await debianRoot('forky', packages), disk];
+  const args = [name, await debianRoot('forky', [...packages, ...extraPackages]), disk];
   let enter = await boot(cleanup, on, args);
   const host: BareHost = {
     address: on.address,
