@@ -29,6 +29,10 @@ if [ ! -s etc/machine-id ]; then
   tr -d - </proc/sys/kernel/random/uuid >etc/machine-id
   # No unit starts that would set up the kernel, devices or terminals.
   rm -rf usr/lib/systemd/system/*.target.wants usr/lib/systemd/system-generators
+  # The journal outlives a boot, and units that the default target wants are started.
+  mkdir -p var/log/journal usr/lib/systemd/system/sysinit.target.wants
+  ln -s ../systemd-journal{d,-flush}.service usr/lib/systemd/system/sysinit.target.wants
+  ln -sf multi-user.target usr/lib/systemd/system/default.target
   # What the scripts of the packages would have done.
   echo docker:x:999: >>etc/group
   touch etc/resolv.conf
@@ -45,4 +49,4 @@ hash -r
 umount -l /mnt
 mount --make-rshared /
 exec setpriv --bounding-set=-sys_module,-sys_time,-sys_rawio \
-  env -i container=test /usr/lib/systemd/systemd --unit=multi-user.target
+  env -i container=test /usr/lib/systemd/systemd

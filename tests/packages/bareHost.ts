@@ -2,7 +2,16 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, globSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  copyFileSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmdirSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { packages, runtimeText } from '../callers/dockerHost.ts';
 import type { Cleanup } from '../support/cleanup.ts';
@@ -13,7 +22,7 @@ import { until } from '../support/until.ts';
 
 type Runtime = 'docker' | 'podman' | 'containerd';
 
-/** A running host. */
+/** A host, which runs unless a test has turned it off. */
 export interface BareHost {
   readonly address: string;
   /** The words that run a command on it. */
@@ -24,6 +33,16 @@ export interface BareHost {
   sh(script: string): Promise<string>;
   /** Cuts the power, discards the kernel's state apart from `eth0`, and boots from the same disk. */
   reboot(): Promise<void>;
+  /** Kills every process at once, and discards the kernel's state apart from `eth0`. */
+  cutPower(): Promise<void>;
+  /** Lets systemd stop every unit, and then cuts the power. */
+  shutDown(): Promise<void>;
+  /** Boots from the same disk. Resolves as soon as a user could log in, while services are still starting. */
+  powerOn(): Promise<void>;
+  /** Lists the ids of its processes, as the test sees them. */
+  processes(): readonly number[];
+  /** Reads the journal of all its boots from its disk, so the host may be off. */
+  journal(): Promise<string>;
 }
 
 interface Options {
@@ -60,6 +79,10 @@ const setUp: Record<Runtime, readonly [string, string]> = {
 
 const namespaces = ['--mount', '--pid', '--uts', '--ipc', '--cgroup'];
 const env = ['env', '-i', 'HOME=/root', 'PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'];
+const untilBooted = 'systemctl is-system-running --wait';
+const resetNetwork = `nft flush ruleset; ip route flush table all proto 104; sysctl -w net.ipv4.ip_forward=0
+  for rule in $(ip rule | cut -d: -f1 | grep -vxE '0|3276[67]'); do ip rule del priority $rule; done
+  for link in $(ls /sys/class/net | grep -vx eth0); do ip link del $link; done`;
 
 /** Boots a host in the network namespace `on`. Docker needs containerd. */
 export async function createBareHost(cleanup: Cleanup, options: Options): Promise<BareHost> {
@@ -73,6 +96,9 @@ export async function createBareHost(cleanup: Cleanup, options: Options): Promis
   copyFileSync(debian, join(disk, 'upper/root', basename(debian)));
   const args = [name, await debianRoot('forky', [...packages, ...extraPackages]), disk];
   let enter = await boot(cleanup, on, args);
+  const group = cgroupOf(on);
+  // Another host may boot in the same network namespace and cgroup while this one is off.
+  let hasPower = true;
   const host: BareHost = {
     address: on.address,
     enter: () => enter,
@@ -83,13 +109,31 @@ export async function createBareHost(cleanup: Cleanup, options: Options): Promis
       return stdout.trim();
     },
     async reboot() {
+      await host.cutPower();
+      await host.powerOn();
+      await host.try(untilBooted);
+    },
+    async cutPower() {
       await powerOff(on);
-      const reset = `nft flush ruleset; ip route flush proto 104; sysctl -w net.ipv4.ip_forward=0
-        for link in $(ls /sys/class/net | grep -vx eth0); do ip link del $link; done`;
-      await run('env', [...on.enter, 'sh', '-c', reset]);
+      hasPower = false;
+      await run('env', [...on.enter, 'sh', '-c', resetNetwork]);
+    },
+    async shutDown() {
+      await host.sh('systemctl start --no-block --job-mode=replace-irreversibly exit.target');
+      await until(`${name} has shut down`, () => host.processes().length === 0, 300_000);
+      await host.cutPower();
+    },
+    async powerOn() {
+      hasPower = true;
       enter = await boot(cleanup, on, args);
     },
+    processes: () => (hasPower ? processesIn(group) : []),
+    async journal() {
+      const directory = `--directory=${disk}/upper/var/log/journal`;
+      return (await run('journalctl', [directory, '--output=short-precise', '--utc'])).stdout;
+    },
   };
+  await host.try(untilBooted);
   await host.sh(
     'mkdir -p /srv/busybox/{bin,etc,tmp}; cp /usr/bin/busybox /srv/busybox/bin; chroot /srv/busybox /bin/busybox --install -s /bin',
   );
@@ -106,11 +150,24 @@ function cgroupOf({ name }: Host): string {
   return join(mount, own, name);
 }
 
+function processesIn(group: string): readonly number[] {
+  try {
+    const own = readFileSync(join(group, 'cgroup.procs'), 'utf8').split('\n').filter(Boolean);
+    const below = readdirSync(group, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory())
+      .flatMap(({ name }) => processesIn(join(group, name)));
+    return [...own.map(Number), ...below];
+  } catch {
+    // The group was removed with its last process.
+    return [];
+  }
+}
+
 function inCgroup(group: string): readonly string[] {
   return ['sh', '-c', 'echo $$ >"$0/cgroup.procs" && exec "$@"', group];
 }
 
-/** Resolves to the words that enter the host, once its services have started. */
+/** Resolves to the words that enter the host, once systemd has begun to start its services. */
 async function boot(
   cleanup: Cleanup,
   on: Host,
@@ -127,6 +184,7 @@ async function boot(
   await once(first, 'spawn');
   return until('systemd has booted', async () => {
     const pid = Number(readFileSync(`/proc/${first.pid}/task/${first.pid}/children`, 'utf8'));
+    accessSync(`/proc/${pid}/root/run/systemd/private`);
     const enter = [
       ...inCgroup(`${group}/init.scope`),
       'nsenter',
@@ -136,7 +194,7 @@ async function boot(
       ...env,
     ];
     const { stdout } = await run('env', [...enter, 'systemctl', 'is-system-running']);
-    return /running|degraded/.test(stdout) && enter;
+    return /starting|running|degraded/.test(stdout) && enter;
   });
 }
 

@@ -3,8 +3,6 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { shellWord } from '../../packages/node-agent/src/support/text.ts';
-import { makePackages } from '../../scripts/package/makePackages.ts';
-import { targets } from '../../scripts/package/targets.ts';
 import { openPage } from '../callers/docPage.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
@@ -13,6 +11,7 @@ import { createSubnets, type Subnets, shellIn } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { type BareHost, createBareHost } from './bareHost.ts';
+import { builtPackage } from './builtPackage.ts';
 
 const [readme, tutorial] = [openPage('../README.md'), openPage('getting-started.md')];
 const needs = {
@@ -56,13 +55,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
 
   beforeAll(async () => {
     const home = createHome(cleanup);
-    const own = targets.filter(({ arch }) => arch === process.arch);
-    const [debian = ''] = await makePackages({
-      only: ['deb'],
-      targets: own,
-      compression: 0,
-      out: home,
-    });
+    const debian = await builtPackage();
     subnets = await createSubnets(cleanup);
     const create = async (name: string, ...more: ('docker' | 'podman')[]): Promise<BareHost> =>
       createBareHost(cleanup, {
