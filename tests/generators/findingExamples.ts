@@ -45,6 +45,8 @@ export const findingExamples: Examples<FindingArguments> = {
     unreadable: [{ detail }],
     off: [{}],
     'not-restarted': [{ mode: 'host-gw' }],
+    'vpn-down': [{ device: 'wg0', address: '10.8.0.1' }],
+    'other-endpoint': [{ name, address: '172.31.0.7', connected: '198.51.100.2' }],
     'modes-differ': [{ name, mode: 'host-gw', ownMode: 'vxlan on UDP port 4789' }],
     'no-answer': [{ name, addresses: ['10.244.1.2'], mode: 'host-gw', hint: '<hint>' }],
   },

@@ -48,6 +48,12 @@ export interface FindingArguments {
     unreadable: Detail;
     off: None;
     'not-restarted': { readonly mode: string };
+    'vpn-down': { readonly device: string; readonly address: string };
+    'other-endpoint': {
+      readonly name: string;
+      readonly address: string;
+      readonly connected: string;
+    };
     'modes-differ': { readonly name: string; readonly mode: string; readonly ownMode: string };
     /** `hint`: what to check in this route mode. */
     'no-answer': {
@@ -340,6 +346,15 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         message: 'this host has no routes to the containers of other nodes',
         remedy: `restart the agent: the configuration has routes: ${mode}, but the agent was started without it`,
         severity: 'warning',
+      }),
+      'vpn-down': ({ device, address }) => ({
+        message: `the VPN on ${device} (${address}) is down, so the tunnel drops its packets instead of sending them unencrypted`,
+        remedy:
+          'start the VPN. To stop using it, set --advertise, or --node-address if you use it, to an address outside the VPN on each host',
+      }),
+      'other-endpoint': ({ name, address, connected }) => ({
+        message: `the tunnel sends to ${name} at ${address} and gets no answer, but its agent is connected at ${connected}`,
+        remedy: `if ${name} is behind NAT, forward the tunnel's UDP port to it, and run "hedgerow up --node-address ${connected}" there, or start its agent with that option`,
       }),
       'modes-differ': ({ name, mode, ownMode }) => ({
         message: `${name} has routes: ${mode}, but this node has ${ownMode}`,

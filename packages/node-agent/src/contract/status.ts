@@ -302,6 +302,20 @@ export interface TunnelStatus {
   readonly port: number;
   /** Its pool addresses, at most one per family. */
   readonly addresses: readonly string[];
+  /** Where the tunnel sends, for each other member that owns space. */
+  readonly endpoints?: readonly {
+    readonly member: MemberId;
+    /** The destination of the outer packets. */
+    readonly address: string;
+    /** The remote addresses of the agent's connections to the member. */
+    readonly connectedAt: readonly string[];
+  }[];
+  /** The VPN interfaces that carry the tunnel, with this host's address on each. While one is down, its packets are dropped. */
+  readonly vpn?: readonly {
+    readonly device: string;
+    readonly address: string;
+    readonly up: boolean;
+  }[];
   /** Present if the agent cannot limit the port to members. */
   readonly warning?: string;
 }

@@ -112,5 +112,7 @@ export interface Tunnel {
   /** The family of the outer packets: IPv4, unless this node has only IPv6 node addresses. Throws before the first round. */
   family(): 4 | 6;
   route(prefix: string, member: string, host: string): Route;
+  /** The host address at which the member was last known to be reachable. */
+  endpointOf(member: string): string | undefined;
   status(): TunnelStatus;
 }

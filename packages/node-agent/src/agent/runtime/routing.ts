@@ -4,7 +4,6 @@ import type { Pool } from '@hedgerow/core/pool';
 import { hostAddresses } from '../../host/machine/host.ts';
 import {
   applyState,
-  createNextHops,
   desiredState,
   emptyState,
   type Failures,
@@ -23,13 +22,14 @@ import {
   unmanagedState,
 } from '../../host/routes/index.ts';
 import { watchKernelEvents } from '../../host/routes/kernelEvents.ts';
-import { ownAddresses, type Transport } from '../../transport/index.ts';
+import type { Transport } from '../../transport/index.ts';
 import { clusterInputs } from './kernelInputs.ts';
 import type { Routes, StoredNode, Tunnel } from './parts.ts';
 import { TunnelTracker } from './tunnel.ts';
 import { releaseTunnelAddresses, tunnelAddresses } from './tunnelAddresses.ts';
+import { Underlay } from './underlay.ts';
 
-interface Needs extends Pick<StoredNode, 'options' | 'log' | 'env' | 'shell' | 'bootId'> {
+interface Needs extends Pick<StoredNode, 'options' | 'log' | 'env' | 'shell' | 'bootId' | 'state'> {
   /** The cluster id. */
   readonly network: string;
   readonly transport: Pick<Transport, 'remoteAddresses'>;
@@ -61,7 +61,7 @@ class Routing implements Routes {
   problems: readonly RouteProblem[] = [];
   readonly #needs: Needs;
   readonly #loop: KernelLoop;
-  readonly #hops = createNextHops();
+  readonly #underlay: Underlay;
   #probeRoutes: readonly Route[] = [];
   #lacksTunnelAddress = false;
   #logged: Failures = {};
@@ -69,7 +69,10 @@ class Routing implements Routes {
 
   constructor(needs: Needs) {
     this.#needs = needs;
-    this.tunnel = routeModeOf(needs.options).hasTunnel ? new TunnelTracker(needs) : undefined;
+    this.#underlay = new Underlay(needs);
+    this.tunnel = routeModeOf(needs.options).hasTunnel
+      ? new TunnelTracker(needs, this.#underlay)
+      : undefined;
     this.#loop = new KernelLoop({
       kernel: thisKernel,
       watch: watchKernelEvents,
@@ -77,6 +80,8 @@ class Routing implements Routes {
       desired: () => this.#desired(),
       onRound: (state, outcome) => {
         this.#report(state, outcome);
+        // A new working endpoint may show that the tunnel runs over a VPN.
+        if (this.#underlay.store()) this.update();
         return this.#lacksTunnelAddress;
       },
       onError: ({ message }) => {
@@ -112,21 +117,20 @@ class Routing implements Routes {
 
   async #desired(): Promise<KernelState> {
     const needs = this.#needs;
-    const { options, network, transport, shell, env } = needs;
+    const { options, network, shell } = needs;
     const networks = await hostNetworks();
     needs.onNetworks(networks);
     const pools = needs.pools();
     const allocated = this.tunnel && (await tunnelAddresses({ ...needs, pools }));
     this.#lacksTunnelAddress = allocated?.isComplete === false && shell.state.booted;
-    const here = { own: ownAddresses(), connected: transport.remoteAddresses(), networks };
-    this.#hops.keep(env.replica.members);
+    const paths = await this.#underlay.inputs(networks);
     return desiredState({
       ...clusterInputs(needs),
       options,
       network,
       pools,
       networks,
-      hopTo: (member, announced) => this.#hops.choose(member, announced, here),
+      ...paths,
       hostAddresses: this.tunnel ? hostAddresses(pools) : [],
       tunnelAddresses: allocated?.addresses ?? [],
       probeRoutes: this.#probeRoutes,

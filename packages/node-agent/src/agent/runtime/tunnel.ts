@@ -9,17 +9,23 @@ import {
   tunnelDevice,
 } from '../../host/routes/index.ts';
 import type { StoredNode, Tunnel } from './parts.ts';
+import type { Underlay } from './underlay.ts';
 
 /** Has no addresses until the first round has ended. */
 export class TunnelTracker implements Tunnel {
   readonly #network: string;
   readonly #port: number;
+  readonly #underlay: Underlay;
   #state: KernelState | undefined;
   #router: Tunnel['route'] | undefined;
   #addresses: readonly string[] = [];
   #filterFailure: string | undefined;
 
-  constructor({ network, options }: Pick<StoredNode, 'options'> & { readonly network: string }) {
+  constructor(
+    { network, options }: Pick<StoredNode, 'options'> & { readonly network: string },
+    underlay: Underlay,
+  ) {
+    this.#underlay = underlay;
     this.#network = network;
     this.#port = options.tunnelPort ?? defaultTunnelPort;
   }
@@ -44,6 +50,11 @@ export class TunnelTracker implements Tunnel {
     return this.#router(prefix, member, host);
   }
 
+  endpointOf(member: string): string | undefined {
+    const family = this.#state?.tunnel?.device.family;
+    return family && this.#underlay.workingEndpoint(member, family);
+  }
+
   status(): TunnelStatus {
     const port = this.#port;
     const failure = this.#filterFailure;
@@ -54,6 +65,7 @@ export class TunnelTracker implements Tunnel {
       device: tunnelDevice(this.#network),
       port,
       addresses: this.#addresses,
+      ...this.#underlay.status(),
       ...(warning && { warning }),
     };
   }

@@ -6,9 +6,10 @@
 import type { Cidr } from '@hedgerow/core/address';
 import type { Input } from '@hedgerow/core/cluster';
 import { featureLevel } from '@hedgerow/core/internal/levels';
-import { hostAddresses } from '../../host/machine/host.ts';
+import { hostAddresses, maxTold } from '../../host/machine/host.ts';
 import { ownInPools } from '../../host/machine/poolAddresses.ts';
 import { dialOf } from '../../host/machine/told.ts';
+import { announcedEndpoints } from '../../host/routes/endpoint.ts';
 import { withNewest } from '../../host/routes/index.ts';
 import { listenOf } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -29,6 +30,7 @@ type Needs = Pick<
   | 'shell'
   | 'state'
   | 'transport'
+  | 'tunnel'
 >;
 
 /** How often the addresses of this host are checked. */
@@ -50,7 +52,7 @@ export function announceAddresses(
   const isUrgent = ({ inPools = [] }: Body): boolean =>
     inPools.some((prefix) => !hadInPools.includes(prefix));
   const tell = (): void => {
-    const body = bodyOf(parts, look(), lookInPools());
+    const body = bodyOf(parts, withVpn(parts, look()), lookInPools());
     const text = JSON.stringify(body);
     if (text === told || !(isUrgent(body) || mayTell())) return;
     if (told !== '') {
@@ -98,6 +100,13 @@ function createAllowance(): () => boolean {
   };
 }
 
+/** Adds the address of a VPN that is down. If this node withdrew it, other members would send their packets outside the VPN. */
+function withVpn({ tunnel }: Needs, hosts: readonly string[]): readonly string[] {
+  if (hosts.length === 0) return hosts;
+  const inVpn = tunnel?.status().vpn?.map(({ address }) => address) ?? [];
+  return [...new Set([...hosts, ...inVpn])].slice(0, maxTold);
+}
+
 /** This node's announcement. A host without addresses has lost its network, so it repeats the last ones announced. */
 function bodyOf(parts: Needs, hosts: readonly string[], here: readonly Cidr[]): Body {
   const { options, state, transport, name, env } = parts;
@@ -105,7 +114,8 @@ function bodyOf(parts: Needs, hosts: readonly string[], here: readonly Cidr[]): 
   const last = env.replica.members.get(state.key.member);
   const listen = listenOf(options);
   const dial = dialOf({ advertise, listen, listening: transport.addresses() }, hosts);
-  const reached = nodeAddresses.length > 0 ? nodeAddresses : hosts;
+  const detected = parts.tunnel ? announcedEndpoints(advertise, hosts, last?.nodeAddresses) : hosts;
+  const reached = nodeAddresses.length > 0 ? nodeAddresses : detected;
   const isCutOff = hosts.length === 0 && here.length === 0;
   const inPools = isCutOff ? (last?.inPools ?? []) : here;
   return {

@@ -14,6 +14,7 @@ import type { Facts } from './facts.ts';
 import type { Diagnosed, Finding } from './findings.ts';
 import { checkBridges, checkFirewall, checkForwarding, checkRoutes } from './hostChecks.ts';
 import { checkKernel } from './kernel.ts';
+import { checkTunnel } from './tunnel.ts';
 
 /** Returns at least one finding, unless the check does not apply to this host. */
 type Check = (facts: Facts) => readonly Finding[];
@@ -29,6 +30,7 @@ export const checks: Readonly<Record<string, Check>> = {
   pools: checkOverlaps,
   forwarding: checkForwarding,
   firewall: checkFirewall,
+  tunnel: checkTunnel,
   routes: checkRoutes,
   kernel: checkKernel,
   bridges: checkBridges,

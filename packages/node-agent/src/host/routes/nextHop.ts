@@ -1,10 +1,10 @@
 /**
- * Chooses the next hop among a member's announced addresses. The kernel accepts only one on a network of this host. Among those, the
- * address of a connection is preferred, because it is known to work. An address at which only another member is connected is
- * skipped: hosts behind NAT may announce the same one.
+ * Chooses the next hop among a member's announced addresses: that of a connection, then the last one that worked, then one on a
+ * network of this host. An address at which only another member is connected is skipped: hosts behind NAT may announce the same one.
  */
 import { contains, formatAddress, parseAddress } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { familyOf } from '../../support/addresses.ts';
 import type { HostNetwork } from './networks.ts';
 
 /** What is known of this host and its connections when routes are made. */
@@ -16,19 +16,36 @@ interface Surroundings {
   readonly connected: ReadonlyMap<MemberId, readonly string[]>;
 }
 
+interface WorkingHop {
+  readonly member: MemberId;
+  readonly address: string;
+}
+
 /** Chooses next hops, and keeps a working choice while its member is unreachable. */
 export interface NextHops {
   /** One of the addresses that `member` announces, all of one family; undefined when none leads there. */
   choose(member: MemberId, told: readonly string[], surroundings: Surroundings): string | undefined;
+  /** Records an address that is known to lead to the member. */
+  remember(member: MemberId, address: string): void;
+  /** The last address of this family that led to the member. */
+  last(member: MemberId, family: 4 | 6): string | undefined;
+  remembered(): readonly WorkingHop[];
   /** Drops the choices for all other members. */
   keep(members: { has(member: MemberId): boolean }): void;
 }
 
-/** Starts without remembered choices. */
-export function createNextHops(): NextHops {
-  const worked = new Map<string, string>();
+/** Starts without remembered choices. The next hop of a plain route must be `on-link`, whereas a tunnel endpoint may be `routed`. */
+export function createNextHops(reach: 'on-link' | 'routed' = 'on-link'): NextHops {
+  const worked = new Map<string, WorkingHop>();
+  const lastOf: NextHops['last'] = (member, family) => worked.get(`${member} ${family}`)?.address;
+  const remember: NextHops['remember'] = (member, address) => {
+    worked.set(`${member} ${familyOf(address)}`, { member, address });
+  };
   const connectedHosts = new WeakMap<Surroundings, ReadonlySet<string>>();
   return {
+    remember,
+    last: lastOf,
+    remembered: () => [...worked.values()],
     choose(member, told, surroundings) {
       const { own, networks, connected } = surroundings;
       const hosts = connectedHosts.get(surroundings) ?? new Set([...connected.values()].flat());
@@ -36,22 +53,23 @@ export function createNextHops(): NextHops {
       const now = connected.get(member) ?? [];
       const isOfAnother = (address: string): boolean =>
         !now.includes(address) && hosts.has(address);
-      const key = `${member} ${told[0]?.includes(':') === true ? 6 : 4}`;
       // An interface without a cable has addresses too, which `own` may lack.
       const here = new Set([...own, ...networks.map(({ address }) => formatAddress(address))]);
-      const last = worked.get(key);
+      const last = lastOf(member, familyOf(told[0] ?? ''));
       const others = told.filter(
         (address) => !here.has(address) && (address === last || !isOfAnother(address)),
       );
       const near = others.filter((address) => isOn(networks, address));
       // If none is on a local network, the kernel decides: it also knows point-to-point links.
-      const able = near.length > 0 ? near : others;
-      const reached = able.find((address) => now.includes(address));
-      if (reached !== undefined) worked.set(key, reached);
-      return reached ?? able.find((address) => address === last) ?? able[0];
+      const able = reach === 'on-link' && near.length > 0 ? near : others;
+      const kept = able.filter((address) => address === last);
+      const ranked = [...kept, ...near, ...able];
+      const reached = ranked.find((address) => now.includes(address));
+      if (reached !== undefined) remember(member, reached);
+      return reached ?? ranked[0];
     },
     keep(members) {
-      for (const key of worked.keys()) if (!members.has(key.slice(0, -2))) worked.delete(key);
+      for (const [key, { member }] of worked) if (!members.has(member)) worked.delete(key);
     },
   };
 }

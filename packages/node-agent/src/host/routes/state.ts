@@ -13,6 +13,7 @@ import type { HostNetwork } from './networks.ts';
 import type { NftTable } from './nftables.ts';
 import type { TunnelSettings } from './tunnel.ts';
 import type { ScriptState } from './upScript.ts';
+import type { InterfaceAddress } from './vpn.ts';
 
 /** The part of the state that the route mode decides. The tunnel's peers follow from `routes`. */
 export interface RoutingState extends DesiredRoutes {
@@ -41,6 +42,7 @@ export type KernelOptions = Pick<
   AgentOptions,
   | 'routes'
   | 'nodeAddresses'
+  | 'advertise'
   | 'tunnelPort'
   | 'tunnelMtu'
   | 'exportTable'
@@ -66,6 +68,8 @@ export interface KernelInputs {
   readonly networks: readonly HostNetwork[];
   /** This host's addresses, the uplink's first. */
   readonly hostAddresses: readonly string[];
+  /** The VPN interfaces that carry the tunnel, including those that are down. */
+  readonly vpn?: readonly InterfaceAddress[];
   /** The pool addresses that are allocated to the tunnel device. */
   readonly tunnelAddresses: readonly string[];
   /** The temporary routes of a hold-down probe. */

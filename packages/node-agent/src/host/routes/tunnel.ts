@@ -19,6 +19,8 @@ export interface TunnelSettings {
   readonly hosts: readonly string[];
   /** The source of the outer packets, if this host has that address. Otherwise the kernel chooses. */
   readonly source?: string | undefined;
+  /** Keeps `source` while the host lacks it, because it belongs to a VPN that may be down. */
+  readonly keepsSource?: boolean;
   /** The pool addresses of the device. */
   readonly addresses: readonly string[];
 }
@@ -90,7 +92,8 @@ export async function planDevice(
   const links = await showRows<LinkRow>(kernel, 'ip address show');
   const linkWith = (address: string | undefined): LinkRow | undefined =>
     links.find(({ addr_info: infos }) => infos.some(({ local }) => local === address));
-  const local = linkWith(source) ? source : { 4: '0.0.0.0', 6: '::' }[family];
+  const local =
+    settings.keepsSource || linkWith(source) ? source : { 4: '0.0.0.0', 6: '::' }[family];
   const kind = `vxlan id ${tunnelId(network)} local ${local} dstport ${port} nolearning`;
   const found = links.find(({ ifname }) => ifname === device);
   // The kernel cannot change most of these settings, and does not report all of them. The alias records them.
@@ -135,6 +138,23 @@ function exists(kernel: KernelAccess, device: string): boolean {
 async function aliasOf(kernel: KernelAccess, device: string): Promise<string | undefined> {
   const [link] = await showRows<{ ifalias?: string }>(kernel, `ip link show dev ${device}`);
   return link?.ifalias;
+}
+
+/** The host addresses to which the device now sends these members' packets. Empty if the device cannot be read. */
+export async function endpointsInKernel(
+  kernel: KernelAccess,
+  network: string,
+  members: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
+  const command = `bridge fdb show dev ${tunnelDevice(network)}`;
+  const entries = await showRows<{ mac: string; dst: string }>(kernel, command).catch(() => []);
+  const owners = new Map(members.map((member) => [macOf(member), member]));
+  const found = new Map<string, string>();
+  for (const { mac, dst } of entries) {
+    const member = owners.get(mac);
+    if (member !== undefined) found.set(member, dst);
+  }
+  return found;
 }
 
 /** Compares the device's forwarding and neighbour entries with those that the routes need. Rejects if the device is missing. */

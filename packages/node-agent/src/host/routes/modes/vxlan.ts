@@ -3,10 +3,12 @@ import { isIP } from 'node:net';
 import { formatAddress } from '@hedgerow/core/address';
 import { defaultTunnelPort } from '../../../contract/routing.ts';
 import { validAddresses } from '../../../support/addresses.ts';
+import { configuredEndpoints, configuredSource, outerFamily } from '../endpoint.ts';
 import type { Route } from '../kernel.ts';
 import type { KernelInputs } from '../state.ts';
 import { type TunnelSettings, throughTunnel } from '../tunnel.ts';
 import { tunnelFilter } from '../tunnelFilter.ts';
+import { vpnGuard } from '../vpn.ts';
 import type { RouteMode } from './mode.ts';
 import { peerRouting } from './peerRouting.ts';
 
@@ -23,23 +25,32 @@ export const vxlan: RouteMode = {
     const { family, port } = device;
     const routing = peerRouting(inputs, { family, route: throughTunnel(network, probeRoutes) });
     const senders = sendersOf(inputs, routing.routes).filter((host) => isIP(host) === family);
-    return { ...routing, tunnel: { device, filter: tunnelFilter(network, port, senders) } };
+    const filter = tunnelFilter(network, port, senders);
+    const chains = [...filter.chains, ...vpnGuard(network, device, inputs.vpn ?? [])];
+    return { ...routing, tunnel: { device, filter: { ...filter, chains } } };
   },
 };
 
-/** The outer packets are IPv4, unless this node has only IPv6 node addresses. */
-function deviceOf({ options, self, hostAddresses, tunnelAddresses }: KernelInputs): TunnelSettings {
-  const given = options.nodeAddresses ?? [];
-  const families = (given.length > 0 ? given : hostAddresses).map(isIP);
-  const family = families.includes(6) && !families.includes(4) ? 6 : 4;
+function deviceOf({
+  options,
+  self,
+  hostAddresses,
+  tunnelAddresses,
+  vpn = [],
+}: KernelInputs): TunnelSettings {
+  const given = configuredEndpoints(options);
+  const family = outerFamily(given.length > 0 ? given : hostAddresses);
   const sources = given.filter((address) => isIP(address) === family);
+  const source = configuredSource(options);
+  const inVpn = vpn.map(({ address }) => address);
   return {
     self,
     port: options.tunnelPort ?? defaultTunnelPort,
     mtu: options.tunnelMtu,
     family,
-    hosts: [...sources, ...hostAddresses],
-    source: sources.length === 1 ? sources[0] : undefined,
+    hosts: [...inVpn, ...sources, ...hostAddresses],
+    source,
+    keepsSource: source !== undefined && inVpn.includes(source),
     addresses: tunnelAddresses,
   };
 }

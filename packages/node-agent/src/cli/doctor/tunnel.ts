@@ -1,0 +1,38 @@
+/** Reports where the tunnel sends, and the reasons for which its packets may not arrive there. */
+import { isIP } from 'node:net';
+import type { Facts } from './facts.ts';
+import { type Finding, fault, fine } from './findings.ts';
+
+/** The most endpoints that `doctor` prints. */
+const mostListed = 8;
+
+/** Has no findings without a running agent that has a tunnel. */
+export function checkTunnel({
+  agent,
+  probes,
+}: Pick<Facts, 'agent' | 'probes'>): readonly Finding[] {
+  const { endpoints = [], vpn = [] } = agent.status?.tunnel ?? {};
+  const peers = endpoints.map((endpoint) => {
+    const node = agent.nodes?.find(({ member }) => member === endpoint.member);
+    return { ...endpoint, name: node?.name || endpoint.member };
+  });
+  const findings = vpn.map(({ device, address, up }) =>
+    up
+      ? fine(`the tunnel uses the VPN on ${device} (${address})`)
+      : fault('routing', 'vpn-down', { device, address }),
+  );
+  for (const { name, address, connectedAt } of peers) {
+    const isSilent = probes.some(
+      (probe) => probe.name === name && probe.addresses.length > 0 && probe.answered.length === 0,
+    );
+    const connected = connectedAt.find((each) => isIP(each) === isIP(address));
+    // Following this advice would take the tunnel out of a VPN.
+    if (!isSilent || vpn.length > 0) continue;
+    if (connected !== undefined && !connectedAt.includes(address))
+      findings.push(fault('routing', 'other-endpoint', { name, address, connected }));
+  }
+  if (peers.length === 0) return findings;
+  const listed = peers.slice(0, mostListed).map(({ name, address }) => `${name} at ${address}`);
+  if (peers.length > mostListed) listed.push('and the others in "hedgerow status --json"');
+  return [...findings, fine(`the tunnel sends to ${listed.join(', ')}`)];
+}

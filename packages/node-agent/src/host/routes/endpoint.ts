@@ -1,0 +1,66 @@
+/** Decides which host addresses the tunnel uses, on this node and on other members. Pure. */
+import { isIP } from 'node:net';
+import { formatAddress } from '@hedgerow/core/address';
+import type { MemberBody } from '@hedgerow/core/entries';
+import type { AgentOptions } from '../../contract/agent.ts';
+import { validAddresses } from '../../support/addresses.ts';
+import { maxTold } from '../machine/host.ts';
+
+type Options = Pick<AgentOptions, 'nodeAddresses' | 'advertise'>;
+
+/** The IP addresses in these multiaddrs at which another host could reach a node. Host names are skipped. */
+export function hostsIn(multiaddrs: readonly string[]): readonly string[] {
+  const hosts = validAddresses(multiaddrs.map((each) => each.split('/')[2] ?? ''));
+  const isHostScoped = (host: string): boolean => /^(127\.|0\.|::1?$|fe[89ab].:)/.test(host);
+  return [...new Set(hosts.map(formatAddress))].filter((host) => !isHostScoped(host));
+}
+
+/** This node's configured tunnel endpoints: its node addresses, or else those that it advertises. */
+export function configuredEndpoints({
+  nodeAddresses = [],
+  advertise = [],
+}: Options): readonly string[] {
+  return nodeAddresses.length > 0 ? nodeAddresses : hostsIn(advertise);
+}
+
+/**
+ * The node addresses to announce for a tunnel without `nodeAddresses`. A host that has its advertised addresses announces no others,
+ * so that agents of 0.2.1 cannot choose them. Behind NAT it adds its own, because its neighbours receive its packets from those.
+ */
+export function announcedEndpoints(
+  advertise: readonly string[],
+  hosts: readonly string[],
+  previous: readonly string[] = [],
+): readonly string[] {
+  const advertised = hostsIn(advertise);
+  if (advertised.length === 0 || hosts.length === 0) return hosts;
+  const isLocal = advertised.every((address) => hosts.includes(address));
+  // An interface that comes up after the agent must not look like NAT.
+  const wasLocal = previous.join() === advertised.join();
+  if (isLocal || wasLocal) return advertised;
+  return [...new Set([...advertised, ...hosts])].slice(0, maxTold);
+}
+
+/** Those of a member's node addresses that it also advertises, or all of them if it advertises none of them. */
+export function preferAdvertised(
+  announced: readonly string[],
+  { dial }: Pick<MemberBody, 'dial'>,
+): readonly string[] {
+  if (announced.length < 2) return announced;
+  const advertised = hostsIn(dial);
+  const both = announced.filter((address) => advertised.includes(address));
+  return both.length > 0 ? both : announced;
+}
+
+/** The family of the outer packets: IPv4, unless all of this node's endpoints are IPv6. */
+export function outerFamily(endpoints: readonly string[]): 4 | 6 {
+  const families = endpoints.map(isIP);
+  return families.includes(6) && !families.includes(4) ? 6 : 4;
+}
+
+/** The source of the outer packets, if the options allow only one. */
+export function configuredSource(options: Options): string | undefined {
+  const endpoints = configuredEndpoints(options);
+  const sources = endpoints.filter((address) => isIP(address) === outerFamily(endpoints));
+  return sources.length === 1 ? sources[0] : undefined;
+}

@@ -1,0 +1,102 @@
+/**
+ * Keeps a tunnel that runs over a VPN inside it. A VPN that is down has no routes, so the kernel would send the tunnel's packets
+ * unencrypted along the default route. The agent therefore remembers the VPN, and drops packets that would bypass it.
+ */
+import { contains, formatAddress, formatPrefix, prefixOf } from '@hedgerow/core/address';
+import { familyOf, validAddresses } from '../../support/addresses.ts';
+import { hostPlaces } from './networks.ts';
+import type { NftTable } from './nftables.ts';
+import { type RunIp, readIp, rowsOf } from './runIp.ts';
+import { tunnelId } from './tunnel.ts';
+
+/** An address of this host, with its interface and the network around it. */
+export interface InterfaceAddress {
+  readonly device: string;
+  readonly address: string;
+  readonly prefix: string;
+}
+
+/** The addresses of the interfaces that are up. */
+export interface HostInterfaces {
+  readonly vpn: readonly InterfaceAddress[];
+  readonly plain: readonly InterfaceAddress[];
+}
+
+/** WireGuard and TUN devices count as a VPN. They are recognized by their lack of a link layer. */
+export async function hostInterfaces(run: RunIp = readIp): Promise<HostInterfaces> {
+  // Both readers get the same listing, so that a VPN that is starting never looks like a plain interface.
+  const listing = await run(['-json', 'address', 'show', 'up'], '');
+  const places = await hostPlaces(async (args, input) =>
+    args.includes('address') ? listing : run(args, input),
+  );
+  const links = rowsOf<{ ifname?: string; link_type?: string }>(listing.stdout);
+  const devices = new Set(
+    links.filter((link) => link.link_type === 'none').map((link) => link.ifname),
+  );
+  const all = places.map(({ device, address, prefix }) => ({
+    device,
+    address: formatAddress(address),
+    prefix: formatPrefix(prefix),
+  }));
+  return {
+    vpn: all.filter(({ device }) => devices.has(device)),
+    plain: all.filter(({ device }) => !devices.has(device)),
+  };
+}
+
+/** True if the address is in the interface's network. */
+export function isInside({ prefix }: InterfaceAddress, address: string): boolean {
+  return validAddresses([address]).some((each) => contains(prefixOf(prefix), each));
+}
+
+/**
+ * The VPN interfaces that carry the tunnel, including remembered ones that are down. A configured source address decides. Without
+ * one, an interface counts if its network has a working endpoint of another member.
+ */
+export function vpnInUse(
+  { vpn, plain }: HostInterfaces,
+  remembered: readonly InterfaceAddress[],
+  source: string | undefined,
+  endpoints: readonly string[],
+): readonly InterfaceAddress[] {
+  const isReplaced = (old: InterfaceAddress): boolean =>
+    [...vpn, ...plain].some(({ address }) => address === old.address) ||
+    vpn.some(({ prefix }) => prefix === old.prefix);
+  const known = [...vpn, ...remembered.filter((old) => !isReplaced(old))];
+  // A point-to-point link may borrow the address of a plain interface.
+  if (plain.some(({ address }) => address === source)) return [];
+  if (source !== undefined) return known.filter(({ address }) => address === source);
+  return known
+    .filter((each) => !plain.some(({ address }) => isInside(each, address)))
+    .filter((each) => endpoints.some((endpoint) => isInside(each, endpoint)));
+}
+
+/** Those of a member's addresses that the VPN leads to. Where the VPN's network is unknown, as with a /32, it is the closest to ours. */
+export function preferVpn(
+  announced: readonly string[],
+  vpn: readonly InterfaceAddress[],
+): readonly string[] {
+  const inside = announced.filter((address) => vpn.some((each) => isInside(each, address)));
+  if (inside.length > 0) return inside;
+  const [own] = validAddresses(vpn.map(({ address }) => address));
+  if (own === undefined) return announced;
+  return validAddresses(announced)
+    .toSorted((a, b) => Number((a.value ^ own.value) - (b.value ^ own.value)))
+    .slice(0, 1)
+    .map(formatAddress);
+}
+
+/** The chain that drops tunnel packets outside the VPN: all of them if the source is configured, and otherwise those to its networks. */
+export function vpnGuard(
+  network: string,
+  { port, source }: { readonly port: number; readonly source?: string | undefined },
+  vpn: readonly InterfaceAddress[],
+): NftTable['chains'] {
+  if (vpn.length === 0) return [];
+  const devices = [...new Set(vpn.map(({ device }) => JSON.stringify(device)))].join(', ');
+  const drop = `udp dport ${port} @th,96,24 ${tunnelId(network)} oifname != { ${devices} } drop`;
+  const toNetwork = ({ prefix }: InterfaceAddress): string =>
+    `${familyOf(prefix) === 4 ? 'ip' : 'ip6'} daddr ${prefix} ${drop}`;
+  const rules = source === undefined ? vpn.map(toNetwork) : [drop];
+  return [{ name: 'vpn', hook: 'type filter hook postrouting priority 0', rules }];
+}
