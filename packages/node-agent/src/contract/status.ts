@@ -307,6 +307,8 @@ export interface TunnelStatus {
     readonly member: MemberId;
     /** The destination of the outer packets. */
     readonly address: string;
+    /** True if the agent confines these packets to a VPN. */
+    readonly inVpn: boolean;
     /** The remote addresses of the agent's connections to the member. */
     readonly connectedAt: readonly string[];
   }[];

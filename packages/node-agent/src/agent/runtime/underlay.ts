@@ -6,6 +6,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import * as z from 'zod';
 import type { TunnelStatus } from '../../contract/status.ts';
+import type { KernelAccess } from '../../host/routes/access.ts';
 import { configuredSource, preferAdvertised } from '../../host/routes/endpoint.ts';
 import {
   createNextHops,
@@ -45,6 +46,7 @@ const noteShape = z.object({
 /** Each round of the kernel loop calls `inputs`, computes the desired state, and then calls `store`. */
 export class Underlay {
   readonly #needs: Needs;
+  readonly #kernel: KernelAccess;
   readonly #hasTunnel: boolean;
   readonly #source: string | undefined;
   readonly #hops: NextHops;
@@ -54,7 +56,8 @@ export class Underlay {
   #stored: string;
   #mustAdopt: boolean;
 
-  constructor(needs: Needs) {
+  constructor(needs: Needs, kernel: KernelAccess = thisKernel) {
+    this.#kernel = kernel;
     this.#needs = needs;
     this.#hasTunnel = routeModeOf(needs.options).hasTunnel;
     this.#source = configuredSource(needs.options);
@@ -72,7 +75,7 @@ export class Underlay {
   async inputs(networks: readonly HostNetwork[]): Promise<Pick<KernelInputs, 'hopTo' | 'vpn'>> {
     const { env, transport } = this.#needs;
     if (this.#mustAdopt) await this.#adoptFromKernel();
-    if (this.#hasTunnel) this.#interfaces = await hostInterfaces();
+    if (this.#hasTunnel) this.#interfaces = await hostInterfaces(this.#kernel.readIp);
     this.#hops.keep(env.replica.members);
     this.#endpoints.clear();
     const working = this.#hops.remembered().map(({ address }) => address);
@@ -110,6 +113,7 @@ export class Underlay {
       endpoints: [...this.#endpoints].map(([member, address]) => ({
         member,
         address,
+        inVpn: this.#vpn.some((each) => each.address === this.#source || isInside(each, address)),
         connectedAt: [...new Set(connected.get(member))],
       })),
       vpn: this.#vpn.map(({ device, address }) => ({
@@ -138,7 +142,7 @@ export class Underlay {
   async #adoptFromKernel(): Promise<void> {
     const { network, env } = this.#needs;
     this.#mustAdopt = false;
-    const found = await endpointsInKernel(thisKernel, network, [...env.replica.members.keys()]);
+    const found = await endpointsInKernel(this.#kernel, network, [...env.replica.members.keys()]);
     for (const [member, address] of found) this.#hops.remember(member, address);
   }
 }

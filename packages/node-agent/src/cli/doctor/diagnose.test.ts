@@ -1,7 +1,7 @@
 import { recoveryStep, waiting as waitingFor } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { describe, expect, test } from 'vitest';
-import type { NodeReport, Status } from '../../contract/status.ts';
+import type { NodeReport, Status, TunnelStatus } from '../../contract/status.ts';
 import { checkAgent } from './agentChecks.ts';
 import { checks, diagnose } from './diagnose.ts';
 import { doctorText } from './doctorText.ts';
@@ -81,6 +81,15 @@ const withCni = (change: Partial<Facts['cni']>) => ({ cni: { ...well.cni, ...cha
 const withNetwork = (change: Partial<NetworkFacts>) =>
   withCni({ networks: [{ ...network, ...change }] });
 
+function withTunnel(vpn: NonNullable<TunnelStatus['vpn']> = []): Partial<Facts> {
+  const endpoints = [
+    { member: 'birch', address: '172.31.0.7', inVpn: false, connectedAt: ['198.51.100.2'] },
+  ];
+  const tunnel = { device: 'hedgerow00', port: 4710, addresses: [], endpoints, vpn };
+  return { agent: { status: { ...status, tunnel }, nodes } };
+}
+const wg0 = { device: 'wg0', address: '10.8.0.1', up: true };
+
 /** The check, what is different on the host, and what is said of it. */
 const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   ['agent', { agent: down }, /^problem No agent runs here\. Containers can still start/],
@@ -124,6 +133,14 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     'directories',
     { run: { isThere: true, disk: { freeBytes: 10 ** 10, freeFiles: 0 } } },
     /^problem .* 0 files more/,
+  ],
+  ['tunnel', withTunnel(), /^ok the tunnel sends to birch at 172\.31\.0\.7 do/],
+  ['tunnel', withTunnel([wg0]), /birch at \S+ \(outside the VPN\)/],
+  ['tunnel', withTunnel([{ ...wg0, up: false }]), /^problem the VPN on wg0 .* is down/],
+  [
+    'tunnel',
+    { ...withTunnel(), probes: well.probes.map((probe) => ({ ...probe, answered: [] })) },
+    /^problem .*172\.31\.0\.7 .*--node-address 198\.51\.100\.2/,
   ],
   ['port', { ports: [{ address: '/x', answers: false }] }, /^problem nothing answers on \/x/],
   ['port', { agent: down }, /^problem .*4710 is in use, and no agent .*do: stop the program/],

@@ -32,7 +32,12 @@ export function checkTunnel({
       findings.push(fault('routing', 'other-endpoint', { name, address, connected }));
   }
   if (peers.length === 0) return findings;
-  const listed = peers.slice(0, mostListed).map(({ name, address }) => `${name} at ${address}`);
+  const listed = peers
+    .slice(0, mostListed)
+    .map(
+      ({ name, address, inVpn }) =>
+        `${name} at ${address}${vpn.length > 0 && !inVpn ? ' (outside the VPN)' : ''}`,
+    );
   if (peers.length > mostListed) listed.push('and the others in "hedgerow status --json"');
   return [...findings, fine(`the tunnel sends to ${listed.join(', ')}`)];
 }

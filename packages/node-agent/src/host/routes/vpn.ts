@@ -6,7 +6,7 @@ import { contains, formatAddress, formatPrefix, prefixOf } from '@hedgerow/core/
 import { familyOf, validAddresses } from '../../support/addresses.ts';
 import { hostPlaces } from './networks.ts';
 import type { NftTable } from './nftables.ts';
-import { type RunIp, readIp, rowsOf } from './runIp.ts';
+import { type RunIp, rowsOf } from './runIp.ts';
 import { tunnelId } from './tunnel.ts';
 
 /** An address of this host, with its interface and the network around it. */
@@ -23,7 +23,7 @@ export interface HostInterfaces {
 }
 
 /** WireGuard and TUN devices count as a VPN. They are recognized by their lack of a link layer. */
-export async function hostInterfaces(run: RunIp = readIp): Promise<HostInterfaces> {
+export async function hostInterfaces(run: RunIp): Promise<HostInterfaces> {
   // Both readers get the same listing, so that a VPN that is starting never looks like a plain interface.
   const listing = await run(['-json', 'address', 'show', 'up'], '');
   const places = await hostPlaces(async (args, input) =>

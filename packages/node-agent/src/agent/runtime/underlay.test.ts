@@ -1,0 +1,128 @@
+import { ok } from '@hedgerow/core';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { silent } from '../../contract/log.ts';
+import {
+  applyState,
+  desiredState,
+  hostNetworks,
+  type KernelInputs,
+} from '../../host/routes/index.ts';
+import { FakeKernel, testInputs } from '../../host/routes/testKernel.ts';
+import { Underlay } from './underlay.ts';
+
+/** The addresses of birch: one that looks local, a routed one, and one in the VPN. */
+const [near, far, inVpn] = ['192.0.2.77', '198.51.100.2', '100.64.0.2'];
+const device = 'hedgerowabcdef';
+const dialOf = (...hosts: readonly string[]) => hosts.map((host) => `/ip4/${host}/tcp/4710`);
+const members = new Map<string, { nodeAddresses: string[]; dial: string[] }>();
+let kernel: FakeKernel;
+let notes: Record<string, string>;
+
+function announce(nodeAddresses: string[], advertised = nodeAddresses): void {
+  members.set('birch', { nodeAddresses, dial: dialOf(...advertised) });
+}
+
+function startVpn(name = 'wg0', prefixlen = 24): void {
+  const addresses = [{ local: '100.64.0.1', prefixlen, scope: 'global' }];
+  const link = { mtu: 1420, flags: ['UP'], link_type: 'none', addr_info: addresses };
+  kernel.links.set(name, link);
+}
+
+/** Returns a function that settles the kernel while birch is connected at the given addresses, and resolves to its endpoint. */
+function startAgent(more: KernelInputs['options'] = {}) {
+  const options = { routes: 'vxlan', ...more } as const;
+  const connected = new Map<string, readonly string[]>();
+  const store = {
+    note: (name: string) => ok(notes[name]),
+    putNotes: (added: object) => ok(Object.assign(notes, added)),
+  };
+  const needs = {
+    options,
+    log: silent,
+    network: testInputs().network,
+    env: { replica: { members } },
+    state: { store },
+    transport: { remoteAddresses: () => connected },
+  };
+  const underlay = new Underlay(needs as never, kernel);
+  return async (...connectedAt: readonly string[]) => {
+    connected.set('birch', connectedAt);
+    do {
+      const paths = await underlay.inputs(await hostNetworks(kernel.readIp));
+      await applyState(desiredState(testInputs({ options, members, ...paths })), kernel);
+    } while (underlay.store());
+    return underlay.status().endpoints?.[0]?.address;
+  };
+}
+
+const guard = () => kernel.tables.get(device)?.find((rule) => rule.includes(' vpn '));
+
+beforeEach(() => {
+  kernel = new FakeKernel();
+  notes = {};
+  announce([far, near, inVpn]);
+});
+
+test.each([
+  ['its node address', [far], [inVpn], [inVpn], far],
+  ['an advertised address', [near, far, inVpn], [inVpn], [far], inVpn],
+  ['the address of a connection', [near, far], [near, far], [far], far],
+  ['a local address, until it connects', [far, near], [far, near], [], near],
+  ['an address that it announces', [near], [near], [far], near],
+])('a member gets its packets at %s', async (_name, announced, advertised, connected, expected) => {
+  announce(announced, advertised);
+  expect(await startAgent()(...connected)).toBe(expected);
+});
+
+test('a working endpoint outlasts a second connection and a reboot, but not its withdrawal', async () => {
+  const settle = startAgent();
+  await settle(inVpn);
+  expect(await settle(near, inVpn)).toBe(inVpn);
+  kernel = new FakeKernel();
+  expect(await startAgent()()).toBe(inVpn);
+  announce([far]);
+  expect(await startAgent()()).toBe(far);
+});
+
+test('an upgraded agent keeps the endpoint that it finds in the kernel', async () => {
+  await startAgent()(inVpn);
+  notes = {};
+  expect(await startAgent()()).toBe(inVpn);
+});
+
+test('a VPN that the tunnel does not use changes nothing', async () => {
+  startVpn();
+  expect(await startAgent()(far)).toBe(far);
+  expect(guard()).toBeUndefined();
+});
+
+describe.each([
+  ['advertise', { advertise: dialOf('100.64.0.1') }, 24],
+  ['a node address without a network', { nodeAddresses: ['100.64.0.1'] }, 32],
+  ['no option', {}, 24],
+])('a tunnel over a VPN, with %s,', (_name, options, length) => {
+  beforeEach(async () => {
+    startVpn('wg0', length);
+    await startAgent(options)(inVpn);
+  });
+
+  test("fits the VPN's MTU", () => expect(kernel.links.get(device)?.mtu).toBe(1370));
+
+  test('stays there after a boot without the VPN, though the agents connect outside it', async () => {
+    kernel = new FakeKernel();
+    expect(await startAgent(options)(far)).toBe(inVpn);
+    expect(guard()).toContain('oifname != { "wg0" } drop');
+  });
+
+  test('follows a renamed interface', async () => {
+    kernel.links.delete('wg0');
+    startVpn('mesh', length);
+    await startAgent(options)();
+    expect(guard()).toContain('{ "mesh" }');
+  });
+
+  test('leaves it when the node advertises another address', async () => {
+    expect(await startAgent({ advertise: dialOf('192.0.2.1') })(far)).toBe(far);
+    expect(guard()).toBeUndefined();
+  });
+});
