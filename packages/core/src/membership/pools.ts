@@ -95,6 +95,20 @@ export class Pools {
     return withFormerSubnets(withProperties(declared, properties));
   }
 
+  /**
+   * The pool as it was created, and that pool with each single change applied that any authority has signed. Together
+   * they show every value that a property has had.
+   */
+  static versions(pools: Pools, pool: Pool): readonly Pool[] {
+    pools.#look();
+    const created = pools.#born.get(pool.name) ?? pool;
+    const changes = pools.#heard
+      .filter(({ body }) => body.pool === pool.name)
+      .flatMap(({ body }) => propertyNames.map((name) => only(body.properties, name)))
+      .filter((change) => fits(created, change));
+    return [created, ...changes.map((change) => withProperties(created, change))];
+  }
+
   /** What the pool of this request would be once it is carried out, or why it never will be. */
   static previewAddition(
     pools: Pools,

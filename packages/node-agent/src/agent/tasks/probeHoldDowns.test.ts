@@ -1,6 +1,7 @@
 // Which addresses are probed, on a mocked network. tests/network/holdDownProbe.system.test.ts sends real packets.
 import { EventEmitter } from 'node:events';
 import { prefixOf } from '@hedgerow/core/address';
+import { Pools } from '@hedgerow/core/internal/pool';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { ProbeTarget } from '../../host/lan/index.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -30,6 +31,7 @@ vi.mock('@hedgerow/core/internal/recovery', () => ({
   dueForProbe: ({ register }: Parts['shell']['state']) =>
     register.value.estate.holdings.filter(({ use }) => use === 'resting'),
 }));
+const noAuthorities = { current: [], ever: new Set<string>() };
 const info = vi.fn();
 const probeExempt: Parts['probeExempt'] = new Map();
 afterEach(() => {
@@ -47,7 +49,14 @@ vi.mock('@hedgerow/core/register', async (original) => ({
 }));
 
 /** The result for a prefix that was committed with the fields `before`, and is in hold-down after a restart of the agent. */
-async function probed(prefix: string, pool: object = {}, before: object = {}): Promise<unknown> {
+async function probed(
+  prefix: string,
+  pool: object = {},
+  before: object = {},
+  created: object = {},
+): Promise<unknown> {
+  const plain = { name: 'p', prefix: '10.0.0.0/8', blockLength: 32, subnet: 'pool' } as const;
+  const pools = new Pools([{ ...plain, ...created }], noAuthorities);
   vi.useFakeTimers();
   const dispatch = vi.fn();
   const notes: Record<string, string> = {};
@@ -63,10 +72,10 @@ async function probed(prefix: string, pool: object = {}, before: object = {}): P
       register: { value: { estate: { holdings: [{ pool: 'p', prefix, record: 'r', ...phase }] } } },
     };
     const task = probeHoldDowns({
-      pools: [{ name: 'p', prefix: '10.0.0.0/8', blockLength: 32, subnet: 'pool', ...pool }],
+      pools: [{ ...plain, ...pool }],
       shell: { state, dispatch },
       state: { store },
-      env: { replica: { members, ids: () => [] } },
+      env: { replica: { members, pools, ids: () => [] } },
       routes: { setTemporary: vi.fn() },
       probeExempt,
       log: { info, warn: vi.fn() },
@@ -81,7 +90,19 @@ async function probed(prefix: string, pool: object = {}, before: object = {}): P
   return failure ?? answered;
 }
 
-it('probes addresses outside the ranges of the pool', async () => {
+it.each([{ range: ['10.1.31.1-10.1.31.6'] }, { exclude: ['10.1.31.7/32'] }])(
+  'does not wait for a machine that %j has always kept out of the pool',
+  async (settings) => {
+    expect(await probed('10.1.31.0/28', settings, {}, settings)).toEqual([]);
+  },
+);
+
+it('probes all of a small range in a very large prefix', async () => {
+  const settings = { range: ['10.1.0.1-10.1.31.9'] };
+  expect(await probed('10.0.0.0/15', settings, {}, settings)).toEqual(['10.1.31.7']);
+});
+
+it('probes addresses that have left the ranges of the pool', async () => {
   expect(await probed('10.1.31.0/28', { range: ['10.1.0.1-10.1.0.9'] })).toEqual(['10.1.31.7']);
 });
 
@@ -89,8 +110,10 @@ it('probes all of a prefix that is larger than a round', async () => {
   expect(await probed('10.1.0.0/19')).toEqual(['10.1.31.7']);
 });
 
-it('fails for a prefix that is too large, unless the host cannot reach it', async () => {
-  expect(await probed('10.0.0.0/15')).toContain('more than 65536 addresses');
+it('keeps all of a very large prefix while its first blocks answer, and no longer', async () => {
+  const promisedTo = { member: 'target', id: '1' };
+  expect(await probed('10.8.0.0/15', {}, { promisedTo })).toContain('10.8.0.9 answered');
+  expect(await probed('10.10.0.0/15', {}, { promisedTo })).toEqual([]);
   expect(await probed('10.8.0.0/15', { routes: 'none' })).toEqual([]);
 });
 
@@ -146,7 +169,14 @@ it('probes behind the former owner although a checkpoint drops the record at onc
     pools: [{ name: 'p', prefix: '10.0.0.0/8', blockLength: 32, subnet: 'pool' }],
     shell: { state, dispatch },
     state: { store: { note: () => ({ ok: true }), putNotes: () => ({ ok: true }) } },
-    env: { replica: { members, ids: () => entries.keys(), get: (at: number) => entries[at] } },
+    env: {
+      replica: {
+        members,
+        pools: new Pools([], noAuthorities),
+        ids: () => entries.keys(),
+        get: (at: number) => entries[at],
+      },
+    },
     routes: { setTemporary: vi.fn() },
     probeExempt,
     log: { info, warn: vi.fn() },

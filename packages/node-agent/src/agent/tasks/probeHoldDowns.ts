@@ -13,11 +13,10 @@ import {
   parseAddress,
   prefixOf,
   sizeNumber,
-  sizeOf,
 } from '@hedgerow/core/address';
-import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
 import { type RecordId, recordId, type SignedRecord } from '@hedgerow/core/entries';
 import type { Holding } from '@hedgerow/core/estate';
+import { Pools } from '@hedgerow/core/internal/pool';
 import { dueForProbe } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import { decodeProof } from '@hedgerow/core/register';
@@ -42,6 +41,7 @@ import {
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
 import type { Task } from '../runtime/tasks.ts';
+import { addressesToProbe } from './probeTargets.ts';
 import { every } from './schedule.ts';
 
 type Needs = Pick<
@@ -61,14 +61,13 @@ type Needs = Pick<
 
 /** Addresses in one round, which then takes about a minute. A larger prefix has a round to itself. */
 const mostAddresses = 4_096;
-/** A prefix of this size takes 17 minutes. Of a larger one, `sampleSize` addresses show whether this host reaches it. */
-const mostInPrefix = 65_536;
-const sampleSize = 256;
 
 /** One holding, with the addresses that containers may have, and what the probe found. */
 interface Subject {
   readonly holding: Holding;
   readonly targets: readonly ProbeTarget[];
+  /** True if the prefix is too large to probe completely. */
+  readonly isSample: boolean;
   /** The targets that the pool excludes. They may belong to another network, so another route to them is no failure. */
   readonly excluded: ReadonlySet<string>;
   readonly answered: Set<string>;
@@ -143,28 +142,17 @@ function pruneExemptions({ probeExempt, pools, shell }: Needs): void {
 
 function subjectsOf(parts: Needs, pool: Pool, due: readonly Holding[]): readonly Subject[] {
   const subjects: Subject[] = [];
-  // A container keeps an address that is excluded later, and the exclusion can be removed again.
-  const pools = [{ ...pool, exclude: [] }];
-  const book = bookPool(withoutHostsHere(parts, pools)[0] ?? pool);
+  const versions = Pools.versions(parts.env.replica.pools, pool);
+  const [withoutHosts] = withoutHostsHere(parts, [{ ...pool, exclude: [] }]);
+  const hosts = (withoutHosts?.exclude ?? []).map(prefixOf);
   const exclusions = (pool.exclude ?? []).map(prefixOf);
   let total = 0;
   for (const holding of due.filter((each) => each.pool === pool.name)) {
     const prefix = prefixOf(holding.prefix);
-    const length = sizeNumber(prefix) > mostInPrefix ? sampleSize : sizeNumber(prefix);
-    total += length;
+    const { addresses, isSample } = addressesToProbe(pool, versions, hosts, prefix);
+    total += addresses.length;
     if (total > mostAddresses && subjects.length > 0) break;
-    const { family, value } = prefix;
-    // An odd step spreads a sample over all positions within a block.
-    const step = (sizeOf(prefix) / BigInt(length)) | 1n;
-    const targets = Array.from({ length }, (_, at) => ({
-      family,
-      value: value + BigInt(at) * step,
-    }))
-      .filter((address) => {
-        const reason = reservedReason(book, blockOf(book, address), address);
-        // A container keeps its address when the ranges are narrowed.
-        return reason === undefined || reason === 'outside-range';
-      })
+    const targets = addresses
       .map((address) => targetOf(address, ''))
       .filter(({ text }) => !parts.probeExempt.has(text));
     const near = exclusions.filter((each) => overlaps(each, prefix));
@@ -173,7 +161,7 @@ function subjectsOf(parts: Needs, pool: Pool, due: readonly Holding[]): readonly
         .filter(({ address }) => near.some((each) => contains(each, address)))
         .map(({ text }) => text),
     );
-    subjects.push({ holding, targets, excluded, answered: new Set(), ways: new Set() });
+    subjects.push({ holding, targets, isSample, excluded, answered: new Set(), ways: new Set() });
   }
   return subjects;
 }
@@ -186,9 +174,10 @@ async function run(round: Round): Promise<void> {
   if (round.signal.aborted) return;
   for (const subject of round.subjects) {
     const { pool, prefix } = subject.holding;
-    const { answered, ways } = subject;
-    if (ways.size > 0 && sizeNumber(prefixOf(prefix)) > mostInPrefix)
-      subject.failure = `${prefix} has more than ${mostInPrefix} addresses, so it can never be probed`;
+    const { answered, isSample } = subject;
+    // A failure keeps all of the prefix in hold-down, also the blocks outside the sample.
+    if (isSample && answered.size > 0)
+      subject.failure ??= `${[...answered][0]} answered, and ${prefix} is too large to probe completely`;
     const failed = subject.failure === undefined ? undefined : { failure: subject.failure };
     const result = `the hold-down of ${prefix} ${resultText(subject)}`;
     if (round.logged.get(prefix) !== result) log.info({ pool }, result);
@@ -197,12 +186,12 @@ async function run(round: Round): Promise<void> {
   }
 }
 
-function resultText({ targets, answered, ways, failure }: Subject): string {
+function resultText({ targets, isSample, answered, ways, failure }: Subject): string {
   if (failure !== undefined) return `continues, because the probe failed: ${failure}`;
   if (targets.length === 0) return 'ends: it has no address to probe';
   if (ways.size === 0)
     return 'ends without a probe: this host has no link or route of its own to it';
-  const what = `the probe ${[...ways].join(' and ')}`;
+  const what = `the probe ${isSample ? 'of its first blocks ' : ''}${[...ways].join(' and ')}`;
   const [first, ...more] = answered;
   if (first !== undefined)
     return `continues: ${first}${more.length > 0 ? ` and ${more.length} more` : ''} answered ${what}`;

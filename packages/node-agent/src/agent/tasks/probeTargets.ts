@@ -1,0 +1,61 @@
+/** Chooses the addresses of a prefix in hold-down that the probe visits. */
+import { type Address, type Prefix, prefixOf } from '@hedgerow/core/address';
+import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
+import { countSpans, type Span, spanOf, withoutSpans } from '@hedgerow/core/internal/pool';
+import type { Pool } from '@hedgerow/core/pool';
+
+/** Probing this many addresses takes 17 minutes. Of a prefix with more, only a sample is probed. */
+const maxComplete = 65_536n;
+const sampleSize = 1_024;
+
+/** The addresses to probe in one prefix. */
+export interface ProbeAddresses {
+  readonly addresses: readonly Address[];
+  /** True if containers could also have other addresses of the prefix. */
+  readonly isSample: boolean;
+}
+
+/**
+ * The addresses of `prefix` that a container could have. A container keeps its address when the pool's settings change,
+ * so `versions` must show every value that each setting has had. `hosts` are the addresses of machines and routers.
+ */
+export function addressesToProbe(
+  pool: Pool,
+  versions: readonly Pool[],
+  hosts: readonly Prefix[],
+  prefix: Prefix,
+): ProbeAddresses {
+  const whole = [spanOf(prefix)];
+  const listed = versions.map(bookPool).flatMap(({ ranges = whole, statics = [] }) => {
+    return [...ranges, ...statics];
+  });
+  const notExcluded = versions.flatMap(({ exclude = [] }) =>
+    withoutSpans(whole, exclude.map(prefixOf).map(spanOf)),
+  );
+  const neverAllocated = [...withoutSpans(whole, listed), ...withoutSpans(whole, notExcluded)];
+  const spans = withoutSpans(whole, [...neverAllocated, ...hosts.map(spanOf)]);
+
+  const book = bookPool({ ...pool, exclude: [] });
+  const hasNoRole = (address: Address): boolean => {
+    const reason = reservedReason(book, blockOf(book, address), address);
+    return reason === undefined || reason === 'outside-range';
+  };
+  const isSample = countSpans(spans) > maxComplete;
+  const addresses = isSample ? sampleOf(spans) : spans.flatMap(addressesIn);
+  return { addresses: addresses.filter(hasNoRole), isSample };
+}
+
+function addressesIn({ family, first, last }: Span): readonly Address[] {
+  const length = Number(last - first + 1n);
+  return Array.from({ length }, (_, at) => ({ family, value: first + BigInt(at) }));
+}
+
+/** The first addresses, because a node opens the blocks of a prefix in ascending order. */
+function sampleOf(spans: readonly Span[]): readonly Address[] {
+  const sample: Address[] = [];
+  for (const { family, first, last } of spans) {
+    for (let value = first; value <= last && sample.length < sampleSize; value++)
+      sample.push({ family, value });
+  }
+  return sample;
+}
