@@ -75,6 +75,16 @@ describe.skipIf(blocked)('routes: export', () => {
     expect(await doctor(a)).toContain(`${pc.addresses[0]} on c answers through export`);
   });
 
+  test('a container on a bridge reaches another host', async () => {
+    const bridged = await startPod(cluster, a, { name: 'br', type: 'bridge', isGateway: true });
+    await shellIn(a.host, 'sysctl -qw net.ipv4.conf.cni0.proxy_arp=1');
+    await untilReached(bridged, ipv4(pc));
+    await bridged.remove();
+    await shellIn(a.host, 'ip link delete cni0');
+    const routes = () => shellIn(a.host, 'ip route show proto 104; ip -6 route show proto 104');
+    await until('the routes go with the bridge', async () => (await routes()).trim() === '');
+  });
+
   test('no prefix has two paths after the reserve of a stopped agent is reclaimed', async () => {
     const [address, { member }] = [await inReserve(c), await c.agent.status()];
     await c.agent.kill();

@@ -1,6 +1,6 @@
 /** Collects the inputs of the kernel's desired state that come from the cluster. */
 import { isInForce } from '@hedgerow/core/internal/fence';
-import type { KernelInputs } from '../../host/routes/index.ts';
+import { isTakeover, type KernelInputs } from '../../host/routes/index.ts';
 import type { StoredNode } from './parts.ts';
 
 type Node = Pick<StoredNode, 'env' | 'shell'>;
@@ -10,7 +10,7 @@ export function clusterInputs(
   node: Node,
 ): Pick<
   KernelInputs,
-  'self' | 'view' | 'members' | 'isAdmitted' | 'isGone' | 'holdings' | 'fenced'
+  'self' | 'view' | 'members' | 'isAdmitted' | 'isGone' | 'holdings' | 'fenced' | 'takeovers'
 > {
   const { view, members, admissions, registers } = node.env.replica;
   const { member: self, fences = [] } = node.shell.state;
@@ -22,6 +22,7 @@ export function clusterInputs(
     isGone: (member) => registers.isGone(member),
     holdings: confirmedHoldings(node),
     fenced: [...fences].flatMap(([pool, fence]) => (isInForce(fence) ? [pool] : [])),
+    takeovers: new Map([...fences].filter(([, fence]) => isTakeover(fence))),
   };
 }
 

@@ -4,11 +4,13 @@ import type { Pool } from '@hedgerow/core/pool';
 import { hostAddresses } from '../../host/machine/host.ts';
 import {
   applyState,
+  defaultHops,
   desiredState,
   emptyState,
   type Failures,
   type HostNetwork,
   hostNetworks,
+  hostRoutes,
   KernelLoop,
   type KernelState,
   type Outcome,
@@ -120,6 +122,8 @@ class Routing implements Routes {
     const { options, network, shell } = needs;
     const networks = await hostNetworks();
     needs.onNetworks(networks);
+    const otherRoutes = clusterInputs(needs).takeovers.size > 0 ? await hostRoutes() : [];
+    const routers = routeModeOf(options).exportsBlocks ? await defaultHops() : [];
     const pools = needs.pools();
     const allocated = this.tunnel && (await tunnelAddresses({ ...needs, pools }));
     this.#lacksTunnelAddress = allocated?.isComplete === false && shell.state.booted;
@@ -131,6 +135,8 @@ class Routing implements Routes {
       pools,
       networks,
       ...paths,
+      otherRoutes,
+      defaultHops: routers,
       hostAddresses: this.tunnel ? hostAddresses(pools) : [],
       tunnelAddresses: allocated?.addresses ?? [],
       probeRoutes: this.#probeRoutes,
@@ -172,8 +178,8 @@ export function followOwnSpace({
 }: Pick<StoredNode, 'shell'> & { readonly routes: Routes | undefined }): () => void {
   let last: readonly unknown[] = [];
   return () => {
-    const { register, booted, isLeaving, quarantined } = shell.state;
-    const now = [register.value.estate.holdings, booted, isLeaving, quarantined];
+    const { register, booted, isLeaving, quarantined, fences } = shell.state;
+    const now = [register.value.estate.holdings, booted, isLeaving, quarantined, fences];
     if (now.some((each, at) => each !== last[at])) routes?.update();
     last = now;
   };

@@ -20,6 +20,9 @@ export const routeProtocol = 104;
  */
 const singleAddressMetric = 4710;
 
+/** Higher than the metrics of BIRD (32) and FRR (20), so that a learned route wins over a fallback route. */
+const fallbackMetric = 4711;
+
 function isSingleAddress(text: string): boolean {
   const { family, length } = prefixOf(text);
   return length === bitsOf(family);
@@ -73,15 +76,18 @@ async function listFamily(run: RunIp, family: string): Promise<readonly Route[]>
 
 /** Reads `ip -json route show`. It prints a host route without a length. */
 export function parseRoutes(json: string, bits: number): readonly Route[] {
-  return rowsOf<{ dst?: unknown; gateway?: unknown; metric?: number }>(json).flatMap((row) => {
-    if (typeof row.dst !== 'string') return [];
-    const dst = row.dst === 'default' ? (bits === 32 ? '0.0.0.0/0' : '::/0') : row.dst;
-    const prefix = dst.includes('/') ? dst : `${dst}/${bits}`;
-    const route = { prefix, via: typeof row.gateway === 'string' ? row.gateway : '' };
-    const { metric = 0 } = row;
-    const isOutdated = isSingleAddress(prefix) && metric !== singleAddressMetric;
-    return [isOutdated ? { ...route, outdatedMetric: metric } : route];
-  });
+  return rowsOf<{ dst?: unknown; gateway?: unknown; dev?: string; metric?: number }>(json).flatMap(
+    (row): Route[] => {
+      if (typeof row.dst !== 'string') return [];
+      const dst = row.dst === 'default' ? (bits === 32 ? '0.0.0.0/0' : '::/0') : row.dst;
+      const prefix = dst.includes('/') ? dst : `${dst}/${bits}`;
+      const route = { prefix, via: typeof row.gateway === 'string' ? row.gateway : '' };
+      const { metric = 0 } = row;
+      if (metric === fallbackMetric) return [{ ...route, fallbackOn: row.dev ?? '' }];
+      const isOutdated = isSingleAddress(prefix) && metric !== singleAddressMetric;
+      return [isOutdated ? { ...route, outdatedMetric: metric } : route];
+    },
+  );
 }
 
 /** The change as a line for `ip -batch`, which infers the family from the prefix. */
@@ -90,6 +96,8 @@ export function batchLine({ action, route }: RouteChange): string {
   const verb = action === 'delete' ? 'del' : action;
   const device = route.tunnel === undefined ? '' : ` dev ${route.tunnel.device} onlink`;
   const line = `route ${verb} ${route.prefix}${via}${device} proto ${routeProtocol}`;
+  if (route.fallbackOn !== undefined)
+    return `${line} dev ${route.fallbackOn} metric ${fallbackMetric}`;
   if (!isSingleAddress(route.prefix)) return line;
   return `${line} metric ${route.outdatedMetric ?? singleAddressMetric}`;
 }
@@ -139,6 +147,8 @@ export interface Route {
   readonly via: string;
   /** Set on a listed route with the wrong metric, as 0.2.0 wrote it. The kernel cannot change a metric, so the route must be deleted. */
   readonly outdatedMetric?: number;
+  /** The device of a fallback route, which yields to a routing daemon's route for the same prefix. */
+  readonly fallbackOn?: string;
   /** If it leads through a VXLAN device: the host and the MAC address that `via` stands for. */
   readonly tunnel?: { readonly device: string; readonly host: string; readonly mac: string };
 }

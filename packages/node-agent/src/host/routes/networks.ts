@@ -67,7 +67,18 @@ async function allRoutes(run: RunIp): Promise<readonly string[]> {
 
 /** Next hops of this host's default routes. The next hop of another route may be a container. */
 export async function hostRouters(run: RunIp = readIp): Promise<readonly Address[]> {
-  return (await allRoutes(run)).flatMap(parseRouters);
+  return (await defaultHops(run)).map(({ address }) => address);
+}
+
+/** The next hop of a default route. */
+export interface DefaultHop {
+  readonly address: Address;
+  readonly device: string;
+}
+
+/** Like `hostRouters`, with the device of each. The kernel lists the preferred route first. */
+export async function defaultHops(run: RunIp = readIp): Promise<readonly DefaultHop[]> {
+  return (await allRoutes(run)).flatMap(parseDefaultHops);
 }
 
 async function ask(run: RunIp, args: readonly string[]): Promise<string> {
@@ -98,16 +109,18 @@ interface RouteRow {
   readonly dst?: unknown;
   readonly gateway?: unknown;
   /** Present for a multipath route. */
-  readonly nexthops?: readonly { readonly gateway?: unknown }[];
+  readonly nexthops?: readonly { readonly gateway?: unknown; readonly dev?: unknown }[];
   readonly dev?: unknown;
   readonly protocol?: unknown;
 }
 
-function parseRouters(json: string): readonly Address[] {
+function parseDefaultHops(json: string): readonly DefaultHop[] {
   const defaults = rowsOf<RouteRow>(json).filter(({ dst }) => dst === 'default');
-  return defaults.flatMap(({ gateway, nexthops = [] }) =>
-    validAddresses([gateway, ...nexthops.map((hop) => hop.gateway)].map(String)),
-  );
+  return defaults
+    .flatMap((row) => row.nexthops ?? [row])
+    .flatMap(({ gateway, dev }) =>
+      validAddresses([String(gateway)]).map((address) => ({ address, device: String(dev) })),
+    );
 }
 
 /** Reads `ip -json route show`. */

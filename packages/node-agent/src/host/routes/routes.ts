@@ -40,20 +40,25 @@ export function routeChanges(
   wanted: readonly Route[],
 ): readonly RouteChange[] {
   const current = present.filter((route) => route.outdatedMetric === undefined);
-  const there = new Map(current.map((route) => [route.prefix, route]));
-  const keep = new Set(wanted.map((route) => route.prefix));
+  const there = new Map(current.map((route) => [keyOf(route), route]));
+  const keep = new Set(wanted.map(keyOf));
   const changes: RouteChange[] = [];
   for (const route of wanted) {
-    const old = there.get(route.prefix);
-    if (old?.via === route.via) continue;
+    const old = there.get(keyOf(route));
+    if (old?.via === route.via && old.fallbackOn === route.fallbackOn) continue;
     // `add` is exclusive, so a route of the same prefix that another program wrote is never replaced.
     changes.push({ action: old === undefined ? 'add' : 'replace', route });
   }
   for (const route of present) {
-    const isStale = !keep.has(route.prefix) || route.outdatedMetric !== undefined;
+    const isStale = !keep.has(keyOf(route)) || route.outdatedMetric !== undefined;
     if (isStale) changes.push({ action: 'delete', route });
   }
   return changes;
+}
+
+/** A fallback route has its own metric, so the kernel keeps it beside an ordinary route for the same prefix. */
+function keyOf({ prefix, fallbackOn }: Route): string {
+  return fallbackOn === undefined ? prefix : `${prefix} fallback`;
 }
 
 function explain({ change, reason }: FailedChange): RouteProblem {

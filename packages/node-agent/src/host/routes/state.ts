@@ -2,6 +2,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import type { Holding } from '@hedgerow/core/estate';
+import type { Fence } from '@hedgerow/core/internal/fence';
 import type { OwnershipView } from '@hedgerow/core/ownership';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AgentOptions } from '../../contract/agent.ts';
@@ -9,7 +10,7 @@ import type { Blackholes } from './blackholes.ts';
 import type { DesiredRoutes, HopTo } from './desired.ts';
 import type { Firewall } from './iptables.ts';
 import type { Route } from './kernel.ts';
-import type { HostNetwork } from './networks.ts';
+import type { DefaultHop, HostNetwork, HostRoute } from './networks.ts';
 import type { NftTable } from './nftables.ts';
 import type { TunnelSettings } from './tunnel.ts';
 import type { ScriptState } from './upScript.ts';
@@ -65,6 +66,12 @@ export interface KernelInputs {
   readonly holdings: readonly Pick<Holding, 'pool' | 'prefix' | 'use'>[] | undefined;
   /** The names of the pools under migration. */
   readonly fenced: readonly string[];
+  /** The fences of the pools that are in their first migration, by pool name. */
+  readonly takeovers: ReadonlyMap<string, Fence>;
+  /** The routes that other programs wrote. Read only during a takeover. */
+  readonly otherRoutes: readonly HostRoute[];
+  /** The next hops of the default routes, the preferred ones first. Read only with `routes: export`. */
+  readonly defaultHops: readonly DefaultHop[];
   readonly networks: readonly HostNetwork[];
   /** This host's addresses, the uplink's first. */
   readonly hostAddresses: readonly string[];

@@ -1,5 +1,12 @@
 /** `routes: export`: this node's blocks stand in a kernel table, from which a routing daemon announces them. */
+
+import { formatAddress, formatPrefix, mergePrefixes, prefixOf } from '@hedgerow/core/address';
+import { within } from '@hedgerow/core/internal/fence';
 import { defaultExportTable } from '../../../contract/routing.ts';
+import { isPodBridge, onlyRouted } from '../desired.ts';
+import type { Route } from '../kernel.ts';
+import type { KernelInputs } from '../state.ts';
+import { routableView } from '../takeover.ts';
 import type { RouteMode } from './mode.ts';
 
 /** Reserve is never exported: it moves while its owner's agent is down, and the stale announcement could win. */
@@ -9,12 +16,39 @@ export const exportMode: RouteMode = {
   routesToPeers: false,
   hasTunnel: false,
   exportsBlocks: true,
-  desired({ options, pools, holdings }) {
+  desired(inputs) {
+    const { options, pools, holdings } = inputs;
     const routed = pools.filter(({ routes }) => routes !== 'none').map(({ name }) => name);
     const prefixes = holdings
       ?.filter(({ pool, use }) => use === 'committed' && routed.includes(pool))
       .map(({ prefix }) => prefix);
     const table = options.exportTable ?? defaultExportTable;
-    return { routes: [], unroutable: [], blackholes: prefixes && { table, prefixes } };
+    return {
+      routes: routesPastBridges(inputs),
+      unroutable: [],
+      blackholes: prefixes && { table, prefixes },
+    };
   },
 };
+
+/**
+ * A container bridge has a route for the whole pool, which hides the default route. These routes lead the space of
+ * other members to the default router again. A route that the routing daemon learns takes precedence.
+ */
+function routesPastBridges(inputs: KernelInputs): readonly Route[] {
+  const { self, pools, networks, defaultHops } = inputs;
+  const view = routableView(inputs);
+  const routes = pools.flatMap((pool): readonly Route[] => {
+    const bridge = networks.find((network) => isPodBridge(network, pool));
+    const hop = defaultHops.find(({ address }) => address.family === bridge?.prefix.family);
+    if (bridge === undefined || hop === undefined || hop.device === bridge.device) return [];
+    const remote = [...view.pieces(pool.name)].filter(({ owner }) => owner !== self);
+    const prefixes = mergePrefixes(remote.map(({ prefix }) => prefixOf(prefix)));
+    return within(bridge.prefix, prefixes).map((prefix) => ({
+      prefix: formatPrefix(prefix),
+      via: formatAddress(hop.address),
+      fallbackOn: hop.device,
+    }));
+  });
+  return onlyRouted({ routes, unroutable: [] }, pools, networks).routes;
+}

@@ -3,11 +3,12 @@ import { formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
 import { type Blackholes, blackholeTable } from '../blackholes.ts';
 import { desiredRoutes, onlyRouted, type TunnelRouter } from '../desired.ts';
 import type { KernelInputs, RoutingState } from '../state.ts';
+import { routableView } from '../takeover.ts';
 
 /** Routes to the space of other members, and blackholes for this node's. */
 export function peerRouting(inputs: KernelInputs, tunnel?: TunnelRouter): RoutingState {
-  const { view, members, self, hopTo, isAdmitted, pools, networks, probeRoutes } = inputs;
-  const all = desiredRoutes(view, members, self, hopTo, isAdmitted, tunnel);
+  const { members, self, hopTo, isAdmitted, pools, networks, probeRoutes } = inputs;
+  const all = desiredRoutes(routableView(inputs), members, self, hopTo, isAdmitted, tunnel);
   const { routes, unroutable } = onlyRouted(all, pools, networks);
   return { routes: [...routes, ...probeRoutes], unroutable, blackholes: blackholesOf(inputs) };
 }

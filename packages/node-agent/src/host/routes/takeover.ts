@@ -1,0 +1,50 @@
+/**
+ * Leaves the range of a pool's first migration to the old network. Until a node has imported, other members own the
+ * addresses of its containers, and a route to such an owner would hide the old network's wider route.
+ */
+import { covers, formatPrefix, type Prefix, prefixOf, subtract } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { type Fence, minus, stageOf, within } from '@hedgerow/core/internal/fence';
+import type { KernelInputs } from './state.ts';
+
+/** True during a pool's first migration. In a later one, running containers depend on Hedgerow's routes. */
+export function isTakeover({ state, generation }: Fence): boolean {
+  return state === 'open' && generation === 1;
+}
+
+/** The ownership view without the addresses that the old network still carries. */
+export function routableView(inputs: KernelInputs): KernelInputs['view'] {
+  const { view, takeovers, self } = inputs;
+  return {
+    pools: view.pools,
+    pieces(pool) {
+      const fence = takeovers.get(pool);
+      if (fence === undefined) return view.pieces(pool);
+      const old = carriedByOldNetwork(inputs, pool, fence);
+      return [...view.pieces(pool)].flatMap((piece) => {
+        const spared = minus(old, importedRange(fence, self, piece.owner));
+        const parts = subtract(prefixOf(piece.prefix), spared);
+        return parts.map((part) => ({ ...piece, prefix: formatPrefix(part) }));
+      });
+    },
+  };
+}
+
+/** All of the range. If the pool already had allocations, only the subnets to which this host has another route. */
+function carriedByOldNetwork(
+  { pools, networks, otherRoutes }: KernelInputs,
+  pool: string,
+  fence: Fence,
+): readonly Prefix[] {
+  if (fence.isOpenToAll) return fence.range;
+  const whole = pools.filter(({ name }) => name === pool).map(({ prefix }) => prefixOf(prefix));
+  return [...networks, ...otherRoutes]
+    .filter(({ prefix }) => !whole.some((each) => covers(prefix, each)))
+    .flatMap(({ prefix }) => within(prefix, fence.range));
+}
+
+/** The owner's former subnets, once both nodes have imported. Replies then take the same path as requests. */
+function importedRange(fence: Fence, self: MemberId, owner: MemberId): readonly Prefix[] {
+  const haveImported = [self, owner].every((member) => stageOf(fence, member) === 'imported');
+  return haveImported ? (fence.statements.get(owner)?.own ?? []) : [];
+}
