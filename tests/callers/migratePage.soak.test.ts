@@ -145,7 +145,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('CNI', () => {
       const config = networkText('lan', plugin);
       const object = {
         kind: 'NetworkAttachmentDefinition',
-        metadata: { name: 'lan' },
+        metadata: { name: 'lan', resourceVersion: '7' },
         spec: { config },
       };
       await a.host.write(conf, JSON.stringify(object));
@@ -157,6 +157,13 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('CNI', () => {
       const first = await must(a, `${scripts.whereabouts.trim()} --partly`);
       expect(first).toMatch(/fence +10\.244\.0\.1[\s\S]*Not finished[\s\S]*kubectl/);
       await refused(a, scripts.end);
+      expect(await must(a, `cat ${conf}`)).not.toContain('resourceVersion');
+      await must(a, `${scripts.whereabouts.trim()} --undo`);
+      expect(JSON.parse(await must(a, `cat ${conf}`))).toEqual({
+        ...object,
+        metadata: { name: 'lan' },
+      });
+      await must(a, `${scripts.whereabouts.trim()} --partly`);
       old.push(await a.add('/run/in-cluster.json', 'late'));
       await must(a, scripts.whereabouts);
       await must(a, scripts.end);

@@ -4,6 +4,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { withoutServerFields } from '../../packages/node-agent/src/integrations/import/appliable.ts';
 import { openPage } from '../callers/docPage.ts';
 import { debianPluginDir } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
@@ -79,6 +80,15 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
       );
       await Promise.all(attached.map(({ detach }) => detach()));
       expect(await lab().sh(`${hedgerowOn('worker-2')} addr ls --json`)).toBe('[]');
+    });
+
+    it.each(['json', 'yaml'])('accepts a network that import restores from %s', async (format) => {
+      const object = 'network-attachment-definitions lan';
+      const saved = await lab().sh(`kubectl get ${object} --output ${format}`);
+      await lab().sh(`kubectl label --overwrite ${object} changed=${format}`);
+      const apply = (text: string) => lab().sh(`kubectl apply -f - 2>&1 <<'END'\n${text}\nEND`);
+      await expect(apply(saved)).rejects.toThrow(/has been modified/);
+      expect(await apply(withoutServerFields(saved))).toMatch(/lan (configured|unchanged)/);
     });
 
     it('gives a requested address to one pod only', async () => {

@@ -105,9 +105,14 @@ function orYaml(
   json: Result<readonly Parsed[]> | undefined,
 ): Result<readonly Parsed[]> {
   if (json === undefined) return fromYaml(path, text);
-  const yaml = fromYaml(path, text.replaceAll(/}[ \t\r\n]*\n(?={)/g, '}\n---\n'));
+  const yaml = fromYaml(path, separateObjects(text));
   const isObject = ({ value }: Parsed): boolean => isFields(value) && 'kind' in value;
   return yaml.ok && yaml.value.length > 0 && yaml.value.every(isObject) ? yaml : json;
+}
+
+/** Turns JSON objects that follow each other into YAML documents. */
+export function separateObjects(text: string): string {
+  return text.replaceAll(/}[ \t\r\n]*\n(?={)/g, '}\n---\n');
 }
 
 function fromYaml(path: string, text: string): Result<readonly Parsed[]> {

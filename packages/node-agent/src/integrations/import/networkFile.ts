@@ -6,6 +6,7 @@ import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { checkNetworkName } from '@hedgerow/core/claims';
+import { withoutServerFields } from './appliable.ts';
 import { type Item, jsonText, parseJson, readDocuments } from './documents.ts';
 import { badFile, type Fields, isFields, respell, textOf } from './goJson.ts';
 
@@ -104,7 +105,7 @@ function networkOf(path: string, config: Config, type: string): Result<NetworkFi
       ? { ...top.value, plugins: plugins.map((each, index) => (index === at ? by : each)) }
       : by;
     const text = jsonText({ ...changed, cniVersion: version, name: network.value });
-    return object === undefined ? text : object.withConfig(text);
+    return object === undefined ? text : withoutServerFields(object.withConfig(text));
   };
   const isObject = object !== undefined;
   return ok({

@@ -2,13 +2,14 @@
  * Returns a network to its old allocator, at any stage of an import or after the migration has ended. The range is fenced first, the
  * old allocator learns the addresses in use second, and the network's file is restored last, so a killed undo can be run again.
  */
-import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { mergePrefixes, prefixOf } from '@hedgerow/core/address';
 import type { MigrationStep } from '../../contract/migrations.ts';
 import { single } from '../../support/addresses.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
+import { withoutServerFields } from './appliable.ts';
 import { rememberedRanges } from './dockerSource.ts';
 import { readText } from './documents.ts';
 import {
@@ -83,7 +84,10 @@ export async function undoNetwork(
   if (!checked.ok) return checked;
   if (!isReal) return way;
   const filled = isShared ? ok(undefined) : await fillHostLocal(site, old, held);
-  const restored = filled.ok ? restore(network.conf) : filled;
+  if (!filled.ok) return filled;
+  const cleaned = old.file.isObject ? makeAppliable(site, keptPath(network.conf)) : ok(undefined);
+  if (!cleaned.ok) return cleaned;
+  const restored = restore(network.conf);
   return restored.ok ? way : restored;
 }
 
@@ -257,6 +261,15 @@ function checkOnlyChange(conf: string): Result<void> {
     `${conf} has several imported networks. Save this one alone as FILE, and its entry of ${keptPath(conf)} as ${keptPath('FILE')}, ` +
       'then undo FILE. Nothing was changed.',
   );
+}
+
+/** The saved objects are older than those that the operator has applied since, so the API server would refuse them. */
+function makeAppliable({ placeFile }: Site, path: string): Result<void> {
+  const text = readText(path, 'network file');
+  if (!text.ok) return text;
+  const cleaned = withoutServerFields(text.value);
+  if (cleaned === text.value) return ok(undefined);
+  return placeFile(path, Buffer.from(cleaned), statSync(path).mode & 0o777);
 }
 
 function restore(conf: string): Result<void> {

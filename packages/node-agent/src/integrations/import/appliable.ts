@@ -1,0 +1,30 @@
+/** Makes objects that were saved from the API server fit to be applied again, also after they have changed there. */
+import { isDeepStrictEqual } from 'node:util';
+import { stringify } from 'yaml';
+import { jsonText, separateObjects } from './documents.ts';
+import { isFields } from './goJson.ts';
+import { parseYaml } from './kubectlYaml.ts';
+
+/** The API server refuses an object in which these fields of `metadata` are out of date. */
+const serverFields = ['resourceVersion', 'uid', 'creationTimestamp', 'generation', 'managedFields'];
+
+/** A valid file of Kubernetes objects, without the fields that the API server sets. A file without them stays as it is. */
+export function withoutServerFields(text: string): string {
+  const isJson = /^\s*[{[]/.test(text);
+  const { documents } = parseYaml(isJson ? separateObjects(text) : text);
+  const values = documents.map((document) => document.toJS()).filter((value) => value !== null);
+  const cleaned = values.map(clean);
+  if (isDeepStrictEqual(cleaned, values)) return text;
+  if (isJson) return cleaned.map(jsonText).join('');
+  return cleaned.map((value) => stringify(value, { compat: 'yaml-1.1' })).join('---\n');
+}
+
+function clean(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(clean);
+  if (!isFields(value)) return value;
+  const { items, metadata } = value;
+  if (Array.isArray(items)) return { ...value, items: items.map(clean) };
+  if (!isFields(metadata)) return value;
+  const kept = Object.entries(metadata).filter(([key]) => !serverFields.includes(key));
+  return { ...value, metadata: Object.fromEntries(kept) };
+}
