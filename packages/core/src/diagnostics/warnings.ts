@@ -212,7 +212,9 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     messages: {
       zone: ({ detail }) => ({
         message: `no container gets an address here: ${detail}`,
-        remedy: 'Restart the agent in another zone, or run `hedgerow pool set POOL zone+=ZONE`',
+        remedy:
+          'Restart the agent in another zone, or run `hedgerow pool set POOL zone+=ZONE`. ' +
+          "On Kubernetes, the agent's pod copies the Node's label topology.kubernetes.io/zone only when it is created: set the label, then delete that pod",
       }),
     },
   },

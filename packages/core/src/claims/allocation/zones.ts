@@ -15,8 +15,9 @@ export interface ZoneChoice {
 }
 
 /** What to do about a pool that does not serve the node. */
-export const zoneAdvice =
-  "use a pool of this node's zone, restart the agent in another zone, or run `hedgerow pool set POOL zone+=ZONE`";
+export const zoneAdvice: string =
+  "use a pool of this node's zone, restart the agent in another zone, or run `hedgerow pool set POOL zone+=ZONE`. " +
+  "On Kubernetes, label the Node with its zone, then delete the agent's pod there";
 
 /** A message names at most this many pools. */
 const maxNamed = 8;
