@@ -54,18 +54,24 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
   it('gives the address that was asked for, or says who has it', async () => {
     const [first, second] = hosts;
     await first.type(page.after('Start containers on any host:'));
-    expect(await heldOn(first)).toContain('10.244.0.9');
-    const wish = ['--network', 'pods', '--ip', '10.244.0.9', 'busybox', 'sleep', '0'];
+    await first.type(page.after('on the host that created the cluster:'));
+    const fixed = page.after('on the second, and so on:');
+    await first.type(fixed);
+    expect(await heldOn(first)).toContain('10.244.201.9');
+    const wish = ['--network', 'pods', '--ip', '10.244.201.9', 'busybox', 'sleep', '0'];
     expect((await first.docker('run', ...wish)).stderr).toMatch(/is in use by docker\//);
     expect((await second.docker('run', ...wish)).stderr).toMatch(/belongs to node d1/);
     expect(await heldOn(second)).toEqual([]);
+    await second.type(fixed.replace('.201.', '.202.'));
+    expect(await heldOn(second)).toEqual(['10.244.202.9']);
+    await second.type('docker rm -f db');
   });
 
   it('shows a container on another host, and logs one that ends at once', async () => {
     const [first, second] = hosts;
     const format = '{{.NetworkSettings.Networks.pods.MacAddress}}';
     const mac = (await first.docker('inspect', '-f', format, 'db')).stdout.trim();
-    const { stdout } = await second.node.cli('addr', 'show', '10.244.0.9');
+    const { stdout } = await second.node.cli('addr', 'show', '10.244.201.9');
     expect(stdout).toContain(`docker/${mac.replaceAll(':', '-')},`);
     await first.type('docker run --rm --network pods --ip 10.244.0.11 busybox sleep 0');
     const lines = () => logLines(first.node, 'address', '10.244.0.11');
@@ -103,7 +109,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     const [host] = hosts;
     await host.host.write('/root/page/compose.yaml', page.file('compose.yaml'));
     await host.type(`cd /root/page\n${page.after('In its folder:')}`);
-    expect(await inDocker(host)).toContain('10.244.0.10');
+    expect(await inDocker(host)).toContain('10.244.201.10');
     await host.type('cd /root/page && docker compose down');
     expect(await heldOn(host)).toEqual(await inDocker(host));
   });

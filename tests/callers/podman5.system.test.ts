@@ -28,10 +28,10 @@ describe.skipIf(requires(needs))('Podman 5', { timeout: patienceMs }, () => {
 
   it('does what the page says: ports, addresses, both families, the LAN', async () => {
     await first.type(page.after('Then, on any of them:'));
-    expect(await addressesOf(first, ['db'])).toEqual(['10.244.0.9']);
+    expect(await addressesOf(first, ['db'])).toEqual(['10.244.201.9']);
     const fetched = await second.type('busybox wget -q -O - http://192.0.2.1:8080/hostname');
     expect(fetched.stdout.trim()).not.toBe('');
-    const wish = ['run', '--network', 'pods', '--ip', '10.244.0.9', 'busybox', 'true'];
+    const wish = ['run', '--network', 'pods', '--ip', '10.244.201.9', 'busybox', 'true'];
     expect((await first.podman(...wish)).stderr).toMatch(/is in use by db /);
     expect((await second.podman(...wish)).stderr).toMatch(/belongs to node p1/);
     await second.type(page.after('IPv4 and IPv6 at once:'));
