@@ -252,6 +252,7 @@ export const grantRefusalExamples: Examples<GrantRefusalArguments> = {
     'requester-removed': [{}],
     'fence-unconfirmed': [{}],
     rereading: [{}],
+    unaccepted: [{}],
     'owner-reachable': [{}],
     'no-quorum': [{}],
     outdated: [{}],

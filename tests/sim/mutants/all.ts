@@ -25,6 +25,7 @@ import { restricting } from './restricting.ts';
 import { runDirectory } from './runDirectory.ts';
 import { starvation } from './starvation.ts';
 import type { Mutant } from './types.ts';
+import { unguarded } from './unguarded.ts';
 import { views } from './views.ts';
 import { zones } from './zones.ts';
 
@@ -58,4 +59,5 @@ export const mutants: readonly Mutant[] = [
   ...handover,
   ...zones,
   ...durable,
+  ...unguarded,
 ];

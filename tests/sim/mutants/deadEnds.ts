@@ -3,7 +3,8 @@ import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { lose } from './grantStage.ts';
 import { at, clusterOf, forget, minute, type Testing, wait } from './stage.ts';
 
-function kill(all: Testing, nodes: readonly SimNode[]): void {
+/** The machines fail permanently, even if registers lose their quorum. */
+export function kill(all: Testing, nodes: readonly SimNode[]): void {
   for (const node of nodes) {
     node.cluster.tried.add('dieBeyond');
     all.bury(node, 'die');
@@ -23,7 +24,7 @@ function ownsInView(viewer: SimNode, { member }: SimNode): boolean {
 }
 
 /** What is still wrong after the operator's work. Every running node must start a container then. */
-function afterAdvice(all: Testing, cluster: Cluster): string | undefined {
+export function afterAdvice(all: Testing, cluster: Cluster): string | undefined {
   all.followAdvice(cluster);
   const running = cluster.nodes.filter(({ isUp }) => isUp);
   for (const { containers } of running) containers.add();

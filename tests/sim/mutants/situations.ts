@@ -30,6 +30,7 @@ import { endedStart, openedUnnoted, selfKeptWentBack, unknownStart } from './ret
 import { gaveWay } from './ruled.ts';
 import { at, clusterOf, forget, minute, separate, type Testing, wait } from './stage.ts';
 import { starving } from './starving.ts';
+import { thirdHost } from './thirdHost.ts';
 import { acceptedThenGone, droppedUntold } from './untold.ts';
 import { rezoned } from './zoning.ts';
 
@@ -212,6 +213,7 @@ export const situations = {
   ...deciding,
   ...catchingUp,
   ...keptByBase,
+  ...thirdHost,
 };
 
 /** Name of a situation. */

@@ -335,4 +335,18 @@ export const grants: readonly Regression[] = [
     ],
     test: ['claims/allocation/movingBlock.test.ts', 'when the block opens meanwhile'],
   },
+  existing('awaitsGuardiansForever'),
+  existing('grantsToStalledRequester'),
+  {
+    name: 'requestsWhatItCannotAccept',
+    says: 'a node requests space although it can accept none',
+    patches: [
+      {
+        file: 'cluster/exchange/ability.ts',
+        search: 'if (whyNotAccepting(turn) === undefined) return false;',
+        replace: 'return false;',
+      },
+    ],
+    test: ['cluster/exchange/ability.test.ts', 'requests space only once it has stopped waiting'],
+  },
 ];

@@ -24,6 +24,7 @@ export interface GrantRefusalArguments {
     'requester-removed': None;
     'fence-unconfirmed': None;
     rereading: None;
+    unaccepted: None;
     'owner-reachable': None;
     'no-quorum': None;
     outdated: None;
@@ -99,6 +100,8 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
       'fence-unconfirmed': () =>
         'the pool is being migrated, and this node has not confirmed the fence; if that lasts, upgrade its agent',
       rereading: () => 'the donor is reading its register again',
+      unaccepted: () =>
+        'the requester has not accepted an earlier grant; if that lasts, run `hedgerow doctor` on it',
       'owner-reachable': () => "the owner's guardians can reach it, so they do not take its block",
       'no-quorum': () => "too few of the owner's guardians are reachable to take its block",
       outdated: () =>

@@ -301,10 +301,10 @@ export const waits: Catalogue<WaitingArguments> = {
     title: 'The register cannot be replicated',
     severity: 'warning',
     impact:
-      'The node accepts no more address space until at least two other members guard its register.',
+      'The node allocates addresses, but only its own disk records which space it owns. If that disk is lost, the space needs a force-forget. Restoring it from a backup can duplicate addresses.',
     steps: [
       'Open the agent port (TCP 4710 by default) between all nodes.',
-      'Run `hedgerow forget NAME` for each member that is permanently off or was reinstalled.',
+      'Forget each member that is permanently off or was reinstalled. `hedgerow doctor` prints the command.',
     ],
     risk: risks.forget,
     riskyCauses: ['unreachable'],
@@ -312,9 +312,9 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/unreachable-peers.md#some-nodes-cannot-reach-each-other',
     messages: {
       unreachable: ({ members }) =>
-        `this node needs at least two other members as guardians and has no connection to ${names(members)}, so it accepts no more space. Open the agent port between all nodes. Run \`hedgerow forget NAME\` for a member that is permanently off or was reinstalled`,
+        `this node needs at least two other members as guardians and has no connection to ${names(members)}, so only its own disk records which space it owns. Do not restore that disk from a backup. Open the agent port between all nodes. If a member is permanently off or was reinstalled, \`hedgerow doctor\` says how to forget it`,
       connecting: ({ members }) =>
-        `this node is connecting to ${names(members)}, and accepts more space once two other members are its guardians. This normally takes seconds`,
+        `this node is connecting to ${names(members)}, because it needs two other members as guardians. This normally takes seconds`,
     },
   },
   connection: {

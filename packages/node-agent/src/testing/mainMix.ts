@@ -167,7 +167,19 @@ function startOf(
   if (!has('smallStart')) return { nodes: size, joins: [] };
   const nodes = 1 + random.below(2);
   const length = random.chance(2 / 3) ? size - nodes : 0;
-  return { nodes, joins: Array.from({ length }, () => action(random.below(400_000), 'join')) };
+  const joins = Array.from({ length }, () => action(random.below(400_000), 'join'));
+  const isReplacing = nodes === 2 && random.chance(0.6);
+  return { nodes, joins: isReplacing ? [...replacementOf(random), ...joins] : joins };
+}
+
+/** A third host joins just as one of two goes off, for minutes or permanently. */
+function replacementOf(random: Random): readonly Action[] {
+  const atMs = 5_000 + random.below(30_000);
+  const node = random.below(2);
+  const outage = random.chance(0.5)
+    ? action(atMs + 1, 'dieBeyond', { node })
+    : action(atMs + 1, 'reboot', { node, downMs: 60_000 + random.below(400_000) });
+  return [action(atMs, 'join', { node: 1 - node }), outage];
 }
 
 /** Few faults in most seeds, so that each takes effect, at rates at which it strikes within the run. */

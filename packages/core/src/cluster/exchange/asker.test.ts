@@ -177,7 +177,9 @@ describe('who has just joined and met somebody', () => {
     const node = asking();
     const [first, rest] = [announced('new', 'm0', 'm1', 'm2'), announced('m3', 'm4', 'm5', 'm6')];
     expect(requests(node.gets('a', first, true))).toEqual([]);
-    expect(requests(node.gets('a', rest, false))).toEqual(['a: request /19 needed']);
+    expect(requests(node.gets('a', rest, false))).toEqual([]);
+    // The other members never connect, so the node stops waiting for guardians.
+    expect(requests(node.waits(3_000))).toEqual(['a: request /19 needed']);
   });
 
   it('does not wait in a small cluster', () => {
@@ -202,8 +204,9 @@ describe('how much is asked for', () => {
     [9, 20],
     [600, 26],
   ])('a newcomer among %i members asks for its fair share: /%i', (count, length) => {
-    const node = newcomer([]);
+    const node = newcomer([], { meshUpTo: count });
     node.learns(...announced('new', ...Array.from({ length: count - 1 }, (_, at) => `m${at}`)));
+    node.waits(3_000);
     expect(requests(node.meets('a'))).toEqual([`a: request /${length} needed`]);
   });
 

@@ -31,6 +31,7 @@ import {
   type Turn,
 } from '../state/index.ts';
 import { acceptedFrom } from '../writes/index.ts';
+import { deferIfUnable } from './ability.ts';
 import { floorField } from './generations.ts';
 import { partnerOf } from './partners.ts';
 import { foundNothing, isLeftOut, noteScarce, oneAddress } from './scarce.ts';
@@ -77,13 +78,14 @@ interface Need {
   readonly isChoosy: boolean;
 }
 
-/** Starts a round, unless one runs or the pause after the last one is not over. */
+/** Starts a round, unless one runs, the pause after the last one is not over, or this node could accept no grant. */
 export function askForSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need): void {
   const { state, env } = turn;
   if (env.nowMs < (firstLookEndsMs(state) ?? 0)) return;
   const demand = demandOf(state, pool.name);
   if (demand.round !== undefined && (demand.round.needed || !needed)) return;
   if (env.nowMs < demand.pausedUntilMs && (demand.pausesAll || !needed)) return;
+  if (deferIfUnable(turn)) return;
   // A plugin's request for a block may be stale: an address may have been released here since.
   const isWaiting = state.wanted.has(pool.name) && freeCommitted(state, pool) === 0;
   const isHungry =
@@ -123,6 +125,10 @@ function wantedLength(turn: Turn, pool: Pool): number {
 
 function askNext(turn: Turn, pool: Pool, demand: Demand, round: Round): void {
   const { state, env } = turn;
+  if (deferIfUnable(turn)) {
+    demand.round = undefined;
+    return;
+  }
   const donor = pool.zone ? pickInZone(turn, pool, round) : pickDonor(turn, pool, round);
   if (donor === undefined) return pause(turn, demand, round);
   round.tried.add(donor);

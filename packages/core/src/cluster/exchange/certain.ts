@@ -27,6 +27,7 @@ import {
   type Turn,
 } from '../state/index.ts';
 import { acceptedFrom } from '../writes/index.ts';
+import { deferIfUnable } from './ability.ts';
 import { floorField } from './generations.ts';
 import { graceMs } from './scarce.ts';
 
@@ -41,7 +42,7 @@ export function askForThis(
   const { state, env } = turn;
   const owned = env.replica.view.lookup(pool.name, block);
   if (owned === undefined || owned.disputed || owned.owner === state.member) return;
-  if (!isInReach(turn, owned.owner)) return;
+  if (!isInReach(turn, owned.owner) || deferIfUnable(turn)) return;
   const inCounter = acceptedFrom(state, owned.owner);
   const { name, blockLength: length } = pool;
   const counters = { inCounter, ...floorField(state, owned.owner) };

@@ -7,6 +7,7 @@
  *   this node was silent: this node rereads its register, and the requester retries.
  * 3. The requester has forgotten grants, or claims too many: refused, since one of the two disks was rolled back.
  * 4. A grant to the requester is outstanding: it is sent again. There is one at a time per requester and pool.
+ *    Requests for specific blocks or other pools are refused once that grant is overdue.
  * 5. The requester has reached its quota or rate limit, or this node has traded with too many members or published too
  *   much: refused.
  * 6. It requests a specific block: granted if it is in reserve here. For a waiting container, an idle open block is
@@ -46,9 +47,10 @@ import {
 import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
 import { isContended, isIdleKept, judgeRequested, whyNotThis } from './certain.ts';
 import { ownStamp } from './generations.ts';
-import { onAck, resendTo } from './outbox.ts';
+import { onAck, resendSoon, resendTo } from './outbox.ts';
 import { partnerOf } from './partners.ts';
 import { isHungry, isScarce, makeRoom, noteScarce } from './scarce.ts';
+import { isStalled } from './stalled.ts';
 
 type Request = Extract<Message, { type: 'request' }>;
 type Why = Diagnostic<RefusalReason>;
@@ -99,9 +101,13 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, seen?: B
   }
   const problem = checkCounters(turn, from, message);
   if (problem !== undefined) return refuse(problem.why, problem.acknowledged);
-  // A request for a specific block skips case 4, because the outstanding grant may not contain the address.
+  // A request for a specific block continues, because the outstanding grant may not contain the address.
   if (message.block === undefined && isOutstanding(state, from, pool.name)) {
     return resendTo(turn, from, message.inCounter);
+  }
+  if (isStalled(turn, from)) {
+    resendSoon(turn, from);
+    return refuse(grantRefusal('not-ready', 'unaccepted', {}));
   }
   if (!mayTrade(estateOf(state), from)) {
     return refuse(grantRefusal('quota', 'partners', { limit: mostTraded }));

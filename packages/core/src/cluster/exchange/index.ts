@@ -4,6 +4,7 @@
  * Tells by: nothing.
  * Never: open a block.
  */
+export { deferIfUnable, endDeferral, whyNotAccepting } from './ability.ts';
 export { addWanted } from './addPool.ts';
 export {
   askForSpace,

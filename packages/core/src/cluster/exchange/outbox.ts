@@ -19,12 +19,14 @@ import {
 } from '../state/index.ts';
 import { intend, isAcknowledging } from '../writes/index.ts';
 import { partnerOf } from './partners.ts';
+import { watchOldestGrant } from './stalled.ts';
 
 type Ack = Extract<Message, { type: 'ack' }>;
 
 /** Sends a grant. The recipient must not learn of it before it is stored in this node's register. */
 export function sendGrant(turn: Turn, _: Durable, grant: Extract<Change, { kind: 'grant' }>): void {
   beginPauses(turn, grant.to);
+  watchOldestGrant(turn, grant.to);
   send(turn, grant.to, grantMessage(turn, grant));
 }
 
@@ -45,6 +47,7 @@ function grantMessage({ state }: Turn, entry: OutboxEntry): Message {
  * member must fetch that from the guardians, who alone have the votes that prove it.
  */
 export function resendTo(turn: Turn, to: MemberId, after: number): void {
+  watchOldestGrant(turn, to);
   let isSent = false;
   for (const entry of estateOf(turn.state).outbox) {
     const { counter, record, to: whom } = entry;
@@ -91,6 +94,12 @@ export function onAck(turn: Turn, from: MemberId, message: Ack): void {
 export function resendNow(turn: Turn, to: MemberId): void {
   resendTo(turn, to, 0);
   beginPauses(turn, to);
+}
+
+/** Cuts a long pause before the next resend short, because the member is waiting for space. */
+export function resendSoon(turn: Turn, to: MemberId): void {
+  const partner = partnerOf(turn, to);
+  partner.resendAtMs = Math.min(partner.resendAtMs, turn.env.nowMs + turn.state.tuning.resendMs);
 }
 
 /** Resets the resend backoff for a member that appears responsive. */

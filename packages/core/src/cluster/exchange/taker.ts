@@ -7,7 +7,7 @@
  * 4. It is the next one, and the replicated set shows that the sender owned the space: accepted by one write to the
  *   register. The following grant need not wait for that write, so the dozens that a leaving member sends can share
  *   one.
- * 5. It is the next one, but its predecessor records have not arrived, or this node has no guardians yet or too many
+ * 5. It is the next one, but its predecessor records have not arrived, or this node awaits guardians or has too many
  *   holdings: it waits here.
  * 6. It is the next one, but the sender did not own the space, or this record was accepted before: refused permanently,
  *   with an alarm. So is one below the floor, which may have been accepted before.
@@ -17,16 +17,16 @@ import { covers, overlaps, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
-import { weightOf } from '../../estate/durable.ts';
-import { type Change, type Estate, heldPrefixes, stamp } from '../../estate/index.ts';
+import { type Change, stamp } from '../../estate/index.ts';
 import { promiseOf } from '../../estate/promises.ts';
 import type { Update } from '../../replica/types.ts';
-import { type Message, maxCounted, mostHoldings } from '../contract/index.ts';
+import type { Message } from '../contract/index.ts';
 import { leaves } from '../members/index.ts';
 import { mayAccept } from '../register/index.ts';
 import { askForDiff, isPublished, isSigned } from '../replication/index.ts';
 import { type Durable, estateOf, raise, send, sliceOf, type Turn } from '../state/index.ts';
 import { acceptedFrom, intend, isAcknowledging, lastAccepting } from '../writes/index.ts';
+import { deferIfUnable, isFull } from './ability.ts';
 import { isPremature, refuseTooOld } from './generations.ts';
 import { partnerOf } from './partners.ts';
 
@@ -95,18 +95,6 @@ function acknowledgeAgain(turn: Turn, from: MemberId, { record }: Grant, accepte
   }
   if (!known) intend(turn, { kind: 'publish', entries: [record] });
   send(turn, from, { type: 'ack', counter: accepted });
-}
-
-/**
- * True if the estate is too fragmented to accept another grant. Without this cap, a peer that grants single blocks
- * could grow the register beyond what guardians accept or one census reply can list.
- */
-function isFull(estate: Estate): boolean {
-  const { length } = estate.holdings;
-  return (
-    weightOf(estate) >= mostHoldings ||
-    (length >= maxCounted && heldPrefixes(estate).length >= maxCounted)
-  );
 }
 
 /** Accepts, defers or refuses the grant with the next counter (cases 4 to 6). */
@@ -200,6 +188,7 @@ function letWait(turn: Turn, from: MemberId, message: Grant): void {
   const { waitingGrants } = partnerOf(turn, from);
   if (waitingGrants.size < maxWaiting) waitingGrants.set(message.counter, message);
   sliceOf(turn.state, 'exchange').waitingFrom.add(from);
+  deferIfUnable(turn);
 }
 
 /** Retries the deferred grants, after new records, members or guardians. */

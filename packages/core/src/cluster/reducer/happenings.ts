@@ -75,7 +75,7 @@ export function hear(turn: Turn, happening: Happening): void {
       // A joining node requests no space before its first sync, so it does that now.
       return turn.state.booted ? ensureAll(turn) : undefined;
     case 'guardians':
-      // Grants may have waited for this: with three members known, a node accepts none before it has guardians.
+      // Grants may have waited for this: a node accepts none while it is about to get its first guardians.
       return retryWaiting(turn);
   }
 }

@@ -208,7 +208,7 @@ function waitingForPieces(state: NodeState, pool: Pool): readonly Waiting[] {
   return [waiting('pieces', 'fragmented', { pool: pool.name, fragments: estate.holdings.length })];
 }
 
-/** Reports the members that this node must reach to get guardians, before it may accept space. */
+/** Reports the members that this node must reach to get guardians. */
 function waitingForGuardians(known: Knowledge): readonly Waiting[] {
   const missing = missingGuardians(known);
   if (missing.length === 0) return [];

@@ -16,7 +16,7 @@ import { answerOwn, censusDue, countDue, overruledDue } from '../census/index.ts
 import { checkpointsDue } from '../checkpoints/index.ts';
 import { flush } from '../commit/index.ts';
 import type { Effect, Env, Input } from '../contract/index.ts';
-import { addWanted } from '../exchange/index.ts';
+import { addWanted, endDeferral, retryWaiting } from '../exchange/index.ts';
 import { fencesDue } from '../fences/index.ts';
 import { handoversDue } from '../handover/index.ts';
 import { leaveDue } from '../leaving/index.ts';
@@ -130,6 +130,10 @@ const stages: readonly Stage[] = [
     because: 'the keystone is looked for before what follows gives it away',
   },
   {
+    does: resumeExchange,
+    because: 'the stages above decide whether this node can accept space',
+  },
+  {
     does: upkeep,
     isDue: (_, input) => needsUpkeep(input),
     because: 'commits, requests and leaving follow from what came in',
@@ -186,6 +190,13 @@ function setTimer(turn: Turn, input: Input): void {
  */
 function needsUpkeep(input: Input): boolean {
   return input.type !== 'gossip' && input.type !== 'message' && input.type !== 'disconnected';
+}
+
+/** Accepts the grants and sends the requests that waited until this node could accept space. */
+function resumeExchange(turn: Turn): void {
+  if (!endDeferral(turn)) return;
+  retryWaiting(turn);
+  ensureAll(turn);
 }
 
 function upkeep(turn: Turn): void {

@@ -26,6 +26,7 @@ import { dropRetired, errandsDue, recoveriesDue, watchKept } from '../recovery/i
 import {
   beatWhenDue,
   doubtDue,
+  guardiansWaitMs,
   learnPublished,
   membersChanged,
   ownDue,
@@ -108,6 +109,7 @@ export function nextWakeMs(state: State, env: Env): number {
   if (state.zoneGrantsAtMs > env.nowMs) atMs = Math.min(atMs, state.zoneGrantsAtMs);
   const durableMs = durableDueMs(state, env);
   if (durableMs > env.nowMs) atMs = Math.min(atMs, durableMs);
+  atMs = Math.min(atMs, unguardedWakeMs(state, env));
   const firstLookMs = firstLookEndsMs(state) ?? 0;
   if (firstLookMs > env.nowMs) atMs = Math.min(atMs, firstLookMs);
   for (const { to } of estateOf(state).outbox) {
@@ -122,6 +124,12 @@ export function nextWakeMs(state: State, env: Env): number {
     atMs = Math.min(atMs, env.nowMs + state.tuning.persistRetryMs);
   }
   return Math.max(Math.min(atMs, blocksWakeMs(state, env)), least);
+}
+
+/** The time at which a node that needs space stops waiting for guardians. */
+function unguardedWakeMs(state: State, env: Env): number {
+  const waitMs = state.isExchangeDeferred ? guardiansWaitMs({ state, env }) : 0;
+  return waitMs > 0 ? env.nowMs + waitMs : Number.POSITIVE_INFINITY;
 }
 
 /**

@@ -9,7 +9,7 @@ import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import { largeSet, largeSetFrom, smallSet } from '../../register/guardians.ts';
 import { manyZones, sameSet } from '../../register/index.ts';
 import { isPublishing } from '../guarding/index.ts';
-import { isReachable, type Knowledge, livingMembers } from '../members/index.ts';
+import { livingMembers } from '../members/index.ts';
 import { hurry, isBusy } from '../proposing/index.ts';
 import { isLargeCluster, sliceOf, type Turn } from '../state/index.ts';
 import { hasAbstaining } from './abstaining.ts';
@@ -149,27 +149,4 @@ function stillAwaited({ state, env }: Turn): readonly Guardian[] | undefined {
 /** True if the guardians should be reconsidered: the membership changed, or drawn guardians did not connect in time. */
 export function isLookDue({ state, env }: Turn): boolean {
   return state.register.isSetStale || env.nowMs >= state.register.lookAtMs;
-}
-
-/**
- * True when this node may accept a grant. Once three members are known its register goes to guardians first: space
- * that only its own disk knows of would be lost with that disk.
- */
-export function mayAccept(turn: Knowledge): boolean {
-  const { proposing } = turn.state.register;
-  const kept = proposing?.proposer.set.members.length ?? 1;
-  return kept >= guardedFrom || livingMembers(turn).length < guardedFrom;
-}
-
-/**
- * The members that this node cannot reach, while it may accept nothing because too few others are connected to keep its
- * register. Empty otherwise.
- */
-export function missingGuardians(known: Knowledge): readonly MemberId[] {
-  const { state } = known;
-  if (!state.booted || state.quarantined || state.isLeaving || mayAccept(known)) return [];
-  // In a large cluster, a member is missing only if it was dialled without success.
-  return livingMembers(known).filter(
-    (member) => !isReachable(state, member) && (!isLargeCluster(state) || state.called.has(member)),
-  );
 }

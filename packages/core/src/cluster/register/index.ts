@@ -11,10 +11,8 @@ export { isStuck, ownStuck, takeBackGiven } from './givenBack.ts';
 export {
   ensureGuardians,
   isLookDue,
-  mayAccept,
   memberBack,
   membersChanged,
-  missingGuardians,
 } from './guardians.ts';
 export { beatWhenDue, lastHeartbeat, onHeartbeatReply } from './heartbeat.ts';
 export { canTake, type Guardians, guardiansOf, isKeptAlone } from './inReach.ts';
@@ -53,4 +51,5 @@ export {
   start,
   trustAlone,
 } from './start.ts';
+export { guardiansWaitMs, lacksGuardians, mayAccept, missingGuardians } from './unguarded.ts';
 export { guardedFrom, relieve, replacement, substitution } from './wanted.ts';

@@ -13,9 +13,10 @@ import { containing } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { estateFor } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
+import { whyNotAccepting } from '../exchange/index.ts';
 import { seemsAlive, silentMs } from '../members/index.ts';
 import { guardiansKnown, handOut } from '../recovery/index.ts';
-import { canTake, mayAccept } from '../register/index.ts';
+import { canTake } from '../register/index.ts';
 import {
   type AddressRequest,
   blockKey,
@@ -69,6 +70,7 @@ function askGuardians(turn: Turn, pool: Pool, request: AddressRequest): void {
   const { state, env } = turn;
   const { owner, block } = request;
   if (owner === undefined || owner === state.member) return;
+  if (whyNotAccepting(turn) !== undefined) return;
   const waitedMs = Math.min(env.nowMs - request.sinceMs, silentMs(turn, owner));
   const limitMs = isAwaitedHere(state, pool.name, block) ? keptUnansweredMs : unansweredMs;
   request.isUnanswered = waitedMs >= limitMs || !seemsAlive(turn, owner);
@@ -158,10 +160,8 @@ function obstacleOf(turn: Turn, pool: Pool, request: AddressRequest): Obstacle {
   const here = whyNotHere(turn, pool);
   if (request.owner === state.member)
     return { kind: 'own', detail: here ?? whyOwnIsClosed(turn, request) };
-  if (here !== undefined) return { kind: 'requester', detail: here };
-  if (state.quarantined) return { kind: 'requester', detail: 'this node is in quarantine' };
-  if (!mayAccept(turn))
-    return { kind: 'requester', detail: "this node's register needs guardians first" };
+  const unable = here ?? whyNotAccepting(turn);
+  if (unable !== undefined) return { kind: 'requester', detail: unable };
   if (env.replica.view.lookup(pool.name, request.block)?.disputed)
     return { kind: 'refused', detail: disputed };
   return obstacleThere(turn, request);

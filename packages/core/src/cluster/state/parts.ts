@@ -239,6 +239,8 @@ export interface Partner {
   /** When the outbox for it is sent again, and the pause after that. */
   resendAtMs: number;
   resendPauseMs: number;
+  /** The grant that it must accept next, and since when this node has waited for that. */
+  oldestGrant?: { readonly counter: number; readonly sinceMs: number } | undefined;
   /** Grants that cannot be judged before a predecessor arrives, by counter. */
   readonly waitingGrants: Map<number, Extract<Message, { type: 'grant' }>>;
   /** When this node last asked it to send missing grants again. */

@@ -243,6 +243,8 @@ export interface PublicSlices {
     readonly partners: Map<MemberId, Partner>;
     /** Partners whose grants wait here; some may have none left. */
     readonly waitingFrom: Set<MemberId>;
+    /** A request or a grant waits until this node can accept space. */
+    isExchangeDeferred: boolean;
     /** Until when space is scarce, by pool. */
     readonly scarceUntilMs: Map<string, number>;
     /** Blocks that are being closed for another node's container, by `blockKey`. */

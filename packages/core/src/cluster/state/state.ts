@@ -147,6 +147,7 @@ function nothingTraded({ pools }: Genesis): Slices['exchange'] {
     promised: new Map(),
     partners: new Map(),
     waitingFrom: new Set(),
+    isExchangeDeferred: false,
   };
 }
 

@@ -14,9 +14,8 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf, estateFor, sharesIn } from '../blocks/index.ts';
 import { type Message, maxSurveyExcluded, type Stock } from '../contract/index.ts';
-import { askForThis, bounded, resetPause, stockOf } from '../exchange/index.ts';
+import { askForThis, bounded, deferIfUnable, resetPause, stockOf } from '../exchange/index.ts';
 import { answerMs, isInReach, isReachable } from '../members/index.ts';
-import { canTake } from '../register/index.ts';
 import {
   blockKey,
   fencedIn,
@@ -134,7 +133,7 @@ function advance(turn: Turn, pool: Pool, search: Search, excluded: readonly Pref
   const isComing =
     isCommitting(state, pool.name) ||
     pickFor(estateFor(turn, 'open'), pool, excluded) !== undefined;
-  if (isComing || state.quarantined || !canTake(state)) {
+  if (isComing || deferIfUnable(turn)) {
     search.survey = undefined;
     search.shortage = undefined;
     return;

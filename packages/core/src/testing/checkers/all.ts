@@ -15,6 +15,7 @@ import { liveCommitted } from './liveCommitted.ts';
 import { liveOnce } from './liveOnce.ts';
 import { namesKnown } from './namesKnown.ts';
 import { noFalseAlarm } from './noFalseAlarm.ts';
+import { notDrained } from './notDrained.ts';
 import { notFenced } from './notFenced.ts';
 import { notStarved } from './notStarved.ts';
 import { offlineBounded, offlineKept, offlineServed } from './offline.ts';
@@ -57,6 +58,7 @@ export function allCheckers(): readonly Checker[] {
     convergence(),
     served(),
     notStarved(),
+    notDrained(),
     requestServed(),
     offlineServed(),
     namesKnown(),

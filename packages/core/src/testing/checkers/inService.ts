@@ -1,11 +1,11 @@
 /** L5: an operator who follows the recovery steps of `status` restores service. This file defines service; run/operator.ts is the operator. */
-import { mayAccept } from '../../cluster/register/index.ts';
+import { lacksGuardians } from '../../cluster/register/index.ts';
 import type { Machine, World } from '../contract/index.ts';
 import { hasNoQuorum, isLost, isRetiredIn } from '../truth/index.ts';
 
 /**
  * The first thing that keeps the cluster from full service, or undefined. In full service every running member can write its
- * register and accept space, and no space is left with a member whose machines are off. The limits that excuse other liveness
+ * register and has the guardians that it should, and no space is left with a member whose machines are off. The limits that excuse other liveness
  * checkers do not apply, because they all wait for an operator.
  */
 export function outOfService(cluster: World): string | undefined {
@@ -23,7 +23,7 @@ function problemOf({ cluster, member, state, replica }: Machine): string | undef
   if (!state.booted) return 'has not finished starting';
   if (state.register.doubt !== undefined) return 'has not confirmed its blocks';
   if (hasNoQuorum(cluster, member)) return 'has no quorum';
-  if (!state.isLeaving && !mayAccept({ state, env: { replica } })) return 'cannot accept grants';
+  if (!state.isLeaving && lacksGuardians({ state, env: { replica } })) return 'has no guardians';
   return undefined;
 }
 

@@ -57,16 +57,13 @@ export function hearsTooFew(cluster: World): boolean {
 }
 
 /**
- * True for a member without guardians in a cluster that is large enough for them. Either too many members died before
- * it got any, or a failed census fenced it, so others refuse to guard it. It accepts no space until a `forget
- * --unsafe`.
+ * True for a member that reaches enough others to wait for guardians, but gets none because a failed census fenced it. It accepts no
+ * space until a `forget --unsafe`.
  */
 export function hasNoGuardians(cluster: World, member: string): boolean {
-  const { unforgotten, living } = known(cluster);
+  const { unforgotten } = known(cluster);
   const isAlone = cluster.registers.setsOf(member).every(({ members }) => members.length === 1);
   if (!isAlone || unforgotten < guardedFrom) return false;
-  if (living < guardedFrom)
-    return counted(cluster, 'a register with too few running members to guard it');
   return isFenced(cluster, member) && counted(cluster, shutOut);
 }
 

@@ -1,0 +1,96 @@
+import { expect, it } from 'vitest';
+import { mostHoldings } from '../contract/index.ts';
+import { TestCluster } from '../reducer/testCluster.ts';
+import { announced, granted, pool } from '../reducer/testEntries.ts';
+import { running, type TestNode } from '../reducer/testNode.ts';
+import { textsOf } from '../reducer/testTexts.ts';
+import { askForThis } from './certain.ts';
+
+const grant = { type: 'grant', counter: 1, record: granted('10.0.0.0/26', 'new') } as const;
+
+function requests(said: readonly string[]): readonly string[] {
+  return said.filter((text) => text.includes(': request'));
+}
+
+function thirdMember(): TestNode {
+  const node = running({ member: 'new' });
+  node.learns(...announced('new', 'a', 'b'));
+  return node;
+}
+
+/** True if the node sends a request for a block that `a` owns. */
+function requestsBlock(node: TestNode): boolean {
+  const turn = node.turn();
+  const piece = [...turn.env.replica.view.pieces(pool.name)].find(({ owner }) => owner === 'a');
+  askForThis(turn, pool, `${piece?.prefix.split('/')[0]}/${pool.blockLength}`);
+  return requests(textsOf(turn.effects)).length > 0;
+}
+
+it('requests space only once it has stopped waiting for guardians', () => {
+  const node = thirdMember();
+  expect(requests([...node.meets('a'), ...node.waits(2_999)])).toEqual([]);
+  expect(requestsBlock(node)).toBe(false);
+  expect(node.wakeAtMs).toBe(node.clock.nowMs + 1);
+  expect(requests(node.waits(1))).toHaveLength(1);
+});
+
+it('accepts a deferred grant without guardians, and warns', () => {
+  const node = thirdMember();
+  node.meets('a');
+  expect(node.hears('a', grant)).not.toContain('a: ack 1');
+  expect(node.waits(3_000)).toContain('a: ack 1');
+  expect(node.waiting).toContainEqual(
+    expect.objectContaining({ code: 'guardians', args: { members: ['b'] } }),
+  );
+});
+
+it('keeps waiting for guardians while two other members are connected', () => {
+  const node = thirdMember();
+  const said = [...node.meets('a', 'b'), ...node.waits(10_000), ...node.hears('a', grant)];
+  expect(requests(said)).toEqual([]);
+  expect(node.holds).toEqual([]);
+});
+
+it('requests nothing without a quorum', () => {
+  const cluster = new TestCluster([...'abcd']);
+  expect(requestsBlock(cluster.of('b'))).toBe(true);
+  cluster.down('c', 'd');
+  expect(requestsBlock(cluster.of('b'))).toBe(false);
+});
+
+it('requests nothing until a failed write has succeeded', () => {
+  const node = running({ member: 'new' });
+  node.meets('a');
+  node.isDiskSlow = true;
+  node.hears('a', grant);
+  node.fail();
+  expect(requestsBlock(node)).toBe(false);
+  node.waits(1_000);
+  expect(requestsBlock(node)).toBe(false);
+  node.store();
+  expect(requestsBlock(node)).toBe(true);
+});
+
+it('requests nothing while its register is full', () => {
+  const node = running({ member: 'new' });
+  node.meets('a');
+  node.hears('a', grant);
+  expect(requestsBlock(node)).toBe(true);
+  Object.assign(node.estate, { holdings: new Array(mostHoldings).fill(node.estate.holdings[0]) });
+  expect(requestsBlock(node)).toBe(false);
+});
+
+it('is granted a burst of blocks, and no more until it accepts the first', () => {
+  const donor = running();
+  donor.meets('b');
+  const request = { type: 'request', pool: pool.name, length: 26, needed: true } as const;
+  const ask = (index: number, inCounter = 0): readonly string[] =>
+    donor.hears('b', { ...request, inCounter, block: `10.0.${index}.0/26` });
+  ask(1);
+  ask(2);
+  donor.waits(1_000);
+  expect(ask(3)).toEqual(['b: refusal not-ready']);
+  expect(donor.estate.out).toEqual({ b: 2 });
+  ask(3, 1);
+  expect(donor.estate.out).toEqual({ b: 3 });
+});

@@ -1,0 +1,54 @@
+/**
+ * Whether this node could accept a grant now. It requests space only then, because no member can use a grant that waits in the
+ * donor's outbox.
+ */
+import { weightOf } from '../../estate/durable.ts';
+import { type Estate, heldPrefixes } from '../../estate/index.ts';
+import { maxCounted, mostHoldings } from '../contract/index.ts';
+import { canTake, mayAccept } from '../register/index.ts';
+import { alarmOf, estateOf, sliceOf, type Turn } from '../state/index.ts';
+import { isOnItsWay } from '../writes/index.ts';
+
+/**
+ * True if the estate is too fragmented to accept another grant. Without this cap, a peer that grants single blocks
+ * could grow the register beyond what guardians accept or one census reply can list.
+ */
+export function isFull(estate: Estate): boolean {
+  const { length } = estate.holdings;
+  return (
+    weightOf(estate) >= mostHoldings ||
+    (length >= maxCounted && heldPrefixes(estate).length >= maxCounted)
+  );
+}
+
+/** Why this node could accept no grant now, or undefined if it could. */
+export function whyNotAccepting(turn: Turn): string | undefined {
+  const { state } = turn;
+  if (state.quarantined) return 'this node is in quarantine';
+  if (!state.booted) return 'this node has not confirmed what it owns';
+  if (estateOf(state).sealed) return 'this node is no longer a member';
+  if (!canTake(state)) return 'this node cannot reach a quorum of its guardians';
+  if (isStorageFailing(turn)) return 'this node cannot write to its database';
+  if (isFull(estateOf(state))) return "this node's space is too fragmented";
+  return mayAccept(turn) ? undefined : "this node's register needs guardians first";
+}
+
+/** True from a failed write until its retry has succeeded, or until nothing is left to write. */
+function isStorageFailing(turn: Turn): boolean {
+  if (turn.state.retryAtMs !== undefined) return true;
+  return alarmOf(turn, 'storage', '') !== undefined && isOnItsWay(turn.state, () => true);
+}
+
+/** Returns true if this node could accept no grant now. `endDeferral` then reports when it can. */
+export function deferIfUnable(turn: Turn): boolean {
+  if (whyNotAccepting(turn) === undefined) return false;
+  sliceOf(turn.state, 'exchange').isExchangeDeferred = true;
+  return true;
+}
+
+/** Returns true once, when this node can accept grants again after it has deferred a request or a grant. */
+export function endDeferral(turn: Turn): boolean {
+  if (!turn.state.isExchangeDeferred || whyNotAccepting(turn) !== undefined) return false;
+  sliceOf(turn.state, 'exchange').isExchangeDeferred = false;
+  return true;
+}

@@ -1,0 +1,52 @@
+/**
+ * A node that stores its register alone although the cluster has three members or more. It accepts no space while guardians are
+ * within reach, because they protect that space against the loss of its disk. With too few reachable members it continues like one of
+ * two members, and warns.
+ *
+ * Safety does not depend on the waiting time: a register has one history whether its owner or its guardians store it.
+ */
+import type { MemberId } from '../../crypto/types.ts';
+import {
+  isReachable,
+  type Knowledge,
+  livingMembers,
+  type Moment,
+  missedMs,
+} from '../members/index.ts';
+import { isLargeCluster } from '../state/index.ts';
+import { guardedFrom } from './wanted.ts';
+
+/** A node stops waiting for a member as its first guardian after it has failed to reach it for this long. Milliseconds. */
+const patienceMs = 3_000;
+
+/** True if this node stores its register alone although it knows three members or more. */
+export function lacksGuardians(known: Knowledge): boolean {
+  const kept = known.state.register.proposing?.proposer.set.members.length ?? 1;
+  return kept < guardedFrom && livingMembers(known).length >= guardedFrom;
+}
+
+/** How much longer this node waits for guardians before it accepts space, in milliseconds. It is infinite while enough members are connected. */
+export function guardiansWaitMs(node: Knowledge & Moment): number {
+  if (!lacksGuardians(node)) return 0;
+  const members = livingMembers(node);
+  const absent = members.filter((member) => !isReachable(node.state, member));
+  const lacking = guardedFrom - (members.length - absent.length);
+  if (lacking <= 0) return Number.POSITIVE_INFINITY;
+  const missed = absent.map((member) => missedMs(node, member)).sort((a, b) => a - b);
+  return Math.max(0, patienceMs - (missed[lacking - 1] as number));
+}
+
+/** True unless this node must wait for guardians before its register gains space. */
+export function mayAccept(node: Knowledge & Moment): boolean {
+  return guardiansWaitMs(node) === 0;
+}
+
+/** The members that this node cannot reach while it lacks guardians. The list is empty otherwise. */
+export function missingGuardians(known: Knowledge): readonly MemberId[] {
+  const { state } = known;
+  if (!state.booted || state.quarantined || state.isLeaving || !lacksGuardians(known)) return [];
+  // In a large cluster, a member is missing only if it was dialled without success.
+  return livingMembers(known).filter(
+    (member) => !isReachable(state, member) && (!isLargeCluster(state) || state.called.has(member)),
+  );
+}

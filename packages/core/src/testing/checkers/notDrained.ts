@@ -1,0 +1,34 @@
+/** L13: a member that accepts no grants does not drain its donor. */
+import type { Checker } from '../contract/index.ts';
+import { isOutside } from './outsideZone.ts';
+
+/** Grants that are decided within this time count as one batch. Milliseconds. */
+const batchMs = 10_000;
+/** A donor without a quorum decides its proposed and its queued grants late, so this many batches can follow an unaccepted grant. */
+const mostBatches = 3;
+
+/** Counts the batches behind each unaccepted grant after faults have stopped. Grants that answer no request do not count. */
+export function notDrained(): Checker {
+  const behind = new Map<string, { readonly batches: number; readonly atMs: number }>();
+  return {
+    invariant: 'L13',
+    says: 'a donor stops granting space to a member that does not accept it',
+    register(node, before, { outbox }) {
+      const { cluster, member, name } = node;
+      if (cluster.healedAtMs === undefined || node.isLeaving) return undefined;
+      for (const { to, counter, record, promisedTo } of outbox) {
+        const isNew = counter > (before?.out[to] ?? 0) && record.body.kind === 'grant';
+        if (!isNew || promisedTo !== undefined || isOutside(node, record.body.pool)) continue;
+        const oldest = outbox.find((entry) => entry.to === to)?.counter;
+        if (oldest === counter) continue;
+        const key = `${member} ${to} ${oldest}`;
+        const { batches = 0, atMs = Number.NEGATIVE_INFINITY } = behind.get(key) ?? {};
+        if (cluster.nowMs - atMs < batchMs) continue;
+        if (batches === mostBatches)
+          return `${name} makes grant ${counter} to ${to}, which has not accepted grant ${oldest}`;
+        behind.set(key, { batches: batches + 1, atMs: cluster.nowMs });
+      }
+      return undefined;
+    },
+  };
+}

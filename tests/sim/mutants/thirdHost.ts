@@ -1,0 +1,163 @@
+// Situations in which a third host joins while one of two is off, and in which a node cannot accept space.
+import type { Cluster, SimNode } from '@hedgerow/core/testing';
+import { afterAdvice, kill } from './deadEnds.ts';
+import { estateOf, lose, move, notStaged } from './grantStage.ts';
+import { at, minute, separate, type Testing, tuning, wait } from './stage.ts';
+
+interface Hosts {
+  readonly cluster: Cluster;
+  readonly survivor: SimNode;
+  readonly off: SimNode;
+  readonly third: SimNode;
+}
+
+function pairOf({ Cluster, allCheckers }: Testing): Cluster {
+  const cluster = new Cluster(11, 2, { checkers: allCheckers, tuning });
+  wait(cluster, minute);
+  return cluster;
+}
+
+function powerOff(node: SimNode): void {
+  node.crash('reboot', true);
+  node.containers.reboot();
+}
+
+function join(cluster: Cluster): SimNode {
+  const node = cluster.addNode();
+  node.start();
+  wait(cluster, 20_000);
+  return node;
+}
+
+/** Each node must start one more container. */
+function unserved(cluster: Cluster, nodes: readonly SimNode[]): string | undefined {
+  const before = nodes.map(({ containers }) => containers.running.length);
+  for (const { containers } of nodes) containers.add();
+  wait(cluster, 5_000);
+  const failed = nodes.find(({ containers }, index) => containers.running.length === before[index]);
+  return cluster.violation?.message ?? (failed && `${failed.name} starts no container`);
+}
+
+function unguarded(nodes: readonly SimNode[]): string | undefined {
+  const alone = nodes.find((node) => estateOf(node).guardians.members.length < 3);
+  return alone && `${alone.name} has no guardians`;
+}
+
+/** Plays `next` once the third host runs a container. `offIndex` selects the host that is off. */
+function afterJoin(next: (hosts: Hosts, all: Testing) => string | undefined, offIndex = 1) {
+  return (all: Testing): string | undefined => {
+    const cluster = pairOf(all);
+    const [off, survivor] = [at(cluster, offIndex), at(cluster, 1 - offIndex)];
+    powerOff(off);
+    wait(cluster, 10_000);
+    const third = join(cluster);
+    return unserved(cluster, [survivor, third]) ?? next({ cluster, survivor, off, third }, all);
+  };
+}
+
+function forgetOff({ cluster, off }: Hosts, all: Testing): string | undefined {
+  kill(all, [off]);
+  return afterAdvice(all, cluster);
+}
+
+function offReturns({ cluster, off }: Hosts): string | undefined {
+  off.start();
+  wait(cluster, minute);
+  return unserved(cluster, cluster.nodes) ?? unguarded(cluster.nodes);
+}
+
+function thirdDies({ cluster, off, third }: Hosts, all: Testing): string | undefined {
+  kill(all, [off, third]);
+  return unserved(cluster, [join(cluster)]) ?? afterAdvice(all, cluster);
+}
+
+function fourthJoins({ cluster, survivor, third }: Hosts): string | undefined {
+  const running = [survivor, third, join(cluster)];
+  return unserved(cluster, running) ?? unguarded(running);
+}
+
+/** The third host grants a block, and restarts with a disk that still lists it. */
+function thirdRollsBack({ cluster, survivor, third }: Hosts): string | undefined {
+  const writes = third.disk.history.length;
+  move(cluster, third, survivor);
+  cluster.tried.add('rollback');
+  cluster.liars.add(third.member);
+  third.crash('rollback', false);
+  third.disk.rollBack(third.disk.history.length - writes);
+  third.memory.forget();
+  third.start();
+  wait(cluster, minute);
+  return third.state?.quarantined ? undefined : 'a rolled-back node keeps allocating';
+}
+
+/** The host that was off has never heard of the third, whose only donor dies. The census must leave the third's space alone. */
+function survivorDies({ cluster, survivor, off }: Hosts, all: Testing): string | undefined {
+  kill(all, [survivor]);
+  off.start();
+  wait(cluster, minute);
+  return afterAdvice(all, cluster);
+}
+
+/** Power fails everywhere, and the hosts boot in each order. Any two must serve containers. */
+function powerCutsOfThree(all: Testing): string | undefined {
+  for (const order of ['012', '021', '102', '120', '201', '210']) {
+    const problem = afterJoin(({ cluster, survivor, third }) => {
+      for (const node of [survivor, third]) powerOff(node);
+      const running: SimNode[] = [];
+      for (const node of [...order].map((index) => at(cluster, Number(index)))) {
+        node.start();
+        running.push(node);
+        wait(cluster, 40_000);
+        const failure = running.length > 1 ? unserved(cluster, running) : undefined;
+        if (failure !== undefined) return failure;
+      }
+      return unguarded(running);
+    })(all);
+    if (problem !== undefined) return `in the order ${order}, ${problem}`;
+  }
+  return undefined;
+}
+
+/** Two spokes reach a hub, but not each other. */
+function spokesOfHub(all: Testing): string | undefined {
+  const cluster = pairOf(all);
+  const [hub, spoke, third] = [at(cluster, 0), at(cluster, 1), cluster.addNode()];
+  separate(cluster, spoke, third);
+  third.start();
+  wait(cluster, 20_000);
+  const { counter } = move(cluster, hub, spoke);
+  if (estateOf(spoke).in[hub.member] !== counter) return 'the first spoke accepts no more space';
+  return unserved(cluster, cluster.nodes);
+}
+
+/** A member keeps requesting blocks and accepts none, as an agent of 0.2.1 does while it has no guardians. */
+function requesterNeverAccepts(all: Testing): string | undefined {
+  const cluster = pairOf(all);
+  const [donor, requester] = [at(cluster, 0), at(cluster, 1)];
+  const { name: pool = '', blockLength: length = 0 } = cluster.genesis.pools[0] ?? {};
+  const inCounter = estateOf(requester).in[donor.member] ?? 0;
+  lose(requester, (input) => input.type === 'message' && input.message.type === 'grant');
+  cluster.healedAtMs = cluster.nowMs;
+  for (let count = 0; count < 6; count += 1) {
+    const reserve = estateOf(donor).holdings.find(({ use }) => use === 'reserve');
+    const block = `${reserve?.prefix.split('/')[0]}/${length}`;
+    const message = { type: 'request', pool, length, needed: true, inCounter, block } as const;
+    donor.take({ type: 'message', from: requester.member, message });
+    wait(cluster, 15_000);
+  }
+  return estateOf(donor).outbox.length === 0 ? notStaged : cluster.violation?.message;
+}
+
+/** The situations by name. */
+export const thirdHost = {
+  secondHostReplaced: afterJoin(forgetOff),
+  founderReplaced: afterJoin(forgetOff, 0),
+  secondHostReturns: afterJoin(offReturns),
+  thirdHostDies: afterJoin(thirdDies),
+  thirdHostRollsBack: afterJoin(thirdRollsBack),
+  fourthHostJoins: afterJoin(fourthJoins),
+  onlyDonorDies: afterJoin(survivorDies),
+  powerCutsOfThree,
+  spokesOfHub,
+  requesterNeverAccepts,
+};

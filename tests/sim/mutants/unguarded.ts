@@ -1,0 +1,25 @@
+// Mutants of the rules for nodes that have no guardians, or that cannot accept space.
+import { type Mutant, mutant, shownIn } from './types.ts';
+
+export const unguarded: readonly Mutant[] = [
+  shownIn(
+    'secondHostReplaced',
+    mutant(
+      'awaitsGuardiansForever',
+      'a third host gets no space while one of two is unreachable',
+      'cluster/register/unguarded.ts',
+      'if (lacking <= 0) return',
+      'return',
+    ),
+  ),
+  shownIn(
+    'requesterNeverAccepts',
+    mutant(
+      'grantsToStalledRequester',
+      'a requester that accepts nothing drains its donor',
+      'cluster/exchange/donor.ts',
+      'if (isStalled(turn, from))',
+      'if (false)',
+    ),
+  ),
+];
