@@ -312,7 +312,7 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/unreachable-peers.md#some-nodes-cannot-reach-each-other',
     messages: {
       unreachable: ({ members }) =>
-        `this node needs at least two other members as guardians and has no connection to ${names(members)}, so only its own disk records which space it owns. Do not restore that disk from a backup. Open the agent port between all nodes. If a member is permanently off or was reinstalled, \`hedgerow doctor\` says how to forget it`,
+        `this node needs at least two other members as guardians and has no connection to ${names(members)}, so only its own disk records which space it owns. Do not restore that disk from a backup. Open the agent port between all nodes. If a member is permanently off or was reinstalled, \`hedgerow doctor\` prints the \`hedgerow forget\` command for it`,
       connecting: ({ members }) =>
         `this node is connecting to ${names(members)}, because it needs two other members as guardians. This normally takes seconds`,
     },
