@@ -31,6 +31,7 @@ export interface RefusalArguments {
     frozen: Peer;
     'never-started': Peer;
     'no-guardians': Peer;
+    'needs-force': Peer & { readonly command: string };
     'not-signed': None;
     behind: None;
     'never-synchronized': None;
@@ -43,6 +44,14 @@ export interface RefusalArguments {
   connected: { forget: Peer };
   timeout: { forget: Timeout & Detail; leave: Timeout };
   alone: { leave: None };
+  'cannot-leave': {
+    'no-recipient': Members;
+    guardians: Members;
+    needed: Members;
+    'hold-down': { readonly time: string };
+    'hold-down-extended': None;
+    'not-ready': { readonly state: string };
+  };
   quarantined: { leave: Detail & { readonly isForgotten: boolean } };
   left: { start: None };
   leaving: { rejoin: None };
@@ -55,6 +64,9 @@ export interface RefusalArguments {
     ended: None;
   };
 }
+
+const startOrForget =
+  'Start each or repair the network. If one is permanently off, run `hedgerow forget NAME` first.';
 
 const orOtherDirectory = 'name its run directory with --run';
 
@@ -90,6 +102,8 @@ export const refusals: Catalogue<RefusalArguments> = {
         `${member} was admitted but has never started, as far as this node knows, so it owns nothing: remove it with \`hedgerow member revoke\``,
       'no-guardians': ({ member }) =>
         `no guardians are known for ${member}, so only its own disk records what it owned: start it and run \`hedgerow leave\` on it, or, if that disk is lost, forget it with \`unsafe\``,
+      'needs-force': ({ member, command }) =>
+        `${member} has no quorum of reachable guardians, as in any cluster of two, so only a force-forget removes it. If every machine that this command names is permanently off, run \`${command}\``,
       'not-signed': () =>
         "no authority of this cluster signed the order for this node as the heir: pass an authority's key with `authorityKey`",
       behind: () =>
@@ -144,6 +158,29 @@ export const refusals: Catalogue<RefusalArguments> = {
     messages: {
       leave: () =>
         "No other member exists to take over this node's space; nothing was changed. To shut down the whole cluster, stop the agent and remove its state directory.",
+    },
+  },
+  'cannot-leave': {
+    title: 'The node could not finish leaving',
+    severity: 'info',
+    impact: 'Nothing was changed. The node remains a member.',
+    steps: [
+      'Remove the cause that the message names, then repeat `hedgerow leave` or `hedgerow down`.',
+    ],
+    runbook: 'docs/how-to/membership.md#retire-a-node',
+    messages: {
+      'no-recipient': ({ members }) =>
+        `This node cannot leave, because no member that could take its space answers: ${names(members)}. ${startOrForget}`,
+      guardians: ({ members }) =>
+        `This node cannot leave, because it has no quorum without these unreachable guardians: ${names(members)}. ${startOrForget}`,
+      needed: ({ members }) =>
+        `This node cannot leave, because it guards a register or has an unfinished grant of these unreachable members: ${names(members)}. ${startOrForget}`,
+      'hold-down': ({ time }) =>
+        `This node cannot leave until the hold-down of a forgotten member's addresses ends, in ${time}. Repeat the command then.`,
+      'hold-down-extended': () =>
+        "This node cannot leave while the hold-down of a forgotten member's addresses is extended. `hedgerow status` says why.",
+      'not-ready': ({ state }) =>
+        `This node cannot leave while it is ${state}. \`hedgerow status\` says what to do.`,
     },
   },
   quarantined: {

@@ -3,6 +3,7 @@ export { holdDownLeftMs, isHoldDownExtended, isServing } from '../cluster/blocks
 export { hasSynchronized } from '../cluster/members/index.ts';
 export {
   dueForProbe,
+  previewForget,
   remediesOf,
   removalInMs,
   waitingForHoldDowns,

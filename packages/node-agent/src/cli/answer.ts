@@ -84,7 +84,8 @@ export async function confirm(io: Io, word: string): Promise<Result<void>> {
     );
   }
   const typed = await io.ask(`Type ${word} to continue: `);
-  if (typed.trim() === word) return ok(undefined);
+  const isYes = word === 'yes' && /^y(es)?$/i.test(typed.trim());
+  if (isYes || typed.trim() === word) return ok(undefined);
   return refuse(
     'not-confirmed',
     `Not confirmed: the input did not match "${word}". Nothing was changed.`,

@@ -1,6 +1,6 @@
 /** Calls to the running agent: printing an answer, and polling until a condition holds. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Call, callAgent, type OutputOf } from '../api/index.ts';
 import type { NodeReport } from '../contract/status.ts';
 import { say } from './answer.ts';
@@ -49,4 +49,17 @@ export async function waitFor<T>(
 /** The refusal of a `--timeout` that is not a duration. */
 export function badTimeout(text: string): Result<never> {
   return refuse('usage', `--timeout must be a duration, such as 5m, not "${text}".`);
+}
+
+/** Repeats a call while it fails because the agent is restarting: its API is then closed, and its database may be locked. */
+export async function acrossRestart<T>(
+  call: () => Promise<Result<T>>,
+  timeoutMs: number,
+): Promise<Result<T>> {
+  const last = await waitFor(
+    async () => ok(await call()),
+    (answer) => answer.ok || !['agent-down', 'storage-busy'].includes(answer.error.code),
+    timeoutMs,
+  );
+  return last.ok ? last.value : last;
 }

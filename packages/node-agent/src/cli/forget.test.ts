@@ -273,3 +273,17 @@ describe('an authority key on standard input', () => {
     expect(asked).toEqual(['about birch']);
   });
 });
+
+test.each([
+  ['forget birch', { forceWith: ['birch', 'oak'] }, 'forget birch oak --unsafe'],
+  ['forget birch', { obstacle: 'it has only just stopped' }, 'only just stopped'],
+  ['forget birch --unsafe', { forceObstacle: 'a quorum is reachable' }, 'quorum is reachable'],
+  ['forget birch', {}, '--release-durable 2'],
+])('%s is refused before the confirmation with %j', async (args, more, expected) => {
+  writeKey(join(base, 'lies-elsewhere.key'), authority);
+  const preview = { forceWith: [], hasGuardians: true, ...more };
+  await serve({ forgets: [ok({ ...plan, durable: 2, preview })] });
+  const { err } = await hedgerow(`${args} ${keyFlag()}`, 'birch');
+  expect(err).toContain(expected);
+  expect(err).not.toContain('Type birch');
+});

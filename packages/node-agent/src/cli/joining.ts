@@ -95,13 +95,22 @@ interface Given {
 
 /** Adds the flag that names a file with the token. */
 export function tokenOptions(command: Command): void {
-  command.option('--token-file <file>', 'read the token from this file');
+  command.option(
+    '--token-file <file>',
+    'read the token from this file, instead of the argument or HEDGEROW_TOKEN',
+  );
+}
+
+/** Returns the value of HEDGEROW_TOKEN, unless it is blank. A token on the command line overrides it. */
+export function tokenInEnvironment({ env }: Io): string | undefined {
+  return env['HEDGEROW_TOKEN']?.trim() || undefined;
 }
 
 /** The text of the token that a command is given. Refusals: `usage`, `token-file`. */
 export function givenToken(command: Command, io: Io): Promise<Result<string>> {
   const { tokenFile: file } = command.opts<{ tokenFile?: string }>();
-  return tokenFrom({ word: command.args[0], file }, io);
+  const variable = file === undefined ? tokenInEnvironment(io) : undefined;
+  return tokenFrom({ word: command.args[0] ?? variable, file }, io);
 }
 
 /** Reads the token from the given source. Refusals: `usage`, `token-file`. */
@@ -116,7 +125,7 @@ async function textFrom({ word, file }: Given, io: Io): Promise<Result<string>> 
   if ((word === undefined) === (file === undefined)) {
     return refuse(
       'usage',
-      'Pass exactly one token: as an argument, as - for standard input, or with --token-file.',
+      'Pass exactly one token: as an argument, as - for standard input, or with --token-file. Without these, HEDGEROW_TOKEN is read.',
     );
   }
   if (file !== undefined) return tokenIn(file, io);

@@ -31,6 +31,17 @@ export interface ForgetReport {
   }[];
   /** How many durable addresses it is known to have, if any. */
   readonly durable?: number;
+  /** This predicts the answer to a `forget`. It is absent if the member is gone, and from agents of earlier releases. */
+  readonly preview?: {
+    /** This says why a plain `forget` would be refused now. */
+    readonly obstacle?: string;
+    /** This says why a force-forget of this member alone would be refused now. */
+    readonly forceObstacle?: string;
+    /** A force-forget must list these names or ids. The list is empty if a plain `forget` has its quorums. */
+    readonly forceWith: readonly string[];
+    /** This is false if only the member's own disk stores its register. */
+    readonly hasGuardians: boolean;
+  };
   /** The hold-down that the heir applies to its blocks. */
   readonly restMs: number;
   readonly state: 'none' | 'running' | 'done' | 'refused';

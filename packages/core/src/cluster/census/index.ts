@@ -12,6 +12,6 @@ export {
   onGiveUp,
   takeLeftovers,
 } from './heir.ts';
-export { canBeForgotten, isCensusRunning, isStranded } from './mayTake.ts';
+export { canBeForgotten, censusProblem, isCensusRunning, isStranded } from './mayTake.ts';
 export { overruledDue } from './overruled.ts';
 export { countDue, onCensus } from './witness.ts';

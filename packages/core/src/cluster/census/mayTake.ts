@@ -27,10 +27,16 @@ export function unsafeProblem(
   owners: readonly MemberId[],
   orders: readonly GiveUpOrder[],
 ): string | undefined {
-  const { state, env } = turn;
+  const { state } = turn;
   if (!areOrdered(turn, state.member, owners, orders)) {
     return notForgotten('not-signed', {});
   }
+  return censusProblem(turn, owners);
+}
+
+/** Returns why even an authority could not force-forget these members now, or undefined if it could. */
+export function censusProblem(turn: Turn, owners: readonly MemberId[]): string | undefined {
+  const { state, env } = turn;
   if (owners.includes(state.member)) return notForgotten('self', {});
   if (state.quarantined) return notForgotten('quarantined', {});
   if (isOwnSealed(turn)) return notForgotten('ended', {});

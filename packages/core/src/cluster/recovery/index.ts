@@ -7,7 +7,7 @@
 export { dropRecovery, dropRetired, guardiansKnown, longestPauseMs } from './cases.ts';
 export { publishedTakeBacks } from './endGrants.ts';
 export { errandsDue, onErrandDone } from './errands.ts';
-export { hearers } from './forgetProblems.ts';
+export { forgetProblem, hearers } from './forgetProblems.ts';
 export { handOut, onHandOut } from './handOut.ts';
 export { forgetsMayWork, onErrand, reportEnd } from './serving.ts';
 export { ensureInSet } from './takeIn.ts';

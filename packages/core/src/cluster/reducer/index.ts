@@ -6,6 +6,7 @@
  */
 
 export { defaultTuning, estateOf, isSettled } from './deprecated.ts';
+export { previewForget } from './forgetPreview.ts';
 export { hear } from './happenings.ts';
 export { remediesOf, removalInMs } from './remedies.ts';
 export {

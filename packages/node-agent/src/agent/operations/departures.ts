@@ -13,6 +13,7 @@ import {
 } from '@hedgerow/core/entries';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { isReleaseConfirmed, knownDurable, knowsDurable } from '@hedgerow/core/internal/durable';
+import { previewForget } from '@hedgerow/core/internal/recovery';
 import type {
   DepartureMethods,
   ForgetOptions,
@@ -27,6 +28,7 @@ import type { Forgotten, Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { reportedSize } from '../status/mapReport.ts';
 import { namedIn, silentFor } from '../status/peers.ts';
+import { commandLineName } from '../status/recovery.ts';
 import { type StatusSources, statusOf, withNames } from '../status/reports.ts';
 import { answeringMembers } from '../status/waiting.ts';
 import { findMember } from './findMember.ts';
@@ -86,7 +88,25 @@ export function onForgotten(parts: DepartureNeeds, event: Forgotten): void {
 /** See `Agent.aboutForget`. */
 export function aboutForget(parts: DepartureNeeds, text: string): Result<ForgetReport> {
   const found = findMember(parts, text);
-  return found.ok ? ok(forgetReport(parts, found.value)) : found;
+  if (!found.ok) return found;
+  const report = forgetReport(parts, found.value);
+  if (report.isGone) return ok(report);
+  return ok({ ...report, preview: previewOf(parts, found.value) });
+}
+
+function previewOf(parts: DepartureNeeds, member: MemberId): NonNullable<ForgetReport['preview']> {
+  const { shell, env } = parts;
+  const { obstacle, forceObstacle, forceWith, hasGuardians } = previewForget(
+    shell.state,
+    env,
+    member,
+  );
+  return {
+    ...(obstacle && { obstacle: withNames(parts, obstacle) }),
+    ...(forceObstacle && { forceObstacle: withNames(parts, forceObstacle) }),
+    forceWith: forceWith.map((each) => commandLineName(env.replica.members, each)),
+    hasGuardians,
+  };
 }
 
 /** See `Agent.forget`. */

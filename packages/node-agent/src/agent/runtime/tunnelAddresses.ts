@@ -32,7 +32,9 @@ function claimed(node: RunDirNeeds): readonly Held[] {
 
 /** The pools that the device may have an address of. It must not keep a block from draining. */
 function usablePools({ pools, options, shell: { state } }: Needs): readonly Pool[] {
-  if (state.isLeaving || state.quarantined) return [];
+  // A hold-down ends only after a probe from the device's address, and a leaving node waits for that end.
+  const mustProbe = state.register.value.estate.holdings.some(({ use }) => use === 'resting');
+  if ((state.isLeaving && !mustProbe) || state.quarantined) return [];
   return pools.filter(
     (pool) => pool.routes !== 'none' && !pool.disabled && servesZone(pool, options.zone),
   );

@@ -2,14 +2,25 @@
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { GiveUpOrder } from '@hedgerow/core/entries';
-import { identityOf, notForgotten, refusal } from '@hedgerow/core/internal/diagnostics';
-import { callAgent, type Encoded } from '../../api/index.ts';
+import { identityOf, refusal } from '@hedgerow/core/internal/diagnostics';
+import { type Call, callAgent, type Encoded } from '../../api/index.ts';
 import type { ForgetReport, LeaveReport } from '../../contract/departures.ts';
 import { addressCount, nameOrId, plural, shortId, timeText } from '../../support/text.ts';
 import { confirm, say } from '../answer.ts';
 import { badTimeout, waitFor } from '../ask.ts';
 import { authorityOf, inText, orderOf, withAuthorityKey } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
+import { upDoneFile } from '../config/places.ts';
+import {
+  checkAuthority,
+  checkOperator,
+  checkPreview,
+  checkQuorum,
+  findLost,
+  keyNeeded,
+  storedKeyPath,
+} from '../forgetAdvice.ts';
+import { waitUntilAbleToLeave } from '../leaveCheck.ts';
 import { leaveWarning } from '../sponsors.ts';
 import type { Caller, CommandContext, CommandSpec } from './types.ts';
 
@@ -158,16 +169,8 @@ const forget: CommandSpec = {
     const runs = plans.value.find(({ isConnected, isGone }) => isConnected && !(unsafe && isGone));
     if (runs !== undefined) return refusal('connected', 'forget', { member: nameOrId(runs) });
     const { member } = first;
-    // Sign before asking for confirmation, so that a missing key fails first.
-    const orders = unsafe
-      ? await ordersOf(context, plans.value)
-      : await orderOf(context, member, 'forget');
+    const orders = await prepare(context, plans.value, durable.value);
     if (!orders.ok) return orders;
-    const allowed =
-      first.isGone || Object.keys(orders.value).length > 0
-        ? ok(undefined)
-        : await checkOperator(context, member);
-    if (!allowed.ok) return allowed;
     const late = now ? plans.value.flatMap((plan) => lateNowText(plan) ?? []) : [];
     for (const warning of late) io.err(warning);
     if (unsafe || !first.isGone) {
@@ -187,26 +190,42 @@ const forget: CommandSpec = {
       if (!config.json) say(context, done.value, forgottenText);
     }
     // One document, also for several members.
-    return config.json ? say(context, unsafe ? ended : ended[0], () => '') : ok(undefined);
+    if (config.json) return say(context, unsafe ? ended : ended[0], () => '');
+    if (!first.isGone && existsSync(upDoneFile))
+      io.err(
+        'To add a host in its place, run "hedgerow up" here: it prints the line for the new host.',
+      );
+    return ok(undefined);
   },
 };
 
-/** Refuses early what the agent would refuse after the confirmation. If the agent does not say who may order, it decides later. */
-async function checkOperator({ config }: CommandContext, lost: string): Promise<Result<void>> {
-  const status = await callAgent(config.run, 'GET /v1/status');
-  const members = await callAgent(config.run, 'GET /v1/members');
-  const keys = await callAgent(config.run, 'GET /v1/authorities');
-  if (!status.ok || !members.ok || !keys.ok) return ok(undefined);
-  const self = status.value.member;
-  const able = members.value.filter(({ role, isGone }) => role === 'operator' && !isGone);
-  if (
-    able.some(({ member }) => member === self) ||
-    keys.value.authorities.some(({ key }) => key === self)
-  )
-    return ok(undefined);
-  const operators = able.filter(({ member }) => member !== lost).map(nameOrId);
-  const why = notForgotten('not-operator', { operators });
-  return refuse('refused', `The member was not forgotten: ${why}. Nothing was changed.`);
+type Orders = Pick<Call<'POST /v1/forget'>[0], 'order' | 'unsafe'>;
+
+/** Checks and signs before the confirmation, so that the operator confirms no command that is known to fail. */
+async function prepare(
+  context: CommandContext,
+  lost: Reports,
+  durable: { readonly releaseDurable?: number },
+): Promise<Result<Orders>> {
+  const { yes = false, unsafe = false } = context.command.opts<Flags>();
+  const [first] = lost;
+  const quorum = unsafe ? ok(undefined) : await checkQuorum(context, first);
+  if (!quorum.ok) return quorum;
+  const orders: Result<Orders> = unsafe
+    ? await ordersOf(context, lost)
+    : await orderOf(context, first.member, 'forget');
+  if (!orders.ok) return orders;
+  const signer = (orders.value.order ?? orders.value.unsafe?.orders[0])?.by;
+  if (signer === undefined && !first.isGone) {
+    const allowed = await checkOperator(context, first.member);
+    if (!allowed.ok) return allowed;
+  }
+  // Without a confirmation, the agent's own answer comes just as early, and is more complete.
+  if (yes) return orders;
+  const trusted = unsafe ? await checkAuthority(context, signer) : ok(undefined);
+  if (!trusted.ok) return trusted;
+  const possible = checkPreview(lost, { unsafe, ...durable });
+  return possible.ok ? orders : possible;
 }
 
 /** Signs an authority's orders to force-forget these members, with this node as the heir. */
@@ -215,6 +234,8 @@ async function ordersOf(
   lost: Reports,
 ): Promise<Result<{ readonly unsafe: { readonly orders: readonly Encoded<GiveUpOrder>[] } }>> {
   const signer = await authorityOf(context);
+  if (!signer.ok && signer.error.code === 'key-missing')
+    return refuse('key-missing', `${keyNeeded}\nNothing was changed.`);
   if (!signer.ok) return signer;
   const status = await callAgent(context.config.run, 'GET /v1/status');
   if (!status.ok) return status;
@@ -230,7 +251,7 @@ async function plansOf(
 ): Promise<Result<Reports>> {
   const plans: ForgetReport[] = [];
   for (const text of members) {
-    const plan = await callAgent(config.run, 'GET /v1/forget', { member: text });
+    const plan = await findLost(config.run, text);
     if (!plan.ok) return plan;
     plans.push(plan.value);
   }
@@ -271,13 +292,6 @@ const endingMs = 15_000;
 const leftText =
   'This node has left: other members own its address space, and its agent has stopped. You can remove its state directory';
 
-/** The path of the authority key, if it is in the state directory, which users tend to delete after a `leave`. */
-async function keyLeftIn({ config }: Caller): Promise<string | undefined> {
-  const { authorityKeyPath } = await import('../../agent/index.ts');
-  const path = authorityKeyPath(config.state);
-  return existsSync(path) ? path : undefined;
-}
-
 const withoutKey =
   'No node keeps another copy, and you may need it to admit members, add pools or resolve disputes';
 
@@ -292,6 +306,10 @@ const leave: CommandSpec = {
       '10m',
     );
     command.option(...durableFlag);
+    command.option(
+      '--force',
+      'begin even if this node cannot finish now; it allocates nothing while it waits',
+    );
     command.option('--yes', 'do not ask for confirmation on a terminal while containers run');
     withAuthorityKey(
       command,
@@ -300,8 +318,9 @@ const leave: CommandSpec = {
   },
   async run(context) {
     const { command } = context;
-    const { timeout } = command.opts<{ timeout: string }>();
-    if (parseDuration(timeout) === undefined) return badTimeout(timeout);
+    const { timeout, force } = command.opts<{ timeout: string; force?: boolean }>();
+    const timeoutMs = parseDuration(timeout);
+    if (timeoutMs === undefined) return badTimeout(timeout);
     const [other] = command.args;
     const durable = durableOption(context);
     if (!durable.ok) return durable;
@@ -311,12 +330,15 @@ const leave: CommandSpec = {
         `--release-durable works only on the node that leaves: run it on ${other}.`,
       );
     if (other !== undefined) return leaveThere(context, other);
+    const able = force ? ok(undefined) : await waitUntilAbleToLeave(context, 'leave', timeoutMs);
+    // The request to leave reports any failure of the agent itself.
+    if (!able.ok && able.error.code === 'cannot-leave') return able;
     const lost = await rightsLost(context);
     const meant = await confirmLeave(context, lost);
     if (!meant.ok) return meant;
     const left = await leaveCluster(context, timeout, durable.value);
     if (!left.ok) return left;
-    const key = await keyLeftIn(context);
+    const key = await storedKeyPath(context);
     return say(context, left.value, () =>
       key === undefined
         ? `${leftText}.`
@@ -338,7 +360,7 @@ export async function leaveCluster(
   const begun = await callAgent(config.run, 'POST /v1/leave', durable);
   if (!begun.ok) return begun;
   if (lost !== undefined) io.err(`warning: ${lost}`);
-  const key = await keyLeftIn(context);
+  const key = await storedKeyPath(context);
   if (key !== undefined) {
     io.err(`warning: ${key} is an authority key. Copy it to a safe place. ${withoutKey}.`);
   }

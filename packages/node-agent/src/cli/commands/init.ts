@@ -35,6 +35,10 @@ export const init: CommandSpec = {
   },
   async run(context) {
     const { migrating = false } = context.command.opts<{ migrating?: boolean }>();
+    if (context.io.env['HEDGEROW_TOKEN'])
+      context.io.err(
+        'warning: "init" ignores HEDGEROW_TOKEN and creates a new cluster. "hedgerow join" uses the token.',
+      );
     const founded = await foundCluster(context, { migrating, readKey: () => keyChoice(context) });
     if (!founded.ok) return founded;
     return say(context, founded.value, (made) => madeText(context, made));

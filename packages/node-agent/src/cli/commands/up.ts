@@ -31,7 +31,15 @@ export const up: CommandSpec = {
 export const down: CommandSpec = {
   usage: 'down',
   help: 'leave the cluster, and remove the networks, firewall rules and files that `up` created',
-  setUp: (command) => planOptions(command.option(...durableFlag)),
+  setUp: (command) =>
+    planOptions(
+      command
+        .option(...durableFlag)
+        .option(
+          '--force',
+          'clean up this host without leaving; the other hosts must then forget it',
+        ),
+    ),
   run: async (context) => (await import('./up/index.ts')).takeDown(context),
 };
 

@@ -31,6 +31,9 @@ interface LoadedConfig {
   readonly warnings: readonly string[];
 }
 
+/** These variables are known, although they set no option. */
+const otherVariables = ['HEDGEROW_CONFIG', 'HEDGEROW_TOKEN'];
+
 type Raw = Record<string, unknown>;
 
 /** A value as it was typed, and where. */
@@ -152,7 +155,7 @@ function readEnvironment(env: ConfigSources['env']): {
   const values: Raw = {};
   const warnings: string[] = [];
   for (const [variable, text] of Object.entries(env)) {
-    if (!variable.startsWith('HEDGEROW_') || variable === 'HEDGEROW_CONFIG') continue;
+    if (!variable.startsWith('HEDGEROW_') || otherVariables.includes(variable)) continue;
     if (text === undefined || text === '') continue;
     const option = byVariable.get(variable);
     if (option === undefined) {

@@ -21,11 +21,7 @@ export function findCni(host: Host, files: CniFiles, isOnly: boolean): readonly 
     const hasOthers = [...files.networks, ...files.unreadable].some(
       ({ path }) => dirname(path) === confDir,
     );
-    // ctr can use only the default network.
-    const example =
-      host.isInstalled('nerdctl') || hasOthers
-        ? `nerdctl run --rm -it --network ${networkName} busybox`
-        : `ctr image pull ${image} && ctr run --rm -t --cni ${image} test`;
+    const example = containerdExample(host, hasOthers);
     found.push(cniRuntime(host, files, { id: 'containerd', name: 'containerd', example }));
   }
   if (host.isInstalled('nomad')) {
@@ -35,6 +31,14 @@ export function findCni(host: Host, files: CniFiles, isOnly: boolean): readonly 
   if (found.length > 0 || !isOnly) return found;
   const example = `use the CNI network ${networkName}, or install Docker or Podman and repeat "hedgerow up"`;
   return [cniRuntime(host, files, { id: 'cni', name: 'CNI', example })];
+}
+
+function containerdExample(host: Host, hasOtherNetworks: boolean): string {
+  if (host.isInstalled('nerdctl')) return `nerdctl run --rm -it --network ${networkName} busybox`;
+  // ctr can use only the default network.
+  if (host.isInstalled('ctr') && !hasOtherNetworks)
+    return `ctr image pull ${image} && ctr run --rm -t --cni ${image} test`;
+  return `with containerd, use the CNI network ${networkName}`;
 }
 
 /** A runtime that reads its networks from files. */

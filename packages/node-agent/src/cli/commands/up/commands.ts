@@ -1,12 +1,14 @@
 /** Connects the stages of `up` and `down` to the command line and the real host. */
 import type { Result } from '@hedgerow/core';
+import { authorityKeyPath } from '../../../agent/index.ts';
 import { say } from '../../answer.ts';
 import { durableOption } from '../departures.ts';
 import type { CommandContext } from '../types.ts';
-import { planDown } from './downPlan.ts';
+import { reclaimCommand } from './abandon.ts';
+import { archiveOf, planDown } from './downPlan.ts';
 import { gatherDownFacts, gatherUpFacts } from './facts.ts';
 import { realHost } from './realHost.ts';
-import { report } from './report.ts';
+import { explainFailure, report } from './report.ts';
 import { readCommonFlags, readUpRequest } from './request.ts';
 import { runPlan } from './runner.ts';
 import { planUp } from './upPlan.ts';
@@ -26,9 +28,9 @@ export async function bringUp(context: CommandContext): Promise<Result<unknown>>
   if (!plan.ok) return plan;
   const mustConfirm = !yes && io.ask !== undefined;
   const outcome = await runPlan(host, plan.value, { io, json: config.json, dryRun, mustConfirm });
-  if (!outcome.ok) return outcome;
+  if (!outcome.ok) return explainFailure(context, outcome.error);
   if (outcome.value === 'dry-run') return outcome;
-  return report(context, facts.value, request.value.token?.text);
+  return report(context, facts.value, request.value);
 }
 
 /** Runs `hedgerow down`. A script must pass --yes. */
@@ -40,9 +42,10 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
   const request = durableOption(context);
   if (!request.ok) return request;
   const host = realHost(context, timeout);
-  const facts = await gatherDownFacts(host, skip);
+  const { force = false } = context.command.opts<{ force?: boolean }>();
+  const facts = await gatherDownFacts(host, skip, force);
   if (!facts.ok) return facts;
-  const plan = planDown(request.value, facts.value);
+  const plan = planDown({ ...request.value, force }, facts.value);
   if (!plan.ok) return plan;
   const mustConfirm = !yes;
   const outcome = await runPlan(host, plan.value, { io, json: config.json, dryRun, mustConfirm });
@@ -50,9 +53,13 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
   if (outcome.value === 'dry-run') return outcome;
   if (outcome.value === 'empty')
     return say(context, { changed: false }, () => 'This host is already down.');
-  return say(
-    context,
-    { changed: true },
-    () => 'This host is down. IP forwarding stays on until the next boot.',
-  );
+  const { member, peerCount } = facts.value;
+  const lines = ['This host is down. IP forwarding stays on until the next boot.'];
+  const key = member && authorityKeyPath(archiveOf(member));
+  if (key && host.exists(key)) lines.push(`The cluster's authority key is now ${key}.`);
+  const isAbandoned = force && member && !member.end && peerCount !== 0;
+  const forget = isAbandoned ? reclaimCommand(member, peerCount) : undefined;
+  if (forget)
+    lines.push(`The other hosts still count it as a member. On one of them, run:\n  ${forget}`);
+  return say(context, { changed: true, forget }, () => lines.join('\n'));
 }

@@ -1,5 +1,6 @@
 // The plan of `down` and its steps, on a fake host.
-import { must, ok } from '@hedgerow/core';
+import { must, ok, refuse } from '@hedgerow/core';
+import { parseAddress } from '@hedgerow/core/address';
 import { beforeEach, expect, it } from 'vitest';
 import {
   down,
@@ -10,6 +11,7 @@ import {
   refusalOf,
   run,
   token,
+  upPlan,
 } from './testHost.ts';
 
 let host: FakeHost;
@@ -20,8 +22,8 @@ beforeEach(async () => {
 it('plans without changing the host', async () => {
   host.changesLeft = 0;
   expect(linesOf(await downPlan(host))).toEqual([
-    'Remove the Docker network hedgerow',
     'Remove the Podman network hedgerow',
+    'Remove the Docker network hedgerow',
     'Leave the cluster permanently, after the address cooldown (30 s by default). The cluster continues with 2 nodes',
     'Stop the agent, remove its routes and firewall rules, and move its state and keys to /var/lib/hedgerow/down-12345678',
     expect.stringContaining('unless you edited them:\n       /etc/hedgerow/up.yaml\n'),
@@ -104,4 +106,42 @@ it('warns of what it cannot inspect, and keeps the plugins', async () => {
   must(await down(host));
   expect(host.err.join()).toMatch(/Docker network may remain.*plugins stay/);
   expect(host.list('/opt/cni/bin')).toHaveLength(4);
+});
+
+it('refuses in its plan if the node could not finish leaving', async () => {
+  host.node.checkLeave = async () => refuse('cannot-leave', '');
+  host.changesLeft = 0;
+  expect(refusalOf(await downPlan(host))).toMatch(/^cannot-leave/);
+});
+
+it.each([
+  ['cannot-leave', undefined],
+  ['agent-down', 'systemctl start'],
+])('removes nothing if a stopped agent leads to %s', async (code, failing) => {
+  host.node.checkLeave = async () => refuse('cannot-leave', '');
+  host.state.agent = undefined;
+  host.failing = failing;
+  const { networks, files } = structuredClone(host.state);
+  expect(refusalOf(await down(host))).toContain(code);
+  expect(host.state).toMatchObject({ networks, files, history: ['join'] });
+});
+
+it('cleans up with --force, and founds no later cluster on the same pool', async () => {
+  host = await hostThatIsUp();
+  host.state.peers = 1;
+  host.node.checkLeave = async () => refuse('cannot-leave', '');
+  must(await down(host, { force: true }));
+  expect(host.state).toMatchObject({ history: ['found', 'archive'], hasRouting: false });
+  expect(linesOf(await upPlan(host))[0]).toContain('10.245.0.0/16');
+});
+
+it('refuses --force while any address may be live', async () => {
+  const forced = async (): Promise<string> => refusalOf(await downPlan(host, { force: true }));
+  host.state.durable = 1;
+  expect(await forced()).toContain('--force --release-durable 1');
+  host.containerAddresses = async () =>
+    ['172.17.0.2', '10.50.0.9'].map((text) => must(parseAddress(text)));
+  expect(await forced()).toContain('addresses: 10.50.0.9.');
+  host.state.containers = ['web'];
+  expect(await forced()).toContain('addresses: web.');
 });

@@ -4,6 +4,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { listed, plural } from '../../../support/text.ts';
 import { defaultStateDir } from '../../config/places.ts';
+import { recordPools } from './abandon.ts';
 import { isNeeded } from './cni.ts';
 import type { DownFacts } from './facts.ts';
 import { removeScriptRules } from './forwarding.ts';
@@ -14,24 +15,39 @@ import type { Plan, Step } from './runner.ts';
 import { networkName } from './runtime.ts';
 
 /** Only a running agent knows that it is the last. Without systemd, the user stops it between two runs. */
-const lastMarker = join(defaultRunDir, 'last-node');
+function lastMarker({ member }: Member): string {
+  // The marker lies outside the run directory, which is removed before the state is archived.
+  return `${defaultRunDir}-last-node-${member.slice(-8)}`;
+}
 
-/** Has no steps for a host that is down. Codes: `in-use`, `durable`. */
+/** Returns the directory to which `down` moves the member's state and keys. */
+export function archiveOf({ member }: Member): string {
+  return join(defaultStateDir, `down-${member.slice(-8)}`);
+}
+
+/** Has no steps for a host that is down. Codes: `in-use`, `durable`, `cannot-leave`. */
 export function planDown(request: DownRequest, facts: DownFacts): Result<Plan> {
   const { member, runtimes, ownPaths, cni } = facts;
   const idle = checkIdle(facts.containers);
   if (!idle.ok) return idle;
   const confirmed = checkDurable(request, facts);
   if (!confirmed.ok) return confirmed;
+  if (facts.canLeave?.ok === false) return facts.canLeave;
   const notices = runtimes.flatMap(({ name, obstacle }) =>
     obstacle
       ? `warning: a ${name} network may remain: ${obstacle}, and repeat "hedgerow down"`
       : [],
   );
-  const steps: Step[] = runtimes.flatMap(({ name, remove }) =>
-    remove ? { title: `Remove the ${name} network ${networkName}`, run: remove } : [],
-  );
-  if (member && !member.end) steps.push(leaveStep(request, facts.peerCount));
+  // Podman comes first, because it refuses to remove the network of a stopped container.
+  const steps: Step[] = runtimes
+    .toReversed()
+    .flatMap(({ name, remove }) =>
+      remove ? { title: `Remove the ${name} network ${networkName}`, run: remove } : [],
+    );
+  if (member && !member.end) {
+    if (!request.force && facts.canLeave === undefined) steps.unshift(checkStep(request, member));
+    steps.push(request.force ? abandonStep : leaveStep(request, member, facts.peerCount));
+  }
   if (member) steps.push(retireStep(member));
   if (ownPaths.length > 0) {
     steps.push(filesStep(ownPaths.filter((path) => !isNeeded(cni, path))));
@@ -51,23 +67,23 @@ function checkIdle(names: readonly string[]): Result<void> {
   );
 }
 
-/** Refuses before any network is removed. If the agent does not answer now, `leave` refuses later. */
+/** Refuses before any network is removed. If the agent does not answer now, `checkStep` refuses. */
 function checkDurable(
-  { releaseDurable }: DownRequest,
-  { member, durableCount: count }: DownFacts,
+  { releaseDurable, force }: DownRequest,
+  { member, durableCount: count }: Pick<DownFacts, 'member' | 'durableCount'>,
 ): Result<void> {
   if (member?.end) return ok(undefined);
   if (count === 0 || releaseDurable === count) return ok(undefined);
   return refuse(
     'durable',
-    `This host has ${plural(count, 'durable address')}. Nothing was changed. Once their holders no longer use them, run "hedgerow down --release-durable ${count}".`,
+    `This host has ${plural(count, 'durable address')}. Nothing was changed. Once their holders no longer use them, run "hedgerow down ${force ? '--force ' : ''}--release-durable ${count}".`,
   );
 }
 
-function leaveStep(request: DownRequest, peerCount: number | undefined): Step {
+function leaveStep(request: DownRequest, member: Member, peerCount: number | undefined): Step {
   const { releaseDurable: count = 0 } = request;
   const release = count > 0 ? `, and release ${plural(count, 'durable address')}` : '';
-  const run: Step['run'] = (host) => leave(host, request);
+  const run: Step['run'] = (host) => leave(host, member, request);
   if (peerCount !== undefined && peerCount < 1)
     return { title: 'End the cluster', detail: `, because this is its last node${release}`, run };
   const outcome =
@@ -81,15 +97,49 @@ function leaveStep(request: DownRequest, peerCount: number | undefined): Step {
   };
 }
 
-async function leave(host: Host, request: DownRequest): Promise<Result<unknown>> {
+/** Returns true without systemd, once the user has stopped the agent of the last node. */
+async function hasEnded(host: Host, member: Member): Promise<boolean> {
+  return host.exists(lastMarker(member)) && !(await host.node.isRunning());
+}
+
+/** Makes the checks that the plan could not make, because the agent was stopped. */
+function checkStep(request: DownRequest, member: Member): Step {
+  return {
+    title: 'Check that this host can leave',
+    detail: ', which needs its agent to run',
+    async run(host) {
+      if (await hasEnded(host, member)) return ok(undefined);
+      const started = await systemctl(host, 'start', 'hedgerow');
+      if (started.ok && hasService(host)) await host.node.waitUntilRunning();
+      if (!(await host.node.isRunning()))
+        return refuse(
+          'agent-down',
+          'This host cannot leave, because its agent does not run. Nothing was changed. Start the agent, or clean up this host alone with "hedgerow down --force".',
+        );
+      const able = await host.node.checkLeave();
+      if (!able.ok) return able;
+      return checkDurable(request, { member, durableCount: await host.node.durableCount() });
+    },
+  };
+}
+
+const abandonStep: Step = {
+  title: 'Abandon the cluster without telling the other hosts',
+  detail: ". They cannot use this host's address space until they forget it",
+  run: recordPools,
+};
+
+async function leave(
+  host: Host,
+  member: Member,
+  { releaseDurable }: DownRequest,
+): Promise<Result<unknown>> {
   const { node } = host;
-  if (hasService(host)) {
-    const started = await host.exec('systemctl', 'start', 'hedgerow');
-    if (!started.ok) return started;
-    await node.waitUntilRunning();
-  } else if (host.exists(lastMarker) && !(await node.isRunning())) {
-    return ok(undefined);
-  }
+  if (await hasEnded(host, member)) return ok(undefined);
+  // An agent that was started after the plan may have learned that its node was removed.
+  const current = await node.lastMember();
+  if (current.ok && current.value?.end) return ok(undefined);
+  const request = releaseDurable === undefined ? {} : { releaseDurable };
   const first = await node.leave(request);
   if (!isAlone(first)) return first;
   // A node that has only just joined knows no other member either, until it is ready.
@@ -97,15 +147,15 @@ async function leave(host: Host, request: DownRequest): Promise<Result<unknown>>
   if (!ready.ok) return ready;
   const second = await node.leave(request);
   if (!isAlone(second)) return second;
-  return host.write(lastMarker, '');
+  return hasService(host) ? ok(undefined) : host.write(lastMarker(member), '');
 }
 
 function isAlone(left: Result<unknown>): boolean {
   return !left.ok && left.error.code === 'alone';
 }
 
-function retireStep({ member, network }: Member): Step {
-  const archive = join(defaultStateDir, `down-${member.slice(-8)}`);
+function retireStep(member: Member): Step {
+  const archive = archiveOf(member);
   return {
     title: 'Stop the agent',
     detail: `, remove its routes and firewall rules, and move its state and keys to ${archive}`,
@@ -117,8 +167,13 @@ function retireStep({ member, network }: Member): Step {
       // A container may have started since the plan was made.
       const idle = checkIdle(await host.node.containers());
       if (!idle.ok) return idle;
-      await host.node.removeRouting(network);
-      return host.node.archive(archive);
+      await host.node.removeRouting(member.network);
+      // The plugin allocates without an agent, for as long as the run directory has open blocks.
+      const stillIdle = checkIdle(await host.node.containers());
+      if (!stillIdle.ok) return stillIdle;
+      const archived = host.node.archive(archive);
+      if (archived.ok && host.exists(lastMarker(member))) host.remove(lastMarker(member));
+      return archived;
     },
   };
 }

@@ -1,5 +1,6 @@
 /** What the plans know about the host. Gathering it changes nothing. */
 import { ok, type Result } from '@hedgerow/core';
+import { liveAddresses } from './abandon.ts';
 import { findCni } from './cni.ts';
 import { type CniFiles, readCniFiles } from './cniFiles.ts';
 import { findDocker } from './docker.ts';
@@ -33,6 +34,8 @@ export interface DownFacts extends NetworkFacts {
   readonly containers: readonly string[];
   readonly durableCount: number;
   readonly peerCount: number | undefined;
+  /** This says whether a leave would finish. It is undefined if the agent was not asked. */
+  readonly canLeave: Result<unknown> | undefined;
   readonly ownPaths: readonly string[];
 }
 
@@ -61,14 +64,19 @@ export async function gatherUpFacts(host: Host, skip: readonly string[]): Promis
 export async function gatherDownFacts(
   host: Host,
   skip: readonly string[],
+  force = false,
 ): Promise<Result<DownFacts>> {
   const networks = await gatherNetworks(host, skip);
   const member = await host.node.lastMember();
   if (!member.ok) return member;
+  const containers = await host.node.containers();
+  const isIdle = containers.length === 0;
+  const mustAsk = isIdle && !force && !member.value?.end && (await host.node.isRunning());
   return ok({
     ...networks,
     member: member.value,
-    containers: await host.node.containers(),
+    containers: isIdle && force ? await liveAddresses(host) : containers,
+    canLeave: mustAsk ? await host.node.checkLeave() : undefined,
     durableCount: await host.node.durableCount(),
     peerCount: await host.node.peerCount(),
     ownPaths: ownPaths(host),

@@ -61,6 +61,8 @@ export interface LocalNode {
   containers(): Promise<readonly string[]>;
   found(pools: readonly string[]): Promise<Result<unknown>>;
   join(token: string, waitMs: number): Promise<Result<unknown>>;
+  /** Fails with `cannot-leave` if a leave would not finish. It needs the agent, and changes nothing. */
+  checkLeave(): Promise<Result<unknown>>;
   /** Code: `alone` if the node knows no other member. */
   leave(durable: { readonly releaseDurable?: number }): Promise<Result<unknown>>;
   /** Returns when the agent answers, or after the timeout. */

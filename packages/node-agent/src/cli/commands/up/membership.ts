@@ -3,6 +3,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { initOptions } from '../../config/index.ts';
 import { parsePools } from '../init.ts';
+import { abandonedRanges } from './abandon.ts';
 import type { Host } from './host.ts';
 import { ownPaths } from './ownFiles.ts';
 import { checkFree, freePool, type UsedRange } from './ranges.ts';
@@ -19,6 +20,11 @@ export const removed: Result<never> = refuse(
   'This host was removed from its cluster. Remove its containers, run "hedgerow down", and then the line that "hedgerow up" prints on an operator.',
 );
 
+/** Returns enough of a cluster id for people to compare. */
+export function shortCluster(id: string): string {
+  return id.slice(0, 19);
+}
+
 /** The relation of this host to a cluster. */
 export interface MembershipFacts {
   readonly state: 'new' | 'member' | 'left' | 'removed';
@@ -26,6 +32,8 @@ export interface MembershipFacts {
   readonly cluster?: string;
   /** True if the member's agent may have run. */
   readonly hasRun: boolean;
+  /** Other hosts may still allocate from these pools, whose cluster this host abandoned with `down --force`. */
+  readonly abandoned?: readonly UsedRange[];
 }
 
 /** Works whether or not the agent runs. Code: `revoked`. */
@@ -34,7 +42,11 @@ export async function gatherMembership(host: Host): Promise<Result<MembershipFac
   const member = await node.currentMember();
   if (!member.ok) return member;
   if (member.value === undefined)
-    return ok({ state: node.hasState() ? 'left' : 'new', hasRun: false });
+    return ok({
+      state: node.hasState() ? 'left' : 'new',
+      hasRun: false,
+      abandoned: abandonedRanges(host),
+    });
   const last = await node.lastMember();
   return ok({
     state: last.ok && last.value?.end ? 'removed' : 'member',
@@ -45,24 +57,29 @@ export async function gatherMembership(host: Host): Promise<Result<MembershipFac
 
 /** `used`: the ranges that the pools must not overlap. */
 export function planMembership(
-  { token, waitMs, pools, flags }: UpRequest,
+  { token, waitMs, pools, flags, missedToken }: UpRequest,
   facts: MembershipFacts,
   used: readonly UsedRange[],
 ): Result<Plan> {
   if (facts.state === 'removed') return removed;
   const cluster = facts.cluster ?? token?.cluster;
+  if (cluster === undefined && missedToken !== undefined)
+    return refuse(
+      'usage',
+      `${missedToken}. To join a cluster, correct this or use --token-file. To found a new one, unset the variable. Nothing was changed.`,
+    );
   if (cluster === undefined) return planFounding(pools, facts, used);
   if (token && token.cluster !== cluster)
     return refuse(
       'other-network',
-      'This host is a member of another cluster. Run "hedgerow down" first. Nothing was changed.',
+      `This host is a member of another cluster (${shortCluster(cluster)}) than the token's (${shortCluster(token.cluster)}). To move it, run "hedgerow down" first. To stay, pass no token and unset HEDGEROW_TOKEN. Nothing was changed.`,
     );
   const notices = initOptions
     .filter(({ key }) => flags[key] !== undefined)
     .map(({ key }) => `warning: --${key} applies only to a new cluster, so it has no effect now`);
   const mustJoin = token !== undefined && facts.state !== 'member';
   const step: Step = {
-    title: `${mustJoin ? 'Join' : 'Remain a member of'} the cluster ${cluster.slice(0, 19)}`,
+    title: `${mustJoin ? 'Join' : 'Remain a member of'} the cluster ${shortCluster(cluster)}`,
     async run(host) {
       if (mustJoin) {
         const joined = await joinWith(host, token.text, waitMs);
@@ -74,13 +91,25 @@ export function planMembership(
   return ok({ notices, steps: [step] });
 }
 
+/** A join fails with these codes if the token is spent, or if the host that created it is gone. */
+const staleTokenCodes = [
+  'token-used',
+  'token-expired',
+  'no-answer',
+  'no-sponsor',
+  'refused',
+  'unreachable',
+  'wrong-identity',
+  'failed',
+];
+
 async function joinWith(host: Host, token: string, waitMs: number): Promise<Result<unknown>> {
   const joined = await host.node.join(token, waitMs);
   if (joined.ok) return joined;
-  if (!['token-used', 'token-expired'].includes(joined.error.code)) return joined;
+  if (!staleTokenCodes.includes(joined.error.code)) return joined;
   return refuse(
     joined.error.code,
-    `${joined.error.message}\nOr repeat "hedgerow up" on the first host or another operator, which prints a new line.`,
+    `${joined.error.message}\nRun "hedgerow up" on a running host of the cluster. It prints a new line for this host, and the command that removes a dead one.`,
   );
 }
 
@@ -93,7 +122,7 @@ function checkStoredPools(host: Host, used: readonly UsedRange[]): Result<unknow
 
 function planFounding(
   requested: readonly string[],
-  { state }: MembershipFacts,
+  { state, abandoned = [] }: MembershipFacts,
   used: readonly UsedRange[],
 ): Result<Plan> {
   if (state === 'left')
@@ -103,7 +132,7 @@ function planFounding(
     );
   let pools = requested;
   if (pools.length === 0) {
-    const free = freePool(used);
+    const free = freePool([...used, ...abandoned]);
     if (!free.ok) return free;
     pools = [`default=${free.value}`];
   }

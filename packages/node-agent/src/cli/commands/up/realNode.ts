@@ -14,11 +14,12 @@ import {
 import { checkUnused, moveState, openState } from '../../../store/index.ts';
 import { tunnelNetwork } from '../../../support/holderNames.ts';
 import { answers } from '../../../support/sockets.ts';
-import { waitFor } from '../../ask.ts';
+import { acrossRestart, waitFor } from '../../ask.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
 import { withDockerNames } from '../../dockerNames.ts';
 import { poolsIn } from '../../doctor/gatherHost.ts';
 import { earlierCluster } from '../../earlierCluster.ts';
+import { waitUntilAbleToLeave } from '../../leaveCheck.ts';
 import { removalOf, waitUntilReady } from '../../readiness.ts';
 import { leaveCluster } from '../departures.ts';
 import { foundCluster } from '../init.ts';
@@ -30,16 +31,17 @@ import type { LocalNode, Member } from './host.ts';
 export function realNode({ config, io }: Caller, timeout: string): LocalNode {
   const { run, state } = config;
   const isRunning = (): Promise<boolean> => answers(apiSocketPath(run));
+  const timeoutMs = parseDuration(timeout) ?? 0;
   return {
-    currentMember: () => memberHere({ config, io }),
-    lastMember: () => lastMember(config),
+    currentMember: () => acrossRestart(() => memberHere({ config, io }), timeoutMs),
+    lastMember: () => acrossRestart(() => lastMember(config), timeoutMs),
     hasState: () => !checkUnused(state).ok,
     hasRunSinceBoot: () => earlierCluster(run) !== undefined,
     isRunning,
     genesisPools: () => genesisPools(state),
-    pools: () => callAgent(run, 'GET /v1/pools'),
+    pools: () => acrossRestart(() => callAgent(run, 'GET /v1/pools'), timeoutMs),
     async clusterId() {
-      const status = await callAgent(run, 'GET /v1/status');
+      const status = await acrossRestart(() => callAgent(run, 'GET /v1/status'), timeoutMs);
       return status.ok ? ok(status.value.network) : status;
     },
     async peerCount() {
@@ -54,9 +56,10 @@ export function realNode({ config, io }: Caller, timeout: string): LocalNode {
     found: (pools) =>
       foundCluster({ io, config: { ...config, newCluster: { ...config.newCluster, pools } } }),
     join: (token, waitMs) => joinIfNeeded({ config, io }, token, waitMs),
+    checkLeave: () => waitUntilAbleToLeave({ config, io }, 'down', timeoutMs),
     leave: (durable) => leaveCluster({ config, io }, timeout, durable),
     async waitUntilRunning() {
-      await waitFor(async () => ok(await isRunning()), Boolean, parseDuration(timeout) ?? 0);
+      await waitFor(async () => ok(await isRunning()), Boolean, timeoutMs);
     },
     waitUntilReady: (options) => waitUntilReady(run, timeout, options),
     waitForForwarding: () => waitForForwarding(run),

@@ -39,6 +39,7 @@ describe.each<[string, Arrange, Command]>([
   ['up after an upgrade from 0.2.0', hostWithScript, up],
   ['down after an upgrade from 0.2.0', hostWithScript, down],
   ['down of a member', () => hostThatIsUp({ token }), down],
+  ['down --force', () => hostThatIsUp({ token }), (host) => down(host, { force: true })],
   ['down of the last node', hostThatIsUp, down],
 ])('%s', (_name, arrange, command) => {
   it('changes nothing when repeated', async () => {
@@ -79,3 +80,17 @@ it.each(['systemctl stop', 'systemctl enable', 'docker network create', 'podman 
     expect(host.state).toEqual((await hostThatIsUp()).state);
   },
 );
+
+it('down completes a killed run on the last node without systemd', async () => {
+  const stopped: Arrange = async () => {
+    const host = await hostThatIsUp();
+    host.remove('/run/systemd/system');
+    expect(refusalOf(await down(host))).toMatch(/^agent-runs/);
+    host.state.agent = undefined;
+    return host;
+  };
+  for (const host of await killedHosts(stopped, down)) {
+    must(await down(host));
+    expect(host.state.history).toEqual(['found', 'archive']);
+  }
+});

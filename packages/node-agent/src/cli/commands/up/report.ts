@@ -1,62 +1,78 @@
 /** The end of `hedgerow up`: the findings of `doctor`, what is still to do, and the next commands. */
 
-import { existsSync } from 'node:fs';
-import { ok, type Result, refuse } from '@hedgerow/core';
-import { authorityKeyPath } from '../../../agent/index.ts';
+import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../../api/index.ts';
-import type { MemberReport } from '../../../contract/members.ts';
 import type { Status } from '../../../contract/status.ts';
 import { modeOfUp, routeModeOf, scriptFile, scriptState } from '../../../host/routes/index.ts';
-import { decodeToken } from '../../../identity/token/index.ts';
-import { nameOrId, plural } from '../../../support/text.ts';
+import { listed, nameOrId, plural } from '../../../support/text.ts';
 import { alreadySaid, say } from '../../answer.ts';
-import { waitFor } from '../../ask.ts';
+import { acrossRestart, waitFor } from '../../ask.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { diagnose, doctorText, gatherFacts } from '../../doctor/index.ts';
+import { storedKeyPath } from '../../forgetAdvice.ts';
+import { isFounder, type Roster, readRoster } from '../../roster.ts';
 import { binDirs, confDirs } from '../doctor.ts';
-import type { CommandContext } from '../types.ts';
+import type { Caller, CommandContext } from '../types.ts';
 import type { UpFacts } from './facts.ts';
+import { lostHosts } from './lostHosts.ts';
+import { shortCluster } from './membership.ts';
+import { type NextHost, nextHostLines, nextToken, runningOperators, safeSize } from './nextHost.ts';
 import { networkPools } from './pools.ts';
-
-/** Ownership is replicated from this many members up. They all become operators. */
-const safeSize = 3;
-
-const fewOperators = `The cluster has fewer than ${safeSize} operators, and only the first host's line adds one. Without it, admit a member ("hedgerow token create") and promote it: hedgerow token create --role operator --for MEMBER_ID --authority-key FILE`;
+import type { UpRequest } from './request.ts';
 
 /** How long other members get to install their routes to a new one. */
 const settleMs = 15_000;
 
-/** Fails if `doctor` finds a problem, or if no runtime got a network. `given`: the token of this run. */
+const hiddenTokenNote =
+  'With a token from a file or HEDGEROW_TOKEN, "up" prints none, because its output may be logged.';
+
+/** The report waits this many milliseconds for an agent that restarts. */
+const restartMs = 60_000;
+
+/** Fails if `doctor` finds a problem, or if no runtime got a network. */
 export async function report(
   context: CommandContext,
-  { runtimes, hasService }: UpFacts,
-  given: string | undefined,
+  facts: UpFacts,
+  request: UpRequest,
 ): Promise<Result<unknown>> {
-  const { config, io } = context;
-  const status = await callAgent(config.run, 'GET /v1/status');
+  const status = await acrossRestart(
+    () => callAgent(context.config.run, 'GET /v1/status'),
+    restartMs,
+  );
   if (!status.ok) return status;
   const doctor = await examineUntilSettled(context, status.value);
   if (!doctor.ok) return doctor;
-  const all = await callAgent(config.run, 'GET /v1/members');
-  if (!all.ok) return all;
-  const members = all.value.filter(({ isGone }) => !isGone);
-  const operators = members.filter(({ role }) => role === 'operator');
-  const { token, uses } = await nextToken(config.run, operators.length, members.length, given);
-  const known = await callAgent(config.run, 'GET /v1/pools');
-  const chosen = networkPools(known.ok ? known.value : []);
-  const used = chosen.ok ? chosen.value.map(({ name }) => name).join(' and ') : 'none';
-  const { member, network, routes, pools } = status.value;
+  return printClosingLines(context, facts, request, doctor.value);
+}
+
+/** Prints the report for a diagnosis, and fails like `report`. */
+export async function printClosingLines(
+  caller: Caller,
+  { runtimes, hasService, membership }: Pick<UpFacts, 'runtimes' | 'hasService' | 'membership'>,
+  request: Pick<UpRequest, 'token' | 'hidesToken'>,
+  doctor: Diagnosis,
+): Promise<Result<unknown>> {
+  const { config, io } = caller;
+  const read = await acrossRestart(() => readRoster(config.run), restartMs);
+  if (!read.ok) return read;
+  const roster = read.value;
+  const next = await tokenToShow(caller, roster, request);
+  const lost = await lostHosts(caller, roster);
+  const { member, network, routes } = roster.status;
   const flags = [
     ...(routes === modeOfUp.name ? [] : [`--routes ${routes}`]),
     ...(config.tunnelPort === undefined ? [] : [`--tunnel-port ${config.tunnelPort}`]),
   ];
   const examples = runtimes.flatMap(({ obstacle, example }) => (obstacle ? [] : example));
-  const isReady = doctor.value.problems === 0 && (examples.length > 0 || runtimes.length === 0);
-  const todo = stillToDo(config.state, members, operators);
+  const isReady = doctor.problems === 0 && (examples.length > 0 || runtimes.length === 0);
+  const todo = stillToDo(roster, await storedKeyPath(caller));
+  const entry = request.token ? 'joined' : 'founded';
+  const outcome = membership.state === 'member' ? 'remained' : entry;
   const lines = [
-    `\ndoctor: ${doctorText(doctor.value, io)}\n`,
+    `\ndoctor: ${doctorText(doctor, io)}\n`,
+    clusterText(outcome, roster),
     isReady
-      ? `This host is up. Pools: ${pools.map(({ name, prefix }) => `${name}=${prefix}`).join(', ')}. The networks that "up" creates here use ${used}.`
+      ? await upText(config.run, roster.status)
       : 'This host is not ready for containers. Fix the problems above, and repeat "hedgerow up".',
     ...(routeModeOf({ routes }).hasTunnel
       ? ['Traffic between hosts uses VXLAN, which is neither encrypted nor authenticated.']
@@ -64,16 +80,70 @@ export async function report(
     ...(hasService || scriptState(config.state) !== 'edited'
       ? []
       : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
-    `To survive the loss of the first host: ${todo.join(', and ')}.`,
-    ...(operators.length < safeSize && !uses ? [fewOperators] : []),
-    token === undefined
-      ? `\nTo add a host, get its line from "hedgerow up" on ${members.length < safeSize ? 'the first host' : `an operator: ${operators.map(nameOrId).join(', ')}`}.`
-      : `\nOn ${uses ? `the next ${uses === 1 ? 'host' : `${uses} hosts`}` : 'each further host'}, within 24 h (keep this line secret):\n  hedgerow up ${[...flags, token].join(' ')}`,
+    `To survive the loss of ${runningOperators(roster).some(isFounder) ? 'the first' : 'another'} host: ${todo.join(', and ')}.`,
+    ...lost.lines,
+    '',
+    ...nextHostLines(roster, next, flags),
+    ...(request.hidesToken ? [hiddenTokenNote] : []),
     ...(examples.length > 0 ? ['Start a container:', ...examples.map((line) => `  ${line}`)] : []),
   ];
-  const result = { member, network, token, todo, examples, doctor: doctor.value };
-  const told = say(context, result, () => lines.join('\n'));
+  const hosts = roster.members.map(nameOrId);
+  const result = {
+    member,
+    network,
+    outcome,
+    hosts,
+    token: next.token,
+    forget: lost.commands,
+    todo,
+    examples,
+    doctor,
+  };
+  const told = say(caller, result, () => lines.join('\n'));
   return isReady ? told : refuse(alreadySaid, 'the host is not ready');
+}
+
+/** Adds the commands that remove dead hosts to a timeout, because the node may be waiting for those hosts. */
+export async function explainFailure(
+  caller: Caller,
+  { code, message }: Refusal,
+): Promise<Result<never>> {
+  if (code !== 'timeout') return refuse(code, message);
+  const roster = await readRoster(caller.config.run);
+  const advice = roster.ok ? (await lostHosts(caller, roster.value)).lines : [];
+  return refuse(code, [message, ...advice].join('\n'));
+}
+
+async function upText(runDir: string, { pools }: Status): Promise<string> {
+  const known = await callAgent(runDir, 'GET /v1/pools');
+  const chosen = networkPools(known.ok ? known.value : []);
+  const used = chosen.ok ? chosen.value.map(({ name }) => name).join(' and ') : 'none';
+  return `This host is up. Pools: ${pools.map(({ name, prefix }) => `${name}=${prefix}`).join(', ')}. The networks that "up" creates here use ${used}.`;
+}
+
+function clusterText(
+  outcome: 'founded' | 'joined' | 'remained',
+  { status, members, unreachable }: Roster,
+): string {
+  const others = members
+    .filter(({ member }) => member !== status.member)
+    .map((each) => `${nameOrId(each)}${unreachable.includes(each) ? ' (unreachable)' : ''}`);
+  const hosts = listed([`${nameOrId(status)} (this host)`, ...others]);
+  const cluster = `${shortCluster(status.network)}. Hosts: ${hosts}.`;
+  if (outcome === 'joined') return `This host joined the cluster ${cluster}`;
+  if (outcome === 'remained') return `This host was already a member of the cluster ${cluster}`;
+  return `This host founded a new cluster, ${cluster}\nIf you meant to add it to an existing one, run "hedgerow down", then the line that "hedgerow up" prints there.`;
+}
+
+/** A hidden token is never repeated, and only a program that asks for JSON then gets a new one. */
+async function tokenToShow(
+  { config }: Caller,
+  roster: Roster,
+  { token, hidesToken }: Pick<UpRequest, 'token' | 'hidesToken'>,
+): Promise<NextHost> {
+  if (hidesToken && !config.json) return {};
+  const given = hidesToken ? undefined : token?.text;
+  return nextToken(roster, (options) => callAgent(config.run, 'POST /v1/tokens', options), given);
 }
 
 /** The wait starts after the first examination, which on a busy host can take all of `settleMs` and time out its probes. */
@@ -99,38 +169,15 @@ async function examine({ config }: CommandContext, { routes }: Status): Promise<
   return ok({ ...all, findings, warnings: findings.length - all.problems });
 }
 
-/** Only the founder can create an operator token, so the second host passes its own on. */
-async function nextToken(
-  run: string,
-  operators: number,
-  members: number,
-  given = '',
-): Promise<{ token?: string; uses?: number }> {
-  const uses = safeSize - operators;
-  if (uses > 0) {
-    const made = await callAgent(run, 'POST /v1/tokens', { role: 'operator', uses });
-    if (made.ok) return { token: made.value.token, uses };
-    const read = decodeToken(given);
-    if (read.ok && read.value.invitation.role === 'operator') return { token: given, uses };
-    if (members < safeSize) return {};
-  }
-  const made = await callAgent(run, 'POST /v1/tokens', {});
-  return made.ok ? made.value : {};
-}
-
-function stillToDo(
-  stateDir: string,
-  members: readonly MemberReport[],
-  operators: readonly MemberReport[],
-): readonly string[] {
+function stillToDo({ members }: Roster, key: string | undefined): readonly string[] {
   const todo: string[] = [];
-  const key = authorityKeyPath(stateDir);
+  const operators = members.filter(({ role }) => role === 'operator');
   if (members.length < safeSize) todo.push(`add ${plural(safeSize - members.length, 'more host')}`);
   else if (operators.length < 2) todo.push('add an operator, as "hedgerow status" shows');
   todo.push(
-    existsSync(key)
+    key
       ? `move ${key} to a safe place off this host`
-      : 'keep its authority.key in a safe place elsewhere',
+      : 'keep authority.key in a safe place off the hosts',
   );
   return todo;
 }

@@ -6,9 +6,10 @@ import { badTimeout } from '../../ask.ts';
 import { parseDuration } from '../../config/index.ts';
 import { defaultConfigFile, defaultStateDir } from '../../config/places.ts';
 import type { Io } from '../../io.ts';
-import { givenToken, waitMsOf } from '../../joining.ts';
+import { givenToken, tokenInEnvironment, waitMsOf } from '../../joining.ts';
 import { valuesOf } from '../../options.ts';
 import type { CommandContext } from '../types.ts';
+import { missedToken } from './missedToken.ts';
 
 /** The flags that both commands have. */
 interface CommonFlags {
@@ -22,6 +23,10 @@ interface CommonFlags {
 /** The input of `planUp`. */
 export interface UpRequest {
   readonly token?: { readonly text: string; readonly cluster: string };
+  /** This is true if the token came from a file, standard input or the environment, so that the output must not show one. */
+  readonly hidesToken?: boolean;
+  /** This says why a token seems to have been meant, although none arrived. */
+  readonly missedToken?: string | undefined;
   /** How long to retry a join. */
   readonly waitMs: number;
   /** The pools of a new cluster, as the user wrote them. */
@@ -34,6 +39,8 @@ export interface UpRequest {
 /** The input of `planDown`. */
 export interface DownRequest {
   readonly releaseDurable?: number;
+  /** If true, the host is cleaned up without leaving the cluster. */
+  readonly force?: boolean;
 }
 
 const skippable = ['docker', 'podman', 'containerd', 'nomad'];
@@ -70,13 +77,21 @@ export async function readUpRequest({
     flags: valuesOf(command),
     env: io.env,
   };
-  const hasToken = command.args.length > 0 || 'tokenFile' in command.opts();
-  if (!hasToken) return ok(request);
+  const hasToken =
+    command.args.length > 0 ||
+    'tokenFile' in command.opts() ||
+    tokenInEnvironment(io) !== undefined;
+  if (!hasToken) return ok({ ...request, missedToken: missedToken(io.env) });
   const text = await givenToken(command, io);
   if (!text.ok) return text;
   const token = decodeToken(text.value);
   if (!token.ok) return token;
-  return ok({ ...request, token: { text: text.value, cluster: token.value.invitation.network } });
+  const hidesToken = (command.args[0] ?? '-') === '-';
+  return ok({
+    ...request,
+    hidesToken,
+    token: { text: text.value, cluster: token.value.invitation.network },
+  });
 }
 
 /** The units and drivers expect the default directories, which only root can read. Codes: `usage`, `install`. */

@@ -37,12 +37,15 @@ it('neither asks nor changes anything in a dry run', async () => {
 
 it.each([
   ['yes', 'no refusal'],
+  ['y', 'no refusal'],
+  ['Y', 'no refusal'],
+  ['yikes', 'not-confirmed'],
   ['no', 'not-confirmed'],
   [undefined, 'usage'],
 ])('runs only after confirmation (typed: %s)', async (typed, outcome) => {
   const io = typed ? { ...host.io, ask: async () => typed } : host.io;
   expect(refusalOf(await run(host, plan, { io, mustConfirm: true }))).toContain(outcome);
-  expect(host.exists('/a')).toBe(typed === 'yes');
+  expect(host.exists('/a')).toBe(outcome === 'no refusal');
 });
 
 it('stops at the first refusal', async () => {

@@ -85,6 +85,7 @@ export class FakeHost implements Host {
     containers: async () => this.state.containers,
     found: async (pools) => this.admit('found', pools, 0),
     join: async () => this.admit('join', ['default=10.50.0.0/16'], 2),
+    checkLeave: async () => this.ask(true),
     leave: async () => {
       if (!this.state.agent) return agentDown;
       if (this.state.peers === 0) return refuse('alone', 'No other member.');
@@ -95,9 +96,8 @@ export class FakeHost implements Host {
     waitForForwarding: async () => this.ask(true),
     removeRouting: async () => this.change({ hasRouting: false, routes: [] }),
     archive: () => {
-      this.change({ member: undefined }, 'archive');
-      this.state.files.delete('/run/hedgerow/last-node');
-      return done;
+      for (const name of this.list('/run/hedgerow')) this.remove(`/run/hedgerow/${name}`);
+      return this.change({ member: undefined }, 'archive');
     },
   };
 
@@ -205,7 +205,7 @@ export async function upPlan(
 
 /** Gathers the facts, and plans `down`. */
 export async function downPlan(host: Host, request: DownRequest = {}): Promise<Result<Plan>> {
-  return planDown(request, must(await gatherDownFacts(host, [])));
+  return planDown(request, must(await gatherDownFacts(host, [], request.force)));
 }
 
 /** Runs a plan, by default without confirmation. */
@@ -232,8 +232,8 @@ export async function up(
 }
 
 /** Throws if the plan itself refuses. */
-export async function down(host: FakeHost): Promise<Result<string>> {
-  return run(host, must(await downPlan(host)));
+export async function down(host: FakeHost, request: DownRequest = {}): Promise<Result<string>> {
+  return run(host, must(await downPlan(host, request)));
 }
 
 /** A host on which `up` has succeeded. */

@@ -91,10 +91,13 @@ describe('membership', () => {
     expect(refusalOf(await upPlan(host))).toMatch(/^forgotten.*hedgerow down/);
   });
 
-  it.each(['token-used', 'token-expired'])('says where to get a token after %s', async (code) => {
-    host.node.join = async () => refuse(code, '');
-    expect(refusalOf(await up(host, { token }))).toContain('prints a new line');
-  });
+  it.each(['token-used', 'token-expired', 'no-answer', 'refused'])(
+    'says where to get a token after %s',
+    async (code) => {
+      host.node.join = async () => refuse(code, '');
+      expect(refusalOf(await up(host, { token }))).toContain('prints a new line');
+    },
+  );
 });
 
 describe('the agent', () => {

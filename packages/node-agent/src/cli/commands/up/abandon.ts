@@ -1,0 +1,42 @@
+/** Supports `down --force`. The member keeps its space until the others forget it, so they allocate none of its addresses before that. */
+import { join } from 'node:path';
+import type { Result } from '@hedgerow/core';
+import { contains, formatAddress, prefixOf } from '@hedgerow/core/address';
+import { defaultStateDir } from '../../config/places.ts';
+import { forceCommand } from '../../forgetAdvice.ts';
+import type { Host, Member } from './host.ts';
+import { rangesIn, type UsedRange } from './ranges.ts';
+
+const poolsFile = join(defaultStateDir, 'abandoned-pools');
+
+/** Returns the pools that a new cluster on this host must not pick by default. */
+export function abandonedRanges(host: Host): readonly UsedRange[] {
+  return rangesIn(host.read(poolsFile), 'an earlier cluster');
+}
+
+/** Adds the pools of this host's cluster to `abandonedRanges`. */
+export async function recordPools(host: Host): Promise<Result<void>> {
+  const earlier = host.read(poolsFile).split('\n').filter(Boolean);
+  const prefixes = new Set([...earlier, ...(await knownPools(host)).map(({ prefix }) => prefix)]);
+  return host.write(poolsFile, `${[...prefixes].join('\n')}\n`);
+}
+
+/** Returns the containers' addresses in routed pools, including those whose records the run directory has lost. */
+export async function liveAddresses(host: Host): Promise<readonly string[]> {
+  const routed = (await knownPools(host)).filter(({ routes }) => routes !== 'none');
+  return (await host.containerAddresses())
+    .filter((address) => routed.some(({ prefix }) => contains(prefixOf(prefix), address)))
+    .map(formatAddress);
+}
+
+async function knownPools({
+  node,
+}: Host): Promise<readonly { readonly prefix: string; readonly routes?: string }[]> {
+  const pools = (await node.isRunning()) ? await node.pools() : node.genesisPools();
+  return pools.ok ? pools.value : [];
+}
+
+/** Returns the command with which another host reclaims this member's space. A single other host has no quorum. */
+export function reclaimCommand({ member }: Member, peerCount: number | undefined): string {
+  return peerCount === 1 ? forceCommand([member], false) : `hedgerow forget ${member}`;
+}

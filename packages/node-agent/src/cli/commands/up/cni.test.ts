@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import { findCni } from './cni.ts';
+import { readCniFiles } from './cniFiles.ts';
+import { FakeHost } from './testHost.ts';
+
+it.each([
+  [['nerdctl', 'ctr'], false, /^nerdctl /],
+  [['ctr'], false, /^ctr /],
+  [['ctr'], true, /^with containerd/],
+  [[], false, /^with containerd/],
+])(
+  'suggests only an installed program of %j (other networks: %s)',
+  (programs, hasOthers, example) => {
+    const host = new FakeHost();
+    host.state.programs = new Set(['containerd', ...programs]);
+    if (hasOthers) host.write('/etc/cni/net.d/a.conf', '{"name":"a","type":"ptp"}');
+    expect(findCni(host, readCniFiles(host), false)[0]?.example).toMatch(example);
+  },
+);

@@ -1,0 +1,43 @@
+/** Tells the user of `up` how to remove the hosts that do not answer. */
+import { memberWord } from '@hedgerow/core/internal/diagnostics';
+import { callAgent } from '../../../api/index.ts';
+import { listed, nameOrId } from '../../../support/text.ts';
+import { forceCommand, keyNeeded, storedKeyPath } from '../../forgetAdvice.ts';
+import type { Roster } from '../../roster.ts';
+import type { Caller } from '../types.ts';
+
+/** "hedgerow doctor" has the steps for a larger loss. */
+const mostHosts = 8;
+
+/** Returns the `forget` commands, and the lines that present them. Both are empty if all hosts answer. */
+export async function lostHosts(
+  caller: Caller,
+  { status, members, unreachable }: Roster,
+): Promise<{ readonly commands: readonly string[]; readonly lines: readonly string[] }> {
+  const isKeyStored = (await storedKeyPath(caller)) !== undefined;
+  const isOperator = members.some(
+    ({ member, role }) => member === status.member && role === 'operator',
+  );
+  const plain: string[] = [];
+  const forced = new Set<string>();
+  for (const { member, name } of unreachable.slice(0, mostHosts)) {
+    const report = await callAgent(caller.config.run, 'GET /v1/forget', { member });
+    // A member whose agent refuses the connection is running.
+    if (!report.ok || report.value.answers !== undefined) continue;
+    const forceWith = report.value.preview?.forceWith ?? [];
+    for (const each of forceWith) forced.add(each);
+    if (forceWith.length > 0) continue;
+    const isShared = members.some((each) => each.name === name && each.member !== member);
+    const word = isShared ? member : memberWord(name, member);
+    plain.push(`hedgerow forget ${word}${isOperator ? '' : ' --authority-key FILE'}`);
+  }
+  const commands = forced.size > 0 ? [...plain, forceCommand([...forced], isKeyStored)] : plain;
+  if (commands.length === 0) return { commands, lines: [] };
+  const lines = [
+    `\nNo answer from ${listed(unreachable.map(nameOrId))}. A host that will return needs no command.`,
+    ...(forced.size > 0 && !isKeyStored ? [keyNeeded] : []),
+    'To replace a dead host, make sure that it stays off, or its addresses can be duplicated. Then run here:',
+    ...commands.map((command) => `  ${command}`),
+  ];
+  return { commands, lines };
+}

@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { missedToken } from './missedToken.ts';
+import { FakeHost, hostThatIsUp, refusalOf, upPlan } from './testHost.ts';
+
+it('notices an empty or misnamed variable', () => {
+  expect(missedToken({ HEDGEROW_TOKEN: '' })).toContain('empty');
+  expect(missedToken({ HEDGEROW_TOKEN_FILE: '/a' })).toContain('HEDGEROW_TOKEN_FILE');
+  expect(missedToken({ HEDGEROW_ZONE: 'a' })).toBeUndefined();
+});
+
+it('notices a variable that sudo dropped, also through a shell', () => {
+  const files = new Map([
+    ['/proc/self/status', 'Pid:\t9\nPPid:\t8\n'],
+    ['/proc/8/status', 'PPid:\t7\n'],
+    ['/proc/7/comm', 'sudo\n'],
+  ]);
+  const read = (path: string): string => files.get(path) ?? '';
+  expect(missedToken({ SUDO_USER: 'ann' }, read)).toBeUndefined();
+  files.set('/proc/7/environ', 'A=b\0HEDGEROW_TOKEN=secret\0');
+  expect(missedToken({ SUDO_USER: 'ann' }, read)).toContain('sudo -E');
+});
+
+it('keeps a new host from founding a cluster, and does not disturb a member', async () => {
+  const request = { missedToken: 'It is empty' };
+  expect(refusalOf(await upPlan(new FakeHost(), request))).toMatch(/^usage: It is empty/);
+  expect(refusalOf(await upPlan(await hostThatIsUp(), request))).toBe('no refusal');
+});

@@ -1,0 +1,30 @@
+/** Detects a token that was meant for `up` and did not arrive, so that `up` founds no second cluster by accident. */
+import { textOrEmpty } from '../../../support/files.ts';
+import type { Io } from '../../io.ts';
+
+type Read = (path: string) => string;
+
+/** A few shells may stand between sudo and this process. */
+const mostAncestors = 4;
+
+/** Returns what went wrong, or undefined if nothing suggests a join. Call it only if there is no token. */
+export function missedToken(env: Io['env'], read: Read = textOrEmpty): string | undefined {
+  if (env['HEDGEROW_TOKEN'] !== undefined) return 'HEDGEROW_TOKEN is set, but empty';
+  const similar = Object.keys(env).find((name) => /^HEDGEROW_.*TOKEN/i.test(name));
+  if (similar !== undefined) return `${similar} is set, but "up" reads only HEDGEROW_TOKEN`;
+  if (env['SUDO_USER'] === undefined || !isDroppedBySudo(read)) return undefined;
+  return 'HEDGEROW_TOKEN is set, but sudo passes it on only as "sudo -E"';
+}
+
+/** Looks only for the variable's name. Using its value would bypass the policy of sudo. */
+function isDroppedBySudo(read: Read): boolean {
+  let pid = 'self';
+  for (let depth = 0; depth < mostAncestors; depth++) {
+    pid = /^PPid:\s*(\d+)/m.exec(read(`/proc/${pid}/status`))?.[1] ?? '0';
+    if (read(`/proc/${pid}/comm`).trim() !== 'sudo') continue;
+    return read(`/proc/${pid}/environ`)
+      .split('\0')
+      .some((entry) => entry.startsWith('HEDGEROW_TOKEN='));
+  }
+  return false;
+}

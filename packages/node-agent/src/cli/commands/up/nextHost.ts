@@ -1,0 +1,78 @@
+/** Chooses the token that `up` prints for the next host, and words that part of its closing lines. */
+import type { Result } from '@hedgerow/core';
+import { promotionCommand } from '@hedgerow/core/internal/diagnostics';
+import type { MemberReport } from '../../../contract/members.ts';
+import { decodeToken } from '../../../identity/token/index.ts';
+import { nameOrId } from '../../../support/text.ts';
+import { isFounder, type Roster } from '../../roster.ts';
+
+/** Ownership is replicated from this many members up. They all become operators. */
+export const safeSize = 3;
+
+/** Only a token for operators has `uses`. */
+export interface NextHost {
+  readonly token?: string;
+  readonly uses?: number;
+}
+
+type CreateToken = (options: {
+  role?: 'operator';
+  uses?: number;
+}) => Promise<Result<{ readonly token: string }>>;
+
+/** Returns the operators that answer. */
+export function runningOperators({ members, unreachable }: Roster): readonly MemberReport[] {
+  return members.filter((each) => each.role === 'operator' && !unreachable.includes(each));
+}
+
+/** Only the founder creates and accepts operator tokens. While it runs, the second host passes on the one that it was `given`. */
+export async function nextToken(
+  roster: Roster,
+  create: CreateToken,
+  given = '',
+): Promise<NextHost> {
+  const operators = runningOperators(roster);
+  const uses = safeSize - operators.length;
+  if (uses > 0 && operators.some(isFounder)) {
+    const made = await create({ role: 'operator', uses });
+    if (made.ok) return { token: made.value.token, uses };
+    if (roster.members.length < safeSize) {
+      const read = decodeToken(given);
+      return read.ok && read.value.invitation.role === 'operator' ? { token: given, uses } : {};
+    }
+  }
+  const made = await create({});
+  return made.ok ? { token: made.value.token } : {};
+}
+
+/** Says how to add a host, and never refers to one that does not answer. The new host needs the same `flags`. */
+export function nextHostLines(
+  roster: Roster,
+  { token, uses }: NextHost,
+  flags: readonly string[],
+): readonly string[] {
+  const operators = runningOperators(roster);
+  const isShort = operators.length < safeSize;
+  if (token !== undefined) {
+    const hosts = uses === 1 ? 'the next host' : `the next ${uses} hosts`;
+    const promotion = `The cluster has fewer than ${safeSize} operators, and this line adds a plain member. To promote one: ${promotionCommand('MEMBER_ID')}`;
+    return [
+      `On ${uses ? hosts : 'each further host'}, within 24 h (keep this line secret):`,
+      `  hedgerow up ${[...flags, token].join(' ')}`,
+      ...(isShort && !uses ? [promotion] : []),
+    ];
+  }
+  if (operators.length === 0)
+    return [
+      'No operator answers. To add a host, make this one an operator, and repeat "hedgerow up":',
+      `  ${promotionCommand(roster.status.member)}`,
+    ];
+  const founder = operators.find(isFounder);
+  if (isShort && founder)
+    return [
+      `The cluster has fewer than ${safeSize} operators. To add one, get its line from "hedgerow up" on the first host, ${nameOrId(founder)}.`,
+    ];
+  return [
+    `To add a host, get its line from "hedgerow up" on an operator: ${operators.map(nameOrId).join(', ')}.`,
+  ];
+}

@@ -1,0 +1,114 @@
+// These tests print the closing lines of `up` on birch, whose agent is a stub. The first host is alder.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { must, ok, refuse } from '@hedgerow/core';
+import { expect, it, onTestFinished } from 'vitest';
+import type { AgentHandle } from '../../../api/index.ts';
+import { startApi } from '../../../api/server.ts';
+import type { Diagnosis } from '../../doctor/diagnose.ts';
+import type { Caller } from '../types.ts';
+import { explainFailure, printClosingLines } from './report.ts';
+import type { UpRequest } from './request.ts';
+import { FakeHost, refusalOf, token } from './testHost.ts';
+
+async function serve({
+  names = ['alder', 'birch'],
+  dead = '',
+  role = 'operator',
+  json = false,
+} = {}): Promise<Caller> {
+  const folder = mkdtempSync(join(tmpdir(), 'hg-report-'));
+  const members = names.map((name, at) => ({
+    member: name,
+    name,
+    ...(at === 0 ? { role: 'operator' } : { role, by: names[0] }),
+  }));
+  const agent = {
+    status: () => ({ member: 'birch', name: 'birch', network: 'c1', routes: 'vxlan', pools: [] }),
+    members: () => members,
+    pools: () => [],
+    nodes: async () =>
+      names.map((member) => ({
+        member,
+        state: 'connected',
+        told: member === dead ? undefined : {},
+      })),
+    aboutForget: () => ok({ preview: { forceWith: names.length < 3 ? [dead] : [] } }),
+    createToken: ({ role: wanted = 'member' }) => {
+      const mayAdmit = wanted === 'member' ? role === 'operator' : names[0] === 'birch';
+      return mayAdmit ? ok(`${wanted}-token`) : refuse('not-allowed', '');
+    },
+  };
+  const server = must(await startApi(folder, agent as unknown as AgentHandle));
+  onTestFinished(async () => {
+    await server.close();
+    rmSync(folder, { recursive: true });
+  });
+  return { config: { run: folder, state: folder, json }, io: new FakeHost().io } as Caller;
+}
+
+async function printed(
+  { config }: Caller,
+  state: 'new' | 'member',
+  request: Partial<UpRequest> = {},
+  problems = 0,
+): Promise<string> {
+  const { io, out } = new FakeHost();
+  const facts = { runtimes: [], hasService: true, membership: { state, hasRun: true } };
+  const doctor = { findings: [], problems, warnings: 0 } as unknown as Diagnosis;
+  expect((await printClosingLines({ config, io }, facts, request, doctor)).ok).toBe(problems === 0);
+  return out.join('\n');
+}
+
+const three = ['alder', 'birch', 'cedar'];
+
+it('says whether it founded or joined, and names the hosts', async () => {
+  expect(await printed(await serve({ names: ['birch'] }), 'new')).toMatch(
+    /founded a new cluster, c1.*next 2 hosts.*up operator-token/s,
+  );
+  expect(await printed(await serve(), 'new', { token })).toContain(
+    'joined the cluster c1. Hosts: birch (this host), alder.',
+  );
+  expect(await printed(await serve(), 'member')).toMatch(/already a member.*first host, alder/s);
+});
+
+it('fails if doctor has found a problem', async () => {
+  expect(await printed(await serve(), 'member', {}, 1)).toContain('not ready for containers');
+});
+
+it('prints no token after a hidden one, except a new one in JSON', async () => {
+  const request = { token, hidesToken: true };
+  expect(await printed(await serve({ names: three }), 'new', request)).not.toMatch(/secret|-token/);
+  const json = await printed(await serve({ names: three, json: true }), 'new', request);
+  expect(JSON.parse(json)).toMatchObject({
+    outcome: 'joined',
+    hosts: three,
+    token: 'member-token',
+  });
+});
+
+it('names the missing key, then both commands that replace the first of two hosts', async () => {
+  const caller = await serve({ dead: 'alder' });
+  expect(await printed(caller, 'member')).toMatch(
+    /no authority key.*was lost.*forget alder --unsafe --authority-key FILE\n.*up member-token/s,
+  );
+  writeFileSync(join(caller.config.state, 'authority.key'), '');
+  const withKey = await printed(caller, 'member');
+  expect(withKey).toContain('hedgerow forget alder --unsafe\n');
+  expect(withKey).not.toContain('no authority key');
+});
+
+it('names a plain forget for one of three, also after a timeout', async () => {
+  const caller = await serve({ names: three, dead: 'alder' });
+  expect(await printed(caller, 'member')).toMatch(/forget alder\n.*up member-token/s);
+  expect(refusalOf(await explainFailure(caller, { code: 'timeout', message: '' }))).toMatch(
+    /forget alder$/,
+  );
+});
+
+it('says how to promote this host if no operator answers', async () => {
+  expect(await printed(await serve({ dead: 'alder', role: 'member' }), 'member')).toContain(
+    '--for birch',
+  );
+});

@@ -1,0 +1,107 @@
+/** Says which command removes a dead member, and refuses any other before the operator confirms it. */
+import { existsSync } from 'node:fs';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { notForgotten } from '@hedgerow/core/internal/diagnostics';
+import { callAgent } from '../api/index.ts';
+import type { ForgetReport } from '../contract/departures.ts';
+import { nameOrId } from '../support/text.ts';
+import type { Caller, CommandContext } from './commands/types.ts';
+
+/** This opens every message about a force-forget on a host that lacks the authority key. */
+export const keyNeeded: string = [
+  'This host has no authority key, and a force-forget needs it. It was created as authority.key in the state directory of the first host: pass a copy with --authority-key FILE.',
+  'If the key was lost with that host, the dead member can never be forgotten, and its addresses stay unusable. The cluster still works with the rest, and "hedgerow up" prints the line for a new host.',
+  'To get a new key and a whole pool, remove the containers and run "hedgerow down --force" on every host, then start again with "hedgerow up".',
+].join('\n');
+
+/** Returns the path of the authority key, if the state directory has one. */
+export async function storedKeyPath({ config }: Caller): Promise<string | undefined> {
+  const { authorityKeyPath } = await import('../agent/index.ts');
+  const path = authorityKeyPath(config.state);
+  return existsSync(path) ? path : undefined;
+}
+
+/** Returns the command that force-forgets these members. It needs no flag for a key in the state directory. */
+export function forceCommand(members: readonly string[], isKeyStored: boolean): string {
+  return `hedgerow forget ${members.join(' ')} --unsafe${isKeyStored ? '' : ' --authority-key FILE'}`;
+}
+
+/** Finds the member to forget. If a replacement has the same name, the name means the one that is not connected. */
+export async function findLost(runDir: string, text: string): Promise<Result<ForgetReport>> {
+  const found = await callAgent(runDir, 'GET /v1/forget', { member: text });
+  if (found.ok || found.error.code !== 'ambiguous') return found;
+  const members = await callAgent(runDir, 'GET /v1/members');
+  if (!members.ok) return found;
+  const [lost, ...more] = members.value.filter(
+    ({ name, connected, isGone }) => name === text && !connected && !isGone,
+  );
+  if (lost === undefined || more.length > 0) return found;
+  return callAgent(runDir, 'GET /v1/forget', { member: lost.member });
+}
+
+/** Refuses a plain `forget` that has no quorum, and names the force-forget. */
+export async function checkQuorum(
+  context: CommandContext,
+  report: ForgetReport,
+): Promise<Result<void>> {
+  const { preview } = report;
+  const { yes, authorityKey } = context.command.opts<{ yes?: boolean; authorityKey?: string }>();
+  if (preview === undefined || preview.forceWith.length === 0) return ok(undefined);
+  // A script may start a `forget` that waits for the guardians to return.
+  if (yes && preview.hasGuardians) return ok(undefined);
+  const isKeyStored = (await storedKeyPath(context)) !== undefined;
+  const command = forceCommand(preview.forceWith, isKeyStored);
+  const why = notForgotten('needs-force', { member: nameOrId(report), command });
+  return refusedBecause(why, isKeyStored || authorityKey ? '' : `${keyNeeded}\n`);
+}
+
+/** Refuses what the agent predicts that it would refuse. The agent predicts this only for a single member. */
+export function checkPreview(
+  [report, ...others]: readonly ForgetReport[],
+  { unsafe, releaseDurable }: { readonly unsafe: boolean; readonly releaseDurable?: number },
+): Result<void> {
+  if (report?.preview === undefined || others.length > 0) return ok(undefined);
+  const obstacle = unsafe ? report.preview.forceObstacle : report.preview.obstacle;
+  if (obstacle !== undefined) return refusedBecause(obstacle);
+  if (report.durable === undefined || releaseDurable !== undefined) return ok(undefined);
+  return refusedBecause(
+    notForgotten('durable', { members: [nameOrId(report)], count: report.durable }),
+  );
+}
+
+/** Refuses early what the agent would refuse after the confirmation. If the agent does not say who may order, it decides later. */
+export async function checkOperator(
+  { config }: CommandContext,
+  lost: string,
+): Promise<Result<void>> {
+  const status = await callAgent(config.run, 'GET /v1/status');
+  const members = await callAgent(config.run, 'GET /v1/members');
+  const keys = await callAgent(config.run, 'GET /v1/authorities');
+  if (!status.ok || !members.ok || !keys.ok) return ok(undefined);
+  const self = status.value.member;
+  const able = members.value.filter(({ role, isGone }) => role === 'operator' && !isGone);
+  if (
+    able.some(({ member }) => member === self) ||
+    keys.value.authorities.some(({ key }) => key === self)
+  )
+    return ok(undefined);
+  const operators = able.filter(({ member }) => member !== lost).map(nameOrId);
+  return refusedBecause(notForgotten('not-operator', { operators }));
+}
+
+/** Refuses a signer that is not a current authority. If the agent does not list them, it decides later. */
+export async function checkAuthority(
+  { config }: Caller,
+  signer: string | undefined,
+): Promise<Result<void>> {
+  const known = await callAgent(config.run, 'GET /v1/authorities');
+  if (!known.ok || known.value.authorities.some(({ key }) => key === signer)) return ok(undefined);
+  return refuse(
+    'not-authority',
+    `The key ${signer} is not an authority of this cluster. Pass the correct file with --authority-key. Nothing was changed.`,
+  );
+}
+
+function refusedBecause(why: string, preface = ''): Result<never> {
+  return refuse('refused', `${preface}The member was not forgotten: ${why}. Nothing was changed.`);
+}

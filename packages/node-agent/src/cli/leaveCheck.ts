@@ -1,0 +1,99 @@
+/** Checks that a leave can finish before it begins, because a node that has begun to leave never allocates again. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { refusal } from '@hedgerow/core/internal/diagnostics';
+import type { MemberReport } from '../contract/members.ts';
+import type { Status } from '../contract/status.ts';
+import { nameOrId, timeText } from '../support/text.ts';
+import type { Caller } from './commands/types.ts';
+import { removalOf } from './readiness.ts';
+import { type Roster, readRoster } from './roster.ts';
+
+type Command = 'leave' | 'down';
+
+/** An agent that has just started gets this many milliseconds to reach its peers. */
+const graceMs = 15_000;
+
+/** The register of an unreachable member moves to other guardians only if this many members stay. */
+const leastGuardians = 3;
+
+const alternatives: Readonly<Record<Command, string>> = {
+  leave: 'To stop allocating now and leave once that is possible, run "hedgerow leave --force".',
+  down: 'To clean up this host alone, run "hedgerow down --force".',
+};
+
+/** Waits for an obstacle that may clear within `timeoutMs`. It fails with `cannot-leave`, or with the agent's error. */
+export async function waitUntilAbleToLeave(
+  { config, io }: Caller,
+  command: Command,
+  timeoutMs: number,
+): Promise<Result<void>> {
+  const startedMs = performance.now();
+  let patienceMs = Math.min(graceMs, timeoutMs);
+  for (let round = 0; ; round++) {
+    const roster = await readRoster(config.run);
+    if (!roster.ok) return roster;
+    const able = checkLeave(roster.value, command);
+    if (able.ok) return able;
+    const leftMs = holdDownLeftMs(roster.value.status);
+    if (round === 0 && leftMs !== undefined && leftMs < timeoutMs) {
+      io.err(`waiting: a hold-down on this node can end in ${timeText(leftMs)}`);
+      patienceMs = timeoutMs;
+    }
+    const { code, message } = able.error;
+    if (performance.now() - startedMs >= patienceMs)
+      return refuse(code, `${message} Nothing was changed. ${alternatives[command]}`);
+    await sleep(500);
+  }
+}
+
+/** Refuses a leave that would wait for more than this node's own containers. */
+export function checkLeave(roster: Roster, command: Command): Result<void> {
+  const { status, members, unreachable } = roster;
+  const { state, guardians } = status;
+  // In these states `leave` begins nothing: it only waits, or the agent refuses it.
+  if (command === 'leave' && ['leaving', 'quarantined'].includes(state)) return ok(undefined);
+  if (removalOf(status)) return ok(undefined);
+  const others = members.filter(({ member, name }) => member !== status.member && name !== '');
+  const staying = others.filter((each) => !unreachable.includes(each));
+  if (others.length > 0 && staying.length === 0) return blockedBy('no-recipient', others);
+  const missing = guardians.connections.filter(
+    ({ member, connected }) => !connected || unreachable.some((each) => each.member === member),
+  );
+  const lacksQuorum =
+    missing.length > 0 && guardians.members.length - missing.length < guardians.quorum;
+  if (others.length > 0 && lacksQuorum) return blockedBy('guardians', missing);
+  if (state === 'joining' || state === 'quarantined')
+    return refusal('cannot-leave', 'not-ready', { state });
+  if (others.length === 0) return ok(undefined);
+  const dependants = unreachable.filter((each) => dependsOn(each, status));
+  // With enough members, `leave` hands over its space at once and ends by itself later. `down` cannot wait that long.
+  if (dependants.length > 0 && (command === 'down' || staying.length < leastGuardians))
+    return blockedBy('needed', dependants);
+  return checkHoldDowns(status);
+}
+
+function blockedBy(
+  cause: 'no-recipient' | 'guardians' | 'needed',
+  members: readonly Pick<MemberReport, 'member' | 'name'>[],
+): Result<never> {
+  return refusal('cannot-leave', cause, { members: members.map(nameOrId) });
+}
+
+function dependsOn({ member, guardians }: MemberReport, node: Status): boolean {
+  if (guardians?.members.includes(node.member)) return true;
+  return node.waiting.some((each) => each.code === 'acknowledgement' && each.member === member);
+}
+
+function checkHoldDowns(status: Status): Result<void> {
+  if (status.pools.some((pool) => pool.holdDownExtended))
+    return refusal('cannot-leave', 'hold-down-extended', {});
+  const leftMs = holdDownLeftMs(status);
+  if (leftMs === undefined) return ok(undefined);
+  return refusal('cannot-leave', 'hold-down', { time: timeText(leftMs) });
+}
+
+function holdDownLeftMs({ pools }: Status): number | undefined {
+  const times = pools.flatMap((pool) => pool.holdDownLeftMs ?? []);
+  return times.length === 0 ? undefined : Math.max(...times);
+}

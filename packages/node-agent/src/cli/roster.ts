@@ -1,0 +1,42 @@
+/** Reads the current members, and which of them answer right now. */
+import { ok, type Result } from '@hedgerow/core';
+import { callAgent } from '../api/index.ts';
+import type { MemberReport } from '../contract/members.ts';
+import type { Status } from '../contract/status.ts';
+import { printable } from '../support/text.ts';
+
+/** This is the cluster as the local agent sees it. */
+export interface Roster {
+  readonly status: Status;
+  /** These members, including this node, have neither left nor been forgotten. */
+  readonly members: readonly MemberReport[];
+  /** These members have run before, and do not answer. */
+  readonly unreachable: readonly MemberReport[];
+}
+
+/** A busy member may miss a request. */
+const tries = 3;
+
+/** Asks each connected member, because a connection outlasts a power cut for a while. */
+export async function readRoster(runDir: string): Promise<Result<Roster>> {
+  const all = await callAgent(runDir, 'GET /v1/members');
+  if (!all.ok) return all;
+  const members = printable(all.value).filter(({ isGone }) => !isGone);
+  let unreachable = members;
+  for (let tried = 0; tried < tries && unreachable.length > 0; tried++) {
+    const nodes = await callAgent(runDir, 'GET /v1/nodes');
+    if (!nodes.ok) return nodes;
+    const silent = nodes.value.filter(
+      ({ state, told }) => state === 'silent' || (state === 'connected' && told === undefined),
+    );
+    const ids = new Set(silent.map(({ member }) => member));
+    unreachable = unreachable.filter(({ member }) => ids.has(member));
+  }
+  const status = await callAgent(runDir, 'GET /v1/status');
+  return status.ok ? ok({ status: status.value, members, unreachable }) : status;
+}
+
+/** Returns true for the member that created the cluster, which alone admits operators. */
+export function isFounder({ by }: MemberReport): boolean {
+  return by === undefined;
+}
