@@ -33,6 +33,6 @@ export function emptyState(network: string, pools: Pools): KernelState {
   return {
     ...unmanagedState(network, pools),
     tables: [{ name: tunnelDevice(network), chains: [] }, ...sourceTables(network, pools, 'off')],
-    firewall: { rules: [], scriptRules: 'keep' },
+    firewall: { rules: [], sources: [], scriptRules: 'keep' },
   };
 }

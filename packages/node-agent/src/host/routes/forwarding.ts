@@ -11,14 +11,16 @@ export function desiredForwarding(
   script: ScriptState,
   pools: readonly Pick<Pool, 'prefix' | 'routes'>[],
 ): Pick<KernelState, 'firewall' | 'forwarded'> {
-  if (option === 'off') return { firewall: { rules: [], scriptRules: 'keep' }, forwarded: [] };
+  if (option === 'off')
+    return { firewall: { rules: [], sources: [], scriptRules: 'keep' }, forwarded: [] };
   if (option === undefined && script === 'absent') return { firewall: undefined, forwarded: [] };
   if (option === undefined && script === 'edited')
-    return { firewall: { rules: [], scriptRules: 'await' }, forwarded: [] };
+    return { firewall: { rules: [], sources: [], scriptRules: 'await' }, forwarded: [] };
   const routed = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
   return {
     firewall: {
       rules: routed.flatMap((pool) => rulesOf(pool, routed)),
+      sources: routed,
       scriptRules: script === 'edited' ? 'keep' : 'replace',
     },
     forwarded: [...new Set(routed.map(familyOf))],

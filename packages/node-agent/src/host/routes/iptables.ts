@@ -2,8 +2,8 @@
  * Keeps this cluster's rules in the host's iptables chains. They cannot have an nftables table of their own, because an accept in one
  * table does not override a drop in another, such as Docker's.
  *
- * The comment of a rule names its cluster, its place and a digest of its text. A rule that exists is never moved, and its replacement
- * takes its position. So a rule that the user puts ahead of ours stays ahead, and no two programs compete for the top of a chain.
+ * The comment of a rule names its cluster, its place and a digest of its text. A replacement takes the position of the
+ * rule before it. So a rule that the user puts ahead of ours stays ahead, and no two programs compete for the top of a chain.
  */
 /// <reference lib="es2024.collection" />
 
@@ -11,6 +11,7 @@ import { hash } from 'node:crypto';
 import { familyOf } from '../../support/addresses.ts';
 import { type KernelAccess, notInstalled, outputOf } from './access.ts';
 import type { Repair } from './repair.ts';
+import { type Chains, type Positions, positionsIn } from './rulePositions.ts';
 import { tunnelDevice } from './tunnel.ts';
 import { placeOfScriptRule } from './upScript.ts';
 
@@ -21,7 +22,7 @@ export interface FirewallRule {
   readonly family: 4 | 6;
   readonly table: 'filter' | 'nat' | 'raw';
   readonly chain: string;
-  /** Where the rule goes in a chain that has none of ours. */
+  /** The group of the rule. `positionsIn` says where each group stands in the chain. */
   readonly place: Place;
   /** Matches and target, as `iptables-restore` reads them. */
   readonly text: string;
@@ -32,6 +33,8 @@ export interface FirewallRule {
 /** The desired rules. */
 export interface Firewall {
   readonly rules: readonly FirewallRule[];
+  /** The prefixes whose packets firewalld should forward. */
+  readonly sources: readonly string[];
   /** How to treat the rules of 0.2.0's script. With `await`, ours stay as they are until the script has added some. */
   readonly scriptRules: 'replace' | 'keep' | 'await';
 }
@@ -40,9 +43,6 @@ interface Cluster {
   readonly network: string;
   readonly pools: readonly string[];
 }
-
-/** The rules of one table by chain, without `-A CHAIN`. */
-type Chains = ReadonlyMap<string, readonly string[]>;
 
 /** Compares the rules of one family. A repair changes one table in one transaction, so no packet meets half of it. */
 export async function planFirewall(
@@ -74,7 +74,14 @@ export async function planFirewall(
     }
     const lines = [...new Set([...chains.keys(), ...byChain.keys()])].flatMap((chain) => {
       const present = (chains.get(chain) ?? []).map((text) => classify(text, cluster, scriptRules));
-      return chainChanges(cluster.network, chain, present, byChain.get(chain) ?? []);
+      const ahead = positionsIn({
+        name: chain,
+        others: present.filter(({ owner }) => owner === 'other').map(({ text }) => text),
+        current: { first: othersAhead(present, 'first'), last: othersAhead(present, 'last') },
+        table: chains,
+        pools: cluster.pools,
+      });
+      return chainChanges(cluster.network, chain, present, byChain.get(chain) ?? [], ahead);
     });
     if (lines.length > 0) repairs.push(transaction(kernel, program, table, lines));
   }
@@ -133,17 +140,17 @@ function chainChanges(
   chain: string,
   present: readonly PresentRule[],
   rules: readonly FirewallRule[],
+  ahead: Positions,
 ): readonly string[] {
   const wanted = ['first', 'last'].flatMap((place) => rules.filter((rule) => rule.place === place));
   const own = present.filter(({ owner }) => owner === 'agent');
   const deletion = ({ text }: PresentRule): string => `-D ${chain} ${text}`;
   const ofScript = present.filter(({ owner }) => owner === 'script').map(deletion);
   const isInPlace = (rule: FirewallRule, at: number): boolean =>
-    own[at]?.text.includes(commentOf(network, rule)) === true;
+    own[at]?.text.includes(commentOf(network, rule)) === true &&
+    othersAhead(present, rule.place) === ahead[rule.place];
   if (own.length === wanted.length && wanted.every(isInPlace)) return ofScript;
   const others = present.filter(({ owner }) => owner === 'other').length;
-  const first = othersAhead(present, 'first') ?? 0;
-  const ahead = { first, last: Math.max(first, othersAhead(present, 'last') ?? others) };
   const additions = wanted.map((rule, at) => {
     const isAtEnd = rule.place === 'last' && ahead.last === others;
     const command = isAtEnd ? `-A ${chain}` : `-I ${chain} ${ahead[rule.place] + at + 1}`;

@@ -4,6 +4,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { type KernelAccess, thisKernel } from './access.ts';
 import { planBlackholes } from './blackholes.ts';
 import { emptyState } from './desiredState.ts';
+import { planFirewalld } from './firewalld/plan.ts';
 import { planFirewall } from './iptables.ts';
 import type { ChangeScope } from './kernelEvents.ts';
 import { planTables } from './nftables.ts';
@@ -23,6 +24,7 @@ export type PartName =
   | 'nftables rules'
   | 'IPv4 firewall rules'
   | 'IPv6 firewall rules'
+  | 'firewalld policy'
   | 'forwarding settings';
 
 /** A part of the state that is read and written on its own. */
@@ -96,6 +98,14 @@ const parts: readonly Part[] = [
     idleRounds: 0,
     inputs: ({ forwarded }) => forwarded,
     plan: (kernel, { forwarded }) => planSysctls(kernel, forwarded),
+  },
+  {
+    name: 'firewalld policy',
+    scope: 'firewall',
+    idleRounds: 4,
+    inputs: ({ firewall }) => firewall?.sources,
+    plan: async (kernel, { network, firewall }) =>
+      firewall ? planFirewalld(kernel, network, firewall.sources) : [],
   },
 ];
 

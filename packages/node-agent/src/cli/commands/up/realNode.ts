@@ -73,6 +73,7 @@ const forwardingWaitMs = 40_000;
 const forwardingParts: readonly PartName[] = [
   'IPv4 firewall rules',
   'IPv6 firewall rules',
+  'firewalld policy',
   'forwarding settings',
 ];
 

@@ -1,0 +1,50 @@
+/** Creates the policy or the zone in firewalld's permanent configuration. One call with a file creates a working object, even if the agent is killed. */
+import { familyOf } from '../../../support/addresses.ts';
+import type { KernelAccess } from '../access.ts';
+import { firewallCmd, type Kind } from './read.ts';
+
+/** Rejects if firewalld refuses. The object takes effect at the next reload. */
+export async function createObject(
+  kernel: KernelAccess,
+  kind: Kind,
+  name: string,
+  sources: readonly string[],
+): Promise<void> {
+  const path = `/run/${name}.xml`;
+  const xml =
+    kind === 'policy'
+      ? policyXml(sources)
+      : zoneXml(sources, await firewallCmd(kernel, ['--permanent', '--list-all']));
+  kernel.writeFile(path, xml);
+  try {
+    await firewallCmd(kernel, ['--permanent', `--new-${kind}-from-file=${path}`, `--name=${name}`]);
+  } finally {
+    await kernel.run('rm', ['-f', path]);
+  }
+  // Ranked behind the other zones, ours gets only packets that the default zone would get. firewalld ignores this setting in a file.
+  if (kind === 'zone')
+    await firewallCmd(kernel, ['--permanent', `--zone=${name}`, '--set-priority=1000']);
+}
+
+/** With a positive priority, the user's policies (-1 by default) decide first, and only a zone's final rejection comes later. */
+function policyXml(sources: readonly string[]): string {
+  const rules = sources.map(
+    (prefix) =>
+      `<rule family="ipv${familyOf(prefix)}"><source address="${prefix}"/><accept/></rule>`,
+  );
+  const zones = '<ingress-zone name="ANY"/><egress-zone name="ANY"/>';
+  return `<policy priority="1000" target="CONTINUE">${zones}${rules.join('')}</policy>`;
+}
+
+/** The zone copies the services and ports in the listing of the default zone, so that containers keep their access to the host. */
+function zoneXml(sources: readonly string[], defaultZone: string): string {
+  const listed = (label: string): readonly string[] =>
+    new RegExp(`^ +${label}: (.*)`, 'm').exec(defaultZone)?.[1]?.match(/\S+/g) ?? [];
+  const items = [
+    ...sources.map((prefix) => `<source address="${prefix}"/>`),
+    ...listed('services').map((service) => `<service name="${service}"/>`),
+    ...listed('ports').map((port) => port.replace(/(.*)\/(.*)/, '<port port="$1" protocol="$2"/>')),
+  ];
+  const target = listed('target').includes('ACCEPT') ? ' target="ACCEPT"' : '';
+  return `<zone${target}>${items.join('')}</zone>`;
+}

@@ -1,0 +1,71 @@
+/** Reads the state of firewalld. `firewall-cmd` takes about half a second of CPU, so files and the kernel answer where they can. */
+import { type KernelAccess, outputOf } from '../access.ts';
+
+/** The two kinds of firewalld objects that a cluster has. */
+export type Kind = 'policy' | 'zone';
+
+/** Names an object after the cluster's tunnel device. firewalld allows 18 characters, and no policy with the name of a zone. */
+export function nameOf(kind: Kind, device: string): string {
+  return kind === 'zone' ? device : `${device}-out`;
+}
+
+/** Runs `firewall-cmd`, and resolves to its output. Rejects with the command if it fails. */
+export async function firewallCmd(kernel: KernelAccess, args: readonly string[]): Promise<string> {
+  return outputOf(`firewall-cmd ${args.join(' ')}`, await kernel.run('firewall-cmd', args));
+}
+
+/** Tells whether the package is installed. Its configuration may remain without it. */
+export function isInstalled(kernel: KernelAccess): boolean {
+  return kernel.readFile('/usr/lib/firewalld/zones/public.xml') !== '';
+}
+
+/** Looks for firewalld's chains, because D-Bus would also reach the firewalld of another network namespace. */
+export async function runningFirewalld(
+  kernel: KernelAccess,
+): Promise<{ readonly needsZone: boolean; readonly zoned: readonly string[] } | undefined> {
+  // Since version 2, this chain lists the sources of all zones.
+  const dispatch = await listChain(kernel, 'FORWARD_POLICIES');
+  if (dispatch !== undefined)
+    return { needsZone: true, zoned: captures(dispatch, /(?:saddr|-s) (\S+)/g) };
+  const isOlder = (await listChain(kernel, 'INPUT_ZONES')) !== undefined;
+  return isOlder ? { needsZone: false, zoned: [] } : undefined;
+}
+
+/** Returns the prefixes in the permanent configuration of an object, or undefined if it has none. */
+export function storedSources(
+  kernel: KernelAccess,
+  kind: Kind,
+  device: string,
+): readonly string[] | undefined {
+  const [folder, pattern] =
+    kind === 'zone'
+      ? ['zones', /^ {2}<source address="([^"]+)"/gm]
+      : ['policies', /<source address="([^"]+)"\/>\s*<accept\/>/g];
+  const text = kernel.readFile(`/etc/firewalld/${folder}/${nameOf(kind, device)}.xml`);
+  return text === '' ? undefined : captures(text, pattern);
+}
+
+/** Returns the prefixes that the running policy accepts, or undefined if firewalld has not loaded it. */
+export async function acceptedSources(
+  kernel: KernelAccess,
+  name: string,
+): Promise<readonly string[] | undefined> {
+  const chain = await listChain(kernel, `FWD_policy_${name}_allow`);
+  if (chain !== undefined) return captures(chain, /^\s*ip6? saddr (\S+) accept$/gm);
+  const listed = await kernel.run('firewall-cmd', [`--policy=${name}`, '--list-rich-rules']);
+  if (listed.stderr.includes('INVALID_POLICY')) return undefined;
+  return captures(outputOf('firewall-cmd', listed), /source address="([^"]+)" accept$/gm);
+}
+
+/** Lists a filter chain of either backend. */
+async function listChain(kernel: KernelAccess, chain: string): Promise<string | undefined> {
+  const native = await kernel.run('nft', ['list', 'chain', 'inet', 'firewalld', `filter_${chain}`]);
+  if (native.status === 0) return native.stdout;
+  const four = await kernel.run('iptables', ['-w', '-S', chain]);
+  if (four.status !== 0) return undefined;
+  return four.stdout + (await kernel.run('ip6tables', ['-w', '-S', chain])).stdout;
+}
+
+function captures(text: string, pattern: RegExp): readonly string[] {
+  return [...text.matchAll(pattern)].map(([, captured = '']) => captured);
+}

@@ -1,0 +1,77 @@
+/**
+ * Decides where our iptables rules stand among those of other programs. A rule that rejects everything at the end of a chain is a default,
+ * like the chain's policy, so our rules go ahead of it. A rule that drops certain packets is a decision, which keeps its effect.
+ */
+import { covers, parsePrefix, prefixOf } from '@hedgerow/core/address';
+
+/** The rules of one table by chain, without `-A CHAIN`. */
+export type Chains = ReadonlyMap<string, readonly string[]>;
+
+/** How many rules of other programs precede each of our two groups of rules. */
+export interface Positions {
+  readonly first: number;
+  readonly last: number;
+}
+
+interface ChainFacts {
+  readonly name: string;
+  /** The rules of other programs in this chain. */
+  readonly others: readonly string[];
+  /** A position is undefined if the chain has no rule of that group. */
+  readonly current: Readonly<Record<keyof Positions, number | undefined>>;
+  readonly table: Chains;
+  readonly pools: readonly string[];
+}
+
+/** Our rules keep their positions, unless they hide `DOCKER-USER` or a final rejection hides them. */
+export function positionsIn({ name, others, current, table, pools }: ChainFacts): Positions {
+  const rules = others.map(withoutComment);
+  if (name !== 'FORWARD') {
+    const first = current.first ?? (name === 'DOCKER-USER' ? firstReturn(rules) : 0);
+    return { first, last: Math.max(first, current.last ?? rules.length) };
+  }
+  // A rejection that the user has inserted ahead of all our rules is deliberate.
+  const end = finalRejection(rules, current.first ?? 0, table);
+  const reached = rules.slice(0, end);
+  const first = Math.max(
+    current.first ?? reached.findLastIndex((rule) => restrictsPool(rule, pools)) + 1,
+    reached.indexOf('-j DOCKER-USER') + 1,
+  );
+  return { first, last: Math.max(first, Math.min(current.last ?? end, end)) };
+}
+
+function withoutComment(rule: string): string {
+  return rule.replace(/-m comment --comment ("(\\.|[^"\\])*"|\S+) /, '');
+}
+
+/** Finds the first rule that hands new connections back to Docker, which may drop them. */
+function firstReturn(rules: readonly string[]): number {
+  const at = rules.findIndex((rule) => rule.endsWith('-j RETURN') && !rule.includes('ESTABLISHED'));
+  return at < 0 ? rules.length : at;
+}
+
+/** Finds where the rejection of all remaining packets begins, including the rules that log them. Without one, it is the chain's end. */
+function finalRejection(rules: readonly string[], from: number, table: Chains): number {
+  let at = rules.findIndex((rule, index) => index >= from && rejectsAll(rule, table));
+  if (at < 0) return rules.length;
+  while (at > from && /^(-m limit .*)?-j (NF)?LOG\b/.test(rules[at - 1] ?? '')) at--;
+  return at;
+}
+
+/** A jump counts if its chain only accepts or logs before it rejects the rest. The kernel refuses loops of chains, so this ends. */
+function rejectsAll(rule: string, table: Chains): boolean {
+  const [, target] = /^-[jg] (\S+)/.exec(rule) ?? [];
+  if (target === undefined || target === 'DOCKER-USER') return false;
+  if (target === 'REJECT' || target === 'DROP') return true;
+  const rules = table.get(target)?.map(withoutComment);
+  const decisive = rules?.find((each) => !/-j (ACCEPT|LOG|NFLOG)( |$)/.test(each));
+  return decisive !== undefined && rejectsAll(decisive, table);
+}
+
+function restrictsPool(rule: string, pools: readonly string[]): boolean {
+  if (!/-j (DROP|REJECT)( |$)/.test(rule)) return false;
+  return [...rule.matchAll(/-[sd] (\S+)/g)].some(([, text = '']) => {
+    const prefix = parsePrefix(text);
+    return prefix.ok && pools.some((pool) => covers(prefixOf(pool), prefix.value));
+  });
+}
