@@ -16,8 +16,10 @@ const MUTANTS_PER_PART = 10;
 /** They change what the tests do. */
 const VARIABLES = [
   'CHAOS_SEED',
+  'CHAOS_SEEDS',
   'DEBIAN_13',
   'PROPERTY_SEED',
+  'TEST_DEB',
   'TESTS_MAY_NOT_SKIP',
   'WHOLE_DEBIAN',
 ];

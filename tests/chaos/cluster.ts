@@ -75,7 +75,7 @@ async function addMachine(cluster: Cluster, machine: Machine): Promise<void> {
 
 /** Waits for all tasks, so that none outlives the run, and then throws the run's first failure. */
 export async function together(
-  { failure }: Cluster,
+  { failure }: Pick<Cluster, 'failure'>,
   tasks: readonly Promise<unknown>[],
 ): Promise<void> {
   await Promise.all(tasks.map((task) => task.catch((error) => failure.abort(error))));

@@ -10,6 +10,7 @@ import { addMachines, type Cluster, together } from './cluster.ts';
 import type { Fault } from './faults.ts';
 import type { Machine } from './machine.ts';
 import { recover } from './operator.ts';
+import { shuffled } from './shuffled.ts';
 import { underLoad } from './workload.ts';
 
 export const needs: Needs = {
@@ -81,9 +82,4 @@ async function round(
     await checkService(cluster);
     cluster.note(`in service; containers: ${JSON.stringify(cluster.ledger.counts)}`);
   });
-}
-
-function shuffled<T>(items: readonly T[], random: Random): T[] {
-  const left = [...items];
-  return items.flatMap(() => left.splice(random.below(left.length), 1));
 }

@@ -1,0 +1,9 @@
+// A random order that a seed fixes.
+
+import type { Random } from '@hedgerow/core/testing';
+
+/** Returns a shuffled copy. */
+export function shuffled<T>(items: readonly T[], random: Random): T[] {
+  const left = [...items];
+  return items.flatMap(() => left.splice(random.below(left.length), 1));
+}

@@ -1,0 +1,77 @@
+// Carries out the faults of a schedule.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { together } from '../cluster.ts';
+import { checkService } from './checks.ts';
+import { replace } from './operator.ts';
+import type { Activity, Fault, Outage, Partition, Restart } from './schedule.ts';
+import { attempt, note, plugIn, type Server, type Site, unplug } from './site.ts';
+import type { User } from './user.ts';
+
+/** Resolves when every host has power and a network again. */
+export function strike(site: Site, user: User, fault: Fault): Promise<void> {
+  switch (fault.kind) {
+    case 'power cut':
+    case 'reboot':
+      return outage(site, user, fault);
+    case 'partition':
+      return partition(site, user, fault);
+    case 'restart':
+      return restart(site, user, fault);
+    case 'replacement':
+      return replace(site, fault);
+  }
+}
+
+function serverOf({ servers }: Site, { host }: Activity): Server {
+  return servers[host] as Server;
+}
+
+async function outage(site: Site, user: User, { kind, boots, gapMs }: Outage): Promise<void> {
+  const turnOff = async (activity: Activity): Promise<void> => {
+    const server = serverOf(site, activity);
+    if (kind === 'reboot') await server.shutDown();
+    // The kernel closes the connections of killed processes, which peers would not see after a real power cut.
+    await unplug(site, server);
+    if (kind === 'power cut') await server.cutPower();
+  };
+  const turnOn = async (activity: Activity): Promise<void> => {
+    const server = serverOf(site, activity);
+    note(site, `${server.name} boots`);
+    await plugIn(site, server);
+    await server.powerOn();
+    user.begin(activity);
+  };
+  const [first, ...others] = boots as [Activity, ...Activity[]];
+  await together(site, boots.map(turnOff));
+  await turnOn(first);
+  if (others.length > 0 && gapMs > 0) await stayAlone(site, serverOf(site, first), gapMs);
+  await together(site, others.map(turnOn));
+}
+
+async function partition(site: Site, user: User, fault: Partition): Promise<void> {
+  const server = serverOf(site, fault.inside);
+  await unplug(site, server);
+  if (fault.losesPower) {
+    await server.cutPower();
+    await server.powerOn();
+  }
+  user.begin(fault.inside);
+  user.begin(fault.outside);
+  await stayAlone(site, server, fault.lengthMs);
+  await plugIn(site, server);
+}
+
+/** With the default settings, a host must run its containers before it reaches the others. */
+async function stayAlone(site: Site, server: Server, atLeastMs: number): Promise<void> {
+  await sleep(atLeastMs);
+  if (site.settings === 'defaults') await checkService(site, [server]);
+}
+
+async function restart(site: Site, user: User, { script, activity }: Restart): Promise<void> {
+  const server = serverOf(site, activity);
+  user.begin(activity);
+  await attempt(site, server, script);
+  // The containers of a killed dockerd run on until the next one replaces them, and only then does it answer.
+  await server.sh('docker ps || docker ps');
+}

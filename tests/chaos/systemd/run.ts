@@ -1,0 +1,70 @@
+// A black-box run of one to three systemd hosts under faults. The seed fixes the schedule, but not how the processes interleave.
+
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createCleanup } from '../../support/cleanup.ts';
+import type { Needs } from '../../support/requires.ts';
+import { checkSafety, checkService } from './checks.ts';
+import { strike } from './faults.ts';
+import { setUp } from './operator.ts';
+import { drawSchedule, type Fault } from './schedule.ts';
+import { createSite, note, type Site } from './site.ts';
+import { User } from './user.ts';
+
+export const needs: Needs = {
+  root: true,
+  netns: true,
+  binaries: ['ip', 'nft', 'nsenter', 'dpkg-deb', 'apt-get', 'gcc', 'journalctl'],
+};
+
+/** Runs a seed and prints its timeline. When a check fails, it also prints the schedule and the journals, and rejects. */
+export async function runSeed(seed: number): Promise<void> {
+  const schedule = drawSchedule(seed);
+  const cleanup = createCleanup();
+  const site = await createSite(cleanup, seed, schedule.settings);
+  const watch = setInterval(() => checkSafety(site), 500);
+  note(site, `${schedule.hosts} host(s), ${schedule.settings}`);
+  try {
+    await setUp(site, schedule.hosts);
+    await checkService(site, site.servers);
+    for (const fault of schedule.faults) await survive(site, fault);
+    note(site, 'passed');
+  } catch (error) {
+    note(site, `failed: ${error}\nCHAOS_SEED=${seed} draws ${JSON.stringify(schedule)}`);
+    note(site, await keepEvidence(site));
+    throw error;
+  } finally {
+    clearInterval(watch);
+    await cleanup.run();
+  }
+}
+
+/** The checks follow each fault, because the next reboot could repair what this fault broke. */
+async function survive(site: Site, fault: Fault): Promise<void> {
+  const user = new User(site);
+  note(site, `--- ${fault.kind}`);
+  await strike(site, user, fault);
+  // The containers with restart policies must return before the user retries anything.
+  await checkService(site, site.servers);
+  await user.finish();
+  await checkService(site, site.servers);
+  await user.removeJobs();
+}
+
+const inspect = `for command in 'hedgerow status --verbose' 'docker ps -a' 'podman ps -a' 'ip route' 'ip neighbour'; do
+  timeout 30 $command 2>&1 || :; done`;
+
+/** Saves each host's journal and state, and returns their last lines for a CI log. */
+async function keepEvidence({ installed, seed }: Site): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), `hedgerow-chaos-${seed}-`));
+  const lines: string[] = [];
+  for (const [at, server] of installed.entries()) {
+    const isOn = server.processes().length > 0;
+    const state = isOn ? await server.sh(inspect).catch(String) : 'The host is off.';
+    const text = `${await server.journal()}${state}`;
+    writeFileSync(join(folder, `${at}-${server.name}.log`), text);
+    lines.push(`=== ${server.name}`, ...text.split('\n').slice(-150));
+  }
+  return [...lines, `The whole journals are in ${folder}.`].join('\n');
+}

@@ -1,0 +1,116 @@
+// Draws everything that a seed decides before the run starts, so that timing cannot change it and a failure can print it.
+
+import { Random } from '@hedgerow/core/testing';
+import { shuffled } from '../shuffled.ts';
+
+export const runtimes = ['docker', 'podman'] as const;
+export type Runtime = (typeof runtimes)[number];
+
+/** What a user does on a host during a fault: start a container, and type a command at the same time. */
+export interface Activity {
+  /** The host's position in the site, which its replacement takes over. */
+  readonly host: number;
+  readonly delayMs: number;
+  readonly runtime: Runtime;
+  readonly command: string;
+}
+
+/** The hosts of `boots` go off together. The first boots alone, and the others follow after `gapMs`. */
+export interface Outage {
+  readonly kind: 'power cut' | 'reboot';
+  readonly boots: readonly Activity[];
+  readonly gapMs: number;
+}
+
+/** The router drops all packets of one host, while a user works on each side. */
+export interface Partition {
+  readonly kind: 'partition';
+  readonly inside: Activity;
+  readonly outside: Activity;
+  readonly losesPower: boolean;
+  readonly lengthMs: number;
+}
+
+/** A script restarts services or containers on the host of the activity. */
+export interface Restart {
+  readonly kind: 'restart';
+  readonly script: string;
+  readonly activity: Activity;
+}
+
+/** A host dies with its disk, or is taken down if it is the only one, and a new host joins. */
+export interface Replacement {
+  readonly kind: 'replacement';
+  readonly host: number;
+  /** If false, the operator forgets the old host first, and the new one gets its name and address. */
+  readonly joinsFirst: boolean;
+}
+
+export type Fault = Outage | Partition | Restart | Replacement;
+
+export interface Schedule {
+  readonly hosts: number;
+  /** The last two turn offline blocks off, so a host that boots alone must refuse containers at first. */
+  readonly settings: 'defaults' | 'no offline blocks' | 'small pool';
+  readonly faults: readonly Fault[];
+}
+
+const commands = ['up', 'up', 'status', 'doctor', 'addr ls --all', 'down --dry-run'];
+const runtimeRestarts = [
+  'systemctl restart docker',
+  'systemctl restart containerd docker',
+  'systemctl kill --kill-whom=main --signal=KILL docker',
+  'systemctl restart podman-restart',
+];
+const agentRestarts = [
+  'true',
+  'systemctl restart hedgerow hedgerow-docker',
+  'systemctl kill --signal=KILL hedgerow',
+];
+
+/** Draws one fault of each kind, in any order. A single host has no partition. */
+export function drawSchedule(seed: number): Schedule {
+  const random = new Random(seed);
+  const pick = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
+  const hosts = pick([1, 2, 2, 2, 3, 3]);
+  const settings = pick(['defaults', 'defaults', 'no offline blocks', 'small pool'] as const);
+  const activityOn = (host: number): Activity => ({
+    host,
+    delayMs: random.below(3_000),
+    runtime: pick(runtimes),
+    command: `hedgerow ${pick(commands)}`,
+  });
+  const outage = (kind: Outage['kind']): Outage => ({
+    kind,
+    boots: shuffled([...Array(hosts).keys()], random)
+      .slice(0, pick([1, 2, 3]))
+      .map(activityOn),
+    // The longest gap outlasts the time for which a runtime waits for an address.
+    gapMs: pick([0, 5_000, settings === 'defaults' ? 0 : 40_000]),
+  });
+  const faults: Fault[] = [
+    outage('power cut'),
+    outage('reboot'),
+    {
+      kind: 'restart',
+      script: `${pick(agentRestarts)}; ${pick(runtimeRestarts)}`,
+      activity: activityOn(random.below(hosts)),
+    },
+    {
+      kind: 'replacement',
+      host: random.below(hosts),
+      joinsFirst: hosts === 1 || random.chance(0.5),
+    },
+  ];
+  if (hosts > 1) {
+    const host = random.below(hosts);
+    faults.push({
+      kind: 'partition',
+      inside: activityOn(host),
+      outside: activityOn((host + 1) % hosts),
+      losesPower: random.chance(0.3),
+      lengthMs: 4_000 + random.below(10_000),
+    });
+  }
+  return { hosts, settings, faults: shuffled(faults, random) };
+}
