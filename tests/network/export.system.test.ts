@@ -1,4 +1,4 @@
-// `routes: export` with BIRD on three hosts and their router. The hosts use the configuration of how-to/host-networking.md.
+// `routes: export` with FRR on one host, and BIRD on two others and their router. The hosts use the configuration of how-to/host-networking.md.
 
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -10,6 +10,7 @@ import type { Namespace } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { until } from '../support/until.ts';
+import { startFrr } from './frr.ts';
 import {
   createRoutedCluster,
   doctor,
@@ -23,7 +24,11 @@ import {
   untilReached,
 } from './routedCluster.ts';
 
-const blocked = requires({ root: true, netns: true, binaries: ['ptp', 'nft', 'ping', 'bird'] });
+const blocked = requires({
+  root: true,
+  netns: true,
+  binaries: ['ptp', 'nft', 'ping', 'bird', 'apt-get'],
+});
 
 describe.skipIf(blocked)('routes: export', () => {
   const cleanup = createCleanup();
@@ -46,9 +51,13 @@ describe.skipIf(blocked)('routes: export', () => {
   beforeAll(async () => {
     cluster = await createRoutedCluster(cleanup, 'export');
     [a, b, c] = cluster.members;
-    const config = openPage('how-to/host-networking.md').file('/etc/bird/bird.conf');
-    const sessions = cluster.members.map(({ host }, at) => {
-      startBird(host, config.replace('192.0.2.1', `198.18.${at + 1}.1`));
+    const page = openPage('how-to/host-networking.md');
+    const config = (path: string, subnet: number) =>
+      page.file(path).replace('192.0.2.1', `198.18.${subnet}.1`);
+    startBird(a.host, config('/etc/bird/bird.conf', 1));
+    await startFrr(cleanup, b.host, config('/etc/frr/frr.conf', 2));
+    startBird(c.host, config('/etc/bird/bird.conf', 3));
+    const sessions = cluster.members.map(({ host }) => {
       return `protocol bgp { local as 65000; neighbor ${host.address} as 65001; connect delay time 1; ipv4 { import all; export none; }; }`;
     });
     startBird(
