@@ -4,6 +4,7 @@ import { desiredForwarding } from './forwarding.ts';
 import { routeModeOf } from './modes/all.ts';
 import { noRouting } from './modes/none.ts';
 import { sourceTables } from './preserveSources.ts';
+import { clampTable } from './segmentClamp.ts';
 import type { KernelInputs, KernelState } from './state.ts';
 import { tunnelDevice } from './tunnel.ts';
 
@@ -13,12 +14,17 @@ type Pools = readonly Pick<Pool, 'prefix' | 'grownFrom'>[];
 export function desiredState(inputs: KernelInputs): KernelState {
   const { network, options, pools, script } = inputs;
   const { preserveSource } = options;
+  const forwarding = desiredForwarding(options.forwarding, script, pools);
+  const clamped = forwarding.forwarded.length > 0 ? pools : [];
   return {
     network,
     pools: pools.map(({ prefix }) => prefix),
     ...routeModeOf(options).desired(inputs),
-    ...desiredForwarding(options.forwarding, script, pools),
-    tables: preserveSource === undefined ? [] : sourceTables(network, pools, preserveSource),
+    ...forwarding,
+    tables: [
+      ...(preserveSource === undefined ? [] : sourceTables(network, pools, preserveSource)),
+      ...(forwarding.firewall ? [clampTable(network, clamped)] : []),
+    ],
   };
 }
 
@@ -32,7 +38,11 @@ export function unmanagedState(network: string, pools: Pools): KernelState {
 export function emptyState(network: string, pools: Pools): KernelState {
   return {
     ...unmanagedState(network, pools),
-    tables: [{ name: tunnelDevice(network), chains: [] }, ...sourceTables(network, pools, 'off')],
+    tables: [
+      { name: tunnelDevice(network), chains: [] },
+      clampTable(network, []),
+      ...sourceTables(network, pools, 'off'),
+    ],
     firewall: { rules: [], sources: [], scriptRules: 'keep' },
   };
 }

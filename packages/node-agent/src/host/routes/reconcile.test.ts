@@ -49,6 +49,7 @@ test.each<[string, () => unknown]>([
   ['blackholes', () => kernel.rows.rule.clear()],
   ['routes', () => kernel.rows.route.clear()],
   ['nftables rules', () => kernel.tables.delete('hedgerow_abcdef0123456789')],
+  ['nftables rules', () => kernel.tables.delete(`${device}_mss`)],
   ['IPv4 firewall rules', () => kernel.chains.get('nat POSTROUTING')?.shift()],
   ['forwarding settings', () => kernel.files.set(ipForward, '0')],
 ])('damage to the %s is reported and repaired (%#)', async (part, damage) => {
@@ -96,7 +97,10 @@ describe('the tunnel', () => {
 
   test('works without nft, and says so', async () => {
     kernel.missing.add('nft');
-    expect((await apply()).failures).toEqual({ 'tunnel filter': 'nft: not installed' });
+    expect((await apply()).failures).toEqual({
+      'tunnel filter': 'nft: not installed',
+      'nftables rules': 'nft: not installed',
+    });
     expect(kernel.rows.route.size).toBe(1);
   });
 });
