@@ -339,7 +339,7 @@ const mostOwners = 4;
 type FormerHosts = Readonly<Record<RecordId, readonly (readonly string[])[]>>;
 
 /** Returns a function that brings the stored list up to date, and returns it. */
-function trackFormerHosts({ state, shell, env, log }: Needs): () => FormerHosts {
+function trackFormerHosts({ state, shell, env, log, tunnel }: Needs): () => FormerHosts {
   const stored = state.store.note(note);
   let known: FormerHosts = shape.parse(JSON.parse((stored.ok && stored.value) || '{}'));
   let searched = '';
@@ -355,11 +355,13 @@ function trackFormerHosts({ state, shell, env, log }: Needs): () => FormerHosts 
     for (const { prefix, record, use, promisedTo } of held) {
       // If the target is forgotten, the address gets a hold-down, and no record names that host.
       const target = promisedTo && env.replica.members.get(promisedTo.member);
-      const targets = target ? [[...target.nodeAddresses, promisedTo.member]] : known[prefix];
+      const targets = target
+        ? [hostOf(promisedTo.member, target.nodeAddresses, tunnel)]
+        : known[prefix];
       if (targets !== undefined) next[prefix] = targets;
       if (use !== 'resting') continue;
       if (known[record] === undefined) transfers ??= transfersIn(env.replica);
-      const hosts = known[record] ?? hostsOf(env.replica, transfers, record);
+      const hosts = known[record] ?? hostsOf(env.replica, transfers, record, tunnel);
       if (hosts.length > 0) next[record] = hosts;
     }
     if (JSON.stringify(next) === JSON.stringify(known)) return known;
@@ -383,17 +385,28 @@ function transfersIn(replica: Replica): Transfers {
   return transfers;
 }
 
+/** The probe uses the first address that fits, so the one that worked for the tunnel comes first. */
+function hostOf(
+  member: string,
+  announced: readonly string[],
+  tunnel: Needs['tunnel'],
+): readonly string[] {
+  const working = announced.filter((address) => address === tunnel?.endpointOf(member));
+  return [...new Set([...working, ...announced]), member];
+}
+
 function hostsOf(
   replica: Replica,
   transfers: Transfers | undefined,
   record: RecordId,
+  tunnel: Needs['tunnel'],
 ): FormerHosts[RecordId] {
   const hosts: (readonly string[])[] = [];
   let entry = transfers?.get(record);
   while (entry !== undefined && hosts.length < mostOwners) {
     const proof = entry.certificate && decodeProof(entry.certificate);
     const owner = proof?.ok ? replica.members.get(proof.value.owner) : undefined;
-    if (owner !== undefined) hosts.push([...owner.nodeAddresses, owner.member]);
+    if (owner !== undefined) hosts.push(hostOf(owner.member, owner.nodeAddresses, tunnel));
     entry = transfers?.get(entry.body.predecessors[0] ?? '');
   }
   return hosts;
