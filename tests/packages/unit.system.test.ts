@@ -21,7 +21,7 @@ describe.skipIf(requires({ binaries: ['systemd-analyze'] }))('units of packages'
     const root = createHome(cleanup);
     const units = join(root, 'usr/lib/systemd/system');
     cpSync('/usr/lib/systemd/system', units, { recursive: true, verbatimSymlinks: true });
-    const ours = [...services, 'hedgerow-docker.socket'];
+    const ours = [...services, 'hedgerow-docker.socket', 'hedgerow-podman.service'];
     for (const unit of ours) cpSync(fileOf(unit), join(units, unit));
     const paths = ours.map((unit) => `/usr/lib/systemd/system/${unit}`);
     const verify = ['verify', '--man=no', `--root=${root}`, ...paths];
@@ -29,6 +29,8 @@ describe.skipIf(requires({ binaries: ['systemd-analyze'] }))('units of packages'
     // In a package this is the launcher.
     const program = join(root, 'usr/bin/hedgerow');
     mkdirSync(join(root, 'usr/bin'), { recursive: true });
+    for (const tool of ['cp', 'sh'])
+      cpSync(`/bin/${tool}`, join(root, 'usr/bin', tool), { dereference: true });
     writeFileSync(program, '#!/bin/sh\n');
     chmodSync(program, 0o755);
     expect(await run('systemd-analyze', verify)).toMatchObject({ code: 0, stdout: '', stderr: '' });

@@ -63,6 +63,7 @@ export async function layPayload(
   // Where Podman looks for drivers of networks, by the name that they are asked for.
   copy(builtProgram('hedgerow-netavark', target), 'lib/netavark/hedgerow', 0o755);
   for (const unit of units) copy(fileOf(unit), `lib/systemd/system/${unit}`);
+  copy(fileOf('podman-restart.conf'), 'lib/systemd/system/podman-restart.service.d/hedgerow.conf');
   // Where Docker looks for drivers.
   copy(fileOf('hedgerow.spec'), 'lib/docker/plugins/hedgerow.spec');
   writeTexts(write, edition);
@@ -74,7 +75,12 @@ export async function layPayload(
 }
 
 /** For systemd. */
-const units = ['hedgerow.service', 'hedgerow-docker.service', 'hedgerow-docker.socket'];
+const units = [
+  'hedgerow.service',
+  'hedgerow-docker.service',
+  'hedgerow-docker.socket',
+  'hedgerow-podman.service',
+];
 
 /** Of Debian's compiler. */
 const libraries = 'lib/hedgerow/libraries';

@@ -77,11 +77,8 @@ export const add: Verb = (request) => {
   if (!ipam.ok) return ipam;
   const names = readNames(port, config);
   if (!names.ok) return names;
-  const entered = enterServed(
-    request,
-    { never: 'tryAgain', silent: 'tryAgain' },
-    ipam.value.waitMs,
-  );
+  const codes = { never: 'tryAgain', silent: 'tryAgain' } as const;
+  const entered = enterServed(request, codes, ipam.value.waitMs, ipam.value.isDefaultWait);
   if (!entered.ok) return entered;
   const { place, agent, waitedMs } = entered.value;
   const plain = inCni(checkPlain(port, wayToAttachment(place, attachment.value)));

@@ -9,6 +9,7 @@ import {
   readAgent,
 } from '@hedgerow/core/claims';
 import { hasNewerLayout } from '@hedgerow/core/internal/layouts';
+import { startWaitMs, wasJustStarted } from '@hedgerow/core/internal/noSpace';
 import { type CniResult, cniError, type errorCode } from '../contract/errors.ts';
 import { readRunDir } from '../contract/input.ts';
 import { inCni } from '../runDirectory.ts';
@@ -52,14 +53,16 @@ interface HeardCodes {
 /**
  * `enter` for verbs that need addresses: the run directory must exist, and the agent must have confirmed its blocks.
  * Waits up to `waitMs` for a running agent to confirm them, as when a container starts right after the agent's first
- * start on a machine that has been up for days.
+ * start on a machine that has been up for days. With `mayExtend`, it waits longer for an agent that systemd has just started.
  */
 export function enterServed(
   request: Request,
   { never, silent }: HeardCodes,
   waitMs = 0,
+  mayExtend = false,
 ): CniResult<Entered & { readonly waitedMs: number }> {
   const { port, config } = request;
+  const untilMs = request.beganMs + (mayExtend ? startWaitMs : waitMs);
   for (let waitedMs = 0; ; waitedMs += pauseMs) {
     const entered = enter(request);
     if (!entered.ok) return entered;
@@ -69,11 +72,16 @@ export function enterServed(
       const details = `${root.value} does not exist; start it with \`hedgerow agent\`, or set ipam.runDir to the agent's --run`;
       return cniError(never, 'the agent has not been started', details);
     }
-    const { agent } = entered.value;
+    const { agent, place } = entered.value;
     const heard = checkHeard(port, agent);
-    if (heard.ok) return ok({ ...entered.value, waitedMs });
-    if (waitedMs >= waitMs || !isRunning(port, agent))
-      return inCni(heard, { 'not-started': never, silent });
+    const isServed = heard.ok && agent?.wasReady;
+    const isStarting = !isServed && port.nowMs() < untilMs && wasJustStarted(port, place.root);
+    if (!isStarting) {
+      // The wait for a starting agent must leave time to wait for a block.
+      if (heard.ok) return ok({ ...entered.value, waitedMs: mayExtend ? 0 : waitedMs });
+      if (waitedMs >= waitMs || !isRunning(port, agent))
+        return inCni(heard, { 'not-started': never, silent });
+    }
     port.sleepMs(pauseMs);
   }
 }

@@ -45,3 +45,15 @@ test('an agent of 0.2.0 must have listed its names', () => {
   writeNames(files, place, 'default', { seenAtMs: 1, lines: [] });
   expect(add().status).toBe(0);
 });
+
+test('a VM waits for an agent that systemd is restarting', () => {
+  const { node, add, files, place } = stickyNode(true);
+  const startMs = node.clock.passedMs;
+  files.writeText('/run/hedgerow.starting', `${startMs / 1000} 0`);
+  node.onSleep = () => {
+    if (node.clock.passedMs < startMs + 10_000) return;
+    for (const { id } of vmQuestions(files, place, node.clock.passedMs))
+      writeVmReport(files, place, id, { addresses: [] });
+  };
+  expect(add().status).toBe(0);
+});

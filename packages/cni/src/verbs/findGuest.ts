@@ -16,12 +16,12 @@ import {
   readVmReport,
   type VmReport,
 } from '@hedgerow/core/internal/nameFiles';
-import { agentSocketPath } from '@hedgerow/core/internal/noSpace';
+import { agentSocketPath, wasJustStarted } from '@hedgerow/core/internal/noSpace';
 import type { Port } from '../port.ts';
 
 /** The agent usually answers within 2 s. Milliseconds, as are the next two. */
 const answerMs = 3_000;
-/** The wait for an agent that still listens on its socket. It may be connecting to its peers, or short of CPU. */
+/** The wait for an agent that is starting, or still listens on its socket. It may be connecting to its peers, or short of CPU. */
 const busyAgentMs = 15_000;
 const longestPauseMs = 100;
 
@@ -49,9 +49,11 @@ export function findGuest(
     const isListed = pools.some((pool) => readNames(files, place, pool)?.seenAtMs);
     return isListed ? { addresses: [] } : undefined;
   };
-  const isListening = port.isListening?.(agentSocketPath(place.root)) === true;
-  const limitMs = isListening ? busyAgentMs : answerMs;
-  const report = isListening || isRunning(port, agent) ? poll(port, look, limitMs) : undefined;
+  const isAlive = (): boolean =>
+    port.isListening?.(agentSocketPath(place.root)) === true || wasJustStarted(port, place.root);
+  let report = isRunning(port, agent) || isAlive() ? poll(port, look, answerMs) : undefined;
+  // A starting agent writes heartbeats before it listens, so the socket is tried after the first wait.
+  if (report === undefined && isAlive()) report = poll(port, look, busyAgentMs - answerMs);
   endVmQuestion(files, place, id);
   return { ...(report ?? { doubt: 'no-agent', addresses: [] }), skipped };
 }

@@ -5,6 +5,7 @@ export { Patience, type Pause } from '../claims/allocation/patience.ts';
 export { type BlockStock, blockStock, freeForWish } from '../claims/allocation/stock.ts';
 export { agentSocketPath, noSpaceMessage, noSpaceNotes } from '../claims/allocation/whyNoSpace.ts';
 export { shorten } from '../claims/messages/agentFile.ts';
+export { startWaitMs, wasJustStarted } from '../claims/messages/starting.ts';
 export {
   Asker,
   parseTicketName,

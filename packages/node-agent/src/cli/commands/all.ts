@@ -16,6 +16,7 @@ import { join, rejoin } from './join.ts';
 import { kubernetesCommands } from './kubernetes.ts';
 import { keyCommands, memberCommands } from './members.ts';
 import { migrationCommands } from './migrations.ts';
+import { podmanRestart } from './podmanRestart.ts';
 import { poolAdd, poolGrow } from './poolSpace.ts';
 import { poolCommands } from './pools.ts';
 import { events, map, status } from './status.ts';
@@ -44,7 +45,7 @@ export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
     ...keyCommands,
     ...authorityCommands,
   ],
-  'Docker and Kubernetes': [docker, ...kubernetesCommands, controller],
+  'Docker, Podman and Kubernetes': [docker, podmanRestart, ...kubernetesCommands, controller],
   'Migrate from another allocator': [...importCommands, import623671a, ...migrationCommands],
 };
 

@@ -1,14 +1,28 @@
 /** `hedgerow addr add` and `addr rm`: durable allocations. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { refuse } from '@hedgerow/core';
+import { agentSocketPath, startWaitMs, wasJustStarted } from '@hedgerow/core/internal/noSpace';
+import { nodeHost } from '../../allocator/ground.ts';
 import { callAgent } from '../../api/index.ts';
 import type { DurableAllocation } from '../../contract/durable.ts';
+import { supplyOf } from '../../integrations/restart/retry.ts';
+import { answers } from '../../support/sockets.ts';
 import { show } from '../ask.ts';
 import { collect } from '../options.ts';
 import type { CommandSpec } from './types.ts';
 
 /** Node replaces invalid bytes in arguments with U+FFFD, so different names would become one. */
 const notUtf8 = refuse('bad-name', 'The name is not valid UTF-8, or contains U+FFFD. Use another.');
+
+/** Waits for an agent that systemd has just started, because scripts request their addresses at boot. */
+async function untilStarted(runDir: string): Promise<void> {
+  const untilMs = performance.now() + startWaitMs;
+  while (performance.now() < untilMs && wasJustStarted(nodeHost, runDir)) {
+    if (supplyOf(runDir) !== 'none' && (await answers(agentSocketPath(runDir)))) return;
+    await sleep(100);
+  }
+}
 
 const addrAdd: CommandSpec = {
   group: 'addr',
@@ -27,6 +41,7 @@ const addrAdd: CommandSpec = {
     if (context.command.args[0]?.includes('\ufffd')) return notUtf8;
     const { pool = ['default'], address } = context.command.opts<Record<string, string[]>>();
     const body = { name: context.command.args[0] ?? '', pools: pool, requested: address };
+    await untilStarted(context.config.run);
     return show(context, callAgent(context.config.run, 'POST /v1/durable', body), (all) =>
       all.map((each) => each.address).join('\n'),
     );

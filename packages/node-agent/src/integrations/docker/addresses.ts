@@ -16,9 +16,11 @@ import {
 import { withoutTaskId } from '@hedgerow/core/internal/podNames';
 import type { Allocator, Wish } from '../../allocator/index.ts';
 import { noteAdd } from '../../rundir/addNotes.ts';
+import { supplyOf } from '../restart/retry.ts';
 import type { Kept } from './kept.ts';
 import { isOfRelease, type PoolId, parsePoolId } from './poolId.ts';
 import { gatewayLabel } from './pools.ts';
+import { retryNote } from './refused.ts';
 import { partIn, type Said, textIn } from './said.ts';
 
 /** The state that the handlers of Docker's calls share. */
@@ -27,6 +29,8 @@ export interface DriverState {
   readonly kept: Kept;
   /** True if the last allocation failed because the agent was not started, or had not confirmed its blocks. */
   isAgentMissing: boolean;
+  /** Called after each temporary refusal of an address. */
+  readonly onRefused: () => void;
 }
 
 /** The network name of all Docker allocations in the run directory. */
@@ -41,7 +45,7 @@ type Answer = Result<{ readonly Address: string; readonly Data: object }>;
 /** Allocates an address for a container, reserves a gateway or auxiliary address, or returns the pool's gateway. */
 export async function requestAddress(state: DriverState, said: Said): Promise<Answer> {
   const idText = textIn(said, 'PoolID');
-  if (idText === '') return refuse('no-content', lostContent);
+  if (idText === '') return refuseForNow(state, 'no-content', lostContent);
   const id = parsePoolId(idText);
   if (id === undefined) return refuse('bad-pool-id', strangeNetwork);
   const options = partIn(said, 'Options');
@@ -117,7 +121,10 @@ async function give(
     ...(name === '' ? {} : { pod: name }),
   });
   noteAdd(state.allocator.runDir, { isGiven: given.ok, ms: performance.now() - beganMs });
-  if (!given.ok) return given;
+  if (!given.ok) {
+    const { code, message } = given.error;
+    return isTemporary(state, code) ? refuseForNow(state, code, message) : given;
+  }
   return ok({ Address: `${given.value[0]?.address}/${id.prefix.length}`, Data: {} });
 }
 
@@ -152,8 +159,17 @@ function attachmentOf({ network }: PoolId, mac: string): Exclude<Wish['attachmen
   return { container: mac.replaceAll(':', '-'), interface: interfaceName };
 }
 
-/** The refusals that clear once the agent has started. */
-const later: ReadonlySet<string> = new Set(['not-started', 'silent']);
+/** True for a refusal that may clear without any change to the container. */
+function isTemporary({ allocator }: DriverState, code: string): boolean {
+  if (['not-started', 'silent', 'no-space', 'io'].includes(code)) return true;
+  // A starting node has not yet published all its pools and blocks.
+  return ['not-here', 'unknown-pool'].includes(code) && supplyOf(allocator.runDir) !== 'all';
+}
+
+function refuseForNow(state: DriverState, code: string, message: string): Answer {
+  state.onRefused();
+  return refuse(code, `${message} (${retryNote})`);
+}
 
 /** A machine's first containers may come before its agent is up. */
 const agentWaitMs = 25_000;
@@ -167,12 +183,10 @@ async function allocateWithAgent(
   wish: Wish,
 ): ReturnType<Allocator['allocate']> {
   const { allocator, isAgentMissing } = state;
-  let given = await allocator.allocate({ ...wish, ...(isAgentMissing ? { waitMs: 0 } : {}) });
-  const isLate = (): boolean => !given.ok && later.has(given.error.code);
-  if (isLate() && !isAgentMissing) {
-    given = await allocator.allocate({ ...wish, waitMs: agentWaitMs });
-  }
-  state.isAgentMissing = isLate();
+  const isLate = (): boolean => supplyOf(allocator.runDir) === 'none';
+  const wait = isLate() ? { waitMs: isAgentMissing ? 0 : agentWaitMs } : {};
+  const given = await allocator.allocate({ ...wish, ...wait });
+  state.isAgentMissing = !given.ok && isTemporary(state, given.error.code) && isLate();
   return given;
 }
 

@@ -1,14 +1,16 @@
-/** Runs the Docker driver: serves Docker's calls, and polls Docker for leaked addresses in the background. */
+/** Runs the Docker driver: serves Docker's calls, polls Docker for leaked addresses, and starts the containers that it refused. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result } from '@hedgerow/core';
 import type { Log } from '../../agent/index.ts';
 import { openAllocator } from '../../allocator/index.ts';
+import { Retry, supplyOf, tickMs } from '../restart/retry.ts';
 import { type DriverState, networkName, releaseAddress, requestAddress } from './addresses.ts';
 import { createLook } from './compare.ts';
 import { readNetworks } from './engine.ts';
 import { openKept } from './kept.ts';
 import { defaultSocket } from './places.ts';
 import { releasePool, requestPool } from './pools.ts';
+import { startRefused } from './refused.ts';
 import type { Said } from './said.ts';
 import { createCallServer, isHanded, listen } from './serve.ts';
 
@@ -53,10 +55,16 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   if (!allocator.ok) return allocator;
   const kept = openKept(`${stateDir}/docker-kept`);
   if (!kept.ok) return kept;
+  const end = new AbortController();
+  const retry = new Retry(
+    () => supplyOf(runDir),
+    () => startRefused(engine, log, end.signal),
+  );
   const state: DriverState = {
     allocator: allocator.value,
     kept: kept.value,
     isAgentMissing: false,
+    onRefused: () => retry.request(),
   };
   const server = createCallServer(
     (path, said) => answerCall(state, path, said),
@@ -72,24 +80,24 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
     ask: () => readNetworks(engine),
     tell: (message) => log.info({}, message),
   });
-  const end = new AbortController();
-  const looking = keepLooking(look, lookMs, end.signal);
+  const looking = repeat(look, lookMs, end.signal);
+  const retrying = repeat(() => retry.tick(), tickMs, end.signal);
   return ok({
     async close() {
       end.abort();
       await new Promise((resolve) => server.close(resolve));
-      await looking;
+      await Promise.all([looking, retrying]);
     },
   });
 }
 
-async function keepLooking(
-  look: () => Promise<void>,
+async function repeat(
+  work: () => Promise<void>,
   everyMs: number,
   signal: AbortSignal,
 ): Promise<void> {
   while (!signal.aborted) {
-    await look();
+    await work();
     await sleep(everyMs, undefined, { signal }).catch(() => undefined);
   }
 }

@@ -1,4 +1,4 @@
-/** What Docker's own API says of networks: https://docs.docker.com/engine/api/v1.41/ */
+/** Networks and containers in Docker's own API: https://docs.docker.com/engine/api/v1.41/ */
 import { request } from 'node:http';
 import { text as readText } from 'node:stream/consumers';
 import { ok, type Result, refuse } from '@hedgerow/core';
@@ -56,6 +56,8 @@ interface Endpoint {
 
 /** The request timeout. A starting Docker accepts connections but does not answer. */
 const patienceMs = 10_000;
+/** The timeout for the start of a container, which includes the wait for its addresses. */
+const startMs = 120_000;
 
 /** Reads each network separately, because Docker's list omits the endpoints. Code: `engine`, if any request fails. */
 export async function readNetworks(socket: string): Promise<Result<Seen>> {
@@ -71,7 +73,7 @@ export async function readNetworks(socket: string): Promise<Result<Seen>> {
     }
     return ok({ inUse, named });
   } catch (error) {
-    return refuse('engine', `Docker does not answer on ${socket}: ${(error as Error).message}`);
+    return noAnswer(socket, error);
   }
 }
 
@@ -154,16 +156,111 @@ function addTo(addresses: Set<string>, texts: readonly (string | undefined)[]): 
   }
 }
 
-/** A GET request to Docker's API. Returns undefined for 404, and throws on other failures. */
-async function get(socketPath: string, path: string): Promise<unknown> {
-  const signal = AbortSignal.timeout(patienceMs);
-  const [status, text] = await new Promise<[number | undefined, string]>((resolve, reject) => {
-    const call = request({ socketPath, path, signal, agent: false }, (response) => {
-      readText(response).then((body) => resolve([response.statusCode, body]), reject);
+/** What decides whether the driver starts a container. */
+export interface Container {
+  readonly id: string;
+  readonly name: string;
+  /** True if it does not run, and Docker is neither restarting nor removing it. */
+  readonly isIdle: boolean;
+  /** Why its last start failed, or '' if that succeeded. */
+  readonly error: string;
+  readonly restartPolicy: string;
+  readonly networkMode: string;
+}
+
+interface Inspected {
+  readonly Name: string;
+  readonly State: { readonly Status: string; readonly Error: string };
+  readonly HostConfig: {
+    readonly NetworkMode: string;
+    readonly RestartPolicy?: { readonly Name: string };
+  };
+}
+
+/** The containers that did not run when Docker listed them, oldest first. Code: `engine`. */
+export async function readIdleContainers(
+  socket: string,
+  signal: AbortSignal,
+): Promise<Result<readonly Container[]>> {
+  try {
+    const listed = (await get(socket, '/containers/json?all=1', signal)) ?? [];
+    const containers: Container[] = [];
+    for (const { Id, State } of listed as readonly { Id: string; State: string }[]) {
+      if (State === 'running') continue;
+      const container = await readContainer(socket, Id, signal);
+      if (!container.ok) return container;
+      if (container.value) containers.unshift(container.value);
+    }
+    return ok(containers);
+  } catch (error) {
+    return noAnswer(socket, error);
+  }
+}
+
+/** Undefined for a container that does not exist. Code: `engine`. */
+export async function readContainer(
+  socket: string,
+  id: string,
+  signal: AbortSignal,
+): Promise<Result<Container | undefined>> {
+  try {
+    const { status, text } = await send(socket, 'GET', `/containers/${id}/json`, signal);
+    // Docker cannot inspect a damaged container, which must not hold up the others.
+    if (status !== 200) return ok(undefined);
+    const { Name, State, HostConfig } = JSON.parse(text) as Inspected;
+    return ok({
+      id,
+      name: Name.slice(1),
+      isIdle: State.Status === 'exited' || State.Status === 'created',
+      error: State.Error,
+      restartPolicy: HostConfig.RestartPolicy?.Name || 'no',
+      networkMode: HostConfig.NetworkMode,
     });
-    call.on('error', reject).end();
-  });
+  } catch (error) {
+    return noAnswer(socket, error);
+  }
+}
+
+/** Succeeds also if the container already runs. Codes: `engine`, and `start` with Docker's own error. */
+export async function startContainer(
+  socket: string,
+  id: string,
+  signal: AbortSignal,
+): Promise<Result<void>> {
+  try {
+    const { status, text } = await send(socket, 'POST', `/containers/${id}/start`, signal);
+    if (status === 204 || status === 304) return ok(undefined);
+    return refuse('start', String(JSON.parse(text).message));
+  } catch (error) {
+    return noAnswer(socket, error);
+  }
+}
+
+function noAnswer(socket: string, error: unknown): Result<never> {
+  return refuse('engine', `Docker does not answer on ${socket}: ${(error as Error).message}`);
+}
+
+/** A GET request to Docker's API. Returns undefined for 404, and throws on other failures. */
+async function get(socket: string, path: string, end?: AbortSignal): Promise<unknown> {
+  const { status, text } = await send(socket, 'GET', path, end);
   if (status === 404) return undefined;
   if (status !== 200) throw new Error(text.trim());
   return JSON.parse(text);
+}
+
+function send(
+  socketPath: string,
+  method: 'GET' | 'POST',
+  path: string,
+  signal?: AbortSignal,
+): Promise<{ readonly status: number | undefined; readonly text: string }> {
+  const timeout = method === 'GET' ? patienceMs : startMs;
+  const options = { socketPath, method, path, timeout, signal, agent: false };
+  return new Promise((resolve, reject) => {
+    const call = request(options, (response) => {
+      readText(response).then((text) => resolve({ status: response.statusCode, text }), reject);
+    });
+    call.on('timeout', () => call.destroy(new Error(`timeout after ${timeout / 1000} s`)));
+    call.on('error', reject).end();
+  });
 }

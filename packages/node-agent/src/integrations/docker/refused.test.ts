@@ -1,0 +1,63 @@
+// Which containers the driver starts, with a fake of Docker's API.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { silent } from '../../contract/log.ts';
+import { retryNote, startRefused } from './refused.ts';
+
+const refusal = `remote: no free address (${retryNote})`;
+const refused = { policy: 'always', error: refusal, status: 'exited', mode: 'hedgerow' };
+const { signal } = new AbortController();
+
+async function attempt(containers: Record<string, Partial<typeof refused>>, startError = '') {
+  const home = mkdtempSync(join(tmpdir(), 'hg-refused-'));
+  const started: string[] = [];
+  const server = createServer(({ url = '' }, response) => {
+    const [, , id = '', verb] = url.split('/');
+    const { policy, error, status, mode } = { ...refused, ...containers[id] };
+    const answer = (code: number, body: object) =>
+      response.writeHead(code).end(JSON.stringify(body));
+    if (verb === undefined)
+      return answer(
+        200,
+        Object.keys(containers)
+          .reverse()
+          .map((Id) => ({ Id })),
+      );
+    const HostConfig = { NetworkMode: mode, RestartPolicy: { Name: policy } };
+    if (verb === 'json')
+      return answer(200, { Name: `/${id}`, State: { Status: status, Error: error }, HostConfig });
+    started.push(id);
+    return answer(startError ? 500 : 204, { message: startError });
+  });
+  onTestFinished(() => {
+    server.close();
+    rmSync(home, { recursive: true });
+  });
+  const socket = join(home, 'engine.sock');
+  expect(await startRefused(socket, silent, signal), 'while Docker is down').toBe(false);
+  await new Promise<void>((resolve) => server.listen(socket, resolve));
+  return { isDone: await startRefused(socket, silent, signal), started };
+}
+
+it('starts refused containers, then those that share their network, and no others', async () => {
+  const result = await attempt({
+    sidecar: { mode: 'container:web', error: 'cannot join network of a non running container: 3f' },
+    stoppedSidecar: { mode: 'container:web', error: '' },
+    web: {},
+    job: { policy: 'on-failure' },
+    early: { policy: 'unless-stopped', error: 'legacy plugin: plugin "hedgerow" not found' },
+    stopped: { error: '' },
+    once: { policy: 'no' },
+    removed: { status: 'removing' },
+    broken: { error: 'port is already allocated' },
+  });
+  expect(result).toEqual({ isDone: true, started: ['web', 'job', 'early', 'sidecar'] });
+});
+
+it('tries again only after another temporary refusal', async () => {
+  expect((await attempt({ web: {} }, refusal)).isDone).toBe(false);
+  expect((await attempt({ web: {} }, 'port is already allocated')).isDone).toBe(true);
+});

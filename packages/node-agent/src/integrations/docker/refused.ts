@@ -1,0 +1,70 @@
+/**
+ * Starts the containers that have a restart policy and got no address, because Docker never retries a failed start.
+ *
+ * Docker stores the error of a container's last start, and clears it when the container runs. That error is the only record used here.
+ * It survives restarts of the driver, the daemon and the host, and a container that ran and was then stopped has none.
+ */
+import type { Log } from '../../agent/index.ts';
+import { type Container, readContainer, readIdleContainers, startContainer } from './engine.ts';
+
+/** Ends each temporary refusal. Docker stores it with the container, so later versions must still recognize this text. */
+export const retryNote = 'Hedgerow retries containers that have a restart policy';
+
+/** Docker's errors for a call that did not reach this driver. */
+const driverMissing = /plugin "hedgerow" not found|hedgerow-docker\.sock/;
+/** Docker's errors for a container that shares the network of a stopped one. */
+const parentStopped = /cannot join network .*non running container/;
+
+function isRefusal(error: string): boolean {
+  return error.includes(retryNote) || driverMissing.test(error);
+}
+
+function wantsToRun({ isIdle, restartPolicy }: Container): boolean {
+  return isIdle && restartPolicy !== 'no';
+}
+
+function sharesNetworkOf(parent: Container, { networkMode, error }: Container): boolean {
+  const modes = [parent.id, parent.name].map((each) => `container:${each}`);
+  return modes.includes(networkMode) && parentStopped.test(error);
+}
+
+/** Makes one attempt for each refused container, oldest first. Returns false if a later attempt is needed. */
+export async function startRefused(
+  engine: string,
+  log: Log,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const idle = await readIdleContainers(engine, signal);
+  if (!idle.ok) return false;
+  const candidates = idle.value.filter(wantsToRun);
+  const queue = candidates.filter(({ error }) => isRefusal(error));
+  let isDone = true;
+  for (const container of queue) {
+    const outcome = await start(engine, container, log, signal);
+    if (outcome === 'later') isDone = false;
+    if (outcome === 'started')
+      queue.push(...candidates.filter((each) => sharesNetworkOf(container, each)));
+  }
+  return isDone;
+}
+
+async function start(
+  engine: string,
+  { id, name }: Container,
+  log: Log,
+  signal: AbortSignal,
+): Promise<'started' | 'later' | 'never'> {
+  // The user may have changed this container while earlier ones were starting.
+  const current = await readContainer(engine, id, signal);
+  if (!current.ok) return 'later';
+  if (!current.value?.error || !wantsToRun(current.value)) return 'never';
+  const started = await startContainer(engine, id, signal);
+  if (started.ok) {
+    log.info({ container: name }, 'started a container that had got no address');
+    return 'started';
+  }
+  const { code, message } = started.error;
+  if (code === 'engine' || isRefusal(message)) return 'later';
+  log.warn({ container: name, error: message }, 'cannot start a container that had got no address');
+  return 'never';
+}

@@ -1,0 +1,112 @@
+/**
+ * Starts Podman's containers on Hedgerow networks after a boot. Podman has no daemon that would retry.
+ *
+ * A container is started if it has a restart policy and the shutdown interrupted it, or if podman-restart.service failed to start it.
+ * It is left alone once its user has started, stopped or removed it.
+ */
+import { ok, type Result } from '@hedgerow/core';
+import type { Log } from '../../agent/index.ts';
+import { rowsOf } from '../../host/routes/runIp.ts';
+
+/** Runs a program, and returns its output. The message of a refusal has its error output. */
+export type Exec = (program: string, ...args: string[]) => Promise<Result<string>>;
+
+/** The fields of `podman inspect` that decide about a start. */
+export interface PodmanContainer {
+  readonly Id: string;
+  readonly Name: string;
+  readonly State: {
+    readonly Status: string;
+    readonly StartedAt: string;
+    readonly FinishedAt: string;
+    /** Podman 5.4 clears this at each boot, and sets it also for a container that does not run. */
+    readonly StoppedByUser?: boolean;
+  };
+  readonly HostConfig: { readonly RestartPolicy?: { readonly Name: string } };
+  readonly NetworkSettings?: { readonly Networks?: object };
+}
+
+interface Network {
+  readonly name: string;
+  readonly driver: string;
+  readonly ipam_options?: { readonly driver?: string };
+}
+
+/** Podman's errors for a failed network set-up, with netavark and with its CNI backend. */
+const networkFailure = /plugin "hedgerow"|plugin type=/;
+
+/** The containers that should run after this boot, and do not. */
+export async function findWaiting(exec: Exec): Promise<Result<readonly PodmanContainer[]>> {
+  const networks = await exec('podman', 'network', 'ls', '--format=json');
+  if (!networks.ok) return networks;
+  const ours = rowsOf<Network>(networks.value).filter(usesHedgerow);
+  if (ours.length === 0) return ok([]);
+  const all = await inspectAll(exec);
+  if (!all.ok) return all;
+  const { ok: hasFailed } = await exec('systemctl', 'is-failed', 'podman-restart.service');
+  const isOurs = ({ NetworkSettings }: PodmanContainer): boolean =>
+    ours.some(({ name }) => Object.hasOwn(NetworkSettings?.Networks ?? {}, name));
+  const isDue = (each: PodmanContainer): boolean =>
+    wasInterrupted(each) || (hasFailed && policyOf(each) === 'always');
+  return ok(all.value.filter(wantsToRun).filter(isOurs).filter(isDue));
+}
+
+/** Makes one attempt for each container, and returns those that still wait. */
+export async function startWaiting(
+  exec: Exec,
+  waiting: readonly PodmanContainer[],
+  log: Log,
+): Promise<readonly PodmanContainer[]> {
+  const left: PodmanContainer[] = [];
+  for (const container of waiting) if (!(await settle(exec, container, log))) left.push(container);
+  return left;
+}
+
+/** Starts the container unless its user has changed it. Returns false if it needs a later attempt. */
+async function settle(
+  exec: Exec,
+  { Id, Name, State }: PodmanContainer,
+  log: Log,
+): Promise<boolean> {
+  const inspected = await exec('podman', 'container', 'inspect', Id);
+  if (!inspected.ok) return inspected.error.message.includes('no such container');
+  const [current] = rowsOf<PodmanContainer>(inspected.value);
+  if (!current || !wantsToRun(current) || current.State.StartedAt !== State.StartedAt) return true;
+  const started = await exec('podman', 'start', Id);
+  if (started.ok) {
+    log.info({ container: Name }, 'started a container');
+    return true;
+  }
+  log.warn({ container: Name, error: started.error.message }, 'cannot start a container');
+  return !networkFailure.test(started.error.message);
+}
+
+async function inspectAll(exec: Exec): Promise<Result<readonly PodmanContainer[]>> {
+  const listed = await exec('podman', 'ps', '--all', '--quiet');
+  if (!listed.ok) return listed;
+  const ids = listed.value.match(/\S+/g);
+  if (ids === null) return ok([]);
+  const inspected = await exec('podman', 'container', 'inspect', ...ids);
+  return inspected.ok ? ok(rowsOf<PodmanContainer>(inspected.value)) : inspected;
+}
+
+function usesHedgerow({ name, driver, ipam_options: ipam }: Network): boolean {
+  // The CNI backend does not report the allocator of a ptp network, such as the one that `up` writes.
+  if (driver === 'ptp' && name === 'hedgerow') return true;
+  return driver === 'hedgerow' || ipam?.driver === 'hedgerow-ipam';
+}
+
+function policyOf({ HostConfig }: PodmanContainer): string {
+  return HostConfig.RestartPolicy?.Name || 'no';
+}
+
+function wantsToRun(container: PodmanContainer): boolean {
+  const { Status, StoppedByUser } = container.State;
+  const isIdle = ['created', 'configured', 'exited', 'stopped'].includes(Status);
+  return isIdle && !StoppedByUser && policyOf(container) !== 'no';
+}
+
+/** True if Podman never saw the container's last run end. */
+function wasInterrupted({ State }: PodmanContainer): boolean {
+  return Date.parse(State.StartedAt) > Date.parse(State.FinishedAt);
+}

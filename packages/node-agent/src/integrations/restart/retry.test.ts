@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import { Retry, type Supply } from './retry.ts';
+
+it('backs off, tries at once when the supply changes, and rests until the next request', async () => {
+  let supply: Supply = 'none';
+  let now = 0;
+  const attempts: number[] = [];
+  const retry = new Retry(
+    () => supply,
+    async () => {
+      attempts.push(now);
+      return supply === 'all';
+    },
+  );
+  for (now = 1; now < 200; now++) {
+    if (now === 40) supply = 'offline';
+    if (now === 50) supply = 'all';
+    if (now === 150) retry.request();
+    await retry.tick();
+  }
+  expect(attempts).toEqual([30, 40, 42, 46, 50, 150]);
+});

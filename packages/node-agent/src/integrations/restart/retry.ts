@@ -1,0 +1,58 @@
+/** Decides when to try again to start the containers that got no address. Docker and Podman try only once. */
+import { checkHeard, readAgent } from '@hedgerow/core/claims';
+import { enter, nodeHost } from '../../allocator/ground.ts';
+
+/** The blocks that this node allocates from: none, only its offline blocks, or all. */
+export type Supply = 'none' | 'offline' | 'all';
+
+/** Reads the run directory, so it needs no running agent. */
+export function supplyOf(runDir: string): Supply {
+  const place = enter({ host: nodeHost, root: runDir, network: '' });
+  if (!place.ok) return 'none';
+  const agent = readAgent(nodeHost, place.value);
+  if (!agent.ok || !agent.value?.wasReady || !checkHeard(nodeHost, agent.value).ok) return 'none';
+  return agent.value.isOffline ? 'offline' : 'all';
+}
+
+/** The interval between calls of `Retry.tick`, in milliseconds. */
+export const tickMs = 1_000;
+/** The pause after a failed attempt doubles up to this many ticks. */
+const longestPause = 30;
+
+/** Repeats an attempt until it succeeds. The first attempt needs no request. */
+export class Retry {
+  /** True until an attempt has left nothing to do. */
+  #isPending = true;
+  readonly #supply: () => Supply;
+  readonly #attempt: () => Promise<boolean>;
+  #lastSupply: Supply = 'none';
+  #pause = 1;
+  #waited = 0;
+
+  /** `attempt` resolves with true if no container is left to start. */
+  constructor(supply: () => Supply, attempt: () => Promise<boolean>) {
+    this.#supply = supply;
+    this.#attempt = attempt;
+  }
+
+  /** Asks for a further attempt, also while one is running. */
+  request(): void {
+    this.#isPending = true;
+  }
+
+  /** Makes an attempt if one is due. A change of the supply ends the pause. */
+  async tick(): Promise<void> {
+    if (!this.#isPending) return;
+    const supply = this.#supply();
+    if (supply !== this.#lastSupply) this.#pause = 1;
+    this.#lastSupply = supply;
+    this.#waited += 1;
+    // A node that is not ready may still have blocks of some pools, so it also tries occasionally.
+    if (this.#waited < (supply === 'none' ? longestPause : this.#pause)) return;
+    this.#waited = 0;
+    this.#isPending = false;
+    const isDone = await this.#attempt();
+    this.#pause = isDone ? 1 : Math.min(longestPause, 2 * this.#pause);
+    if (!isDone) this.request();
+  }
+}
