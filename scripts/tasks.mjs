@@ -134,7 +134,8 @@ function runExample(tools, [name = 'embed', ...args]) {
 }
 
 async function runProgram(tools, program, args) {
-  await build(tools);
+  const isPackageHelp = program === PROGRAMS.package && args.includes('--help');
+  if (!isPackageHelp) await build(tools);
   return run(tools, program, args);
 }
 

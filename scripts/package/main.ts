@@ -16,6 +16,10 @@ process.umask(0o022);
 process.exitCode = await main(process.argv.slice(2));
 
 async function main(args: readonly string[]): Promise<number> {
+  if (args.includes('--help')) {
+    process.stdout.write(`${usage}\n`);
+    return 0;
+  }
   const wish = wishOf(args);
   if (typeof wish === 'string') {
     process.stderr.write(`${wish}\n${usage}\n`);

@@ -10,7 +10,12 @@ export const dockerHint =
 
 /** True for a container that is known only by its MAC address. */
 export function isUnnamed({ container, pod }: Row): boolean {
-  return pod === undefined && /^(\w\w-){5}\w\w$/.test(container);
+  return pod === undefined && isMac(container);
+}
+
+/** True for the id that the Docker driver records for a container, which is its MAC address. */
+export function isMac(container: string): boolean {
+  return /^(\w\w-){5}\w\w$/.test(container);
 }
 
 /** Sets `pod` where Docker answers and knows the container. */

@@ -22,7 +22,7 @@ import { matchesName, withLength } from '../../support/addresses.ts';
 import { nameOrId, plural, printable, shortId, timeText } from '../../support/text.ts';
 import { alreadySaid, say } from '../answer.ts';
 import { show } from '../ask.ts';
-import { dockerHint, isUnnamed, withDockerNames } from '../dockerNames.ts';
+import { dockerHint, isMac, isUnnamed, withDockerNames } from '../dockerNames.ts';
 import { table, titled } from '../text/terminal.ts';
 import { acceptLoss } from './runDir.ts';
 import type { CommandSpec } from './types.ts';
@@ -185,8 +185,10 @@ export function addressesText(
     row.address,
     row.node ? `${nameOrId(row.node)}${row.unowned ? ' (not the owner)' : ''}` : '',
     row.pod ?? '',
-    // Shorten the id of a container that also has a name.
-    row.durable ? '(durable)' : row.container.slice(0, row.pod ? 12 : undefined),
+    // Shorten the id of a container that also has a name. Docker's MAC addresses stay whole.
+    row.durable
+      ? '(durable)'
+      : row.container.slice(0, row.pod && !isMac(row.container) ? 12 : undefined),
     row.interface,
     row.network,
     row.pool,
