@@ -92,3 +92,34 @@ it.each([
     error: { code: 'bad-option', message: expect.stringMatching(message) },
   });
 });
+
+it('fits them to its containers in both families, through repeated reboots, and spares a small pool', async () => {
+  const home = createHome(cleanup);
+  const pools = [
+    'default=10.83.0.0/20,block=28',
+    'six=fd00:83::/64,block=124',
+    'small=10.84.0.0/24',
+  ];
+  const hub = await found(cleanup, quickOptions(home, 'hub'), ...pools);
+  const options = { ...quickOptions(home, 'edge'), autoOfflineBlocks: true };
+  let edge = await enter(cleanup, options, must(hub.createToken()));
+  const startAll = async (): Promise<void> => {
+    for (const pool of ['default', 'six'])
+      for (let at = 0; at < 40; at++)
+        must(await edge.allocate({ pool, attachment: `${pool}-${at}`, waitMs: 30_000 }));
+  };
+  const marked = () => edge.status().offline?.blocks.map(({ pool }) => pool) ?? [];
+  await startAll();
+  await until('the offline blocks have room for all containers', () => marked().length >= 6);
+  await hub.stop();
+  for (let boots = 0; boots < 2; boots++) {
+    await edge.stop();
+    edge = await start(cleanup, { ...options, bootId: randomUUID() });
+    await untilOffline(edge, 'in-use');
+    await startAll();
+  }
+  expect(marked()).toEqual(['default', 'default', 'default', 'six', 'six', 'six']);
+  await edge.stop();
+  edge = await start(cleanup, { ...options, forgetAfterMs: hourMs });
+  expect(edge.status().offline).toBe(undefined);
+}, 180_000);

@@ -22,6 +22,7 @@ export const findingExamples: Examples<FindingArguments> = {
   'space-unreachable': { held: [{ count: 2, pools: { default: 128 }, hasPlan: true }] },
   version: { agent: [versions], plugin: [{ path: plugin, ...versions }] },
   'pool-disabled': { disabled: [{ pool }] },
+  'no-offline-blocks': { unset: [{}] },
   'up-unfinished': { interrupted: [{}] },
   directory: {
     unusable: [{ detail }],

@@ -27,3 +27,19 @@ it('keeps offline blocks of a pool that is added later', () => {
     expect(disk.offline?.blocks.map(({ pool }) => pool)).toEqual([...(state?.pools.keys() ?? [])]);
   }
 });
+
+it.each([1, 2, 3])('fits offline blocks to the containers of %i nodes that reboot', (nodes) => {
+  const pools = [
+    { name: 'default', prefix: '10.96.0.0/22', blockLength: 30, subnet: 'pool' },
+  ] as const;
+  const events = { faults: { rebootCutOff: 40, crash: 20 }, workload: { add: 300, del: 60 } };
+  const options = { pools, offlineBlocks: 256, fitsOfflineBlocks: true };
+  const { violation, cluster } = testing.simulate(
+    { seed: nodes, nodes, lastsMs: 300_000, events },
+    options,
+  );
+  expect(violation).toBe(undefined);
+  const most = Math.max(...cluster.nodes.map(({ disk }) => disk.offline?.blocks.length ?? 0));
+  expect(most).toBeGreaterThan(1);
+  expect(most).toBeLessThanOrEqual(32);
+});

@@ -44,8 +44,12 @@ export function quickOptions(home: string, name: string): AgentOptions {
 }
 
 /** Makes a cluster and starts its first member. */
-export async function found(cleanup: Cleanup, options: AgentOptions, pool: string): Promise<Agent> {
-  const pools = [must(parsePoolSpec(pool))];
+export async function found(
+  cleanup: Cleanup,
+  options: AgentOptions,
+  ...specs: string[]
+): Promise<Agent> {
+  const pools = specs.map((spec) => must(parsePoolSpec(spec)));
   must(initCluster({ stateDir: options.stateDir, cluster: 'test', pools }));
   return start(cleanup, options);
 }

@@ -22,7 +22,7 @@ export const offline: readonly Mutant[] = [
     'offlineNotFilled',
     'a node opens no block just to have its offline blocks',
     marks,
-    'return count < state.offline.count;',
+    'return count < offlineCount(state, name);',
     'return false;',
   ),
   one(

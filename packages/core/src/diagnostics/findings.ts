@@ -24,6 +24,7 @@ export interface FindingArguments {
   };
   version: { agent: Versions; plugin: Versions & File };
   'pool-disabled': { disabled: { readonly pool: string } };
+  'no-offline-blocks': { unset: None };
   'up-unfinished': { interrupted: None };
   directory: { unusable: Detail; full: Room; 'nearly-full': Room };
   port: { closed: { readonly address: string }; 'in-use': { readonly address: string } };
@@ -187,6 +188,21 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       disabled: ({ pool }) => ({
         message: `pool ${pool} is disabled, so containers get no new addresses from it`,
         remedy: `unless you are retiring it, run: hedgerow pool enable ${pool}`,
+      }),
+    },
+  },
+  'no-offline-blocks': {
+    title: 'This host needs other members to start containers after a reboot',
+    severity: 'info',
+    impact: 'If it boots alone, its containers wait until it reaches them.',
+    steps,
+    runbook,
+    messages: {
+      unset: () => ({
+        message:
+          'this host has no offline blocks, so if it boots alone, its containers wait for other members',
+        remedy:
+          'read the risks in docs/how-to/edge-sites.md, and run "hedgerow up --offline-blocks auto", or set that option in config.yaml. The value 0 hides this advice',
       }),
     },
   },

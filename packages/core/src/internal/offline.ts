@@ -2,5 +2,6 @@
 export {
   isServingOffline,
   offlineBlocksOf,
+  offlineCount,
   offlineTerm,
 } from '../cluster/supply/index.ts';

@@ -61,6 +61,11 @@ export interface AgentOptions {
    * gave such a block up: see docs/how-to/edge-sites.md. Default: 0.
    */
   readonly offlineBlocks?: number;
+  /**
+   * Keeps as many offline blocks as this node's containers have needed, and none of a small pool. The risks are those of
+   * `offlineBlocks`. It applies only without `offlineBlocks` and `forgetAfterMs`, and with a hold-down. Default: false.
+   */
+  readonly autoOfflineBlocks?: boolean;
   /** `off`: do not release addresses whose network namespace is gone. Default: `on`. */
   readonly leakCollection?: 'on' | 'off';
   /** `on`: before a block on a host network opens, look for other machines on its addresses with ARP or NDP. Default: `off`. */

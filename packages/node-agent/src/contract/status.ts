@@ -56,6 +56,8 @@ export interface Status {
   readonly foreign?: readonly ForeignStatus[];
   /** False if the node has no block from which containers may get addresses. Absent in events, and from agents of earlier releases. */
   readonly hasOpenBlock?: boolean;
+  /** True if the open blocks have been unconfirmed for so long that plugins no longer use them. */
+  readonly areBlocksExpired?: boolean;
   /** What an operator must do to restore service or reclaim space, in order. Absent if there is nothing to do, and in events. */
   readonly recovery?: readonly RecoveryStatus[];
   /** Absent in events, and from agents of earlier releases. */
@@ -91,8 +93,10 @@ export interface RecoveryStatus {
 
 /** The blocks that this node may use after a reboot without reaching any member. */
 export interface OfflineStatus {
-  /** How many blocks of each pool the node is configured to keep. */
+  /** How many blocks of each pool the node is configured to keep. With `isAuto`, the largest number of any pool. */
   readonly wanted: number;
+  /** True if the number follows this node's containers. */
+  readonly isAuto?: boolean;
   /** The offline blocks that the node currently has. */
   readonly blocks: readonly { readonly pool: string; readonly prefix: Cidr }[];
   /**

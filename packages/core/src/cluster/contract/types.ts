@@ -86,6 +86,8 @@ export type Input =
       readonly found?: readonly BlockUsage[];
       /** How many blocks of each pool to keep open for use after a reboot without a quorum. Default: 0. */
       readonly offlineBlocks?: number;
+      /** Makes `offlineBlocks` an upper limit: the node keeps as many as its containers need, and none of a small pool. */
+      readonly fitsOfflineBlocks?: boolean;
       /** What the last `persistOffline` stored. It must be passed even if `offlineBlocks` is 0 now. */
       readonly offlineMarks?: OfflineMarks;
       /** The table of names as it was after an earlier event `names`. Default: empty. */

@@ -152,6 +152,8 @@ export interface BlockState {
 export interface Offline {
   /** How many of each pool are wanted. */
   readonly count: number;
+  /** True if `count` is only an upper limit, below which the number follows the node's containers. */
+  readonly isFitted?: boolean;
   stored: OfflineMarks | undefined;
   /** The record of offline blocks that is being stored. */
   writing?: OfflineMarks | undefined;

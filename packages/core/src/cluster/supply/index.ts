@@ -4,6 +4,7 @@
  * Tells by: the effect `persistOffline`.
  * Never: request space that its reserve can supply.
  */
+export { offlineCount } from './offlineCount.ts';
 export {
   offlineMarksDue,
   onOfflineStored,

@@ -25,6 +25,7 @@ import {
   type Turn,
 } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
+import { offlineCount } from './offlineCount.ts';
 
 /** How often the times on disk are renewed: every 5 minutes, or 20 times per hold-down. Milliseconds. */
 function renewMs({ tuning }: NodeState): number {
@@ -38,7 +39,8 @@ export function startOffline({ state, env }: Turn, input: Extract<Input, { type:
   // A hardware clock may lag a little behind the system clock of the last boot.
   const earliestMs = (stored?.seenAtMs ?? 0) - renewMs(state);
   const behind = (env.wallMs ?? 0) < earliestMs ? { earliestStartMs: earliestMs } : {};
-  sliceOf(state, 'supply').offline = { count, stored, withdrawn: new Map(), ...behind };
+  const fitted = input.fitsOfflineBlocks ? { isFitted: true } : {};
+  sliceOf(state, 'supply').offline = { count, stored, withdrawn: new Map(), ...behind, ...fitted };
 }
 
 /** Stores the marks if they changed, and reopens or releases marked blocks that have left the run directory. */
@@ -93,13 +95,13 @@ function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piec
 }
 
 /** The record of offline blocks that the disk should have now. */
-function nextMarks(turn: Turn, { count, stored }: Offline): OfflineMarks | undefined {
+function nextMarks(turn: Turn, { stored }: Offline): OfflineMarks | undefined {
   const { state, env } = turn;
   const { wallMs = 0 } = env;
   if (state.isInDoubt || state.register.doubt !== undefined)
     return stored && { blocks: stored.blocks, start: stored.start, seenAtMs: stored.seenAtMs };
   if (!state.booted) return stored && { ...stored, seenAtMs: Math.max(stored.seenAtMs, wallMs) };
-  const blocks = state.isLeaving ? [] : choose(turn, count, stored?.blocks ?? []);
+  const blocks = state.isLeaving ? [] : choose(turn, stored?.blocks ?? []);
   const confirmed = env.wallMs === undefined ? {} : { confirmedAtMs: wallMs };
   return { blocks, start: state.bootNonce, seenAtMs: wallMs, ...confirmed };
 }
@@ -114,8 +116,8 @@ function isNews(state: NodeState, stored: OfflineMarks | undefined, next: Offlin
   return next.seenAtMs < stored.seenAtMs || next.seenAtMs - stored.seenAtMs >= renewMs(state);
 }
 
-/** Chooses `count` offline blocks per pool: the current ones that still qualify, then other open blocks. */
-function choose(turn: Turn, count: number, marked: readonly Piece[]): readonly Piece[] {
+/** Chooses the offline blocks of each pool: the current ones that still qualify, then other open blocks. */
+function choose(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
   const { state } = turn;
   const estate = estateOf(state);
   const holdings = estate.holdings.filter(({ use }) => use === 'committed');
@@ -123,6 +125,7 @@ function choose(turn: Turn, count: number, marked: readonly Piece[]): readonly P
   const kept = marked.filter((block) => isOpenIn(owned, block) && !isUnwanted(turn, block));
   return [...state.pools.keys()].flatMap((name) => {
     if (isOutsideZone(state, name)) return [];
+    const count = offlineCount(state, name);
     const ofPool = kept.filter(({ pool }) => pool === name);
     if (ofPool.length >= count) return ofPool.slice(0, count);
     const others = [...state.blocks.values()]
@@ -153,7 +156,7 @@ export function lacksOffline(state: NodeState, { name }: Pool): boolean {
     if (pool !== name || usable === 0) continue;
     if (phase === 'open' || isMarkedOffline(state, pool, prefix)) count += 1;
   }
-  return count < state.offline.count;
+  return count < offlineCount(state, name);
 }
 
 function isSame(one: Piece, other: Piece | undefined): boolean {

@@ -4,6 +4,7 @@ import { allowedFor } from '../../cluster/blocks/index.ts';
 import { areBlocksConfirmed, phaseOf } from '../../cluster/index.ts';
 import { isIsolated } from '../../cluster/register/index.ts';
 import type { NodeState } from '../../cluster/state/index.ts';
+import { offlineCount } from '../../cluster/supply/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { wallMsOf } from '../machine/index.ts';
@@ -124,7 +125,8 @@ function lackOf(node: Machine): string | undefined {
   const { holdings } = allowedFor('automatic', state, disk.register.estate);
   for (const pool of state.pools.keys()) {
     const count = blocks.filter((block) => block.pool === pool).length;
-    const wanted = isOutside(node, pool) ? 0 : offlineBlocks;
+    const configured = state.offline.isFitted ? offlineCount(state, pool) : offlineBlocks;
+    const wanted = isOutside(node, pool) ? 0 : configured;
     const what = `${name} has ${count} offline blocks of ${pool}, and wants ${wanted}`;
     if (count > wanted) return what;
     const isScarce = cluster.nodes.some((each) => each.state?.scarceUntilMs.has(pool));

@@ -31,6 +31,8 @@ export interface ClusterOptions {
   readonly tuning?: Partial<Tuning>;
   /** How many offline blocks of each pool every node keeps at first. Default: none. */
   readonly offlineBlocks?: number;
+  /** Makes `offlineBlocks` an upper limit, below which each node keeps as many as its containers need. Default: false. */
+  readonly fitsOfflineBlocks?: boolean;
   /** Nodes make checkpoints, and announce this build's feature level unless `featureLevels` is given. Not with `areReplicasShared`. Default: they make none. */
   readonly checkpoints?: CheckpointPace;
   /** The initial state of each member. Together, the estates must own every address exactly once. Default: a new cluster. */

@@ -98,6 +98,8 @@ export class SimNode implements Machine {
   armed: Armed | undefined;
   writeErrors = 0;
   offlineBlocks?: number = 0;
+  /** True if `offlineBlocks` is only an upper limit. */
+  fitsOfflineBlocks?: boolean;
   wallErrorMs?: number = 0;
   featureLevel?: number = 0;
   /** @internal */ probesHoldDowns?: boolean = false;
@@ -165,7 +167,8 @@ export class SimNode implements Machine {
     const input = disk.startInput(`${this.name}-${this.life}`);
     const { isLeaving, offlineBlocks = 0, probesHoldDowns = false } = this;
     const names = disk.names === undefined ? {} : { names: disk.names };
-    this.take({ ...input, ...words, ...names, found, isLeaving, offlineBlocks, probesHoldDowns });
+    const offline = { offlineBlocks, ...(this.fitsOfflineBlocks && { fitsOfflineBlocks: true }) };
+    this.take({ ...input, ...words, ...names, ...offline, found, isLeaving, probesHoldDowns });
     if (probesHoldDowns) probeHoldDowns(this, this.clock);
     this.take({ type: 'announce', body: this.announcement(), level: this.featureLevel ?? 0 });
     cluster.links.started(this);

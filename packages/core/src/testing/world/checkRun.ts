@@ -29,6 +29,7 @@ const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number]
   linkMs: ['number of milliseconds', 0],
   counts: undefined,
   tuning: undefined,
+  fitsOfflineBlocks: undefined,
   offlineBlocks: ['whole number', 0],
   checkpoints: undefined,
   past: undefined,

@@ -130,6 +130,7 @@ export class Cluster implements World<SimNode> {
       zone: zoneOf(this.nodes.length, options),
       countsWaiters: options.countsWaiters ?? false,
     });
+    node.fitsOfflineBlocks = options.fitsOfflineBlocks ?? false;
     node.offlineBlocks = options.offlineBlocks ?? 0;
     node.probesHoldDowns = options.probesHoldDowns ?? false;
     // A copy of a machine runs the same version.

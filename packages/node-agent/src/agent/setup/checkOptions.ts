@@ -26,6 +26,7 @@ const optionKinds: OptionKinds<AgentOptions> = {
   tuning: 'an object?',
   restMs: 'a number?',
   offlineBlocks: 'a number?',
+  autoOfflineBlocks: 'true or false?',
   leakCollection: 'a text?',
   probeAddresses: 'a text?',
   holdDownProbe: 'a text?',

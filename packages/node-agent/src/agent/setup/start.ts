@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { ok, type Result } from '@hedgerow/core';
 import type { Input, NameBinding, OfflineMarks } from '@hedgerow/core/cluster';
+import { maxOfflineBlocks } from '@hedgerow/core/internal/defaults';
 import { bindingsShape } from '@hedgerow/core/internal/names';
 import * as z from 'zod';
 import type { MachineIds } from '../../contract/agent.ts';
@@ -29,7 +30,8 @@ export function startOf(parts: Parts): Result<Start> {
   const registered = register.estate.bootNonce;
   const noted = noteStart(state.store, { registered, next: bootNonce, machine, adopt });
   if (!noted.ok) return noted;
-  const needed = whyIdIsNeeded(state.store, machine, options.offlineBlocks);
+  const offline = offlineInput(options);
+  const needed = whyIdIsNeeded(state.store, machine, offline.offlineBlocks);
   if (needed !== undefined) noteBlind(parts, 'machine', needed);
   return ok({
     type: 'start',
@@ -37,12 +39,22 @@ export function startOf(parts: Parts): Result<Start> {
     bootNonce,
     acceptors: acceptors.value,
     ...noted.value,
-    offlineBlocks: options.offlineBlocks ?? 0,
+    ...offline,
     ...(marks.value === undefined ? {} : { offlineMarks: marks.value }),
     probesHoldDowns: options.holdDownProbe !== 'off',
     names: loadNames(state.store),
     ...(alone ? { isAlone: true } : {}),
   });
+}
+
+function offlineInput(
+  options: Parts['options'],
+): Pick<Start, 'offlineBlocks' | 'fitsOfflineBlocks'> {
+  const { offlineBlocks, autoOfflineBlocks, forgetAfterMs, tuning } = options;
+  const hasHoldDown = (tuning?.forgetRestMs ?? tuning?.restMs) !== 0;
+  if (autoOfflineBlocks && offlineBlocks === undefined && !forgetAfterMs && hasHoldDown)
+    return { offlineBlocks: maxOfflineBlocks, fitsOfflineBlocks: true };
+  return { offlineBlocks: offlineBlocks ?? 0 };
 }
 
 /** The note that holds the table of sticky names. */

@@ -16,7 +16,12 @@ import {
   waiting,
 } from '@hedgerow/core/internal/diagnostics';
 import { knownDurable } from '@hedgerow/core/internal/durable';
-import { isServingOffline, offlineBlocksOf, offlineTerm } from '@hedgerow/core/internal/offline';
+import {
+  isServingOffline,
+  offlineBlocksOf,
+  offlineCount,
+  offlineTerm,
+} from '@hedgerow/core/internal/offline';
 import { waitingForHoldDowns } from '@hedgerow/core/internal/recovery';
 import type {
   Counts,
@@ -103,6 +108,7 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
     ...noticeFields(parts, among === undefined),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
+    ...(parts.runDirectory.hasExpired() && { areBlocksExpired: true }),
     ...(foreign.length === 0 ? {} : { foreign }),
   };
 }
@@ -237,14 +243,20 @@ function isLast({ env: { replica }, shell }: StatusSources): boolean {
 
 /** The status of the offline blocks. Empty without `offlineBlocks`. */
 function offlineStatus({ shell: { state }, env }: StatusSources): Pick<Status, 'offline'> {
-  const wanted = state.offline?.count ?? 0;
+  const wanted = Math.max(0, ...[...state.pools.keys()].map((name) => offlineCount(state, name)));
   if (wanted === 0) return {};
   const blocks = offlineBlocksOf(state, env);
   const term = blocks.length === 0 ? ({ state: 'unconfirmed' } as const) : offlineTerm(state, env);
   const until = 'untilMs' in term ? { until: isoTime(term.untilMs) } : {};
   const valid = isServingOffline(state) ? 'in-use' : 'standby';
   return {
-    offline: { wanted, blocks, state: term.state === 'valid' ? valid : term.state, ...until },
+    offline: {
+      wanted,
+      blocks,
+      state: term.state === 'valid' ? valid : term.state,
+      ...until,
+      ...(state.offline?.isFitted && { isAuto: true }),
+    },
   };
 }
 

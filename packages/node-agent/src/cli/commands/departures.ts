@@ -28,7 +28,7 @@ import type { Caller, CommandContext, CommandSpec } from './types.ts';
 const maxRows = 8;
 
 const offlineRisk =
-  'A node with --offline-blocks also allocates after a reboot, without reaching any member: make sure that it cannot boot again.';
+  'A node with --offline-blocks (the default of "hedgerow up") also allocates after a reboot, without reaching any member, and can duplicate addresses: make sure that it cannot boot again.';
 
 /** What will happen when this member is forgotten. */
 export function forgetPlanText(report: ForgetReport, now: boolean): string {

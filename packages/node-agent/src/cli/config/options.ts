@@ -32,8 +32,7 @@ type Optional =
   | 'forwarding'
   | 'probeAddresses'
   | 'holdDownProbe'
-  | 'forgetAfterMs'
-  | 'offlineBlocks';
+  | 'forgetAfterMs';
 
 /** All options, with defaults filled in. An empty string or list leaves the choice to the agent. */
 export interface Config
@@ -43,6 +42,7 @@ export interface Config
   readonly run: string;
   readonly logLevel: types.LogLevel;
   readonly json: boolean;
+  readonly offlineBlocks?: number | 'auto';
   readonly newCluster: NewCluster;
   readonly nodeAddress: readonly string[];
   readonly peer: readonly string[];
@@ -322,9 +322,9 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'offline-blocks',
-    ...types.count(0, maxOfflineBlocks),
-    help: 'blocks of each pool to keep open and to use after a reboot without reaching any member, for half the hold-down. Can duplicate addresses if this node is forgotten or cloned, or its disk is restored from before a leave or from before n was lowered',
-    otherwise: '0',
+    ...types.countOrAuto(maxOfflineBlocks),
+    help: 'blocks of each pool to keep open and to use after a reboot without reaching any member, for half the hold-down. "auto" keeps as many as the containers of this node have needed, and none of a small pool or with forget-after. Can duplicate addresses if this node is forgotten or cloned, or its disk is restored from before a leave or from before n was lowered',
+    otherwise: '0; "up" sets auto on a new host',
     field: 'offlineBlocks',
     agent: 'offlineBlocks',
   },

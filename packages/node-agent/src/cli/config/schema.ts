@@ -39,8 +39,9 @@ export function toConfig(file: Values): Config {
 
 /** The options of `createAgent`. Empty values are left to the agent's defaults. */
 export function toAgentOptions(config: Config): AgentOptions {
-  const entries = rows.flatMap(({ field, agent }) => {
+  const entries = rows.flatMap(({ field, agent }): unknown[][] => {
     const value = config[field as keyof Config] ?? '';
+    if (agent === 'offlineBlocks' && value === 'auto') return [['autoOfflineBlocks', true]];
     const isEmpty = value === '' || (Array.isArray(value) && value.length === 0);
     return agent === undefined || isEmpty ? [] : [[agent, value]];
   });

@@ -91,6 +91,13 @@ export function count(min: number, max: number): ValueType<number> {
   return { kind: 'count', value: 'n', schema: z.int().min(min).max(max) };
 }
 
+/** A whole number from 0 to `max`, or `auto`. */
+export function countOrAuto(max: number): ValueType<number | 'auto'> {
+  const problem = `must be "auto" or a whole number from 0 to ${max}`;
+  const schema = z.union([count(0, max).schema, z.literal('auto')], problem);
+  return { kind: 'count', value: 'n', schema };
+}
+
 /** A name of at most `max` characters. */
 export function label(value: string, max: number): ValueType<string> {
   const problem = `must be at most ${max} letters, digits, ".", "_" or "-"`;

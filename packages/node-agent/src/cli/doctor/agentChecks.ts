@@ -1,8 +1,9 @@
 /** Checks of the agent: its service, directories, ports, peers, clocks and operators. */
 
-import { riskOf } from '@hedgerow/core/internal/diagnostics';
+import { finding, riskOf } from '@hedgerow/core/internal/diagnostics';
 import { noticesOf } from '../../contract/notices.ts';
 import type { Status } from '../../contract/status.ts';
+import { familyOf } from '../../support/addresses.ts';
 import { plural, timeText } from '../../support/text.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
 import { type Finding, fault, fine, reported, skipped } from './findings.ts';
@@ -181,4 +182,13 @@ export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
   if (pools.length === 0)
     return [skipped('skipped: the agent has not run since boot, so the pools are unknown')];
   return [fine('no pool overlaps another network of this host')];
+}
+
+/** Advises offline blocks where `up` would turn them on for a new host. */
+export function checkOfflineBlocks({ agent, isOfflineUndecided }: Facts): readonly Finding[] {
+  const { offline, peers = [], pools = [] } = agent.status ?? {};
+  if (!isOfflineUndecided || offline !== undefined || peers.length === 0) return [];
+  if (pools.every(({ prefix, blockLength }) => blockLength === (familyOf(prefix) === 4 ? 32 : 128)))
+    return [];
+  return [reported('ok', finding('no-offline-blocks', 'unset', {}))];
 }

@@ -373,3 +373,14 @@ test('a disabled pool is a warning', () => {
     { level: 'warning', message: expect.stringContaining('pool default is disabled') },
   ]);
 });
+
+test('doctor advises offline blocks, unless they are configured or the pool is small', () => {
+  const text = (blockLength: number, isOfflineUndecided: boolean): string => {
+    const pools = [{ ...pool, blockLength, holdings: [], free: { committed: 1, reserve: 1 } }];
+    const peers = [{ member: 'b', name: 'birch', connected: true, lastHeardMs: 1 }];
+    const agent = { ...well.agent, status: { ...status, pools, peers } };
+    return doctorText(diagnose({ ...well, agent, isOfflineUndecided }), { colour: false });
+  };
+  expect(text(26, true)).toContain('hedgerow up --offline-blocks auto');
+  expect(text(26, false) + text(32, true)).not.toContain('offline');
+});

@@ -4,6 +4,7 @@ import {
   checkAgent,
   checkClocks,
   checkDirectories,
+  checkOfflineBlocks,
   checkOperators,
   checkOverlaps,
   checkPeers,
@@ -21,7 +22,7 @@ type Check = (facts: Facts) => readonly Finding[];
 
 /** The checks by name. Later ones depend on what earlier ones check. */
 export const checks: Readonly<Record<string, Check>> = {
-  agent: checkAgent,
+  agent: (facts) => [...checkAgent(facts), ...checkOfflineBlocks(facts)],
   directories: checkDirectories,
   port: checkPorts,
   nodes: checkPeers,

@@ -14,6 +14,8 @@ export interface Facts {
   readonly version: string;
   /** True if `up` wrote its first file, but not its last. */
   readonly isHalfUp?: boolean;
+  /** True if the configuration sets neither `offline-blocks` nor an option that rules them out. */
+  readonly isOfflineUndecided?: boolean;
   /** How the kernel differs from the agent's desired state. Undefined if that is unknown. */
   readonly kernel?: readonly Difference[] | undefined;
   readonly agent: AgentFacts;

@@ -58,6 +58,10 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
   return {
     config,
     version,
+    isOfflineUndecided:
+      config.offlineBlocks === undefined &&
+      !config.forgetAfterMs &&
+      config.tuning.forgetRestMs !== 0,
     isHalfUp:
       config.state === defaultStateDir &&
       existsSync(upConfigFile) &&

@@ -163,6 +163,8 @@ test('addresses are listed with who holds them, by the name that people know', (
   expect(addressesText([row]).split('\n')[1]).toBe(
     '  10.0.0.3  0123456789abcdef  eth0       pods     default  10.0.0.0/28',
   );
+  const container = '02-42-0a-f4-00-07';
+  expect(addressesText([{ ...row, container, pod: 'web' }])).toContain(container);
   expect(addressesText([{ ...row, pod: 'default/web-1' }]).split('\n')[1]).toBe(
     '  10.0.0.3  default/web-1  0123456789ab  eth0       pods     default  10.0.0.0/28',
   );
@@ -244,4 +246,20 @@ test('a status lists only the first few waits of one cause', () => {
   const text = statusText({ ...status, waiting }, plain, true);
   expect(text.match(/no member has a free block/g)).toHaveLength(8);
   expect(text).toContain('92 more like these');
+});
+
+test.each<[Partial<Status>, string]>([
+  [{ state: 'isolated' }, 'Containers can start'],
+  [{ state: 'joining' }, 'Containers can start'],
+  [{ state: 'joining', hasOpenBlock: false }, 'Containers cannot start:'],
+  [{ state: 'joining', areBlocksExpired: true }, 'Containers cannot start:'],
+  [
+    {
+      state: 'isolated',
+      waiting: [{ code: 'space', pool: 'six', args: { free: 0 }, message: '' }],
+    },
+    'Containers cannot start in pool six',
+  ],
+])('a status with %j says whether containers can start', (change, text) => {
+  expect(statusText({ ...status, hasOpenBlock: true, ...change }, plain)).toContain(text);
 });

@@ -47,6 +47,7 @@ export function statusText(
   const tone = hasNoQuorum && status.state === 'ready' ? 'doubtful' : tones[status.state];
   return [
     `${status.name}  ${tint(status.state, tone, colour)}`,
+    ...containersText(status),
     ...healthText(status, colour, isVerbose),
     selfText(status),
     ...status.pools.map((pool) => poolText(pool, status.nodes)),
@@ -56,6 +57,22 @@ export function statusText(
     guardianText(status, colour),
     nodesText(status, status.nodes, screen),
   ].join('\n\n');
+}
+
+/** Says whether containers can start, for the states whose names leave that open. */
+function containersText(status: Status): readonly string[] {
+  const { state, hasOpenBlock, areBlocksExpired, waiting } = status;
+  if (hasOpenBlock === undefined || (state !== 'isolated' && state !== 'joining')) return [];
+  if (!hasOpenBlock || areBlocksExpired)
+    return [
+      'Containers cannot start: this node has no usable block. Running containers keep their addresses.',
+    ];
+  const full = waiting.filter(({ code, args }) => code === 'space' && args?.['free'] === 0);
+  if (full.length > 0)
+    return [
+      `Containers cannot start in pool ${listed(full.map(({ pool = '' }) => pool))}: this node has no free address there.`,
+    ];
+  return ["Containers can start while this node's open blocks have free addresses."];
 }
 
 function selfText({ member, cluster, network, zone, version, upMs, listen }: Status): string {
@@ -162,7 +179,8 @@ function offlineText({ offline, pools }: Status): readonly string[] {
     const prefixes = offline.blocks.filter(({ pool }) => pool === name).map(({ prefix }) => prefix);
     const more = prefixes.length > maxListed ? [`and ${prefixes.length - maxListed} more`] : [];
     const list = [...prefixes.slice(0, maxListed), ...more].join(', ');
-    return [name, `${prefixes.length} of ${offline.wanted}`, list];
+    const target = offline.isAuto ? '(auto)' : `of ${offline.wanted}`;
+    return [name, `${prefixes.length} ${target}`, list];
   });
   return [`offline blocks  ${termText(offline)}\n${table(rows)}`];
 }

@@ -7,6 +7,7 @@ import { commonOptions, daemonOptions, nodeOptions, variableOf } from '../../con
 import { defaultConfigFile, defaultStateDir, upConfigFile } from '../../config/places.ts';
 import { camelCase } from '../../options.ts';
 import { type Host, systemctl } from './host.ts';
+import { offlineText, suitsOfflineBlocks } from './offlineBlocks.ts';
 import { isUsers, writeOwn } from './ownFiles.ts';
 import type { UpRequest } from './request.ts';
 import type { Step } from './runner.ts';
@@ -28,6 +29,8 @@ export interface SettingsFacts {
   readonly earlierText: string;
   /** True if the user wrote or edited up.yaml. */
   readonly isEdited: boolean;
+  /** False if `up` has stored options before, or if this member's agent has run without them. */
+  readonly isNewHost: boolean;
   /** The firewall script of 0.2.0. */
   readonly script: ScriptState;
 }
@@ -43,6 +46,7 @@ export function gatherSettings(host: Host): Result<SettingsFacts> {
     earlier: earlier.value,
     earlierText: host.read(upConfigFile),
     isEdited: isUsers(host, upConfigFile),
+    isNewHost: !host.exists(upConfigFile) && !(host.node.hasState() && host.node.hasRunSinceBoot()),
     script: scriptState(defaultStateDir, (path) => host.read(path)),
   });
 }
@@ -66,10 +70,12 @@ export function settingsSteps(settings: Settings, facts: SettingsFacts): readonl
   const text = settingsText(settings);
   if (facts.earlierText === text || facts.isEdited) return [];
   const values = Object.entries(settings).map(([key, value]) => `${key}: ${value}`);
+  const turnsOn =
+    settings['offline-blocks'] === 'auto' && facts.earlier['offline-blocks'] !== 'auto';
   return [
     {
       title: `Write the agent's options to ${upConfigFile}`,
-      detail: ` (${values.join(', ') || 'none'})`,
+      detail: ` (${values.join(', ') || 'none'})${turnsOn ? `. ${offlineText}` : ''}`,
       run: (host) => writeSettings(host, upConfigFile, text),
     },
   ];
@@ -91,7 +97,7 @@ async function writeSettings(host: Host, path: string, text: string): Promise<Re
 /** The options of earlier runs with those of this one. Refuses one that a file of the user would defeat. */
 export function settingsOf(
   { flags, env }: UpRequest,
-  { users, earlier, isEdited, script }: SettingsFacts,
+  { users, earlier, isEdited, script, isNewHost }: SettingsFacts,
 ): Result<Settings> {
   const settings = { ...earlier };
   if (!('routes' in users)) settings['routes'] ??= modeOfUp.name;
@@ -110,6 +116,8 @@ export function settingsOf(
     }
     settings[sameAs] = value;
   }
+  if (isNewHost && suitsOfflineBlocks({ ...settings, ...users }))
+    settings['offline-blocks'] = 'auto';
   return ok(settings);
 }
 

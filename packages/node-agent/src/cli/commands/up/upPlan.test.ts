@@ -19,7 +19,9 @@ it('plans a new host without changing it', async () => {
   host.changesLeft = 0;
   expect(linesOf(await upPlan(host))).toEqual([
     'Create a new cluster with the pool default=10.244.0.0/16',
-    "Write the agent's options to /etc/hedgerow/up.yaml (routes: vxlan, forwarding: on)",
+    expect.stringMatching(
+      /^Write .*up.yaml \(routes: vxlan, forwarding: on, offline-blocks: auto\).* even if it boots alone/,
+    ),
     'Start the service hedgerow, and wait until the node is ready',
     ...['Docker', 'Podman', 'containerd', 'Nomad'].map(
       (name) => `Create the ${name} network hedgerow, unless it exists`,

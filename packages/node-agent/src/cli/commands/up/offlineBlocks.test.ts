@@ -1,0 +1,32 @@
+// Which hosts get offline blocks from `up`.
+import { must } from '@hedgerow/core';
+import { expect, it } from 'vitest';
+import { defaultConfigFile, upConfigFile } from '../../config/places.ts';
+import { FakeHost, hostThatIsUp, hostWithScript, token, up } from './testHost.ts';
+
+const auto = 'offline-blocks: auto';
+
+it.each([{}, { token }, { flags: { forgetAfter: 'off' } }])(
+  'turns them on with %j',
+  async (request) => {
+    expect((await hostThatIsUp(request)).read(upConfigFile)).toContain(auto);
+  },
+);
+
+it.each([{ forgetAfter: '2h' }, { offlineBlocks: '0' }, { holdDown: '0s' }])(
+  'respects %j',
+  async (flags) => {
+    expect((await hostThatIsUp({ flags })).read(upConfigFile)).not.toContain(auto);
+  },
+);
+
+it('respects config.yaml, and leaves existing hosts as they are', async () => {
+  const [configured, manual] = [new FakeHost(), new FakeHost()];
+  configured.write(defaultConfigFile, 'forget-after: 2h');
+  must(await manual.node.found(['default=10.9.0.0/16']));
+  manual.startAgent();
+  for (const host of [configured, manual, await hostWithScript()]) {
+    must(await up(host));
+    expect(host.read(upConfigFile)).not.toContain(auto);
+  }
+});

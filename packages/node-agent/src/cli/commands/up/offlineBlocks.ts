@@ -1,0 +1,16 @@
+/** Decides whether `up` turns on offline blocks, with which a host that boots alone starts its containers. */
+import { parseDuration } from '@hedgerow/core/pool';
+
+/** The options of a configuration file. */
+type Options = Readonly<Record<string, unknown>>;
+
+/** The sentence in the plan of a host that gets offline blocks. */
+export const offlineText =
+  'With offline blocks, this host starts its containers even if it boots alone, except in small pools. "--offline-blocks 0" turns them off';
+
+/** True unless the options decide about offline blocks, or would make them unsafe or useless. */
+export function suitsOfflineBlocks(options: Options): boolean {
+  if ('offline-blocks' in options) return false;
+  if (parseDuration(String(options['forget-after']))) return false;
+  return parseDuration(String(options['hold-down'] ?? options['rest'])) !== 0;
+}
