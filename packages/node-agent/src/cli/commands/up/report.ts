@@ -74,9 +74,7 @@ export async function printClosingLines(
     isReady
       ? await upText(config.run, roster.status)
       : 'This host is not ready for containers. Fix the problems above, and repeat "hedgerow up".',
-    ...(routeModeOf({ routes }).hasTunnel
-      ? ['Traffic between hosts uses VXLAN, which is neither encrypted nor authenticated.']
-      : []),
+    ...(routeModeOf({ routes }).hasTunnel ? [tunnelText(roster.status)] : []),
     ...(hasService || scriptState(config.state) !== 'edited'
       ? []
       : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
@@ -180,4 +178,11 @@ function stillToDo({ members }: Roster, key: string | undefined): readonly strin
       : 'keep authority.key in a safe place off the hosts',
   );
   return todo;
+}
+
+function tunnelText({ tunnel }: Status): string {
+  const [vpn] = tunnel?.vpn ?? [];
+  if (vpn === undefined || tunnel?.endpoints?.some(({ inVpn }) => !inVpn))
+    return 'Traffic between hosts uses VXLAN, which is neither encrypted nor authenticated.';
+  return `Traffic between hosts uses VXLAN inside the VPN on ${vpn.device}. On every host, give "up" the option --advertise with that host's VPN address.`;
 }
