@@ -196,7 +196,7 @@ export const nodeOptions: readonly OptionSpec[] = [
     key: 'node-address',
     ...types.announced('address', types.address),
     help: 'address of this host that other nodes use as the next hop to its containers (repeatable)',
-    otherwise: 'detected from the interfaces',
+    otherwise: 'with routes vxlan, the advertised address; otherwise detected from the interfaces',
     field: 'nodeAddress',
     agent: 'nodeAddresses',
   },
