@@ -49,16 +49,13 @@ function isEffect({ code, cause, args = {} }: Reported, present: Present): boole
     case 'start/confirmation':
     case 'leaving/no-recipient':
       return present.waiting('connection');
-    case 'guardians/unreachable':
     case 'space/owners-unreachable':
       return present.areUnreachable(args['members']);
     case 'acknowledgement/grant':
     case 'acknowledgement/several':
       return present.areUnreachable([args['member']]);
     case 'space/requesting':
-      return args['donors'] === 'unreachable'
-        ? present.waiting('connection')
-        : present.waiting('guardians');
+      return args['donors'] === 'unreachable' && present.waiting('connection');
     default:
       return false;
   }

@@ -74,6 +74,12 @@ test.each([quorum, noSpace, noGuardian('birch')])(
   },
 );
 
+test('a register on one disk is reported beside the unreachable member, and hides no shortage', () => {
+  const asking = waiting('space', 'requesting', { ...short, donors: 'reachable', answers: [] });
+  const entries = [down, noGuardian('birch'), asking];
+  for (const { message } of entries) expect(textOf({ waiting: entries })).toContain(message);
+});
+
 test('a removed node is not told to repair its connections', () => {
   const text = textOf({ alarms: [alarm('revoked', 'revoked', {})], waiting: [down, quorum] });
   expect(text).toMatch(/^ALARMS\n.*revoked/);
