@@ -11,6 +11,7 @@ import {
   cutOff,
   generationOf,
 } from './checkpointStage.ts';
+import { lose } from './grantStage.ts';
 import { guardiansOf } from './replacing.ts';
 import { at, minute, separate, type Testing, wait } from './stage.ts';
 
@@ -36,6 +37,27 @@ function away(all: Testing, how: 'off' | 'cut off' | 'restored'): string | undef
   }
   node.start();
   return agreed(cluster) ?? (node.state?.booted ? undefined : `a node that was ${how} stays down`);
+}
+
+/** Three nodes join at once, and learn of each other before their downloads of the checkpoint finish. */
+function joinTogether(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 3);
+  if (!age(at(cluster, 0), 1)) return absent;
+  const untilMs = cluster.nowMs + 30_000;
+  const joining = [0, 1, 2].map(() => cluster.addNode(at(cluster, 0)));
+  for (const node of joining) {
+    lose(
+      node,
+      (input) =>
+        cluster.nowMs < untilMs &&
+        input.type === 'message' &&
+        input.message.type === 'checkpointPart',
+    );
+    node.start();
+  }
+  wait(cluster, 25_000);
+  if (joining.some((node) => generationOf(node) > 0)) return absent;
+  return agreed(cluster);
 }
 
 /** The liar offers a checkpoint, and its own agent tells the target nothing else. */
@@ -176,6 +198,7 @@ function diskOfTwo(all: Testing, index: number): string | undefined {
 
 /** By name. */
 export const catchingUp = {
+  joinTogether,
   offForLong: (all: Testing): string | undefined => away(all, 'off'),
   cutOffForLong: (all: Testing): string | undefined => away(all, 'cut off'),
   restoredFromLongAgo: (all: Testing): string | undefined => away(all, 'restored'),

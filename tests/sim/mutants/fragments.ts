@@ -23,8 +23,8 @@ function heldBy(node: SimNode, kind: string): readonly Holding[] {
 }
 
 /** No node has announced a level yet. The heir, which is not the first node, has one record per holding of a forgotten member. */
-function afterForget(all: Testing, now: boolean): { cluster: Cluster; heir: SimNode } {
-  const cluster = clusterOf(all, 1, 11, { pools });
+function afterForget(all: Testing, now: boolean, seed = 1): { cluster: Cluster; heir: SimNode } {
+  const cluster = clusterOf(all, seed, 11, { pools });
   const victim = cluster.nodes.find(
     (node) =>
       node.index > 0 && holdingsOf(node).length > 3 && !guardiansOf(node).includes(at(cluster, 0)),
@@ -121,8 +121,8 @@ function guardianBecomesOld(all: Testing): string | undefined {
 }
 
 /** The heir has an open block amid its fragments. */
-function withOpenBlock(all: Testing): { cluster: Cluster; heir: SimNode } {
-  const { cluster, heir } = afterForget(all, true);
+function withOpenBlock(all: Testing, seed = 1): { cluster: Cluster; heir: SimNode } {
+  const { cluster, heir } = afterForget(all, true, seed);
   seek(heir, heldBy(heir, 'reclaim').at(-1)?.prefix ?? '');
   wait(cluster, 5_000);
   if (!heldBy(heir, 'reclaim').some(({ use }) => use === 'committed'))
@@ -144,7 +144,7 @@ function reclaimedMeanwhile(all: Testing): string | undefined {
 
 /** The guardians decide and publish the heir's write, and die before the heir learns of it. A census returns its register. */
 function decidedUnknown(all: Testing): string | undefined {
-  const { cluster, heir } = withOpenBlock(all);
+  const { cluster, heir } = withOpenBlock(all, 2);
   const take = heir.take.bind(heir);
   heir.take = (input) => {
     if (input.type !== 'message' || input.message.type !== 'registerAnswer') take(input);

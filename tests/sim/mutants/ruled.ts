@@ -55,7 +55,7 @@ export function gaveWay(all: Testing): string | undefined {
   const pools = [
     { name: 'default', prefix: '10.32.0.0/23', blockLength: 26, subnet: 'pool' as const },
   ];
-  const cluster = new all.Cluster(12, 4, { pools, tuning, checkers: all.allCheckers });
+  const cluster = new all.Cluster(14, 4, { pools, tuning, checkers: all.allCheckers });
   wait(cluster, minute);
   const [one, other, witness] = [at(cluster, 1), at(cluster, 2), at(cluster, 3)];
   const hearAgain = [one, other].map(deafen);

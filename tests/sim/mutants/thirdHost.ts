@@ -38,6 +38,13 @@ function unserved(cluster: Cluster, nodes: readonly SimNode[]): string | undefin
   return cluster.violation?.message ?? (failed && `${failed.name} starts no container`);
 }
 
+/** The recipient must accept one more block. Its first grant proves nothing, because that can arrive before it knows three members. */
+function unaccepted(cluster: Cluster, donor: SimNode, recipient: SimNode): string | undefined {
+  const { counter } = move(cluster, donor, recipient);
+  const isAccepted = estateOf(recipient).in[donor.member] === counter;
+  return isAccepted ? undefined : `${recipient.name} accepts no more space`;
+}
+
 function unguarded(nodes: readonly SimNode[]): string | undefined {
   const alone = nodes.find((node) => estateOf(node).guardians.members.length < 3);
   return alone && `${alone.name} has no guardians`;
@@ -51,7 +58,8 @@ function afterJoin(next: (hosts: Hosts, all: Testing) => string | undefined, off
     powerOff(off);
     wait(cluster, 10_000);
     const third = join(cluster);
-    return unserved(cluster, [survivor, third]) ?? next({ cluster, survivor, off, third }, all);
+    const problem = unaccepted(cluster, survivor, third) ?? unserved(cluster, [survivor, third]);
+    return problem ?? next({ cluster, survivor, off, third }, all);
   };
 }
 
@@ -66,9 +74,9 @@ function offReturns({ cluster, off }: Hosts): string | undefined {
   return unserved(cluster, cluster.nodes) ?? unguarded(cluster.nodes);
 }
 
-function thirdDies({ cluster, off, third }: Hosts, all: Testing): string | undefined {
+function thirdDies({ cluster, survivor, off, third }: Hosts, all: Testing): string | undefined {
   kill(all, [off, third]);
-  return unserved(cluster, [join(cluster)]) ?? afterAdvice(all, cluster);
+  return unaccepted(cluster, survivor, join(cluster)) ?? afterAdvice(all, cluster);
 }
 
 function fourthJoins({ cluster, survivor, third }: Hosts): string | undefined {
@@ -125,9 +133,7 @@ function spokesOfHub(all: Testing): string | undefined {
   separate(cluster, spoke, third);
   third.start();
   wait(cluster, 20_000);
-  const { counter } = move(cluster, hub, spoke);
-  if (estateOf(spoke).in[hub.member] !== counter) return 'the first spoke accepts no more space';
-  return unserved(cluster, cluster.nodes);
+  return unaccepted(cluster, hub, spoke) ?? unserved(cluster, cluster.nodes);
 }
 
 /** A member keeps requesting blocks and accepts none, as an agent of 0.2.1 does while it has no guardians. */

@@ -107,4 +107,16 @@ export const checkpoints: readonly Regression[] = [
     ],
     test: ['cluster/checkpoints/vote.test.ts', 'only once it knows of a founder'],
   },
+  {
+    name: 'guardiansBeforeCheckpoint',
+    says: "nodes that join together become each other's guardians, and then need an operator to take the checkpoint",
+    patches: [
+      {
+        file: 'cluster/register/guardians.ts',
+        search: 'if (awaitsCheckpoint(turn)) return;',
+        replace: '',
+      },
+    ],
+    situation: 'joinTogether',
+  },
 ];

@@ -9,10 +9,11 @@ import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import { largeSet, largeSetFrom, smallSet } from '../../register/guardians.ts';
 import { manyZones, sameSet } from '../../register/index.ts';
 import { isPublishing } from '../guarding/index.ts';
-import { livingMembers } from '../members/index.ts';
+import { hasSynchronized, livingMembers } from '../members/index.ts';
 import { hurry, isBusy } from '../proposing/index.ts';
 import { isLargeCluster, sliceOf, type Turn } from '../state/index.ts';
 import { hasAbstaining } from './abstaining.ts';
+import { isKeptAlone } from './inReach.ts';
 import { isLongLost, noteReplaced, unreachableGuardians } from './lost.ts';
 import { moveOwn } from './own.ts';
 import { areConnected, comeMs, guardedFrom, isUnguarded, wantedGuardians } from './wanted.ts';
@@ -39,6 +40,7 @@ export function ensureGuardians(turn: Turn): void {
   if (!isLookDue(turn) || env.nowMs < register.moveAtMs) return;
   // Wait until the proof of the current guardians is stored, because the next guardians require it.
   if (isPublishing(state, state.member)) return;
+  if (awaitsCheckpoint(turn)) return;
   register.isSetStale = false;
   const awaited = stillAwaited(turn);
   if (awaited === undefined) register.lookAtMs = Number.POSITIVE_INFINITY;
@@ -57,6 +59,16 @@ export function ensureGuardians(turn: Turn): void {
   register.relieved = undefined;
   noteReplaced(turn, lost, members);
   moveOwn(turn, members);
+}
+
+/**
+ * True while a joining node lacks the checkpoint that a peer reports. It knows only other joining nodes then. As its guardians they
+ * would have to confirm that checkpoint, which they lack too.
+ */
+function awaitsCheckpoint(turn: Turn): boolean {
+  const { state } = turn;
+  if (!isKeptAlone(state) || hasSynchronized(turn)) return false;
+  return [...(state.checkpoints?.reports.values() ?? [])].some(({ id }) => id !== '');
 }
 
 /** The set that should replace the `current` one, or undefined if that one stays. */
