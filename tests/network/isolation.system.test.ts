@@ -1,59 +1,164 @@
-// See scripts/test/isolatedPool.ts.
-import { readdirSync, readFileSync } from 'node:fs';
-import { afterEach, describe, expect, it } from 'vitest';
-import { root } from '../../scripts/setup/paths.mjs';
-import { unshareArguments } from '../../scripts/test/isolatedPool.ts';
+// With `--forwarding on`, real packets of both families stay inside the pools, on hosts whose firewall accepts everything.
+
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
+import type { Namespace } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
-import { mustRun } from '../support/run.ts';
-import { createHome } from '../support/testNode.ts';
+import { shellIn } from '../support/subnets.ts';
+import {
+  createRoutedCluster,
+  type Member,
+  type Pod,
+  type RoutedCluster,
+  restart,
+  startPod,
+  statusOf,
+  untilReached,
+} from './routedCluster.ts';
 
-it.skipIf(requires({ root: true, netns: true }))(
-  'a test file sees no process or named network namespace of another',
-  () => {
-    const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
-    expect(pids.map(Number).sort((a, b) => a - b)).toEqual([1, process.pid]);
-    expect(readFileSync('/proc/1/comm', 'utf8')).toBe('sh\n');
-    expect(readdirSync('/run/netns')).toEqual([]);
-  },
-);
+const binaries = ['ptp', 'nft', 'ping', 'iptables', 'setpriv'];
+/** Both lists have an address of each family. */
+const forged = ['10.244.200.9', 'fd00:244::c009'];
+const published = ['172.20.2.1', 'fd20:2::1'];
+const [both, neither] = [
+  [true, true],
+  [false, false],
+];
 
-/** A Kubernetes node: a bridge, a container with a process, and one that only a mount keeps. */
-const busyMachine = `
-  ip link add cni0 type bridge
-  ip address add 10.244.0.1/24 dev cni0
-  ip link set cni0 up
-  for path in "$0/idle" "$0/pod"; do
-    touch "$path"
-    unshare --net="$path" sh -c 'ip link set lo up; ip address add 10.244.0.2/32 dev lo'
-  done
-  nsenter --net="$0/pod" sleep 600 &
-  "$@"
-`;
+/** Tells for each family whether a ping arrives in `at`. A ping that gets no reply counts too. */
+async function arrivals(
+  from: Namespace,
+  at: Namespace,
+  pings: readonly string[],
+): Promise<boolean[]> {
+  await shellIn(
+    at,
+    `nft 'add table inet seen
+    add chain inet seen pings { type filter hook prerouting priority -400; }
+    add rule inet seen pings icmp type echo-request counter
+    add rule inet seen pings icmpv6 type echo-request counter'`,
+  );
+  await Promise.all(pings.map((args) => shellIn(from, `ping -c 1 -W 1 ${args} || :`)));
+  const counters = await shellIn(at, 'nft list table inet seen; nft delete table inet seen');
+  return [...counters.matchAll(/packets (\d+)/g)].map(([, count]) => count !== '0');
+}
 
-describe.skipIf(requires({ root: true, netns: true, binaries: ['ip'] }))('on a busy node', () => {
+describe.skipIf(requires({ root: true, netns: true, binaries }))('isolation', () => {
   const cleanup = createCleanup();
-  afterEach(() => cleanup.run());
+  afterAll(() => cleanup.run());
+  let cluster: RoutedCluster;
+  let a: Member;
+  let local: Pod;
+  let remote: Pod;
+  let foreign: Namespace;
+  let neighbour: Namespace;
+  let device: string;
 
-  /** What an agent's code sees there, when it runs behind `prefix`. */
-  async function look(prefix: readonly string[]): Promise<string> {
-    const program = `
-      import { addressesHere, addressesOfHost } from '${root}/packages/node-agent/src/host/leaks/index.ts';
-      const here = await addressesHere();
-      console.log(here.ok ? [...here.value.keys()] : here.error, addressesOfHost());
-    `;
-    const node = [process.execPath, '--conditions=hedgerow-source', '--input-type=module', '-e'];
-    const machine = [...unshareArguments('private'), 'sh', '-ec', busyMachine, createHome(cleanup)];
-    return (await mustRun('unshare', [...machine, ...prefix, ...node, program])).stdout;
+  /** Connects a namespace to the first host, as 172.20.n.2 and fd20:n::2. */
+  async function attach(n: number, bridge?: string): Promise<Namespace> {
+    const other = await cluster.addContainer(`other${n}`);
+    const port = bridge ? `veth${n}` : `lan${n}`;
+    const link = bridge ?? port;
+    await shellIn(other, 'sysctl -qw net.ipv6.conf.default.accept_dad=0');
+    await shellIn(
+      a.host,
+      `ip link add ${port} up type veth peer name eth0 netns ${other.name}
+      ${bridge ? `ip link add ${bridge} up type bridge; ip link set ${port} master ${bridge}` : ''}
+      ip address add 172.20.${n}.1/24 dev ${link}; ip address add fd20:${n}::1/64 dev ${link}`,
+    );
+    await shellIn(
+      other,
+      `ip link set eth0 up
+      ip address add 172.20.${n}.2/24 dev eth0; ip address add fd20:${n}::2/64 dev eth0
+      ip route add default via 172.20.${n}.1; ip route add default via fd20:${n}::1`,
+    );
+    await untilReached(other, { addresses: [`172.20.${n}.1`, `fd20:${n}::1`] });
+    return other;
   }
 
-  it('an agent sees the container and the bridge', async () => {
-    expect(await look([])).toMatch(/10\.244\.0\.2.*10\.244\.0\.1/s);
+  const forgedPings = (pod: Pod) => pod.addresses.map((to, at) => `-I ${forged[at]} ${to}`);
+  const intrusions: Record<string, () => Promise<boolean[]>> = {
+    'another bridge to a remote container': () => arrivals(foreign, remote, remote.addresses),
+    'another bridge to a local container': () => arrivals(foreign, local, local.addresses),
+    'a neighbour through the tunnel': () =>
+      arrivals(neighbour, remote, [
+        `-I 172.20.2.2 ${remote.addresses[0]}`,
+        `-I fd20:2::2 ${remote.addresses[1]}`,
+      ]),
+    'a neighbour with a forged source': () => arrivals(neighbour, local, forgedPings(local)),
+  };
+
+  beforeAll(async () => {
+    cluster = await createRoutedCluster(cleanup, 'vxlan');
+    const [first, b] = cluster.members;
+    a = first;
+    [local, remote] = [await startPod(cluster, a), await startPod(cluster, b)];
+    [foreign, neighbour] = [await attach(1, 'compose'), await attach(2)];
+    device = (await statusOf(a)).tunnel?.device ?? '';
+    for (const { host } of [a, b])
+      await shellIn(host, 'for f in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 0 >$f; done');
+    // Docker accepts whatever leaves its bridges.
+    await shellIn(
+      a.host,
+      `for p in iptables ip6tables; do $p -A FORWARD -i compose -j ACCEPT; done
+      ip route add default via fd20:2::2`,
+    );
+    for (const address of forged) await shellIn(neighbour, `ip address add ${address} dev lo`);
+    await untilReached(local, remote);
+  }, 240_000);
+
+  test('without the option, every intrusion succeeds', async () => {
+    for (const [message, intrude] of Object.entries(intrusions))
+      await expect.poll(intrude, { message, timeout: 30_000 }).toEqual(both);
   });
 
-  it('an agent in a quick test sees neither', async () => {
-    const seen = await look(['unshare', ...unshareArguments('private')]);
-    expect(seen).toMatch(/^\[\] .*127\.0\.0\.1/s);
-    expect(seen).not.toContain('10.244.');
+  test('with it, containers reach each other, and get out past a final REJECT', async () => {
+    await shellIn(a.host, 'for p in iptables ip6tables; do $p -A FORWARD -j REJECT; done');
+    await restart(a, 'vxlan', '--forwarding', 'on');
+    await untilReached(local, { addresses: [...remote.addresses, '172.20.2.2', 'fd20:2::2'] });
+    await untilReached(remote, local);
+    await untilReached(a.host, remote);
+    await a.agent.stop();
+    await shellIn(a.host, 'for p in iptables ip6tables; do $p -D FORWARD -j REJECT; done');
+  });
+
+  test.each(Object.entries(intrusions))(
+    'the host stops %s while the agent is down',
+    async (_name, intrude) => {
+      expect(await intrude()).toEqual(neither);
+    },
+  );
+
+  test('destination NAT passes, as for a published port or a Service', async () => {
+    for (const { addresses } of [local, remote]) {
+      await shellIn(
+        a.host,
+        `nft 'add table inet service
+        add chain inet service in { type nat hook prerouting priority -100; }
+        add rule inet service in ip daddr ${published[0]} dnat ip to ${addresses[0]}
+        add rule inet service in ip6 daddr ${published[1]} dnat ip6 to ${addresses[1]}
+        add chain inet service out { type nat hook postrouting priority 99; }
+        add rule inet service out oifname ${device} ct status dnat masquerade'`,
+      );
+      for (const client of [foreign, neighbour])
+        await untilReached(client, { addresses: published });
+      await shellIn(a.host, 'nft delete table inet service');
+    }
+  });
+
+  test('without the device, nothing takes a wide route or the default route', async () => {
+    const leaks = () => arrivals(local, neighbour, remote.addresses);
+    const wideRoutes = (verb: string) =>
+      `ip route ${verb} 10.0.0.0/8 via 172.20.2.2; ip route ${verb} fd00::/16 via fd20:2::2`;
+    await shellIn(
+      a.host,
+      `ip link delete ${device}; ip route replace default via 172.20.2.2; ${wideRoutes('add')}`,
+    );
+    expect(await leaks()).toEqual(neither);
+    expect(await arrivals(neighbour, local, forgedPings(local))).toEqual(neither);
+    await shellIn(a.host, `${wideRoutes('delete')}; nft flush ruleset`);
+    expect(await leaks()).toEqual(neither);
+    await shellIn(a.host, 'ip route flush table 4710; ip -6 route flush table 4710');
+    await expect.poll(leaks, { timeout: 30_000 }).toEqual(both);
   });
 });

@@ -101,6 +101,8 @@ export interface Routes {
   settled(): Promise<void>;
   /** Replaces the routes of the hold-down probe. Resolves like `settled`. */
   setTemporary(routes: readonly Route[]): Promise<void>;
+  /** True if the agent turns IP forwarding on by itself, so that the user need not. */
+  turnsOnForwarding(): boolean;
   /** Stops the loop, and leaves the kernel as it is. */
   stop(): Promise<void>;
   /** Stops the loop, and applies the empty state. */

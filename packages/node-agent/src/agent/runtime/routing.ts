@@ -4,10 +4,10 @@ import type { Pool } from '@hedgerow/core/pool';
 import { hostAddresses } from '../../host/machine/host.ts';
 import {
   applyState,
+  awaitingDocker,
   defaultHops,
   desiredState,
   emptyState,
-  type Failures,
   type HostNetwork,
   hostNetworks,
   hostRoutes,
@@ -18,6 +18,7 @@ import {
   publishState,
   type Route,
   type RouteProblem,
+  repairedParts,
   routeModeOf,
   scriptState,
   thisKernel,
@@ -66,7 +67,7 @@ class Routing implements Routes {
   readonly #underlay: Underlay;
   #probeRoutes: readonly Route[] = [];
   #lacksTunnelAddress = false;
-  #logged: Failures = {};
+  #lastRound: { readonly state: KernelState; readonly outcome: Outcome } | undefined;
   #removal: Promise<void> | undefined;
 
   constructor(needs: Needs) {
@@ -105,6 +106,11 @@ class Routing implements Routes {
     return this.settled();
   }
 
+  turnsOnForwarding(): boolean {
+    const failure = this.#lastRound?.outcome.failures['forwarding settings'];
+    return this.#managesForwarding() && (failure === undefined || failure === awaitingDocker);
+  }
+
   stop(): Promise<void> {
     return this.#removal ?? this.#loop.stop();
   }
@@ -115,6 +121,11 @@ class Routing implements Routes {
       this.#report(state, await applyState(state));
     });
     return this.#removal;
+  }
+
+  #managesForwarding(): boolean {
+    const { forwarding, stateDir } = this.#needs.options;
+    return forwarding === undefined ? scriptState(stateDir) === 'unedited' : forwarding === 'on';
   }
 
   async #desired(): Promise<KernelState> {
@@ -137,14 +148,15 @@ class Routing implements Routes {
       ...paths,
       otherRoutes,
       defaultHops: routers,
-      hostAddresses: this.tunnel ? hostAddresses(pools) : [],
+      hostAddresses: this.tunnel || this.#managesForwarding() ? hostAddresses(pools) : [],
       tunnelAddresses: allocated?.addresses ?? [],
       probeRoutes: this.#probeRoutes,
       script: scriptState(options.stateDir),
     });
   }
 
-  #report(state: KernelState, { failures, refusedRoutes }: Outcome): void {
+  #report(state: KernelState, outcome: Outcome): void {
+    const { failures, refusedRoutes } = outcome;
     const { options, log } = this.#needs;
     this.tunnel?.record(state, failures);
     if (failures['tunnel device'] === undefined)
@@ -160,13 +172,16 @@ class Routing implements Routes {
       ...refusedRoutes,
     ];
     for (const [part, reason] of Object.entries(failures)) {
-      if (reason === this.#logged[part as PartName]) continue;
+      if (reason === this.#lastRound?.outcome.failures[part as PartName]) continue;
       log.warn(
         {},
         `cannot write the ${part} yet: ${reason}. "hedgerow doctor" shows what is missing`,
       );
     }
-    this.#logged = failures;
+    const parts = this.#lastRound ? repairedParts(this.#lastRound, state, outcome) : [];
+    if (parts.length > 0)
+      log.info({ parts }, `repaired after a change by another program: ${parts.join(', ')}`);
+    this.#lastRound = { state, outcome };
     publishState(options.runDir ?? defaultRunDir, { state, failures });
   }
 }

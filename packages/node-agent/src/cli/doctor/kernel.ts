@@ -8,7 +8,12 @@ import { type Finding, fault, fine } from './findings.ts';
 const repairMs = 2_000;
 
 /** Containers keep their traffic without these parts. */
-const safeguards: readonly PartName[] = ['tunnel filter', 'blackholes', 'nftables rules'];
+const safeguards: readonly PartName[] = [
+  'tunnel filter',
+  'pool filter',
+  'blackholes',
+  'nftables rules',
+];
 
 /** Omits what a running agent is about to repair. Undefined if the agent manages nothing in the kernel. */
 export async function gatherKernel(

@@ -1,8 +1,10 @@
 /** Decides what the kernel should hold. Pure: it neither reads nor changes the host. */
 import type { Pool } from '@hedgerow/core/pool';
 import { desiredForwarding } from './forwarding.ts';
+import { withIsolation } from './isolation.ts';
 import { routeModeOf } from './modes/all.ts';
 import { noRouting } from './modes/none.ts';
+import { poolFilter } from './poolFilter.ts';
 import { sourceTables } from './preserveSources.ts';
 import { clampTable } from './segmentClamp.ts';
 import type { KernelInputs, KernelState } from './state.ts';
@@ -16,7 +18,7 @@ export function desiredState(inputs: KernelInputs): KernelState {
   const { preserveSource } = options;
   const forwarding = desiredForwarding(options.forwarding, script, pools);
   const clamped = forwarding.forwarded.length > 0 ? pools : [];
-  return {
+  const state: KernelState = {
     network,
     pools: pools.map(({ prefix }) => prefix),
     ...routeModeOf(options).desired(inputs),
@@ -26,6 +28,7 @@ export function desiredState(inputs: KernelInputs): KernelState {
       ...(forwarding.firewall ? [clampTable(network, clamped)] : []),
     ],
   };
+  return withIsolation(state, inputs);
 }
 
 /** The state for an agent that manages nothing: the routes of an earlier start go, and the firewall stays as it is. */
@@ -43,6 +46,7 @@ export function emptyState(network: string, pools: Pools): KernelState {
       clampTable(network, []),
       ...sourceTables(network, pools, 'off'),
     ],
+    poolFilter: poolFilter(network),
     firewall: { rules: [], sources: [], scriptRules: 'keep' },
   };
 }

@@ -18,12 +18,13 @@ export {
   type Failures,
   type Outcome,
   type PartName,
+  repairedParts,
 } from './reconcile.ts';
 export type { RouteProblem } from './repair.ts';
 export { runIp } from './runIp.ts';
 export type { KernelInputs, KernelState } from './state.ts';
 export { strayWarnings } from './strays.ts';
-export { bridgeName } from './sysctls.ts';
+export { awaitingDocker, bridgeName } from './sysctls.ts';
 export { isTakeover } from './takeover.ts';
 export { throughTunnel, tunnelDevice } from './tunnel.ts';
 export { type ScriptState, scriptFile, scriptState } from './upScript.ts';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { desiredState, emptyState } from './desiredState.ts';
-import { applyState, differencesFrom } from './reconcile.ts';
+import { applyState, differencesFrom, repairedParts } from './reconcile.ts';
 import type { KernelInputs } from './state.ts';
 import { planSysctls } from './sysctls.ts';
 import { FakeKernel, testInputs, testPools } from './testKernel.ts';
@@ -40,6 +40,7 @@ test.each(['none', 'host-gw', 'vxlan', 'export'] as const)(
 test.each<[string, () => unknown]>([
   ['tunnel filter', () => kernel.tables.get(device)?.pop()],
   ['tunnel filter', () => kernel.tables.get(device)?.unshift('accept')],
+  ['pool filter', () => kernel.tables.delete(`${device}_pools`)],
   ['tunnel device', () => kernel.deleteLink(device)],
   ['tunnel device', () => kernel.links.get(device)?.addr_info.pop()],
   ['tunnel device', () => kernel.links.get(device)?.flags.pop()],
@@ -54,15 +55,21 @@ test.each<[string, () => unknown]>([
   ['forwarding settings', () => kernel.files.set(ipForward, '0')],
 ])('damage to the %s is reported and repaired (%#)', async (part, damage) => {
   const state = desiredState(testInputs({ pools }));
-  await applyState(state, kernel);
+  const outcome = await applyState(state, kernel);
   const before = contents();
   damage();
   kernel.writes.length = 0;
   expect((await differencesFrom(state, kernel))[0]?.part).toBe(part);
   expect(kernel.writes).toEqual([]);
-  await applyState(state, kernel);
+  expect(repairedParts({ state, outcome }, state, await applyState(state, kernel))).toContain(part);
   expect(contents()).toEqual(before);
   expect(await differencesFrom(state, kernel)).toEqual([]);
+});
+
+test('the writes for a new pool are no repair', async () => {
+  const before = { state: desiredState(testInputs()), outcome: await apply() };
+  const state = desiredState(testInputs({ pools }));
+  expect(repairedParts(before, state, await applyState(state, kernel))).toEqual([]);
 });
 
 test('routes and blackholes stay until the node knows better', async () => {
@@ -99,6 +106,7 @@ describe('the tunnel', () => {
     kernel.missing.add('nft');
     expect((await apply()).failures).toEqual({
       'tunnel filter': 'nft: not installed',
+      'pool filter': 'nft: not installed',
       'nftables rules': 'nft: not installed',
     });
     expect(kernel.rows.route.size).toBe(1);

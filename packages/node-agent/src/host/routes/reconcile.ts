@@ -1,5 +1,6 @@
 /** Compares the kernel with a desired state, part by part, and repairs it. Where the two are equal, nothing is written. */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { Pool } from '@hedgerow/core/pool';
 import { type KernelAccess, thisKernel } from './access.ts';
 import { planBlackholes } from './blackholes.ts';
@@ -17,6 +18,7 @@ import { planDevice, planPeers } from './tunnel.ts';
 /** The parts of the state, as messages name them. */
 export type PartName =
   | 'tunnel filter'
+  | 'pool filter'
   | 'tunnel device'
   | 'tunnel peers'
   | 'blackholes'
@@ -39,7 +41,7 @@ export interface Part {
   plan(kernel: KernelAccess, state: KernelState): Promise<readonly Repair[]>;
 }
 
-/** In the order of writing: the filter before its port opens, the device before its routes, and rules before forwarding. */
+/** In the order of writing: the filters before the tunnel's port opens, the device before its routes, and rules before forwarding. */
 const parts: readonly Part[] = [
   {
     name: 'tunnel filter',
@@ -47,6 +49,13 @@ const parts: readonly Part[] = [
     idleRounds: 4,
     inputs: ({ tunnel }) => tunnel?.filter,
     plan: (kernel, { tunnel }) => planTables(kernel, tunnel ? [tunnel.filter] : []),
+  },
+  {
+    name: 'pool filter',
+    scope: 'firewall',
+    idleRounds: 4,
+    inputs: ({ poolFilter }) => poolFilter,
+    plan: (kernel, { poolFilter }) => planTables(kernel, poolFilter ? [poolFilter] : []),
   },
   {
     name: 'tunnel device',
@@ -152,6 +161,18 @@ export async function applyState(
     }
   }
   return { written, failures, refusedRoutes };
+}
+
+/** Names the parts that a round had to write although the round before had left them as they are still desired. */
+export function repairedParts(
+  before: { readonly state: KernelState; readonly outcome: Outcome },
+  state: KernelState,
+  { written }: Outcome,
+): readonly PartName[] {
+  return parts
+    .filter(({ name }) => written[name] && before.outcome.failures[name] === undefined)
+    .filter(({ inputs }) => isDeepStrictEqual(inputs(before.state), inputs(state)))
+    .map(({ name }) => name);
 }
 
 /** Applies the empty state. Needs no agent, can be repeated, and rejects with the first failure. */

@@ -32,7 +32,9 @@ export interface KernelState extends RoutingState {
   readonly pools: readonly string[];
   /** Tables that are not listed stay as they are. */
   readonly tables: readonly NftTable[];
-  /** Undefined leaves iptables as it is. */
+  /** Isolates the pools. Without it, the table stays as it is. */
+  readonly poolFilter?: NftTable;
+  /** Undefined leaves iptables and firewalld as they are. */
   readonly firewall: Firewall | undefined;
   /** The address families to forward. Forwarding is never turned off, because other networks may depend on it. */
   readonly forwarded: readonly (4 | 6)[];

@@ -7,6 +7,9 @@ import { rowsOf } from './runIp.ts';
 /** The bridge of the Docker network that `up` creates. */
 export const bridgeName = 'hedgerow0';
 
+/** The one failure to turn on forwarding that ends by itself. */
+export const awaitingDocker = 'waiting for Docker to start, so that it sets its firewall policy';
+
 /** Without systemd, Docker is expected to start within this time after a boot. Seconds. */
 const bootSeconds = 120;
 
@@ -38,7 +41,7 @@ export async function planSysctls(
         for (const [path, value] of differing) {
           // Docker sets the policy of FORWARD to DROP only if it finds forwarding off. Without it, the host would route for its neighbours.
           if (path === forwarding && (await isDockerStarting(kernel)))
-            throw new Error('waiting for Docker to start, so that it sets its firewall policy');
+            throw new Error(awaitingDocker);
           kernel.writeFile(`/proc/sys/${path}`, value);
         }
       },

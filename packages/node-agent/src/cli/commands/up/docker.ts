@@ -1,12 +1,13 @@
 /** Docker's network: a bridge with the IPAM driver, as docs/how-to/docker.md describes it. */
 
-import { ok, type Result, refuse } from '@hedgerow/core';
+import { type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { PoolReport } from '../../../contract/pools.ts';
 import { bridgeName, tunnelDevice } from '../../../host/routes/index.ts';
 import { rowsOf } from '../../../host/routes/runIp.ts';
 import { defaultSocket } from '../../../integrations/docker/places.ts';
 import { familyOf } from '../../../support/addresses.ts';
+import { backendOptions, checkBackend } from './dockerFirewall.ts';
 import { type Host, systemctl } from './host.ts';
 import { writeOwn } from './ownFiles.ts';
 import { rangesIn, type UsedRange } from './ranges.ts';
@@ -19,6 +20,7 @@ interface Network {
     readonly Driver: string;
     readonly Config?: readonly { readonly Subnet?: string }[] | null;
   };
+  readonly Options?: Readonly<Record<string, string>>;
   readonly Labels?: Readonly<Record<string, string>>;
 }
 
@@ -47,7 +49,7 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
       async create(target, pools) {
         const driver = await installDriver(target);
         if (!driver.ok) return driver;
-        return existing ? ok(undefined) : createNetwork(target, pools);
+        return existing ? checkBackend(target, existing) : createNetwork(target, pools);
       },
       ...(isOwn && {
         remove: (target: Host) => target.exec('docker', 'network', 'rm', networkName),
@@ -91,6 +93,7 @@ async function createNetwork(host: Host, [pool]: readonly PoolReport[]): Promise
     `name=${bridgeName}`,
     'enable_ip_masquerade=false',
     `trusted_host_interfaces=${tunnelDevice(cluster.value)}`,
+    ...(await backendOptions(host)),
   ];
   return host.exec(
     'docker',

@@ -1,0 +1,31 @@
+import { ok, refuse } from '@hedgerow/core';
+import { expect, test } from 'vitest';
+import { backendOptions, checkBackend } from './dockerFirewall.ts';
+import type { Host } from './host.ts';
+
+/** A program without an output fails. */
+function hostWith(outputs: Readonly<Record<string, string>>): Host {
+  const exec: Host['exec'] = async (program) => {
+    const output = outputs[program];
+    return output === undefined ? refuse('install', 'failed') : ok(output);
+  };
+  return { exec } as Host;
+}
+
+test.each([{ docker: 'nftables' }, { docker: 'nftables+firewalld' }, { nft: 'table' }])(
+  "turns Docker's filter off, and refuses a network that has it: %o",
+  async (outputs) => {
+    const host = hostWith(outputs);
+    expect(await backendOptions(host)).toEqual(['gateway_mode_ipv4=nat-unprotected']);
+    expect(await checkBackend(host, { Name: 'old' })).toMatchObject({
+      error: { message: expect.stringContaining('docker network rm old') },
+    });
+    const Options = { 'com.docker.network.bridge.gateway_mode_ipv4': 'nat-unprotected' };
+    expect((await checkBackend(host, { Name: 'new', Options })).ok).toBe(true);
+  },
+);
+
+test.each([{ docker: 'iptables' }, {}])("keeps Docker's filter: %o", async (outputs) => {
+  expect(await backendOptions(hostWith(outputs))).toEqual([]);
+  expect((await checkBackend(hostWith(outputs), { Name: 'old' })).ok).toBe(true);
+});

@@ -1,0 +1,34 @@
+/**
+ * Docker's nftables backend drops packets for unpublished ports in a table of its own, even from a trusted interface, and no other table
+ * can override that. So the network turns that filter off, and the agent's rules protect the bridge.
+ */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Host } from './host.ts';
+
+const gatewayMode = 'gateway_mode_ipv4';
+const unfiltered = 'nat-unprotected';
+
+/** Returns the bridge options that the daemon's firewall backend needs. */
+export async function backendOptions(host: Host): Promise<readonly string[]> {
+  return (await usesNftables(host)) ? [`${gatewayMode}=${unfiltered}`] : [];
+}
+
+/** Refuses a network from before a switch to the nftables backend, because Docker cannot change its options. Code: `install`. */
+export async function checkBackend(
+  host: Host,
+  { Name, Options }: { readonly Name: string; readonly Options?: Readonly<Record<string, string>> },
+): Promise<Result<void>> {
+  const isUnfiltered = Options?.[`com.docker.network.bridge.${gatewayMode}`] === unfiltered;
+  if (isUnfiltered || !(await usesNftables(host))) return ok(undefined);
+  return refuse(
+    'install',
+    `Docker's nftables backend drops packets from other hosts to the network ${Name}, which lacks ${gatewayMode}=${unfiltered}. Remove its containers, run "docker network rm ${Name}", and repeat "hedgerow up".`,
+  );
+}
+
+/** A client older than 28 cannot print the backend, so the daemon's table decides then. */
+async function usesNftables(host: Host): Promise<boolean> {
+  const backend = await host.exec('docker', 'info', '--format={{.FirewallBackend.Driver}}');
+  if (backend.ok) return backend.value.startsWith('nftables');
+  return (await host.exec('nft', 'list', 'table', 'ip', 'docker-bridges')).ok;
+}

@@ -1,0 +1,85 @@
+/**
+ * Keeps other networks out of the routed pools, and the pools' traffic off the uplink. Pure. Nothing here depends on ownership, so the
+ * first round after a start writes all of it, and it stays correct while the agent is down.
+ */
+import {
+  contains,
+  formatAddress,
+  formatPrefix,
+  lastAddress,
+  type Prefix,
+  prefixOf,
+  sizeNumber,
+  subtract,
+} from '@hedgerow/core/address';
+import type { Pool } from '@hedgerow/core/pool';
+import { familyOf, validAddresses } from '../../support/addresses.ts';
+import { blackholeTable } from './blackholes.ts';
+import { isPodBridge } from './desired.ts';
+import type { FirewallRule } from './iptables.ts';
+import { poolFilter } from './poolFilter.ts';
+import type { KernelInputs, KernelState } from './state.ts';
+import { bridgeName } from './sysctls.ts';
+
+/** Adds the isolation to a state in which the agent manages the firewall. */
+export function withIsolation(state: KernelState, inputs: KernelInputs): KernelState {
+  const { network, pools, firewall, tunnel, forwarded } = state;
+  if (firewall === undefined) return state;
+  if (forwarded.length === 0) return { ...state, poolFilter: poolFilter(network) };
+  const uplinks = uplinksOf(inputs);
+  const closed = closedPrefixes(inputs, uplinks);
+  const hasTunnel = tunnel !== undefined;
+  const filtered = {
+    ...state,
+    poolFilter: poolFilter(network, { closed, pools, uplinks, hasTunnel }),
+  };
+  // Without a tunnel, the traffic of the pools belongs on the uplink.
+  if (!hasTunnel) return filtered;
+  const prefixes = [...closed, ...(state.blackholes?.prefixes ?? [])];
+  return {
+    ...filtered,
+    blackholes: { table: blackholeTable, prefixes },
+    firewall: { ...firewall, rules: [...firewall.rules, ...closed.map(finalDrop)] },
+  };
+}
+
+/** Returns the interfaces that lead to other machines. */
+function uplinksOf({ networks, hostAddresses, options }: KernelInputs): readonly string[] {
+  const own = [...hostAddresses, ...(options.nodeAddresses ?? [])];
+  const uplinks = networks.filter(({ address }) => own.includes(formatAddress(address)));
+  return [...new Set(uplinks.map(({ device }) => device))]
+    .filter((device) => device !== bridgeName)
+    .sort();
+}
+
+/** Returns the space that only containers use. A LAN, an excluded range and a network under migration have other ways to this host. */
+function closedPrefixes(inputs: KernelInputs, uplinks: readonly string[]): readonly string[] {
+  const { pools, fenced, networks, members } = inputs;
+  const hosts = validAddresses([...members.values()].flatMap(({ nodeAddresses }) => nodeAddresses));
+  return pools.flatMap((pool) => {
+    const prefix = prefixOf(pool.prefix);
+    if (pool.routes === 'none' || fenced.includes(pool.name)) return [];
+    if (hosts.some((host) => contains(prefix, host))) return [];
+    const lans = networks.filter(
+      (network) =>
+        uplinks.includes(network.device) ||
+        !(network.device === bridgeName || isPodBridge(network, pool)),
+    );
+    const open = [...lans.map((lan) => lan.prefix), ...foreignRanges(pool)];
+    return subtract(prefix, open).map(formatPrefix);
+  });
+}
+
+/** Returns the exclusions, except the ends of an earlier prefix, which `pool grow` excludes although no machine has them. */
+function foreignRanges({ exclude = [], grownFrom = [] }: Pool): readonly Prefix[] {
+  const ends = grownFrom.map(prefixOf).flatMap((earlier) => [earlier, lastAddress(earlier)]);
+  return exclude
+    .map(prefixOf)
+    .filter((range) => sizeNumber(range) > 2 || !ends.some((end) => contains(range, end)));
+}
+
+/** Closes the tunnel and Docker's bridge whatever the policy of FORWARD is. The rule is in iptables, so that the user can accept first. */
+function finalDrop(prefix: string): FirewallRule {
+  const text = `-d ${prefix} -o hedgerow+ -j DROP`;
+  return { family: familyOf(prefix), table: 'filter', chain: 'FORWARD', place: 'last', text };
+}

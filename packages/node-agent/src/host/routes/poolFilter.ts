@@ -1,0 +1,70 @@
+/** The nftables table that isolates the pools. Its drops hold wherever Docker or a firewall manager puts its own accepts. */
+import { familyOf } from '../../support/addresses.ts';
+import type { NftTable } from './nftables.ts';
+import { bridgeName } from './sysctls.ts';
+import { tunnelDevice } from './tunnel.ts';
+
+interface Isolation {
+  /** The prefixes to protect. */
+  readonly closed: readonly string[];
+  /** The prefixes of all pools. */
+  readonly pools: readonly string[];
+  /** The interfaces that lead to other machines. */
+  readonly uplinks: readonly string[];
+  readonly hasTunnel: boolean;
+}
+
+/** The table is removed if there is nothing to protect. */
+export function poolFilter(network: string, isolation?: Isolation): NftTable {
+  const device = tunnelDevice(network);
+  const name = `${device}_pools`;
+  if (isolation === undefined || isolation.closed.length === 0) return { name, chains: [] };
+  const { closed, pools, uplinks, hasTunnel } = isolation;
+  const [from, to] = [addressIn('saddr', closed), addressIn('daddr', closed)];
+  const [arrives, leaves] = [deviceIn('iifname', uplinks), deviceIn('oifname', uplinks)];
+  // Published ports and Kubernetes Services use destination NAT.
+  const allowed = ['ct state established,related', 'ct status dnat', ...addressIn('saddr', pools)];
+  const otherNetworks = {
+    name: 'other_networks',
+    hook: 'type filter hook forward priority 0',
+    rules: [
+      ...[...allowed, ...arrives].map((match) => `${match} accept`),
+      ...drops(['meta iifkind "bridge"'], to),
+    ],
+  };
+  // The chain runs before connection tracking, so that a forged packet cannot join a connection.
+  const forgedSources = {
+    name: 'forged_sources',
+    hook: 'type filter hook prerouting priority -300',
+    rules: [
+      ...deviceIn('iifname', ['lo', device, bridgeName]).map((match) => `${match} accept`),
+      ...drops(from, [...arrives, 'fib saddr . iif oif missing']),
+    ],
+  };
+  // The blackholes outrank only the default route, and not a wide route such as 10.0.0.0/8.
+  const leaks = {
+    name: 'leaks',
+    hook: 'type filter hook postrouting priority 0',
+    rules: drops(leaves, to),
+  };
+  return { name, chains: hasTunnel ? [otherNetworks, forgedSources, leaks] : [otherNetworks] };
+}
+
+/** Returns one match for each address family of the prefixes. */
+function addressIn(field: 'saddr' | 'daddr', prefixes: readonly string[]): readonly string[] {
+  return Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => {
+    const own = prefixes.filter((prefix) => familyOf(prefix) === family);
+    return own.length === 0 ? [] : `${ip} ${field} { ${own.join(', ')} }`;
+  });
+}
+
+/** Returns no match for an empty list, which nft would refuse. */
+function deviceIn(field: 'iifname' | 'oifname', devices: readonly string[]): readonly string[] {
+  const quoted = devices.map((device) => `"${device}"`);
+  return devices.length === 0 ? [] : [`${field} { ${quoted.join(', ')} }`];
+}
+
+/** Drops the packets that meet one match of each list. */
+function drops(these: readonly string[], those: readonly string[]): readonly string[] {
+  return these.flatMap((one) => those.map((other) => `${one} ${other} counter drop`));
+}
