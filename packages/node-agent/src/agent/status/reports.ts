@@ -57,6 +57,7 @@ export type StatusSources = Pick<
   | 'pools'
   | 'reports'
   | 'routeProblems'
+  | 'routes'
   | 'runDirectory'
   | 'shell'
   | 'startedMs'
@@ -196,8 +197,8 @@ function waitingForUnclaimed({ env, findings, pools }: StatusSources): Status['w
   });
 }
 
-function forwarding({ options, pools }: StatusSources): Status['waiting'] {
-  if (!routeModeOf(options).writesRoutes) return [];
+function forwarding({ options, pools, routes: kernel }: StatusSources): Status['waiting'] {
+  if (!routeModeOf(options).writesRoutes || kernel?.turnsOnForwarding()) return [];
   const routed = pools.filter(({ routes }) => routes !== 'none');
   return forwardingProblems(routed);
 }

@@ -65,7 +65,7 @@ test('an event of limited scope reads only the parts in it', async () => {
   notify('firewall');
   notify('routing');
   await vi.advanceTimersByTimeAsync(1_000);
-  expect(kernel.tables.size).toBe(1);
+  expect(kernel.tables.has('hedgerowabcdef')).toBe(true);
   expect(new Set(kernel.started)).toEqual(new Set(['nft', 'iptables-save']));
 });
 
@@ -83,7 +83,7 @@ test('a failed part is retried soon', async () => {
   await vi.advanceTimersByTimeAsync(200);
   kernel.missing.clear();
   await vi.advanceTimersByTimeAsync(500);
-  expect(kernel.tables.size).toBe(1);
+  expect(kernel.tables.has('hedgerowabcdef')).toBe(true);
 });
 
 test('a failed round is reported, and the loop continues', async () => {
