@@ -1,11 +1,24 @@
-// An operator who sets up and replaces hosts with the commands of the manual.
+// An operator who sets up and replaces hosts with the commands that `up` prints.
 
 import { together } from '../cluster.ts';
 import { startServices } from './containers.ts';
 import type { Replacement } from './schedule.ts';
-import { attempt, installServer, note, type Server, type Site, settle } from './site.ts';
+import {
+  attempt,
+  installServer,
+  note,
+  refusalOf,
+  retryMs,
+  type Server,
+  type Site,
+  settle,
+} from './site.ts';
 
-const withKey = '--authority-key authority.key';
+/** What `hedgerow up --json` tells the operator to run next. */
+interface Advice {
+  readonly token: string;
+  readonly forget?: readonly string[];
+}
 
 /** Installs the hosts, runs on each the line that the previous one printed, and starts their containers. */
 export async function setUp(site: Site, hosts: number): Promise<void> {
@@ -34,16 +47,16 @@ export async function replace(site: Site, { host, joinsFirst }: Replacement): Pr
   const old = site.servers[host] as Server;
   const sponsor = site.servers.find((server) => server !== old) ?? old;
   await sponsor.sh(`umask 077; echo ${site.authorityKey} | base64 -d >authority.key`);
-  const remove = (): Promise<void> =>
-    sponsor === old ? takeDown(old) : forget(site, sponsor, old);
   if (sponsor !== old) await old.cutPower();
   const fresh = joinsFirst
     ? await installServer(site, 'dogwood')
     : await installServer(site, old.name, old.network);
   site.servers[host] = fresh;
+  const { token, forget: commands = [] } = await advice(site, sponsor, sponsor !== old);
+  const remove = (): Promise<void> =>
+    sponsor === old ? takeDown(old) : forget(site, sponsor, commands);
   if (!joinsFirst) await remove();
-  const created = await sponsor.sh(`hedgerow token create --role operator ${withKey} --json`);
-  await up(site, fresh, JSON.parse(created).token);
+  await up(site, fresh, token);
   await startServices(fresh);
   if (joinsFirst) await remove();
 }
@@ -53,14 +66,22 @@ async function takeDown(server: Server): Promise<void> {
   await server.shutDown();
 }
 
-/** Repeats the command while guardians cannot tell yet that the host is off, and forces it only if a refusal says so. */
-async function forget(site: Site, on: Server, dead: Server): Promise<void> {
-  const command = `hedgerow forget ${dead.name} --yes --now`;
-  const tryOnce = async (): Promise<readonly string[]> => {
-    let ran = await attempt(site, on, command);
-    if (ran.code !== 0 && ran.stderr.includes('--unsafe'))
-      ran = await attempt(site, on, `${command} --unsafe ${withKey}`);
-    return ran.code === 0 ? [] : [`${dead.name} cannot be forgotten: ${ran.stderr}`];
+/** Repeats `up` until it prints a token and, if a host is dead, the command that forgets it. */
+async function advice(site: Site, on: Server, hasDeadHost: boolean): Promise<Advice> {
+  let printed: Partial<Advice> = {};
+  const ask = async (): Promise<readonly string[]> => {
+    printed = JSON.parse((await attempt(site, on, 'hedgerow up --json')).stdout || '{}');
+    if (!printed.token) return [`up prints no token on ${on.name}`];
+    return hasDeadHost && !printed.forget?.length ? [`up names no dead host on ${on.name}`] : [];
   };
-  await settle(site, tryOnce, 10_000);
+  await settle(site, ask, retryMs);
+  return printed as Advice;
+}
+
+/** Repeats each command while the guardians cannot tell yet that the host is off. With `--now`, its addresses return at once. */
+async function forget(site: Site, on: Server, commands: readonly string[]): Promise<void> {
+  for (const command of commands) {
+    const line = `${command.replace('FILE', 'authority.key')} --yes --now`;
+    await settle(site, () => refusalOf(site, on, line), retryMs);
+  }
 }

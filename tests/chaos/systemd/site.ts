@@ -38,6 +38,9 @@ export interface Site {
 /** Recovery may take three heartbeats of a minute each, after which an agent gives up a silent connection. */
 const patienceMs = 240_000;
 
+/** A user waits this long before repeating a refused command. */
+export const retryMs = 8_000;
+
 /** Creates a site without hosts. */
 export async function createSite(
   cleanup: Cleanup,
@@ -103,6 +106,16 @@ export async function attempt(site: Site, server: Server, command: string): Prom
   note(site, `${server.name}$ ${command.slice(0, 70)} (${Math.round(ran.ms / 1000)} s) ${result}`);
   if (/^\s+at .*:\d+:\d+/m.test(ran.stderr)) throw new Error(`${command} crashed: ${ran.stderr}`);
   return ran;
+}
+
+/** Attempts a command, and returns its refusal as a problem for `settle`. */
+export async function refusalOf(
+  site: Site,
+  server: Server,
+  command: string,
+): Promise<readonly string[]> {
+  const { code, stderr } = await attempt(site, server, command);
+  return code === 0 ? [] : [`${server.name} refuses "${command}": ${stderr}`];
 }
 
 /** Repeats `look`, ever less often, until it returns no problem. Rejects with those that remain. */

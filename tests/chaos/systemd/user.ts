@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { together } from '../cluster.ts';
 import { containersOn, runCommand } from './containers.ts';
 import type { Activity, Runtime } from './schedule.ts';
-import { attempt, type Server, type Site, settle } from './site.ts';
+import { attempt, refusalOf, retryMs, type Server, type Site, settle } from './site.ts';
 
 /** A container without a restart policy, which lives until the checks after its fault have passed. */
 interface Job {
@@ -38,7 +38,7 @@ export class User {
   async finish(): Promise<void> {
     await together(this.#site, this.#pending);
     for (const job of this.#jobs) {
-      await settle(this.#site, () => this.#ensureRunning(job), 5_000);
+      await settle(this.#site, () => this.#ensureRunning(job), retryMs);
       job.server.wanted.add(job.name);
     }
   }
@@ -53,7 +53,6 @@ export class User {
   async #ensureRunning({ server, runtime, name }: Job): Promise<readonly string[]> {
     if (containersOn(server).some((each) => each.name === name)) return [];
     const again = `${runtime} rm -f ${name}; ${runCommand(runtime, name, 'no')}`;
-    const { code, stderr } = await attempt(this.#site, server, again);
-    return code === 0 ? [] : [`${name} does not start: ${stderr}`];
+    return await refusalOf(this.#site, server, again);
   }
 }
