@@ -23,12 +23,13 @@ export function isInstalled(kernel: KernelAccess): boolean {
 export async function runningFirewalld(
   kernel: KernelAccess,
 ): Promise<{ readonly needsZone: boolean; readonly zoned: readonly string[] } | undefined> {
-  // Since version 2, this chain lists the sources of all zones.
-  const dispatch = await listChain(kernel, 'FORWARD_POLICIES');
-  if (dispatch !== undefined)
-    return { needsZone: true, zoned: captures(dispatch, /(?:saddr|-s) (\S+)/g) };
-  const isOlder = (await listChain(kernel, 'INPUT_ZONES')) !== undefined;
-  return isOlder ? { needsZone: false, zoned: [] } : undefined;
+  const rules = await listRules(kernel);
+  if (rules === undefined) return undefined;
+  return {
+    // Only versions before 2 have this chain. Later ones differ in the names of the chains that select a zone.
+    needsZone: !rules.includes('INPUT_ZONES'),
+    zoned: captures(rules, /(?:saddr|-s) (\S+) (?:jump|goto|-j|-g) /g),
+  };
 }
 
 /** Returns the prefixes in the permanent configuration of an object, or undefined if it has none. */
@@ -50,20 +51,22 @@ export async function acceptedSources(
   kernel: KernelAccess,
   name: string,
 ): Promise<readonly string[] | undefined> {
-  const chain = await listChain(kernel, `FWD_policy_${name}_allow`);
-  if (chain !== undefined) return captures(chain, /^\s*ip6? saddr (\S+) accept$/gm);
+  const chain = `filter_FWD_policy_${name}_allow`;
+  const { status, stdout } = await kernel.run('nft', ['list', 'chain', 'inet', 'firewalld', chain]);
+  if (status === 0) return captures(stdout, /^\s*ip6? saddr (\S+) accept$/gm);
   const listed = await kernel.run('firewall-cmd', [`--policy=${name}`, '--list-rich-rules']);
   if (listed.stderr.includes('INVALID_POLICY')) return undefined;
   return captures(outputOf('firewall-cmd', listed), /source address="([^"]+)" accept$/gm);
 }
 
-/** Lists a filter chain of either backend. */
-async function listChain(kernel: KernelAccess, chain: string): Promise<string | undefined> {
-  const native = await kernel.run('nft', ['list', 'chain', 'inet', 'firewalld', `filter_${chain}`]);
-  if (native.status === 0) return native.stdout;
-  const four = await kernel.run('iptables', ['-w', '-S', chain]);
-  if (four.status !== 0) return undefined;
-  return four.stdout + (await kernel.run('ip6tables', ['-w', '-S', chain])).stdout;
+/** Lists firewalld's rules with either backend, or returns undefined if the kernel has none. */
+async function listRules(kernel: KernelAccess): Promise<string | undefined> {
+  const native = await kernel.run('nft', ['--terse', 'list', 'table', 'inet', 'firewalld']);
+  if (native.stdout.includes('hook forward')) return native.stdout;
+  const four = await kernel.run('iptables-save', []);
+  if (!four.stdout.includes(':FORWARD_direct')) return undefined;
+  const six = await kernel.run('ip6tables-save', []);
+  return captures(four.stdout + six.stdout, /^(?:-A |:)(INPUT_.*)/gm).join('\n');
 }
 
 function captures(text: string, pattern: RegExp): readonly string[] {
