@@ -68,5 +68,6 @@ function failureIn(
   const failure = ran[0]?.failureMessages?.[0];
   // Patches are not type-checked, so one can still fit after a name that it uses is gone.
   if (failure?.startsWith('ReferenceError')) throw new Error(`${file} is invalid: ${failure}`);
-  return failure;
+  // The report keeps the message. The stack trace has only paths of this machine.
+  return failure?.split('\n    at ')[0];
 }
