@@ -1,5 +1,5 @@
 // What goes wrong in a run. Two faults strike at once, on different machines. All are within the fault model of
-// docs/explanation/guarantees.md, so the checks excuse nothing.
+// docs/explanation/safety.md, so the checks excuse nothing.
 
 import { rmSync } from 'node:fs';
 import type { Random } from '@hedgerow/core/testing';

@@ -31,7 +31,7 @@ export function runSection(commit: string, results: readonly SeedResult[]): read
     '',
     counts('checkpoints', 'checkpoints', 'count'),
     '',
-    'Some faults provoke [stated limits](../../../docs/explanation/guarantees.md) on purpose. The checkers exempt what such a',
+    'Some faults provoke [stated limits](../../../docs/explanation/safety.md) on purpose. The checkers exempt what such a',
     'limit affects, and count it. The row S1 counts all duplicate addresses, and the rows below it count them by limit.',
     'A row without an invariant counts the times that a liveness check skipped the register that the row describes.',
     '',

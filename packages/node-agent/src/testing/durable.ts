@@ -139,7 +139,7 @@ function isRemoved({ cluster, member }: Machine): boolean {
   );
 }
 
-/** Describes a second use of an answered address, unless a limit in guarantees.md allows it. */
+/** Describes a second use of an answered address, unless a limit in safety.md allows it. */
 function conflict(given: Answer, user: Machine): string | undefined {
   const { node, pool, block } = given;
   const { cluster } = node;

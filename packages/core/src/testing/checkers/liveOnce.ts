@@ -78,7 +78,7 @@ export function liveOnce(): Checker {
   };
 }
 
-/** The limit in guarantees.md that allows a new use of an address beside an earlier one. */
+/** The limit in safety.md that allows a new use of an address beside an earlier one. */
 function limitOf(use: Use, other: Use, taken: TakenBlocks): string | undefined {
   const { node, block } = use;
   if (node.member === other.node.member) return 'two copies of a machine allocate from one block';

@@ -56,7 +56,7 @@ export interface Quiet {
 
 /** A violation of an invariant. */
 export interface Violation {
-  /** Number of the invariant, as in docs/explanation/guarantees.md. */
+  /** Number of the invariant, as in docs/explanation/safety.md. */
   readonly invariant: string;
   /** What is wrong, with the history of what broke it. */
   readonly message: string;
