@@ -96,7 +96,7 @@ describe('help that was asked for', () => {
       'status map doctor events addr run-dir checkpoint',
       'pool dispute',
       'member token leave forget rejoin key authority',
-      'docker kubernetes controller',
+      'docker podman-restart kubernetes controller',
       'import migration',
       'help',
     ];

@@ -392,7 +392,7 @@ function growthWarnings({ name, prefix, subnet }: Pool, grown: Pool): readonly s
   const ofSubnets = [
     `Running containers keep their address, their gateway and the subnet ${prefix}. Until they restart, they reach the new addresses only through a default route.`,
     `New containers of CNI and Podman networks get the subnet ${grown.prefix}. On a LAN, the router needs it too. The CNI plugin "bridge" starts no container until its bridge has it: see "Grow a pool" in docs/how-to/pools.md.`,
-    `A Docker network keeps its subnet, and allocates none of the new addresses. To use them, create the network again with --subnet ${grown.prefix}.`,
+    `A Docker network keeps its subnet, and allocates none of the new addresses. To use them, create the network again with the subnet ${grown.prefix}.`,
   ];
   const ofRanges = `The pool keeps its ranges, so it allocates none of the new addresses until you run "hedgerow pool set ${name} range+=FIRST-LAST".`;
   return [
