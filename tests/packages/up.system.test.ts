@@ -93,6 +93,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     );
     expect(await refusal(alder, 'hedgerow up --zone b')).toContain('config.yaml');
     expect(await refusal(alder, 'hedgerow up ""')).toContain('token');
+    expect(await refusal(alder, 'HEDGEROW_TOKEN= hedgerow up')).toContain('set, but empty');
     expect(await alder.sh(`test ! -e /var/lib/hedgerow; ${snapshot}`)).toBe(bare);
   });
 
@@ -104,6 +105,13 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     const script = readme.after('On the second host:').replace(install, '');
     const second = await birch.sh(script.replace('TOKEN', tokenIn(first)).replace('ADDRESS', web));
     expect(second).toContain('3 packets received');
+    expect(second).toContain('Hosts: birch (this host), alder.');
+    // In a second cluster, ADDRESS would be the container's own.
+    const selfPing = lastLine(script.trim()).replace(
+      /ping .*/,
+      () => "sh -c 'ping -c 1 -W 1 $(hostname -i)'",
+    );
+    expect((await birch.try(selfPing)).stdout).toContain(' 0 packets received');
     token = tokenIn(second);
     expect(second).toMatch(/Step 1 of \d: Join.*here use default\..*On the next host,/s);
     const repeated = await birch.sh('hedgerow up');

@@ -5,6 +5,7 @@ import { listed, nameOrId } from '../../../support/text.ts';
 import { forceCommand, keyNeeded, storedKeyPath } from '../../forgetAdvice.ts';
 import type { Roster } from '../../roster.ts';
 import type { Caller } from '../types.ts';
+import { runningOperators } from './nextHost.ts';
 
 /** "hedgerow doctor" has the steps for a larger loss. */
 const mostHosts = 8;
@@ -12,12 +13,11 @@ const mostHosts = 8;
 /** Returns the `forget` commands, and the lines that present them. Both are empty if all hosts answer. */
 export async function lostHosts(
   caller: Caller,
-  { status, members, unreachable }: Roster,
+  roster: Roster,
 ): Promise<{ readonly commands: readonly string[]; readonly lines: readonly string[] }> {
+  const { status, members, unreachable } = roster;
   const isKeyStored = (await storedKeyPath(caller)) !== undefined;
-  const isOperator = members.some(
-    ({ member, role }) => member === status.member && role === 'operator',
-  );
+  const operators = runningOperators(roster);
   const plain: string[] = [];
   const forced = new Set<string>();
   for (const { member, name } of unreachable.slice(0, mostHosts)) {
@@ -29,14 +29,20 @@ export async function lostHosts(
     if (forceWith.length > 0) continue;
     const isShared = members.some((each) => each.name === name && each.member !== member);
     const word = isShared ? member : memberWord(name, member);
-    plain.push(`hedgerow forget ${word}${isOperator ? '' : ' --authority-key FILE'}`);
+    plain.push(`hedgerow forget ${word}${operators.length > 0 ? '' : ' --authority-key FILE'}`);
   }
   const commands = forced.size > 0 ? [...plain, forceCommand([...forced], isKeyStored)] : plain;
   if (commands.length === 0) return { commands, lines: [] };
+  const operator = operators.find(({ member }) => member === status.member) ?? operators[0];
+  const isElsewhere =
+    plain.length > 0 && operator !== undefined && operator.member !== status.member;
+  const place = isElsewhere ? `on ${nameOrId(operator)}` : 'here';
+  const delay =
+    plain.length > 0 ? ', three heartbeats (3 minutes by default) after a power cut' : '';
   const lines = [
     `\nNo answer from ${listed(unreachable.map(nameOrId))}. A host that will return needs no command.`,
     ...(forced.size > 0 && !isKeyStored ? [keyNeeded] : []),
-    'To replace a dead host, make sure that it stays off, or its addresses can be duplicated. Then run here:',
+    `To replace a dead host, make sure that it stays off, or its addresses can be duplicated. Then run ${place}${delay}:`,
     ...commands.map((command) => `  ${command}`),
   ];
   return { commands, lines };

@@ -112,3 +112,8 @@ it('says how to promote this host if no operator answers', async () => {
     '--for birch',
   );
 });
+
+it('sends a plain member to an operator, which needs no key to forget', async () => {
+  const caller = await serve({ names: three, dead: 'cedar', role: 'member' });
+  expect(await printed(caller, 'member')).toMatch(/run on alder.*\n {2}hedgerow forget cedar\n/);
+});
