@@ -166,9 +166,12 @@ export interface Container {
   readonly error: string;
   readonly restartPolicy: string;
   readonly networkMode: string;
+  /** The names of its networks. */
+  readonly networks: readonly string[];
 }
 
 interface Inspected {
+  readonly NetworkSettings?: { readonly Networks?: object | null };
   readonly Name: string;
   readonly State: { readonly Status: string; readonly Error: string };
   readonly HostConfig: {
@@ -207,7 +210,7 @@ export async function readContainer(
     const { status, text } = await send(socket, 'GET', `/containers/${id}/json`, signal);
     // Docker cannot inspect a damaged container, which must not hold up the others.
     if (status !== 200) return ok(undefined);
-    const { Name, State, HostConfig } = JSON.parse(text) as Inspected;
+    const { Name, State, HostConfig, NetworkSettings } = JSON.parse(text) as Inspected;
     return ok({
       id,
       name: Name.slice(1),
@@ -215,6 +218,7 @@ export async function readContainer(
       error: State.Error,
       restartPolicy: HostConfig.RestartPolicy?.Name || 'no',
       networkMode: HostConfig.NetworkMode,
+      networks: Object.keys(NetworkSettings?.Networks ?? {}),
     });
   } catch (error) {
     return noAnswer(socket, error);

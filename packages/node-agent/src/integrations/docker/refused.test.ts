@@ -19,6 +19,7 @@ async function attempt(containers: Record<string, Partial<typeof refused>>, star
     const { policy, error, status, mode } = { ...refused, ...containers[id] };
     const answer = (code: number, body: object) =>
       response.writeHead(code).end(JSON.stringify(body));
+    if (url === '/networks/hedgerow') return answer(200, { IPAM: { Driver: 'hedgerow' } });
     if (verb === undefined)
       return answer(
         200,
@@ -28,7 +29,12 @@ async function attempt(containers: Record<string, Partial<typeof refused>>, star
       );
     const HostConfig = { NetworkMode: mode, RestartPolicy: { Name: policy } };
     if (verb === 'json')
-      return answer(200, { Name: `/${id}`, State: { Status: status, Error: error }, HostConfig });
+      return answer(200, {
+        Name: `/${id}`,
+        State: { Status: started.includes(id) ? 'running' : status, Error: error },
+        HostConfig,
+        NetworkSettings: { Networks: { [mode]: {} } },
+      });
     started.push(id);
     return answer(startError ? 500 : 204, { message: startError });
   });
@@ -60,4 +66,17 @@ it('starts refused containers, then those that share their network, and no other
 it('tries again only after another temporary refusal', async () => {
   expect((await attempt({ web: {} }, refusal)).isDone).toBe(false);
   expect((await attempt({ web: {} }, 'port is already allocated')).isDone).toBe(true);
+});
+
+it.each([
+  [{ status: 'running' }, ['sidecar']],
+  [{ status: 'running', mode: 'bridge' }, []],
+  [{ status: 'exited' }, []],
+])('beside the container %j, which was not refused, starts %j', async (web, started) => {
+  const error = 'cannot join network namespace of a non running container: container web is exited';
+  const result = await attempt({
+    web: { ...web, error: '' },
+    sidecar: { mode: 'container:web', error },
+  });
+  expect(result).toEqual({ isDone: true, started });
 });

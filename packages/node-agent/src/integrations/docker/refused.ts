@@ -4,8 +4,15 @@
  * Docker stores the error of a container's last start, and clears it when the container runs. That error is the only record used here.
  * It survives restarts of the driver, the daemon and the host, and a container that ran and was then stopped has none.
  */
+import { ok, type Result } from '@hedgerow/core';
 import type { Log } from '../../agent/index.ts';
-import { type Container, readContainer, readIdleContainers, startContainer } from './engine.ts';
+import {
+  type Container,
+  readContainer,
+  readIdleContainers,
+  readNetwork,
+  startContainer,
+} from './engine.ts';
 
 /** Ends each temporary refusal. Docker stores it with the container, so later versions must still recognize this text. */
 export const retryNote = 'Hedgerow retries containers that have a restart policy';
@@ -15,6 +22,8 @@ const driverMissing = /plugin "hedgerow" not found|hedgerow-docker\.sock/;
 /** Docker's errors for a container that shares the network of a stopped one. */
 const parentStopped = /cannot join network .*non running container/;
 
+type Outcome = 'started' | 'later' | 'never';
+
 function isRefusal(error: string): boolean {
   return error.includes(retryNote) || driverMissing.test(error);
 }
@@ -23,12 +32,7 @@ function wantsToRun({ isIdle, restartPolicy }: Container): boolean {
   return isIdle && restartPolicy !== 'no';
 }
 
-function sharesNetworkOf(parent: Container, { networkMode, error }: Container): boolean {
-  const modes = [parent.id, parent.name].map((each) => `container:${each}`);
-  return modes.includes(networkMode) && parentStopped.test(error);
-}
-
-/** Makes one attempt for each refused container, oldest first. Returns false if a later attempt is needed. */
+/** Makes one attempt for each refused container, oldest first, and then for those that share a network. Returns false if a later attempt is needed. */
 export async function startRefused(
   engine: string,
   log: Log,
@@ -37,15 +41,37 @@ export async function startRefused(
   const idle = await readIdleContainers(engine, signal);
   if (!idle.ok) return false;
   const candidates = idle.value.filter(wantsToRun);
-  const queue = candidates.filter(({ error }) => isRefusal(error));
-  let isDone = true;
-  for (const container of queue) {
-    const outcome = await start(engine, container, log, signal);
-    if (outcome === 'later') isDone = false;
-    if (outcome === 'started')
-      queue.push(...candidates.filter((each) => sharesNetworkOf(container, each)));
+  const outcomes: Outcome[] = [];
+  for (const container of candidates.filter(({ error }) => isRefusal(error)))
+    outcomes.push(await start(engine, container, log, signal));
+  // These fail even if the container whose network they share only had to wait for its address.
+  for (const container of candidates.filter(({ error }) => parentStopped.test(error))) {
+    const isDue = await runsOnHedgerow(
+      engine,
+      container.networkMode.replace('container:', ''),
+      signal,
+    );
+    if (!isDue.ok) return false;
+    if (isDue.value) outcomes.push(await start(engine, container, log, signal));
   }
-  return isDone;
+  return !outcomes.includes('later');
+}
+
+/** True if the container runs, and has a network that uses this driver. Code: `engine`. */
+async function runsOnHedgerow(
+  engine: string,
+  id: string,
+  signal: AbortSignal,
+): Promise<Result<boolean>> {
+  const container = await readContainer(engine, id, signal);
+  if (!container.ok) return container;
+  if (container.value === undefined || container.value.isIdle) return ok(false);
+  for (const name of container.value.networks) {
+    const network = await readNetwork(engine, name);
+    if (!network.ok) return network;
+    if (network.value?.driver === 'hedgerow') return ok(true);
+  }
+  return ok(false);
 }
 
 async function start(
@@ -53,7 +79,7 @@ async function start(
   { id, name }: Container,
   log: Log,
   signal: AbortSignal,
-): Promise<'started' | 'later' | 'never'> {
+): Promise<Outcome> {
   // The user may have changed this container while earlier ones were starting.
   const current = await readContainer(engine, id, signal);
   if (!current.ok) return 'later';
