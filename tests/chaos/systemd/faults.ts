@@ -72,6 +72,6 @@ async function restart(site: Site, user: User, { script, activity }: Restart): P
   const server = serverOf(site, activity);
   user.begin(activity);
   await attempt(site, server, script);
-  // The containers of a killed dockerd run on until the next one replaces them, and only then does it answer.
-  await server.sh('docker ps || docker ps');
+  // Containers run on without an agent, so the checks could pass before a killed one is back.
+  await server.sh('hedgerow status --wait ready');
 }

@@ -59,7 +59,9 @@ const commands = ['up', 'up', 'status', 'doctor', 'addr ls --all', 'down --dry-r
 const runtimeRestarts = [
   'systemctl restart docker',
   'systemctl restart containerd docker',
-  'systemctl kill --kill-whom=main --signal=KILL docker',
+  // On any network, the next dockerd stops the containers of a killed one as a user would, and restarts only those with `always`.
+  `systemctl kill --kill-whom=main --signal=KILL docker; docker ps || :
+    docker start $HOSTNAME-docker-unless-stopped`,
   'systemctl restart podman-restart',
 ];
 const agentRestarts = [
@@ -74,6 +76,8 @@ export function drawSchedule(seed: number): Schedule {
   const pick = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
   const hosts = pick([1, 2, 2, 2, 3, 3]);
   const settings = pick(['defaults', 'defaults', 'no offline blocks', 'small pool'] as const);
+  // A host without offline blocks stays alone for longer than the runtimes wait for an address.
+  const aloneMs = settings === 'defaults' ? 1_000 : 40_000;
   const activityOn = (host: number): Activity => ({
     host,
     delayMs: random.below(3_000),
@@ -85,8 +89,7 @@ export function drawSchedule(seed: number): Schedule {
     boots: shuffled([...Array(hosts).keys()], random)
       .slice(0, pick([1, 2, 3]))
       .map(activityOn),
-    // The longest gap outlasts the time for which a runtime waits for an address.
-    gapMs: pick([0, 5_000, settings === 'defaults' ? 0 : 40_000]),
+    gapMs: pick([0, 5_000, aloneMs]),
   });
   const faults: Fault[] = [
     outage('power cut'),
@@ -104,13 +107,11 @@ export function drawSchedule(seed: number): Schedule {
   ];
   if (hosts > 1) {
     const host = random.below(hosts);
-    faults.push({
-      kind: 'partition',
-      inside: activityOn(host),
-      outside: activityOn((host + 1) % hosts),
-      losesPower: random.chance(0.3),
-      lengthMs: 4_000 + random.below(10_000),
-    });
+    const inside = activityOn(host);
+    const outside = activityOn((host + 1) % hosts);
+    const losesPower = random.chance(0.3);
+    const lengthMs = (losesPower ? aloneMs : 4_000) + random.below(10_000);
+    faults.push({ kind: 'partition', inside, outside, losesPower, lengthMs });
   }
   return { hosts, settings, faults: shuffled(faults, random) };
 }
