@@ -11,9 +11,13 @@ const dropped = { chain: 'FORWARD of iptables (policy DROP)', pool, command };
 const difference = { part: 'forwarding settings', changes: ['sysctl net/ipv4/ip_forward=1'] };
 const plugin = '/opt/cni/bin/hedgerow-ipam';
 const path = '/etc/cni/net.d/10-pods.conflist';
+const [network, remedy] = ['the Docker network', '<remedy>'];
 
 export const findingExamples: Examples<FindingArguments> = {
-  'agent-down': { 'no-answer': [{ detail, hasRunDirectory: true }] },
+  'agent-down': {
+    'no-answer': [{ detail, hasRunDirectory: true }],
+    stopped: [{ command, hasRunDirectory: true }],
+  },
   'no-allocation': {
     unconfirmed: [{ hasPlan: true }],
     'no-block': [{ hasPlan: true }],
@@ -30,7 +34,11 @@ export const findingExamples: Examples<FindingArguments> = {
     'nearly-full': [{ ...room, left: '12 MiB' }],
   },
   port: { closed: [{ address }], 'in-use': [{ address }] },
-  peer: { unreachable: [{ target, detail }], 'not-connected': [{ target, detail: undefined }] },
+  peer: {
+    isolated: [{}],
+    unreachable: [{ target, detail }],
+    'not-connected': [{ target, detail: undefined }],
+  },
   clock: { skewed: [{ offsets: ['birch is 5 min behind'], isOwn: false }] },
   'forwarding-off': { sysctl: [{ family: 4, setting: 'net.ipv4.ip_forward' }] },
   firewall: { drops: [dropped], 'may-drop': [dropped] },
@@ -56,6 +64,22 @@ export const findingExamples: Examples<FindingArguments> = {
     'slow-proxy': [{ bridge, command }],
     ipv6: [{ bridge, pool }],
   },
+  'packet-path': {
+    attach: [{ network, detail, remedy }],
+    'no-default-route': [{ network: path, destination: '0.0.0.0/0' }],
+    'not-forwarded': [{ network, name, device: 'eth0', remedy }],
+    'containers-silent': [{ network, name, addresses: ['10.244.1.2'] }],
+    mtu: [{ network, name, fullSize: 1450, mtu: 1350, remedy }],
+    'no-way-out': [{ network, gateway: '192.0.2.1', device: 'eth0', remedy }],
+  },
+  runtime: {
+    'network-removed': [{ name: 'Docker' }],
+    'no-network': [{ name: 'Podman', id: 'podman' }],
+    unusable: [{ name: 'Podman', detail }],
+    'docker-chains': [{ command }],
+    'forward-policy': [{}],
+  },
+  'kernel-module': { missing: [{ module: 'vxlan', remedy }] },
   plugin: { missing: [{ directories: ['/opt/cni/bin'] }], broken: [{ path: plugin, detail }] },
   network: {
     none: [{ directories: ['/etc/cni/net.d'] }],

@@ -1,4 +1,6 @@
 /** Faults that only `hedgerow doctor` finds, because it inspects the host and works without an agent. */
+
+import { type ContainerFindingArguments, containerFindings } from './containerFindings.ts';
 import { counted } from './phrases.ts';
 import type { Catalogue, None, Wording } from './types.ts';
 
@@ -12,8 +14,11 @@ type File = { readonly path: string };
 type Places = { readonly directories: readonly string[] };
 
 /** The arguments of each cause of each finding. `name` is the name of a member. */
-export interface FindingArguments {
-  'agent-down': { 'no-answer': Detail & { readonly hasRunDirectory: boolean } };
+export interface FindingArguments extends ContainerFindingArguments {
+  'agent-down': {
+    'no-answer': Detail & { readonly hasRunDirectory: boolean };
+    stopped: { readonly command: string; readonly hasRunDirectory: boolean };
+  };
   'no-allocation': {
     unconfirmed: Planned;
     'no-block': Planned;
@@ -29,6 +34,7 @@ export interface FindingArguments {
   directory: { unusable: Detail; full: Room; 'nearly-full': Room };
   port: { closed: { readonly address: string }; 'in-use': { readonly address: string } };
   peer: {
+    isolated: None;
     unreachable: Detail & { readonly target: string };
     'not-connected': { readonly target: string; readonly detail: string | undefined };
   };
@@ -73,7 +79,10 @@ export interface FindingArguments {
   network: {
     none: Places;
     unreadable: File & Detail;
-    'plugins-missing': File & { readonly plugins: readonly string[] };
+    'plugins-missing': File & {
+      readonly plugins: readonly string[];
+      readonly advice?: string | undefined;
+    };
     'other-run-directory': File & { readonly runDir: string; readonly agentRunDir: string };
     'unknown-pools': File & {
       readonly pools: readonly string[];
@@ -102,10 +111,10 @@ function littleRoom({ what, path, left }: Room): Wording {
   };
 }
 
-function install(plugin: string): string {
+function install(plugin: string, advice = 'install them'): string {
   return plugin === 'hedgerow-ipam'
     ? 'run "hedgerow install --bin-dir DIRECTORY"'
-    : 'install the standard plugins there (Debian: containernetworking-plugins)';
+    : `for the standard plugins, ${advice}`;
 }
 
 /** All findings. `doctor` reports a critical one as a problem, and then fails. */
@@ -121,6 +130,10 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         message: hasRunDirectory
           ? `${detail} Containers can still start while the open blocks have free addresses.`
           : detail,
+      }),
+      stopped: ({ command, hasRunDirectory }) => ({
+        message: `this host is a member, but its agent is not running${hasRunDirectory ? '. Containers can still start while the open blocks have free addresses' : ''}`,
+        remedy: `start it with "${command}", or name its run directory with --run`,
       }),
     },
   },
@@ -256,6 +269,11 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     steps,
     runbook: 'docs/runbooks/unreachable-peers.md',
     messages: {
+      isolated: () => ({
+        message:
+          'this node is isolated: it allocates from its open blocks, but may be unable to get more',
+        remedy: 'start the other members, or repair the network to them',
+      }),
       unreachable: ({ target, detail }) => ({
         message: `${target} cannot be reached: ${detail}`,
         remedy:
@@ -319,7 +337,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     runbook,
     messages: {
       differs: ({ part, changes, detail }) => ({
-        message: `the kernel lacks ${counted(changes.length, 'change')} to the ${part}: ${changes.slice(0, 5).join('; ')}${changes.length > 5 ? '; --json lists the rest' : ''}`,
+        message: `the ${part} in the kernel and the agent's settings differ. A repair would run: ${changes.slice(0, 5).join('; ')}${changes.length > 5 ? '; --json lists the rest' : ''}`,
         remedy:
           detail === undefined
             ? 'start the agent, which repairs this. If it runs, stop the program that undoes its changes'
@@ -437,9 +455,9 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         severity: 'warning',
       }),
       unreadable: ({ path, detail }) => ({ message: `${path} cannot be read: ${detail}` }),
-      'plugins-missing': ({ path, plugins }) => ({
+      'plugins-missing': ({ path, plugins, advice }) => ({
         message: `${path} needs plugins that are not installed: ${plugins.join(', ')}`,
-        remedy: [...new Set(plugins.map(install))].join(', and '),
+        remedy: [...new Set(plugins.map((plugin) => install(plugin, advice)))].join(', and '),
       }),
       'other-run-directory': ({ path, runDir, agentRunDir }) => ({
         message: `${path} uses the run directory ${runDir}, but the agent uses ${agentRunDir}`,
@@ -452,4 +470,5 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       refused: ({ path, detail }) => ({ message: `${path}: ${detail}` }),
     },
   },
+  ...containerFindings,
 };

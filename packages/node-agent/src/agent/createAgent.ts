@@ -27,6 +27,7 @@ import { watchNames } from './tasks/names.ts';
 import { createOwnerHints } from './tasks/ownerHints.ts';
 import { answerRequests, repeatKeys } from './tasks/peerMessages.ts';
 import { probeHoldDowns } from './tasks/probeHoldDowns.ts';
+import { sweepProbes } from './tasks/sweepProbes.ts';
 import { createTelling } from './tasks/telling.ts';
 import { watchHost } from './tasks/watchHost.ts';
 import { watchKernel } from './tasks/watchKernel.ts';
@@ -133,6 +134,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.isolation,
     probeHoldDowns(parts),
     repeatKeys(parts),
+    sweepProbes(parts),
   ];
   for (const task of order) task.start?.();
   // The reducer's effects call these, so they stop last.

@@ -4,6 +4,9 @@ import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 /** The network under which the agent allocates the addresses of its tunnel device. */
 export const tunnelNetwork = 'hedgerow-tunnel';
 
+/** The network under which `doctor` allocates the addresses of its packet probe. */
+export const probeNetwork = 'hedgerow-probe';
+
 const maxBytes = 256;
 
 /** Accepts any string of 1 to 256 bytes of UTF-8. */

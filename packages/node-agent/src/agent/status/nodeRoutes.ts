@@ -6,6 +6,7 @@ import * as z from 'zod';
 import type { NodeRoutes } from '../../contract/status.ts';
 import { routeModeOf } from '../../host/routes/index.ts';
 import { single, validAddresses } from '../../support/addresses.ts';
+import { probeNetwork } from '../../support/holderNames.ts';
 import { placeIn } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { decodeAnswer } from './about.ts';
@@ -33,6 +34,7 @@ export function routesToTell({ options, tunnel, pools, shell, runDirectory }: Ne
       .slice(0, 64)
       .filter((address) => {
         const holder = runDirectory.holder(placeIn(pool, address));
+        if (holder?.network === probeNetwork) return false;
         return holder?.netnsState === 'present' || holder?.network === 'docker';
       });
     return live.slice(0, 2);

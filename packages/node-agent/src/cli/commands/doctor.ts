@@ -21,7 +21,7 @@ function mounted(dirs: readonly string[]): readonly string[] {
 /** Fails when something does not work. Needs no agent. */
 export const doctor: CommandSpec = {
   usage: 'doctor',
-  help: 'check this host: agent, directories, ports, clocks, forwarding, firewall, routes, CNI plugin and networks',
+  help: 'check this host: agent, directories, ports, clocks, forwarding, firewall, routes, runtimes, CNI plugin and networks, and send test packets',
   setUp: (command) => {
     command
       .option(
@@ -36,7 +36,7 @@ export const doctor: CommandSpec = {
       );
   },
   async run(context) {
-    const { config, command, io } = context;
+    const { command, io } = context;
     const flags = command.opts<{ binDir?: readonly string[]; confDir?: readonly string[] }>();
     const contained = isContained(surroundingsOf(io.env));
     const places = {
@@ -44,7 +44,7 @@ export const doctor: CommandSpec = {
       confDirs: flags.confDir ?? (contained ? mounted(confDirs) : confDirs),
     };
     const { diagnose, doctorText, gatherFacts } = await import('../doctor/index.ts');
-    const diagnosis = diagnose(await gatherFacts(config, places));
+    const diagnosis = diagnose(await gatherFacts(context, places));
     const told = say(context, diagnosis, (all) => doctorText(all, io));
     return diagnosis.problems === 0 ? told : refuse(alreadySaid, 'at least one check failed');
   },

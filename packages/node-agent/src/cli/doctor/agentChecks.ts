@@ -28,11 +28,19 @@ const elsewhere: ReadonlySet<string> = new Set([
 export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
   const { status } = agent;
   if (status === undefined) {
+    if (agent.startCommand !== undefined)
+      return [
+        fault('agent-down', 'stopped', {
+          command: agent.startCommand,
+          hasRunDirectory: run.isThere,
+        }),
+      ];
     const detail = agent.problem ?? 'The agent is not responding.';
     return [fault('agent-down', 'no-answer', { detail, hasRunDirectory: run.isThere })];
   }
   const troubles = [
     ...outages(status, agent),
+    ...(status.state === 'isolated' ? [fault('peer', 'isolated', {})] : []),
     ...heldSpace(status, agent),
     ...status.alarms.map((alarm) => reported('problem', alarm)),
     ...status.waiting.filter(({ code }) => !elsewhere.has(code)).map(waitingFinding),
@@ -99,9 +107,15 @@ export function checkPorts({ ports, agent }: Facts): readonly Finding[] {
 export function checkPeers({ agent, tries }: Facts): readonly Finding[] {
   const others = agent.nodes?.filter(({ state }) => state !== 'here') ?? [];
   if (agent.status === undefined && tries.length === 0) {
-    return [skipped('skipped: the addresses of other nodes are known only while the agent runs')];
+    return [skipped('the addresses of other nodes are known only while the agent runs')];
   }
   if (tries.length === 0) {
+    const silent = others.filter(({ state }) => state === 'silent');
+    const detail = 'it announces no address';
+    if (silent.length > 0)
+      return silent.map(({ name, member }) =>
+        fault('peer', 'unreachable', { target: name || member, detail }),
+      );
     return [fine(others.length === 0 ? 'no other node is known' : 'all other nodes are connected')];
   }
   return tries.map(({ name, address, problem: why }) => {
@@ -179,8 +193,7 @@ export function checkOperators({ agent: { status } }: Facts): readonly Finding[]
 /** Reports the warnings about pools, such as an overlap with another network of this host. */
 export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
   if (overlaps.length > 0) return overlaps.map((each) => reported('warning', each));
-  if (pools.length === 0)
-    return [skipped('skipped: the agent has not run since boot, so the pools are unknown')];
+  if (pools.length === 0) return [skipped('the pools are unknown until an agent runs')];
   return [fine('no pool overlaps another network of this host')];
 }
 

@@ -5,13 +5,16 @@ import { type Finding, fault, fine, skipped } from './findings.ts';
 function notMounted(what: string, flag: string): readonly Finding[] {
   return [
     skipped(
-      `skipped: the host's ${what} directory is not mounted in this container; mount it and pass ${flag} to check it`,
+      `the host's ${what} directory is not mounted in this container; mount it and pass ${flag} to check it`,
     ),
   ];
 }
 
 /** Checks that the plugin is installed where runtimes look, and that it runs. */
-export function checkPlugin({ cni, version }: Facts): readonly Finding[] {
+export function checkPlugin({ cni, version, runtimes }: Facts): readonly Finding[] {
+  // Docker needs no CNI plugin.
+  const isUnused = runtimes?.every(({ id, obstacle }) => id === 'docker' || obstacle);
+  if (isUnused && cni.networks.length === 0) return [];
   if (cni.binDirs.length === 0) return notMounted('CNI plugin', '--bin-dir');
   if (cni.plugins.length === 0) return [fault('plugin', 'missing', { directories: cni.binDirs })];
   return cni.plugins.map((plugin) => {
@@ -23,13 +26,21 @@ export function checkPlugin({ cni, version }: Facts): readonly Finding[] {
 }
 
 /** Checks that a network uses the plugin, and that each such network is valid. */
-export function checkNetworks({ cni, config, pools }: Facts): readonly Finding[] {
+export function checkNetworks({
+  cni,
+  config,
+  pools,
+  runtimes,
+  pluginAdvice,
+}: Facts): readonly Finding[] {
+  // After `up`, the check of the runtimes knows which of them need a file.
+  if (runtimes !== undefined && cni.networks.length === 0) return [];
   if (cni.confDirs.length === 0) return notMounted('CNI network', '--conf-dir');
   if (cni.networks.length === 0) return [fault('network', 'none', { directories: cni.confDirs })];
   return cni.networks.map(({ file: path, problem, missing, runDir, refusal, pools: wanted }) => {
     if (problem !== undefined) return fault('network', 'unreadable', { path, detail: problem });
     if (missing.length > 0 && cni.binDirs.length > 0)
-      return fault('network', 'plugins-missing', { path, plugins: missing });
+      return fault('network', 'plugins-missing', { path, plugins: missing, advice: pluginAdvice });
     if (runDir !== undefined && runDir !== config.run)
       return fault('network', 'other-run-directory', { path, runDir, agentRunDir: config.run });
     const known = pools.map(({ name }) => name);

@@ -7,6 +7,7 @@ import { checks, diagnose } from './diagnose.ts';
 import { doctorText } from './doctorText.ts';
 import type { Facts, NetworkFacts } from './facts.ts';
 import { parseIptables } from './firewall/iptables.ts';
+import { diagnoseSetUp } from './setUp.ts';
 
 const pool: Pool = { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' };
 const six: Pool = { ...pool, name: 'six', prefix: 'fd00::/64', blockLength: 122 };
@@ -98,6 +99,40 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     { agent: { status: { ...status, alarms: [{ code: 'clone', message: 'a copy runs' }] } } },
     /^problem a copy runs/,
   ],
+  [
+    'agent',
+    { agent: { ...down, startCommand: 'hedgerow agent' } },
+    /^problem this host is a member.*do: .*hedgerow agent/,
+  ],
+  [
+    'agent',
+    { agent: { status: { ...status, state: 'isolated' } } },
+    /^warning this node is isolated/,
+  ],
+  [
+    'nodes',
+    { agent: { status, nodes: [node('birch', 'silent', 0)] } },
+    /^warning birch cannot be reached/,
+  ],
+  [
+    'modules',
+    { modules: [{ module: 'vxlan', use: 'tunnel', remedy: 'reboot' }] },
+    /^problem .*vxlan do: reboot/,
+  ],
+  [
+    'runtimes',
+    {
+      runtimes: [
+        { id: 'docker', name: 'Docker', hasNetwork: false, wasConfigured: true, pools: [] },
+      ],
+    },
+    /^problem the Docker network .*prune/,
+  ],
+  [
+    'packets',
+    { packets: [{ label: 'pods', repair: 'repair it', failure: 'no bridge', paths: [] }] },
+    /^problem pods cannot attach .*no bridge do: repair it/,
+  ],
   ['agent', { agent: waiting('quorum') }, /^warning waiting: for a route/],
   [
     'agent',
@@ -187,6 +222,15 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     { routes: { count: 0, problem: 'cannot run ip' } },
     /^problem cannot run ip .*iproute2/,
   ],
+  [
+    'firewall',
+    {
+      firewall: [
+        { ...parseIptables('nft', '-P FORWARD DROP'), label: 'inet firewalld filter_FORWARD' },
+      ],
+    },
+    /do: .*firewall-cmd --permanent/,
+  ],
   ['firewall', { firewall: undefined }, /^skipped .*needs root/],
   [
     'firewall',
@@ -196,7 +240,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'kernel',
     { kernel: [{ part: 'routes', changes: ['ip route add'] }] },
-    /^problem .*1 change to the routes: ip route add/,
+    /^problem .*routes .*differ.*: ip route add/,
   ],
   [
     'kernel',
@@ -262,7 +306,10 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   ],
   [
     'networks',
-    withNetwork({ missing: ['ptp'] }),
+    {
+      ...withNetwork({ missing: ['ptp'] }),
+      pluginAdvice: 'dnf install containernetworking-plugins',
+    },
     /^problem .*not installed: ptp .*containernetworking/,
   ],
   [
@@ -383,4 +430,25 @@ test('doctor advises offline blocks, unless they are configured or the pool is s
   };
   expect(text(26, true)).toContain('hedgerow up --offline-blocks auto');
   expect(text(26, false) + text(32, true)).not.toContain('offline');
+});
+
+test('a skipped check says so once, and does not guess why the pools are unknown', () => {
+  const facts = { ...well, agent: down, pools: [], ...withCni({ binDirs: [] }) };
+  const text = doctorText(diagnose(facts), { colour: false });
+  expect(text).toMatch(/skipped +pools/);
+  expect(text).not.toMatch(/skipped.*skipped|since boot/);
+});
+
+test('neither a full pool nor a member that is off makes up fail', () => {
+  const full = waitingFor('space', 'no-quorum', { pool: 'default', free: 0 });
+  const facts: Facts = {
+    ...well,
+    agent: {
+      status: { ...status, state: 'isolated', waiting: [full] },
+      nodes: [node('birch', 'silent', 0)],
+    },
+    probes: [],
+  };
+  expect(diagnose(facts).problems).toBe(1);
+  expect(diagnoseSetUp(facts)).toMatchObject({ problems: 0, warnings: 4 });
 });

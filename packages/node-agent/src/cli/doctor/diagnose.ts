@@ -15,6 +15,8 @@ import type { Facts } from './facts.ts';
 import type { Diagnosed, Finding } from './findings.ts';
 import { checkBridges, checkFirewall, checkForwarding, checkRoutes } from './hostChecks.ts';
 import { checkKernel } from './kernel.ts';
+import { checkPackets } from './packets/check.ts';
+import { checkKernelModules, checkRuntimes } from './runtimes.ts';
 import { checkTunnel } from './tunnel.ts';
 
 /** Returns at least one finding, unless the check does not apply to this host. */
@@ -29,6 +31,7 @@ export const checks: Readonly<Record<string, Check>> = {
   operators: checkOperators,
   clocks: checkClocks,
   pools: checkOverlaps,
+  modules: checkKernelModules,
   forwarding: checkForwarding,
   firewall: checkFirewall,
   tunnel: checkTunnel,
@@ -37,6 +40,8 @@ export const checks: Readonly<Record<string, Check>> = {
   bridges: checkBridges,
   plugin: checkPlugin,
   networks: checkNetworks,
+  runtimes: checkRuntimes,
+  packets: checkPackets,
 };
 
 /** The result of `hedgerow doctor`. */

@@ -4,8 +4,11 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { Notice } from '../../contract/notices.ts';
 import type { NodeReport, NodeRoutes, Status } from '../../contract/status.ts';
 import type { Difference } from '../../host/routes/index.ts';
+import type { MissingModule } from '../commands/up/kernelModules.ts';
+import type { NetworkLink, Runtime } from '../commands/up/runtime.ts';
 import type { Config } from '../config/index.ts';
 import type { ForwardChain } from './firewall/chains.ts';
+import type { MainPlugin, PacketFacts } from './packets/types.ts';
 
 /** Everything that checks look at. */
 export interface Facts {
@@ -37,6 +40,25 @@ export interface Facts {
   /** Attempts to reach members that are not connected. */
   readonly tries: readonly TryFacts[];
   readonly cni: CniFacts;
+  /** Undefined unless `up` has set up this host. */
+  readonly runtimes?: readonly RuntimeFacts[] | undefined;
+  /** The kernel modules that this host needs and lacks. */
+  readonly modules?: readonly MissingModule[];
+  readonly packets?: readonly PacketFacts[];
+  /** How to install the standard CNI plugins on this host. */
+  readonly pluginAdvice?: string;
+}
+
+/** An installed container runtime. */
+export interface RuntimeFacts extends Pick<Runtime, 'id' | 'name' | 'obstacle'> {
+  readonly hasNetwork: boolean;
+  /** True if it had a network after the last `up`. */
+  readonly wasConfigured: boolean;
+  /** The pools of the network that it stores. */
+  readonly pools: readonly string[];
+  readonly link?: NetworkLink | undefined;
+  /** Present for a Docker that uses iptables. `restart` is the command that restarts it. */
+  readonly iptables?: { readonly hasChains: boolean; readonly restart: string } | undefined;
 }
 
 /** The agent of this host, or why it does not answer. */
@@ -45,6 +67,8 @@ export interface AgentFacts {
   readonly nodes?: readonly NodeReport[];
   /** True if the plugin refuses to allocate, because the running agent has not confirmed its blocks for too long. */
   readonly unconfirmed?: boolean;
+  /** The command that starts the agent, if this host is a member whose agent was stopped. */
+  readonly startCommand?: string;
   readonly problem?: string;
 }
 
@@ -99,6 +123,8 @@ export interface NetworkFacts {
   readonly missing: readonly string[];
   /** The device, if the network uses the `bridge` plugin. */
   readonly bridge?: string;
+  /** The plugin that creates a container's interface. */
+  readonly plugin?: MainPlugin;
   /** The plugin's error, if STATUS fails. */
   readonly refusal?: string;
 }

@@ -45,7 +45,7 @@ test('networks of ours are found among those of others, and asked by the plugin 
   expect(plugins).toEqual([{ path: join(base, 'bin', 'hedgerow-ipam'), version: '9.9.9' }]);
   const refusal = 'no block: start it';
   const file = (name: string): string => join(base, 'net.d', name);
-  expect(networks).toEqual([
+  expect(networks).toMatchObject([
     { file: file('10-a.conflist'), pools: ['lan'], missing: ['portmap'], bridge: 'cni0', refusal },
     { file: file('30-c.conf'), pools: ['default'], missing: [], bridge: 'br1', refusal },
     {

@@ -3,13 +3,19 @@
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { Refusal } from '@hedgerow/core';
-import { callAgent } from '../../api/index.ts';
+import { refusal } from '@hedgerow/core/internal/diagnostics';
+import { apiSocketPath, callAgent } from '../../api/index.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';
 import { forwardingSwitches, readSwitch } from '../../host/machine/forwarding.ts';
-import { routeModeOf, scriptFile } from '../../host/routes/index.ts';
+import { publishedState, routeModeOf, scriptFile } from '../../host/routes/index.ts';
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
+import type { Caller } from '../commands/types.ts';
+import { type Host, hasService } from '../commands/up/host.ts';
+import { missingModules, neededModules } from '../commands/up/kernelModules.ts';
+import { installAdvice } from '../commands/up/packages.ts';
+import { realHost } from '../commands/up/realHost.ts';
 import type { Config } from '../config/index.ts';
 import { defaultStateDir, upConfigFile, upDoneFile } from '../config/places.ts';
 import type { AgentFacts, Facts, PortFacts, TryFacts } from './facts.ts';
@@ -25,13 +31,37 @@ import {
 } from './gatherHost.ts';
 import { bridgeSwitches } from './hostChecks.ts';
 import { gatherKernel } from './kernel.ts';
+import { gatherPackets } from './packets/gather.ts';
+import { answersInTunnel } from './packets/tunnelNeighbour.ts';
+import { gatherRuntimes } from './runtimes.ts';
 
 /** The most peer addresses to try. Each attempt can take 1.5 s. */
 const maxTries = 16;
 
-/** Queries the agent, the kernel, the plugin and other members. Takes seconds at most. */
-export async function gatherFacts(config: Config, places: CniPlaces): Promise<Facts> {
-  const agent = await askAll(config.run);
+/** A runtime that hangs delays the diagnosis by this many milliseconds. */
+const programMs = 30_000;
+
+/** Queries the agent, the kernel, the runtimes, the plugin and other members, and then sends test packets. */
+export async function gatherFacts(caller: Caller, places: CniPlaces): Promise<Facts> {
+  const { config } = caller;
+  const host = realHost(caller, '0s', programMs);
+  const isUp = config.state === defaultStateDir && [upDoneFile, scriptFile].some(existsSync);
+  const [node, runtimes, modules] = await Promise.all([
+    gatherNode(config, places, host),
+    isUp ? gatherRuntimes(host, poolsIn(config.run)) : undefined,
+    publishedState(config.run) ? missingModules(host) : [],
+  ]);
+  const facts = {
+    ...node,
+    runtimes,
+    modules: neededModules(modules, { ...config, routes: (node.agent.status ?? config).routes }),
+    pluginAdvice: installAdvice(host, ['cni-plugins']),
+  };
+  return { ...facts, packets: await gatherPackets(facts, host) };
+}
+
+async function gatherNode(config: Config, places: CniPlaces, host: Host): Promise<Facts> {
+  const agent = await askAll(config.run, host);
   const pools = poolsIn(config.run);
   const known: string[] = [];
   const state = aboutDirectory(config.state, () => {
@@ -82,9 +112,19 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
   };
 }
 
-async function askAll(run: string): Promise<AgentFacts> {
+/** The usual message also advises a new host, which would mislead a member. Any other message has the reason for a failure. */
+function withoutAgent(run: string, host: Host, problem: string): AgentFacts {
+  const usual = refusal('agent-down', 'not-running', { socket: apiSocketPath(run) });
+  if (problem !== usual.error.message || !host.node.hasState()) return { problem };
+  return {
+    problem,
+    startCommand: hasService(host) ? 'systemctl start hedgerow' : 'hedgerow agent',
+  };
+}
+
+async function askAll(run: string, host: Host): Promise<AgentFacts> {
   const status = await callAgent(run, 'GET /v1/status');
-  if (!status.ok) return { problem: status.error.message };
+  if (!status.ok) return withoutAgent(run, host, status.error.message);
   const nodes = await callAgent(run, 'GET /v1/nodes');
   const unconfirmed = isUnconfirmed(run) ? { unconfirmed: true } : {};
   return { status: status.value, ...unconfirmed, ...(nodes.ok ? { nodes: nodes.value } : {}) };
@@ -125,7 +165,7 @@ function tryPeers(
 
 /**
  * Connects to pool addresses of up to eight members. A refusal proves the path as well as a connection does, and needs no raw socket.
- * The port is the agent's, which the member's firewall admits.
+ * The port is the agent's, which most firewalls admit. If that fails, the member's tunnel device may still answer ARP.
  */
 async function probeMembers(run: string, { status, nodes }: AgentFacts): Promise<Facts['probes']> {
   if (nodes === undefined || (status && !routeModeOf(status).writesRoutes)) return [];
@@ -136,10 +176,14 @@ async function probeMembers(run: string, { status, nodes }: AgentFacts): Promise
     if (!told.ok) return [];
     const port = endpointOf(dial[0] ?? '')?.port ?? 4710;
     const { addresses } = told.value;
-    const failures = await Promise.all(addresses.map((address) => tryConnect(address, port)));
-    const answered = addresses.filter(
-      (_, at) => !failures[at] || failures[at].code === 'ECONNREFUSED',
+    const answers = await Promise.all(
+      addresses.map(async (address) => {
+        const failure = await tryConnect(address, port);
+        if (failure === undefined || failure.code === 'ECONNREFUSED') return true;
+        return status?.tunnel !== undefined && answersInTunnel(status.tunnel.device, address);
+      }),
     );
+    const answered = addresses.filter((_, at) => answers[at]);
     return { ...told.value, name: name || member, answered };
   });
   return (await Promise.all(probes)).flat();

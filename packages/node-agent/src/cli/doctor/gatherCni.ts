@@ -69,7 +69,8 @@ async function aboutNetwork(
   try {
     const text = readInputBytes(file, 'network file').toString();
     if (!text.includes(ours)) return undefined;
-    const { name, plugins } = network.parse(JSON.parse(text));
+    const json = JSON.parse(text);
+    const { name, plugins } = network.parse(json);
     const main = plugins.find(({ ipam }) => ipam?.type === ours);
     if (main === undefined) return undefined;
     const types = plugins.flatMap(({ type, ipam }) => [type, ...(ipam?.type ? [ipam.type] : [])]);
@@ -80,6 +81,7 @@ async function aboutNetwork(
     return {
       file,
       pools,
+      plugin: { ...main, cniVersion: json.cniVersion },
       missing: [...new Set(types)].filter((type) => !isThere(type)),
       ...(runDir === undefined ? {} : { runDir }),
       ...(main.type === 'bridge' ? { bridge: main.bridge ?? 'cni0' } : {}),

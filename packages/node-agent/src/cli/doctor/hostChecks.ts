@@ -11,7 +11,8 @@ import { familyOf } from '../../support/addresses.ts';
 import { plural, shellWord } from '../../support/text.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, fault, fine, reported, skipped } from './findings.ts';
-import { type ForwardChain, fateOf } from './firewall/chains.ts';
+import { type ForwardChain, fateOf, firewalldCommand } from './firewall/chains.ts';
+import type { Paths } from './packets/types.ts';
 
 /** The names of the sysctls for a bridge's proxy ARP and its delay. */
 export function bridgeSwitches(bridge: string): { readonly arp: string; readonly delay: string } {
@@ -34,16 +35,23 @@ export function checkForwarding({ pools, switches }: Facts): readonly Finding[] 
 }
 
 /** Checks that packets reach the containers of other nodes. */
-export function checkRoutes({ agent, config, routes, probes }: Facts): readonly Finding[] {
+export function checkRoutes({
+  agent,
+  config,
+  routes,
+  probes,
+  packets = [],
+}: Facts): readonly Finding[] {
   if (routes.problem !== undefined)
     return [fault('routing', 'unreadable', { detail: routes.problem })];
   const others = agent.nodes?.filter(({ state, owned }) => state !== 'here' && owned.length > 0);
   const missing = agent.status?.waiting.filter(({ code }) => code.startsWith('route')) ?? [];
   const { status } = agent;
+  const paths = packets.flatMap((network) => network.paths);
   const found = [
     ...missing.map((entry) => reported('problem', entry)),
     ...judgeFilter(agent),
-    ...(status ? probes.flatMap((probe) => judgeProbe(status, probe)) : []),
+    ...(status ? probes.flatMap((probe) => judgeProbe(status, probe, paths)) : []),
   ];
   if (found.length > 0) return found;
   if (others?.length !== 0 && (routeModeOf(status ?? config).writesRoutes || routes.count > 0)) {
@@ -51,7 +59,7 @@ export function checkRoutes({ agent, config, routes, probes }: Facts): readonly 
     return [skipped(`${plural(routes.count, 'route')} to other nodes, not probed: ${why}`)];
   }
   if (others === undefined)
-    return [skipped('skipped: the space of other nodes is known only while the agent runs')];
+    return [skipped('the space of other nodes is known only while the agent runs')];
   if (others.length === 0) return [fine('no other node has containers')];
   if (!routeModeOf(config).writesRoutes) return [fault('routing', 'off', {})];
   return [fault('routing', 'not-restarted', { mode: config.routes })];
@@ -74,8 +82,16 @@ function judgeFilter({ status, nodes = [] }: Facts['agent']): Finding[] {
 }
 
 /** One finding for each address family in which the member has a live address. */
-function judgeProbe({ routes, tunnel }: Status, probe: Facts['probes'][number]): Finding[] {
-  const { name, addresses, answered } = probe;
+function judgeProbe(
+  { routes, tunnel }: Status,
+  probe: Facts['probes'][number],
+  paths: readonly Paths[],
+): Finding[] {
+  const { name, addresses } = probe;
+  // A container without a default route answers other containers, but not this host.
+  const answered = [probe, ...paths.flatMap(({ members }) => members)].flatMap(
+    (each) => each.answered,
+  );
   const way = (mode: string, port?: number): string =>
     port ? `${mode} on UDP port ${port}` : mode;
   const own = way(routes, tunnel?.port);
@@ -83,7 +99,8 @@ function judgeProbe({ routes, tunnel }: Status, probe: Facts['probes'][number]):
     const mode = way(probe.mode, probe.port);
     return [fault('routing', 'modes-differ', { name, mode, ownMode: own })];
   }
-  let hint = 'use routes: vxlan if the network between the hosts drops pool addresses';
+  let hint =
+    'check that its containers have a default route. Use routes: vxlan if the network between the hosts drops pool addresses';
   if (tunnel) hint = `allow UDP port ${tunnel.port} between the hosts, in both directions`;
   if (routeModeOf({ routes }).exportsBlocks)
     hint = `check on both hosts that BIRD or FRR runs, announces kernel table ${defaultExportTable} (or your export-table), and installs the routes that it learns`;
@@ -129,7 +146,7 @@ export function checkFirewall({ firewall, pools }: Facts): readonly Finding[] {
   const routed = pools.filter(({ routes }) => routes !== 'none');
   if (routed.length === 0) return [];
   if (firewall === undefined)
-    return [skipped('skipped: reading the firewall needs root, and iptables or nft')];
+    return [skipped('reading the firewall needs root, and iptables or nft')];
   const findings = routed.flatMap((pool) => firewall.flatMap((chain) => judgeChain(chain, pool)));
   return findings.length > 0 ? findings : [fine('the firewall forwards packets within the pools')];
 }
@@ -141,10 +158,11 @@ function judgeChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly
   const { program, label, policy } = chain;
   const where = `${label} of ${program}${policy === 'drop' ? ' (policy DROP)' : ''}`;
   const ip = prefix.family === 4 ? 'ip' : 'ip6';
-  const command =
+  const insertion =
     program === 'nft'
       ? `nft insert rule ${label} ${ip} saddr ${text} ${ip} daddr ${text} accept`
       : `${program} -I FORWARD -s ${text} -d ${text} -j ACCEPT`;
+  const command = firewalldCommand(chain, text) ?? insertion;
   const cause = fate === 'dropped' ? 'drops' : 'may-drop';
   return [fault('firewall', cause, { chain: where, pool: name, command })];
 }

@@ -10,6 +10,7 @@ export { createCollector } from './collector.ts';
 export { namespaceState } from './judge.ts';
 export { machineNamespaces } from './namespaces.ts';
 export { readNetFile } from './netFiles.ts';
+export { probeSocket, releaseKilledProbes, releaseProbe } from './probeClaims.ts';
 export { readLinks } from './readMounted.ts';
 export { inSandboxes, mountedSandboxes, noteSandboxes, type Sandbox } from './sandboxes.ts';
 export { readSight } from './sights.ts';

@@ -10,10 +10,10 @@ it.each([
   [[], false, /^with containerd/],
 ])(
   'suggests only an installed program of %j (other networks: %s)',
-  (programs, hasOthers, example) => {
+  async (programs, hasOthers, example) => {
     const host = new FakeHost();
     host.state.programs = new Set(['containerd', ...programs]);
     if (hasOthers) host.write('/etc/cni/net.d/a.conf', '{"name":"a","type":"ptp"}');
-    expect(findCni(host, readCniFiles(host), false)[0]?.example).toMatch(example);
+    expect((await findCni(host, readCniFiles(host), false))[0]?.example).toMatch(example);
   },
 );

@@ -7,30 +7,35 @@ import { type CniFiles, confDir, fileName, nomadDir } from './cniFiles.ts';
 import type { Content, Host } from './host.ts';
 import { writeOwn } from './ownFiles.ts';
 import { nameTaken, networkName, type Runtime } from './runtime.ts';
+import { binDir, commonVersion, findPlugin, standardPlugins } from './standardPlugins.ts';
 
-const binDir = '/opt/cni/bin';
-const standard = ['loopback', 'ptp', 'portmap'];
+/** The network file is valid in these versions of CNI. The standard plugins support the second from their release 0.8. */
+const cniVersions = ['1.0.0', '0.4.0'];
 
 /** The image in the examples. */
 export const image = 'docker.io/library/busybox:latest';
 
 /** containerd and Nomad. With `isOnly`, a host that has neither still gets a network file. */
-export function findCni(host: Host, files: CniFiles, isOnly: boolean): readonly Runtime[] {
+export async function findCni(
+  host: Host,
+  files: CniFiles,
+  isOnly: boolean,
+): Promise<readonly Runtime[]> {
   const found: Runtime[] = [];
   if (host.isInstalled('containerd')) {
     const hasOthers = [...files.networks, ...files.unreadable].some(
       ({ path }) => dirname(path) === confDir,
     );
     const example = containerdExample(host, hasOthers);
-    found.push(cniRuntime(host, files, { id: 'containerd', name: 'containerd', example }));
+    found.push(await cniRuntime(host, files, { id: 'containerd', name: 'containerd', example }));
   }
   if (host.isInstalled('nomad')) {
     const example = `restart the Nomad client, then run a job with network { mode = "cni/${networkName}" }`;
-    found.push(cniRuntime(host, files, { id: 'nomad', name: 'Nomad', example }));
+    found.push(await cniRuntime(host, files, { id: 'nomad', name: 'Nomad', example }));
   }
   if (found.length > 0 || !isOnly) return found;
   const example = `use the CNI network ${networkName}, or install Docker or Podman and repeat "hedgerow up"`;
-  return [cniRuntime(host, files, { id: 'cni', name: 'CNI', example })];
+  return [await cniRuntime(host, files, { id: 'cni', name: 'CNI', example })];
 }
 
 function containerdExample(host: Host, hasOtherNetworks: boolean): string {
@@ -42,42 +47,59 @@ function containerdExample(host: Host, hasOtherNetworks: boolean): string {
 }
 
 /** A runtime that reads its networks from files. */
-export function cniRuntime(
+export async function cniRuntime(
   host: Host,
   files: CniFiles,
   about: Pick<Runtime, 'id' | 'name' | 'example'>,
-): Runtime {
+): Promise<Runtime> {
   const directory = about.id === 'nomad' ? nomadDir : confDir;
   const existing = files.networks.find(
     ({ path, name }) => dirname(path) === directory && name === networkName,
   );
+  const version = await commonVersion(host, cniVersions);
+  const unsupported = version.ok ? undefined : version.error.message;
   return {
     ...about,
+    hasFile:
+      host.exists(join(directory, fileName)) ||
+      files.networks.some(({ path, usesHedgerow }) => usesHedgerow && dirname(path) === directory),
     ranges: [],
-    obstacle: existing?.usesHedgerow === false ? nameTaken : missingPlugins(host),
+    obstacle: existing?.usesHedgerow === false ? nameTaken : unsupported,
     async create(target, pools) {
-      const links = standard.map((plugin) =>
+      if (!version.ok) return version;
+      const links = standardPlugins.map((plugin) =>
         link(target, join(binDir, plugin), findPlugin(target, plugin)),
       );
-      const network = existing ? {} : { [join(directory, fileName)]: networkText(pools) };
+      const network = existing
+        ? {}
+        : { [join(directory, fileName)]: networkText(pools, version.value) };
       return writeOwn(target, Object.assign(pluginLink(target), ...links, network));
     },
   };
 }
 
-function networkText(pools: readonly PoolReport[]): string {
+/** The plugin that creates a container's interface, with a default route for each pool. */
+export function ptpPlugin(pools: readonly Pick<PoolReport, 'name' | 'prefix'>[]): {
+  type: string;
+  capabilities: object;
+  ipam: object;
+} {
   const ipam = {
     type: 'hedgerow-ipam',
     pools: pools.map(({ name }) => name),
     routes: pools.map(({ prefix }) => ({ dst: familyOf(prefix) === 4 ? '0.0.0.0/0' : '::/0' })),
   };
+  return { type: 'ptp', capabilities: { ips: true }, ipam };
+}
+
+function networkText(pools: readonly PoolReport[], cniVersion: string): string {
   const plugins = [
-    { type: 'ptp', capabilities: { ips: true }, ipam },
+    ptpPlugin(pools),
     { type: 'portmap', capabilities: { portMappings: true } },
     // Nomad does not bring up a container's loopback interface itself.
     { type: 'loopback' },
   ];
-  return `${JSON.stringify({ cniVersion: '1.0.0', name: networkName, plugins }, undefined, 2)}\n`;
+  return `${JSON.stringify({ cniVersion, name: networkName, plugins }, undefined, 2)}\n`;
 }
 
 /** The link to Hedgerow's plugin, unless the host has the plugin. */
@@ -92,17 +114,6 @@ export function link(
   target: string | undefined,
 ): Record<string, Content> {
   return target === undefined || host.exists(path) ? {} : { [path]: { link: target } };
-}
-
-function findPlugin(host: Host, name: string): string | undefined {
-  const directories = [binDir, '/usr/lib/cni', '/usr/libexec/cni', '/usr/local/lib/cni'];
-  return directories.map((directory) => join(directory, name)).find(host.exists);
-}
-
-/** The obstacle of a host that lacks a standard plugin. */
-export function missingPlugins(host: Host): string | undefined {
-  if (standard.every((name) => findPlugin(host, name))) return undefined;
-  return 'the standard CNI plugins are missing. Install them (Debian: apt install containernetworking-plugins)';
 }
 
 /** True for a plugin that a network of the user names, or that an unreadable file may name. */

@@ -11,6 +11,7 @@ import { realHost } from './realHost.ts';
 import { explainFailure, report } from './report.ts';
 import { readCommonFlags, readUpRequest } from './request.ts';
 import { runPlan } from './runner.ts';
+import { recordRuntimes } from './runtimeRecord.ts';
 import { planUp } from './upPlan.ts';
 
 /** Runs `hedgerow up`. Only a terminal is asked for confirmation. */
@@ -30,6 +31,8 @@ export async function bringUp(context: CommandContext): Promise<Result<unknown>>
   const outcome = await runPlan(host, plan.value, { io, json: config.json, dryRun, mustConfirm });
   if (!outcome.ok) return explainFailure(context, outcome.error);
   if (outcome.value === 'dry-run') return outcome;
+  const recorded = recordRuntimes(host, facts.value.runtimes, skip);
+  if (!recorded.ok) return recorded;
   return report(context, facts.value, request.value);
 }
 

@@ -5,7 +5,7 @@ import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { PoolReport } from '../../../contract/pools.ts';
 import { bridgeName, tunnelDevice } from '../../../host/routes/index.ts';
 import { rowsOf } from '../../../host/routes/runIp.ts';
-import { defaultSocket } from '../../../integrations/docker/places.ts';
+import { defaultEngine, defaultSocket } from '../../../integrations/docker/places.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import { backendOptions, checkBackend } from './dockerFirewall.ts';
 import { type Host, systemctl } from './host.ts';
@@ -14,7 +14,9 @@ import { rangesIn, type UsedRange } from './ranges.ts';
 import { nameTaken, networkName, ownLabel, type Runtime } from './runtime.ts';
 
 interface Network {
+  readonly Id?: string;
   readonly Name: string;
+  readonly Internal?: boolean;
   readonly Driver: string;
   readonly IPAM: {
     readonly Driver: string;
@@ -24,9 +26,21 @@ interface Network {
   readonly Labels?: Readonly<Record<string, string>>;
 }
 
-/** Docker, if its daemon is installed. The command `docker` alone may be Podman. */
+const snapCommand = '/snap/bin/docker';
+
+const snapAdvice =
+  'The confinement of the Docker snap may keep it from reaching the IPAM driver. Replace the snap with a Docker package ("apt install docker.io" on Ubuntu), or pass --skip docker.';
+
+/** The command `docker` alone may be Podman, which also makes Docker's socket a link to its own. */
+function hasDaemon(host: Host): boolean {
+  if (host.isInstalled('dockerd') || ['/run/docker.pid', snapCommand].some(host.exists))
+    return true;
+  return host.isInstalled('docker') && typeof host.contentAt(defaultEngine) === 'string';
+}
+
+/** Docker, if its daemon is installed. */
 export async function findDocker(host: Host): Promise<readonly Runtime[]> {
-  if (!host.isInstalled('dockerd') && !host.exists('/run/docker.pid')) return [];
+  if (!hasDaemon(host)) return [];
   const listed = await inspectNetworks(host);
   const networks = listed.ok ? rowsOf<Network>(listed.value) : [];
   const others = networks.filter(({ IPAM }) => IPAM.Driver !== 'hedgerow');
@@ -45,6 +59,7 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
       stored: existing && {
         uses: (pool) => subnets.some(({ prefix }) => overlaps(prefix, prefixOf(pool.prefix))),
         removal: `docker network rm ${existing.Name}`,
+        link: existing.Internal ? undefined : { type: 'bridge', bridge: bridgeOf(existing) },
       },
       async create(target, pools) {
         const driver = await installDriver(target);
@@ -64,6 +79,10 @@ async function inspectNetworks(host: Host): Promise<Result<string>> {
   return host.exec('docker', 'network', 'inspect', ...ids.value.split('\n'));
 }
 
+function bridgeOf({ Id = '', Options }: Network): string {
+  return Options?.['com.docker.network.bridge.name'] ?? `br-${Id.slice(0, 12)}`;
+}
+
 function rangesOf({ Name, IPAM }: Network): readonly UsedRange[] {
   return (IPAM.Config ?? []).flatMap(({ Subnet = '' }) =>
     rangesIn(Subnet, `the Docker network ${Name}`, 'docker'),
@@ -74,8 +93,13 @@ async function installDriver(host: Host): Promise<Result<unknown>> {
   const isKnown = ['/usr/lib', '/etc'].some((top) =>
     host.exists(`${top}/docker/plugins/hedgerow.spec`),
   );
-  const spec = { '/etc/docker/plugins/hedgerow.spec': `unix://${defaultSocket}\n` };
-  const written = writeOwn(host, isKnown ? {} : spec);
+  const spec = '/etc/docker/plugins/hedgerow.spec';
+  const address = `unix://${defaultSocket}\n`;
+  const written = writeOwn(host, {
+    ...(!isKnown && { [spec]: address }),
+    // The snap has an /etc/docker of its own.
+    ...(host.exists(snapCommand) && { [`/var/snap/docker/current${spec}`]: address }),
+  });
   if (!written.ok) return written;
   return systemctl(host, 'enable', '--now', 'hedgerow-docker.socket');
 }
@@ -95,10 +119,12 @@ async function createNetwork(host: Host, [pool]: readonly PoolReport[]): Promise
     `trusted_host_interfaces=${tunnelDevice(cluster.value)}`,
     ...(await backendOptions(host)),
   ];
-  return host.exec(
+  const created = await host.exec(
     'docker',
     ...['network', 'create', '--ipam-driver', 'hedgerow', '--subnet', pool.prefix],
     ...options.map((option) => `--opt=com.docker.network.bridge.${option}`),
     ...['--label', `${ownLabel}=true`, networkName],
   );
+  if (created.ok || !host.exists(snapCommand)) return created;
+  return refuse('install', `${created.error.message}. ${snapAdvice}`);
 }

@@ -5,8 +5,10 @@ import { findCni } from './cni.ts';
 import { type CniFiles, readCniFiles } from './cniFiles.ts';
 import { findDocker } from './docker.ts';
 import { type Host, hasService, type Member } from './host.ts';
+import { type MissingModule, missingModules } from './kernelModules.ts';
 import { gatherMembership, type MembershipFacts } from './membership.ts';
 import { ownPaths } from './ownFiles.ts';
+import { installAdvice } from './packages.ts';
 import { findPodman } from './podman.ts';
 import { hostRanges, type UsedRange } from './ranges.ts';
 import type { Runtime } from './runtime.ts';
@@ -22,6 +24,9 @@ interface NetworkFacts {
 export interface UpFacts extends NetworkFacts {
   readonly hasService: boolean;
   readonly missingPrograms: readonly string[];
+  /** How to install `missingPrograms` on this host. */
+  readonly installAdvice: string;
+  readonly missingModules: readonly MissingModule[];
   readonly settings: SettingsFacts;
   readonly membership: MembershipFacts;
   /** Empty once the member's agent has run, because the host's routes and containers then include its own. */
@@ -54,6 +59,8 @@ export async function gatherUpFacts(host: Host, skip: readonly string[]): Promis
     ...networks,
     hasService: hasService(host),
     missingPrograms,
+    installAdvice: installAdvice(host, missingPrograms),
+    missingModules: await missingModules(host),
     settings: settings.value,
     membership: membership.value,
     hostRanges: ranges.value,
@@ -83,12 +90,13 @@ export async function gatherDownFacts(
   });
 }
 
-async function gatherNetworks(host: Host, skip: readonly string[]): Promise<NetworkFacts> {
+/** Finds the runtimes and the CNI files, without calling the runtimes in `skip`. */
+export async function gatherNetworks(host: Host, skip: readonly string[]): Promise<NetworkFacts> {
   const cni = readCniFiles(host);
   const engines = [
     ...(skip.includes('docker') ? [] : await findDocker(host)),
     ...(skip.includes('podman') ? [] : await findPodman(host, cni)),
   ];
-  const others = findCni(host, cni, engines.length === 0 && skip.length === 0);
+  const others = await findCni(host, cni, engines.length === 0 && skip.length === 0);
   return { cni, runtimes: [...engines, ...others.filter(({ id }) => !skip.includes(id))] };
 }

@@ -78,7 +78,10 @@ export interface LocalNode {
 }
 
 /** `su` and cron leave these directories out of PATH. */
-export const systemPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+const systemPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/** Where the host's programs are looked for. */
+export const searchPath: string = `${process.env['PATH'] ?? systemPath}:${systemPath}:/snap/bin`;
 
 /** True if systemd runs and has the agent's unit, which the npm package lacks. */
 export function hasService(host: Host): boolean {

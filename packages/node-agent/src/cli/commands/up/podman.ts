@@ -2,12 +2,13 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { PoolReport } from '../../../contract/pools.ts';
 import { rowsOf } from '../../../host/routes/runIp.ts';
-import { cniRuntime, image, link, missingPlugins, pluginLink } from './cni.ts';
+import { cniRuntime, image, link, pluginLink } from './cni.ts';
 import type { CniFiles } from './cniFiles.ts';
 import type { Host } from './host.ts';
 import { writeOwn } from './ownFiles.ts';
 import { rangesIn } from './ranges.ts';
 import { nameTaken, networkName, ownLabel, type Runtime } from './runtime.ts';
+import { commonVersion } from './standardPlugins.ts';
 
 interface PodmanNetwork {
   readonly name: string;
@@ -36,7 +37,7 @@ export async function findPodman(host: Host, files: CniFiles): Promise<readonly 
   );
   if (!info.ok) return [withDriver([], `${info.error.message}. Fix this`)];
   const [backend, version = ''] = info.value.split(' ');
-  if (backend === 'cni') return [cniRuntime(host, files, about)];
+  if (backend === 'cni') return [await cniRuntime(host, files, about)];
   const listed = await host.exec('podman', 'network', 'ls', '--format=json');
   if (!listed.ok) return [withDriver([], `${listed.error.message}. Fix this`)];
   const networks = rowsOf<PodmanNetwork>(listed.value);
@@ -44,13 +45,20 @@ export async function findPodman(host: Host, files: CniFiles): Promise<readonly 
   const isTaken = networks.some(
     ({ name, driver }) => name === networkName && driver !== 'hedgerow',
   );
-  return [withDriver(networks, isTaken ? nameTaken : missingPlugins(host))];
+  if (isTaken) return [withDriver(networks, nameTaken)];
+  const plugins = await commonVersion(host, ['1.0.0']);
+  return [withDriver(networks, plugins.ok ? undefined : plugins.error.message)];
 }
 
 function withDriver(networks: readonly PodmanNetwork[], obstacle: string | undefined): Runtime {
   const others = networks.filter(({ driver }) => driver !== 'hedgerow');
   const existing = networks.find(({ name }) => name === networkName);
-  const { pools: named = 'default', fallback = '' } = existing?.options ?? {};
+  const {
+    pools: named = 'default',
+    fallback = '',
+    type = 'ptp',
+    mtu = '0',
+  } = existing?.options ?? {};
   return {
     ...about,
     ranges: others.flatMap(({ name, subnets }) =>
@@ -60,6 +68,7 @@ function withDriver(networks: readonly PodmanNetwork[], obstacle: string | undef
     stored: existing && {
       uses: ({ name }) => `${named}+${fallback}`.split(/[+,\s]/).includes(name),
       removal: `podman network rm ${networkName}`,
+      link: type === 'ptp' && fallback === '' ? { type, mtu: Number(mtu) } : undefined,
     },
     async create(host, pools) {
       const driver = installDriver(host);

@@ -11,17 +11,15 @@ import { readFileConfig } from '../../config/load.ts';
 import { placeFile } from '../../placeFile.ts';
 import { builtAt } from '../install.ts';
 import type { Caller } from '../types.ts';
-import { type Content, type Host, systemPath } from './host.ts';
+import { type Content, type Host, searchPath } from './host.ts';
 import { realNode } from './realNode.ts';
 
-const searchPath = `${process.env['PATH'] ?? systemPath}:${systemPath}`;
-
-/** `timeout` limits each wait for the agent, such as `2m`. */
-export function realHost(caller: Caller, timeout: string): Host {
+/** `timeout` limits each wait for the agent, such as `2m`, and `programMs` the run time of each program. */
+export function realHost(caller: Caller, timeout: string, programMs = 120_000): Host {
   return {
     node: realNode(caller, timeout),
     tell: caller.io.err,
-    exec,
+    exec: (program, ...args) => exec(program, args, programMs),
     isInstalled: (program) =>
       searchPath.split(':').some((directory) => existsSync(join(directory, program))),
     programPath: builtAt,
@@ -39,9 +37,13 @@ export function realHost(caller: Caller, timeout: string): Host {
 }
 
 /** The program gets no variable that could point it at the runtime of another host. */
-async function exec(program: string, ...args: string[]): Promise<Result<string>> {
+async function exec(
+  program: string,
+  args: readonly string[],
+  timeout: number,
+): Promise<Result<string>> {
   const env = { PATH: searchPath, HOME: process.env['HOME'], DOCKER_CONTEXT: 'default' };
-  const { error, stdout, stderr } = await runProgram(program, args, { env, timeout: 120_000 });
+  const { error, stdout, stderr } = await runProgram(program, args, { env, timeout });
   if (error === null) return ok(stdout.trim());
   const why = stderr.trim() || error.message;
   return refuse('install', `"${program} ${args.join(' ')}" failed: ${why}`);

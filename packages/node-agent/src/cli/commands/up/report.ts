@@ -8,7 +8,7 @@ import { listed, nameOrId, plural } from '../../../support/text.ts';
 import { alreadySaid, say } from '../../answer.ts';
 import { acrossRestart, waitFor } from '../../ask.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
-import { diagnose, doctorText, gatherFacts } from '../../doctor/index.ts';
+import { diagnoseSetUp, doctorText, gatherFacts } from '../../doctor/index.ts';
 import { storedKeyPath } from '../../forgetAdvice.ts';
 import { isFounder, type Roster, readRoster } from '../../roster.ts';
 import { binDirs, confDirs } from '../doctor.ts';
@@ -155,16 +155,12 @@ async function examineUntilSettled(
   return waitFor(() => examine(context, status), isHealthy, settleMs);
 }
 
-/** Problems and warnings. Those about membership have their own line, and Docker and Podman need no CNI network. */
-async function examine({ config }: CommandContext, { routes }: Status): Promise<Result<Diagnosis>> {
-  const facts = await gatherFacts({ ...config, routes }, { binDirs, confDirs });
-  const cni =
-    facts.cni.networks.length > 0 ? facts.cni : { ...facts.cni, binDirs: [], confDirs: [] };
-  const all = diagnose({ ...facts, cni });
-  const findings = all.findings.filter(
-    ({ level, check }) => level === 'problem' || (level === 'warning' && check !== 'operators'),
-  );
-  return ok({ ...all, findings, warnings: findings.length - all.problems });
+async function examine(
+  { config, io }: CommandContext,
+  { routes }: Status,
+): Promise<Result<Diagnosis>> {
+  const facts = await gatherFacts({ config: { ...config, routes }, io }, { binDirs, confDirs });
+  return ok(diagnoseSetUp(facts));
 }
 
 function stillToDo({ members }: Roster, key: string | undefined): readonly string[] {

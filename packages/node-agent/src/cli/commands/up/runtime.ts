@@ -11,6 +11,20 @@ export const networkName = 'hedgerow';
 /** Marks the Docker and Podman networks that `down` may remove. */
 export const ownLabel = 'hedgerow.up';
 
+/** How a network connects a container to the host. An `mtu` of 0 is the kernel's default. */
+export type NetworkLink =
+  | { readonly type: 'bridge'; readonly bridge: string }
+  | { readonly type: 'ptp'; readonly mtu: number };
+
+/** A Hedgerow network that the runtime already stores. */
+interface StoredNetwork {
+  uses(pool: Pick<PoolReport, 'name' | 'prefix'>): boolean;
+  /** The command that removes it. */
+  readonly removal: string;
+  /** Undefined if the packet probe cannot imitate it. */
+  readonly link?: NetworkLink | undefined;
+}
+
 /** A runtime that is installed on this host. */
 export interface Runtime {
   /** Its name in `--skip`. `cni` stands for a runtime that `up` does not know. */
@@ -22,8 +36,9 @@ export interface Runtime {
   readonly obstacle?: string | undefined;
   /** How to start a container on the network. */
   readonly example: string;
-  /** The network that the runtime already stores, and the command that removes it. */
-  readonly stored?: { uses(pool: PoolReport): boolean; readonly removal: string } | undefined;
+  readonly stored?: StoredNetwork | undefined;
+  /** True if the runtime reads its networks from files, and one of them uses Hedgerow. */
+  readonly hasFile?: boolean;
   /** Creates the network unless it exists. `pools` has at most one pool of each family, IPv4 first. */
   create(host: Host, pools: readonly PoolReport[]): Promise<Result<unknown>>;
   /** Present if the runtime itself stores a network that `up` created. */

@@ -34,6 +34,9 @@ class State {
   programs = new Set(['ip', 'nft', 'iptables', 'dockerd', 'podman', 'containerd', 'nomad']);
   networks: Record<'docker' | 'podman', object[]> = { docker: [], podman: [] };
   podmanInfo = 'netavark 5.4.2';
+  cniVersions = ['0.4.0', '1.0.0'];
+  /** The link types whose modules the kernel lacks. */
+  unknownLinks: string[] = [];
   routes: object[] = [];
   containers: string[] = [];
   member: Member | undefined;
@@ -42,6 +45,7 @@ class State {
   durable = 0;
   /** The options that the running agent read at its start. */
   agent: { readonly options: string } | undefined;
+  savedRules = '-A PREROUTING -j DOCKER\n-A FORWARD -j DOCKER-USER';
   hasDriver = false;
   hasRouting = false;
   /** The forwarding scripts whose rules are in the kernel. */
@@ -135,6 +139,12 @@ export class FakeHost implements Host {
   async exec(program: string, ...args: string[]): Promise<Result<string>> {
     const line = [program, ...args].join(' ');
     if (this.failing && line.startsWith(this.failing)) return refuse('install', `${line} failed`);
+    if (program === 'env') return ok(JSON.stringify({ supportedVersions: this.state.cniVersions }));
+    if (program === 'unshare')
+      return this.state.unknownLinks.some((type) => args.includes(type))
+        ? refuse('install', 'Error: Unknown device type.')
+        : done;
+    if (program.endsWith('-save')) return ok(this.state.savedRules);
     if (program === 'ip') return ok(JSON.stringify(this.state.routes));
     if (program === 'docker' || program === 'podman') return this.engine(program, args);
     if (program === 'systemctl') return this.systemctl(args);

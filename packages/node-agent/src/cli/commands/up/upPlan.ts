@@ -3,6 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { agentStep } from './agentStep.ts';
 import type { UpFacts } from './facts.ts';
 import { forwardingStep } from './forwarding.ts';
+import { checkModules } from './kernelModules.ts';
 import { memberOutcome, planMembership } from './membership.ts';
 import { checkStored, networkPools } from './pools.ts';
 import { checkFree, type UsedRange } from './ranges.ts';
@@ -17,10 +18,15 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
   if (missing.length > 0)
     return refuse(
       'install',
-      `This host lacks ${missing.join(' and ')}. On Debian, run "apt install iproute2 nftables iptables". Nothing was changed.`,
+      `This host lacks ${missing.join(' and ')}: ${facts.installAdvice}. Nothing was changed.`,
     );
   const settings = settingsOf(request, facts.settings);
   if (!settings.ok) return settings;
+  const modules = checkModules(facts.missingModules, {
+    ...settings.value,
+    ...facts.settings.users,
+  });
+  if (!modules.ok) return modules;
   const option = facts.settings.users['forwarding'] ?? settings.value['forwarding'];
   const used = [...cni.networks, ...runtimes].flatMap(({ ranges }) => ranges);
   const membership = planMembership(request, facts.membership, [...used, ...facts.hostRanges]);

@@ -2,7 +2,7 @@
  * Predicts what a firewall does with the first packet between containers on two nodes. A rule may depend on something unknown, such
  * as a port or an interface, so the prediction can be uncertain.
  */
-import { covers, overlaps, type Prefix, parsePrefix } from '@hedgerow/core/address';
+import { covers, overlaps, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import { withLength } from '../../../support/addresses.ts';
 
 /** Whether a condition holds for all such packets, for none, or for some. */
@@ -31,6 +31,12 @@ export interface ForwardChain {
   /** The chains of its table, by name. */
   readonly chains: ReadonlyMap<string, readonly Rule[]>;
 }
+
+/** These documentation addresses stand for machines outside the pools in a prediction. No packet is sent to them. */
+export const outsidePrefix: Readonly<Record<4 | 6, Prefix>> = {
+  4: prefixOf('203.0.113.255/32'),
+  6: prefixOf('2001:db8:ffff::/128'),
+};
 
 /** `doubtful`: dropped unless one of the uncertain rules accepts it. Rules that drop only some packets are taken as intended. */
 export function fateOf(chain: ForwardChain, pool: Prefix): 'accepted' | 'doubtful' | 'dropped' {
@@ -88,4 +94,10 @@ export function stateMatch(states: readonly string[], not: boolean): Match {
 export function interfaceMatch(name: string, not: boolean): Match {
   const isOffTheWay = /^(lo|docker0|docker_gwbridge|br-[\da-f]{12})$/.test(name);
   return isOffTheWay ? negated('no', not) : 'maybe';
+}
+
+/** The command that admits a pool, if firewalld owns the chain. It refuses or discards rules that others insert. */
+export function firewalldCommand({ label }: ForwardChain, pool: string): string | undefined {
+  if (!label.startsWith('inet firewalld ')) return undefined;
+  return `firewall-cmd --permanent --zone=trusted --add-source=${pool} && firewall-cmd --reload`;
 }

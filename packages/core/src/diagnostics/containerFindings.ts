@@ -1,0 +1,115 @@
+/** The findings of `hedgerow doctor` about a container's packets, the installed runtimes and the kernel's modules. */
+import type { Catalogue, None, Wording } from './types.ts';
+
+type Network = { readonly network: string };
+type Named = { readonly name: string };
+type Remedied = { readonly remedy: string };
+
+/** `name` is that of a member in `packet-path`, and that of a runtime in `runtime`. Sizes are in bytes. */
+export interface ContainerFindingArguments {
+  'packet-path': {
+    attach: Network & Remedied & { readonly detail: string };
+    'no-default-route': Network & { readonly destination: string };
+    'not-forwarded': Network & Named & Remedied & { readonly device: string };
+    'containers-silent': Network & Named & { readonly addresses: readonly string[] };
+    mtu: Network & Named & Remedied & { readonly fullSize: number; readonly mtu: number };
+    'no-way-out': Network & Remedied & { readonly gateway: string; readonly device: string };
+  };
+  runtime: {
+    'network-removed': Named;
+    'no-network': Named & { readonly id: string };
+    unusable: Named & { readonly detail: string };
+    'docker-chains': { readonly command: string };
+    'forward-policy': None;
+  };
+  'kernel-module': { missing: Remedied & { readonly module: string } };
+}
+
+const runbook = 'docs/runbooks/host-setup.md';
+const steps = ['Apply the remedy that `hedgerow doctor` prints, and run it again.'];
+
+/** These entries are part of `findings`. */
+export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = {
+  'packet-path': {
+    title: 'Test packets from a container network do not arrive',
+    severity: 'critical',
+    impact: 'Containers on that network lose the same packets.',
+    steps,
+    runbook,
+    messages: {
+      attach: ({ network, detail, remedy }) => ({
+        message: `${network} cannot attach a container: ${detail}`,
+        remedy,
+      }),
+      'no-default-route': ({ network, destination }) => ({
+        message: `containers of ${network} have no default route, so they cannot answer other hosts or reach outside networks`,
+        remedy: `unless another network provides that route, add {"dst": "${destination}"} to "routes" in its "ipam" on each host, and recreate the containers`,
+        severity: 'warning',
+      }),
+      'not-forwarded': ({ network, name, device, remedy }) => ({
+        message: `${name} answers this host, but not a container of ${network}: packets are lost between the container and ${device}`,
+        remedy,
+      }),
+      'containers-silent': ({ network, name, addresses }) => ({
+        message: `${name} is reachable, but its containers (${addresses.join(', ')}) do not answer packets from ${network}`,
+        remedy: `unless they are stopped or filter packets, run "hedgerow doctor" on ${name} to test its forwarding`,
+        severity: 'warning',
+      }),
+      mtu: ({ network, name, fullSize, mtu, remedy }) => ({
+        message: `only small packets from ${network} reach ${name}: the MTU is ${fullSize}, but the path between the hosts drops packets above ${mtu} bytes`,
+        remedy,
+      }),
+      'no-way-out': ({ network, gateway, device, remedy }) => ({
+        message: `the gateway ${gateway} answers this host, but not a container of ${network}: this host does not forward or masquerade its packets to ${device}`,
+        remedy,
+      }),
+    },
+  },
+  runtime: {
+    title: 'A container runtime lacks its network or its firewall rules',
+    severity: 'critical',
+    impact: 'The runtime may be unable to start containers on Hedgerow, or to publish their ports.',
+    steps,
+    runbook,
+    messages: {
+      'network-removed': ({ name }) => ({
+        message: `the ${name} network hedgerow has been removed, for example by a prune`,
+        remedy: 'run "hedgerow up", which creates it again',
+      }),
+      'no-network': ({ name, id }) => ({
+        message: `${name} is installed, but has no Hedgerow network`,
+        remedy: `run "hedgerow up" to create one, or "hedgerow up --skip ${id}" if it needs none`,
+        severity: 'warning',
+      }),
+      unusable: ({ name, detail }) => ({
+        message: `${name} cannot use Hedgerow: ${detail}, and repeat "hedgerow up"`,
+        severity: 'warning',
+      }),
+      'docker-chains': ({ command }) => ({
+        message:
+          "Docker's iptables chains are missing, as after a flush of the firewall, so published ports and its other networks may not work",
+        remedy: `restart Docker, which also stops its containers: ${command}`,
+        severity: 'warning',
+      }),
+      'forward-policy': () => ({
+        message:
+          'the policy of the FORWARD chain is ACCEPT, where Docker normally sets DROP, so this host routes packets for its neighbours',
+        remedy: 'unless it routes for other machines or VMs, run: iptables -P FORWARD DROP',
+        severity: 'warning',
+      }),
+    },
+  },
+  'kernel-module': {
+    title: 'The kernel lacks a module',
+    severity: 'critical',
+    impact: 'Container interfaces, the tunnel or the firewall rules cannot be created.',
+    steps,
+    runbook,
+    messages: {
+      missing: ({ module, remedy }) => ({
+        message: `the kernel cannot load the module ${module}`,
+        remedy,
+      }),
+    },
+  },
+};

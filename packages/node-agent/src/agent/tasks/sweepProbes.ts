@@ -1,0 +1,19 @@
+/** Releases the addresses that a killed `doctor` or `up` had allocated for its packet probe. */
+import { defaultRunDir, runPlace } from '@hedgerow/core/claims';
+import { releaseKilledProbes } from '../../host/leaks/index.ts';
+import { nodeFiles } from '../../rundir/index.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { Task } from '../runtime/tasks.ts';
+import { every, unlessRunning } from './schedule.ts';
+
+const intervalMs = 5_000;
+
+/** A round reads one directory, which is normally empty or missing. */
+export function sweepProbes({ options, bootId }: Pick<Parts, 'options' | 'bootId'>): Task {
+  const place = runPlace(options.runDir ?? defaultRunDir, bootId);
+  if (place === undefined) return {};
+  return every(
+    intervalMs,
+    unlessRunning(() => releaseKilledProbes(nodeFiles, place)),
+  );
+}

@@ -1,0 +1,121 @@
+// What `up` and `doctor` learn from the programs and the kernel of a fake host.
+import { must } from '@hedgerow/core';
+import { beforeEach, describe, expect, it } from 'vitest';
+import type { Facts } from '../../doctor/facts.ts';
+import { parseIptables } from '../../doctor/firewall/iptables.ts';
+import { checkRuntimes, gatherRuntimes } from '../../doctor/runtimes.ts';
+import { gatherNetworks } from './facts.ts';
+import { recordRuntimes } from './runtimeRecord.ts';
+import { FakeHost, linesOf, refusalOf, up, upPlan } from './testHost.ts';
+
+let host: FakeHost;
+beforeEach(() => {
+  host = new FakeHost();
+});
+
+it.each([
+  ['apt-get', '"apt install iproute2"', 'apt install containernetworking-plugins'],
+  ['dnf', '"dnf install iproute"', 'dnf install containernetworking-plugins'],
+  ['pacman', '"pacman -S iproute2"', 'pacman -S cni-plugins'],
+  ['unknown', 'install iproute2 with', 'install cni-plugins with'],
+])('names the missing packages for %s', async (manager, forIp, forPlugins) => {
+  host.state.programs.add(manager);
+  host.remove('/usr/lib/cni/portmap');
+  expect(must(await upPlan(host)).notices.join()).toContain(forPlugins);
+  host.state.programs.delete('ip');
+  expect(refusalOf(await upPlan(host))).toContain(forIp);
+});
+
+it('writes the CNI version that older plugins support, and names them to Podman', async () => {
+  host.state.cniVersions = ['0.3.1', '0.4.0'];
+  must(await up(host));
+  expect(host.read('/etc/cni/net.d/zz-hedgerow.conflist')).toContain('"cniVersion": "0.4.0"');
+  expect(host.err.join()).toMatch(/Podman gets no network: \S+ is too old for CNI 1.0.0/);
+});
+
+it('names a plugin that does not run', async () => {
+  host.failing = 'env CNI_COMMAND=VERSION /usr/lib/cni/ptp';
+  expect(must(await upPlan(host)).notices.join()).toContain('ptp failed. Reinstall');
+});
+
+it('refuses a missing kernel module only if the options need it', async () => {
+  host.state.unknownLinks = ['vxlan'];
+  host.state.programs.add('apt-get');
+  host.write('/etc/os-release', 'ID=ubuntu');
+  expect(refusalOf(await upPlan(host))).toMatch(/modprobe vxlan.*apt install linux-modules-extra/);
+  host.write('/lib/modules/6.99', '');
+  expect(refusalOf(await upPlan(host))).toContain('reboot');
+  expect((await upPlan(host, { flags: { routes: 'host-gw' } })).ok).toBe(true);
+});
+
+it('does not blame a module for a trial that cannot run', async () => {
+  host.failing = 'unshare';
+  expect((await upPlan(host)).ok).toBe(true);
+});
+
+it.each([
+  ['/snap/bin/docker', '', true],
+  ['/run/docker.sock', '', true],
+  ['/run/docker.sock', { link: '/run/podman/podman.sock' }, false],
+])('without dockerd, takes %s %j for Docker: %s', async (path, content, isDocker) => {
+  host.state.programs.add('docker').delete('dockerd');
+  host.write(path, content);
+  expect(
+    linesOf(await upPlan(host))
+      .join()
+      .includes('Docker network'),
+  ).toBe(isDocker);
+});
+
+it('names the snap if it cannot create the network', async () => {
+  host.write('/snap/bin/docker', '');
+  host.failing = 'docker network create';
+  expect(refusalOf(await up(host))).toMatch(/Docker snap.*--skip docker/);
+});
+
+describe('doctor after up', () => {
+  async function record(...skip: string[]): Promise<void> {
+    must(recordRuntimes(host, (await gatherNetworks(host, skip)).runtimes, skip));
+  }
+
+  async function faults(policy = 'DROP'): Promise<readonly string[]> {
+    const facts: Partial<Facts> = {
+      runtimes: await gatherRuntimes(host, host.state.pools),
+      firewall: [parseIptables('iptables', `-P FORWARD ${policy}`)],
+    };
+    return checkRuntimes(facts as Facts).flatMap(({ level, cause }) =>
+      cause ? `${level} ${cause}` : [],
+    );
+  }
+
+  beforeEach(async () => {
+    host.state.programs.delete('podman');
+    must(await up(host));
+    await record();
+  });
+
+  it('notices a pruned network and a removed file, which up restores', async () => {
+    host.state.networks.docker = [];
+    host.remove('/etc/cni/net.d/zz-hedgerow.conflist');
+    expect(await faults()).toEqual(['problem network-removed', 'problem network-removed']);
+    must(await up(host));
+    expect(await faults()).toEqual([]);
+  });
+
+  it('notices a later runtime, unless up skipped it', async () => {
+    host.state.programs.add('podman');
+    expect(await faults()).toEqual(['warning no-network']);
+    await record('podman');
+    expect(await faults()).toEqual([]);
+  });
+
+  it.each(['{"iptables": false}', '{"firewall-backend": "nftables"}'])(
+    "misses Docker's chains and policy, except with %s",
+    async (settings) => {
+      host.state.savedRules = '';
+      expect(await faults('ACCEPT')).toEqual(['warning docker-chains', 'warning forward-policy']);
+      host.write('/etc/docker/daemon.json', settings);
+      expect(await faults('ACCEPT')).toEqual([]);
+    },
+  );
+});

@@ -1,0 +1,72 @@
+/** Finds missing kernel modules by using each in an empty network namespace. Lists of modules miss built-in and blocked ones. */
+
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { truthOf } from '../../config/values.ts';
+import type { Host } from './host.ts';
+import { installAdvice } from './packages.ts';
+
+/** What a module is needed for. */
+type ModuleUse = 'containers' | 'tunnel' | 'forwarding';
+
+/** A module that the kernel cannot load. */
+export interface MissingModule {
+  readonly module: string;
+  readonly use: ModuleUse;
+  readonly remedy: string;
+}
+
+const trials: readonly (readonly [module: string, use: ModuleUse, command: string])[] = [
+  ['veth', 'containers', 'ip link add trial type veth'],
+  ['vxlan', 'tunnel', 'ip link add trial type vxlan id 1 dstport 4789'],
+  ['xt_comment', 'forwarding', 'iptables -w -A FORWARD -m comment --comment trial'],
+  ['xt_conntrack', 'forwarding', 'iptables -w -A FORWARD -m conntrack --ctstate NEW'],
+  ['xt_addrtype', 'forwarding', 'iptables -w -A FORWARD -m addrtype --dst-type UNICAST'],
+  ['xt_MASQUERADE', 'forwarding', 'iptables -w -t nat -A POSTROUTING -j MASQUERADE'],
+];
+
+/** Other failures, such as a lack of privileges, say nothing about the module. */
+const unsupported = /Unknown device type|not supported|Couldn't load|No chain\/target\/match/;
+
+/** Empty also if the trials cannot run. */
+export async function missingModules(host: Host): Promise<readonly MissingModule[]> {
+  const tried = trials.map(async ([module, use, command]) => {
+    const result = await host.exec('unshare', '--net', ...command.split(' '));
+    if (result.ok || !unsupported.test(result.error.message)) return [];
+    return { module, use, remedy: remedyFor(host, module) };
+  });
+  return (await Promise.all(tried)).flat();
+}
+
+function remedyFor(host: Host, module: string): string {
+  const installed = host.list('/lib/modules');
+  const running = host.read('/proc/sys/kernel/osrelease').trim();
+  if (installed.length > 0 && !installed.includes(running))
+    return `reboot, because the modules of the running kernel ${running} are no longer installed`;
+  return `run "modprobe ${module}". If the module is not found, ${installAdvice(host, ['kernel-modules'])}`;
+}
+
+/** Those of the modules that an agent with these options needs. */
+export function neededModules(
+  modules: readonly MissingModule[],
+  { routes, forwarding }: Readonly<Record<string, unknown>>,
+): readonly MissingModule[] {
+  const isUsed = {
+    containers: true,
+    tunnel: routes === 'vxlan',
+    forwarding: truthOf(String(forwarding)),
+  };
+  return modules.filter(({ use }) => isUsed[use]);
+}
+
+/** Refuses if an agent with these options needs one of the modules. Code: `install`. */
+export function checkModules(
+  modules: readonly MissingModule[],
+  options: Readonly<Record<string, unknown>>,
+): Result<void> {
+  const [first] = neededModules(modules, options);
+  if (first === undefined) return ok(undefined);
+  return refuse(
+    'install',
+    `The kernel cannot load the module ${first.module}: ${first.remedy}. Nothing was changed.`,
+  );
+}

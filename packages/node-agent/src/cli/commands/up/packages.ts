@@ -1,0 +1,48 @@
+/** Advice on installing what the host lacks, in the terms of its package manager. */
+import type { Host } from './host.ts';
+
+interface Manager {
+  readonly program: string;
+  readonly install: string;
+  /** The packages whose names differ from `usualNames`. */
+  readonly names: Readonly<Record<string, string>>;
+}
+
+/** Any other program is in the package of its own name. */
+const usualNames: Manager['names'] = {
+  ip: 'iproute2',
+  nft: 'nftables',
+  unshare: 'util-linux',
+  nsenter: 'util-linux',
+};
+
+const debian = {
+  'cni-plugins': 'containernetworking-plugins',
+  'kernel-modules': 'linux-image-$(uname -r)',
+};
+const ubuntu = { 'kernel-modules': 'linux-modules-extra-$(uname -r)' };
+const redHat = {
+  ip: 'iproute',
+  'cni-plugins': 'containernetworking-plugins',
+  'kernel-modules': 'kernel-modules-extra-$(uname -r)',
+};
+
+const managers: readonly Manager[] = [
+  { program: 'zypper', install: 'zypper install', names: { 'kernel-modules': 'kernel-default' } },
+  { program: 'apt-get', install: 'apt install', names: debian },
+  { program: 'dnf', install: 'dnf install', names: redHat },
+  { program: 'yum', install: 'yum install', names: redHat },
+  { program: 'pacman', install: 'pacman -S', names: { 'kernel-modules': 'linux' } },
+  { program: 'apk', install: 'apk add', names: { 'kernel-modules': 'linux-lts' } },
+];
+
+/** A clause such as `run "dnf install iproute"`. Each need is a program, `cni-plugins` or `kernel-modules`. */
+export function installAdvice(host: Host, needs: readonly string[]): string {
+  const manager = managers.find(({ program }) => host.isInstalled(program));
+  const isUbuntu = /^ID(_LIKE)?=.*ubuntu/m.test(host.read('/etc/os-release'));
+  const names: Manager['names'] = { ...usualNames, ...manager?.names, ...(isUbuntu && ubuntu) };
+  const packages = [...new Set(needs.map((need) => names[need] ?? need))];
+  return manager === undefined
+    ? `install ${packages.join(' and ')} with this host's package manager`
+    : `run "${manager.install} ${packages.join(' ')}"`;
+}

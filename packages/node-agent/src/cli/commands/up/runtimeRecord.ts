@@ -1,0 +1,27 @@
+/** Records what `up` did for each runtime, so that `doctor` can tell a removed network from a skipped or a new runtime. */
+import type { Result } from '@hedgerow/core';
+import type { Host } from './host.ts';
+import { writeOwn } from './ownFiles.ts';
+import type { Runtime } from './runtime.ts';
+
+/** Each line has an outcome and the id of a runtime. */
+const recordFile = '/etc/hedgerow/up.runtimes';
+
+/** Replaces the record. Code: `install`. */
+export function recordRuntimes(
+  host: Host,
+  runtimes: readonly Runtime[],
+  skip: readonly string[],
+): Result<void> {
+  const lines = [
+    ...runtimes.flatMap(({ id, obstacle }) => (obstacle ? [] : `configured ${id}\n`)),
+    ...skip.map((id) => `skipped ${id}\n`),
+  ];
+  return writeOwn(host, { [recordFile]: lines.join('') });
+}
+
+/** The ids of the runtimes with this outcome. Releases up to 0.2.1 wrote no record. */
+export function recordedRuntimes(host: Host, outcome: 'configured' | 'skipped'): readonly string[] {
+  const lines = host.read(recordFile).split('\n');
+  return lines.flatMap((line) => (line.startsWith(`${outcome} `) ? line.split(' ').slice(1) : []));
+}

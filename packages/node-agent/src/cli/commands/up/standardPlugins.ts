@@ -1,0 +1,43 @@
+/** Finds the standard CNI plugins, and asks them which versions of the specification they support. */
+import { join } from 'node:path';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Host } from './host.ts';
+import { installAdvice } from './packages.ts';
+
+/** Where runtimes look for plugins. */
+export const binDir = '/opt/cni/bin';
+
+/** The plugins that the networks of `up` call. */
+export const standardPlugins: readonly string[] = ['loopback', 'ptp', 'portmap'];
+
+/** The path of a plugin, wherever the distribution puts it. */
+export function findPlugin(host: Host, name: string): string | undefined {
+  const directories = [binDir, '/usr/lib/cni', '/usr/libexec/cni', '/usr/local/lib/cni'];
+  return directories.map((directory) => join(directory, name)).find(host.exists);
+}
+
+/** The first of `wanted` that all standard plugins support. A refusal's message is a runtime's obstacle. Code: `install`. */
+export async function commonVersion(
+  host: Host,
+  wanted: readonly string[],
+): Promise<Result<string>> {
+  let common = wanted;
+  for (const name of standardPlugins) {
+    const path = findPlugin(host, name);
+    if (path === undefined)
+      return refuse(
+        'install',
+        `the standard CNI plugins are missing (${name} was not found); ${installAdvice(host, ['cni-plugins'])}`,
+      );
+    const reply = await host.exec('env', 'CNI_COMMAND=VERSION', path);
+    if (!reply.ok) return refuse('install', `${reply.error.message}. Reinstall that plugin`);
+    const supported = /"supportedVersions":\s*\[([^\]]*)/.exec(reply.value)?.[1] ?? '';
+    common = common.filter((version) => supported.includes(`"${version}"`));
+    if (common.length === 0)
+      return refuse(
+        'install',
+        `${path} is too old for CNI ${wanted.join(' or ')}. Put release 1.0 or later of the standard CNI plugins into ${binDir}`,
+      );
+  }
+  return ok(common[0] ?? '');
+}

@@ -1,0 +1,127 @@
+/** Connects a probe's namespace as a runtime connects a container. It creates nothing in the kernel that outlives the namespace. */
+import { existsSync } from 'node:fs';
+import { isIPv4 } from 'node:net';
+import { join } from 'node:path';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { runPlace } from '@hedgerow/core/claims';
+import { allocate } from '../../../allocator/allocate.ts';
+import { nodeHost } from '../../../allocator/ground.ts';
+import { releaseProbe } from '../../../host/leaks/index.ts';
+import { nodeFiles, readBootId } from '../../../rundir/index.ts';
+import { probeNetwork } from '../../../support/holderNames.ts';
+import { runProgram } from '../../../support/programs.ts';
+import { searchPath } from '../../commands/up/host.ts';
+import { linkOf } from './links.ts';
+import { type Namespace, onHost } from './namespace.ts';
+import type { MainPlugin, ProbedNetwork } from './types.ts';
+
+/** The probe's interface. */
+export const device = 'eth0';
+
+/** The CNI error code for "try again later", which the plugin returns for a full pool. */
+const tryAgain = 11;
+
+/** Where the agent and the CNI plugins are. */
+export interface Places {
+  readonly runDir: string;
+  readonly binDirs: readonly string[];
+}
+
+/** Returns the namespace's addresses. Codes: `no-address`, `failed`. */
+export function attach(
+  namespace: Namespace,
+  network: ProbedNetwork,
+  places: Places,
+): Promise<Result<readonly string[]>> {
+  return network.plugin === undefined
+    ? attachToBridge(namespace, network, places)
+    : attachByPlugin(namespace, network.plugin, places);
+}
+
+async function attachByPlugin(
+  { id, pid }: Namespace,
+  plugin: MainPlugin,
+  { runDir, binDirs }: Places,
+): Promise<Result<readonly string[]>> {
+  const path = binDirs.map((directory) => join(directory, plugin.type)).find(existsSync);
+  if (path === undefined) return refuse('failed', `the plugin ${plugin.type} is not installed`);
+  const env = {
+    PATH: searchPath,
+    CNI_COMMAND: 'ADD',
+    CNI_CONTAINERID: id,
+    CNI_NETNS: `/proc/${pid}/ns/net`,
+    CNI_IFNAME: device,
+    CNI_PATH: binDirs.join(':'),
+  };
+  // The firewall rules of these two options would remain after a kill.
+  const withoutRules = { ...plugin, ipMasq: false, macspoofchk: false };
+  const ipam = { ...plugin.ipam, runDir, waitMs: 0 };
+  const input = JSON.stringify({ ...withoutRules, name: probeNetwork, ipam });
+  const { error, stdout, stderr } = await runProgram(path, [], { env, input, timeout: 30_000 });
+  const { ips = [], code, msg, details } = parseReply(stdout);
+  if (error === null) return ok(ips.map(({ address }) => address.replace(/\/.*/, '')));
+  const why = [msg, details].filter(Boolean).join(': ') || stderr.trim() || error.message.trim();
+  return refuse(code === tryAgain ? 'no-address' : 'failed', `${path}: ${why}`);
+}
+
+interface Reply {
+  readonly ips?: readonly { readonly address: string }[];
+  readonly code?: number;
+  readonly msg?: string;
+  readonly details?: string;
+}
+
+function parseReply(text: string): Reply {
+  try {
+    return JSON.parse(text) ?? {};
+  } catch {
+    return {};
+  }
+}
+
+/** Docker attaches only containers, which need an image. This makes the same port on its bridge. */
+async function attachToBridge(
+  namespace: Namespace,
+  { bridge = '', pools }: ProbedNetwork,
+  { runDir }: Places,
+): Promise<Result<readonly string[]>> {
+  const link = await linkOf(onHost, bridge);
+  const gateway = link?.addr_info.find(({ local = '' }) => isIPv4(local));
+  if (link === undefined || gateway === undefined)
+    return refuse('failed', `the bridge ${bridge} is missing or has no address`);
+  const allocated = await allocate(
+    { host: nodeHost, root: runDir, network: probeNetwork },
+    { attachment: namespace.id, pools, waitMs: 0 },
+  );
+  if (!allocated.ok) return refuse('no-address', allocated.error.message);
+  const addresses = allocated.value.map(({ address }) => address);
+  const batch = ['ip', '-batch', '-'];
+  const peer = `peer name ${device} mtu ${link.mtu} netns ${namespace.pid}`;
+  const port = `link add veth${namespace.id} up mtu ${link.mtu} master ${bridge} type veth ${peer}\n`;
+  const created = await onHost.exec(batch, port);
+  if (!created.ok) return created;
+  const settings = [
+    `address add ${addresses[0]}/${gateway.prefixlen} dev ${device}`,
+    `link set ${device} up`,
+    `route add default via ${gateway.local}`,
+  ];
+  const configured = await namespace.exec(batch, `${settings.join('\n')}\n`);
+  return configured.ok ? ok(addresses) : configured;
+}
+
+/** Removes the interface, and then releases its addresses. If that fails, the agent releases them when the namespace has ended. */
+export async function detach(
+  namespace: Namespace,
+  { bridge }: ProbedNetwork,
+  addresses: readonly string[],
+  { runDir }: Places,
+): Promise<void> {
+  const removed = await namespace.exec(['ip', 'link', 'delete', device]);
+  if (!removed.ok) return;
+  // The next container with this address must not inherit the probe's MAC address.
+  if (bridge !== undefined)
+    for (const address of addresses)
+      await onHost.exec(['ip', 'neigh', 'delete', address, 'dev', bridge]);
+  const place = runPlace(runDir, readBootId());
+  if (place !== undefined) releaseProbe(nodeFiles, place, namespace.id);
+}

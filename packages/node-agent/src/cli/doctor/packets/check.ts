@@ -1,0 +1,94 @@
+/** Judges the results of the packet probe. Silence is a problem only where the host's own packets, or smaller ones, are answered. */
+import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
+import { routingLimits } from '../../../contract/routing.ts';
+import { familyOf } from '../../../support/addresses.ts';
+import type { Facts } from '../facts.ts';
+import { type Finding, fault, fine, skipped } from '../findings.ts';
+import { forwardingRemedy } from './remedy.ts';
+import type { MemberPath, Paths, WayOut } from './types.ts';
+
+/** The network and the pool's prefix from which packets were sent. */
+interface Sender {
+  readonly network: string;
+  readonly pool: string;
+}
+
+/** For each network, one finding for each probed member and one for the way out. */
+export function checkPackets(facts: Facts): readonly Finding[] {
+  return (facts.packets ?? []).flatMap(
+    ({ label: network, skipped: why, failure, repair, paths }) => {
+      if (why !== undefined) return skipped(`no packets were sent from ${network}: ${why}`);
+      if (failure !== undefined)
+        return fault('packet-path', 'attach', { network, detail: failure, remedy: repair });
+      return paths.flatMap((each) => judgePaths(facts, network, each));
+    },
+  );
+}
+
+function judgePaths(facts: Facts, network: string, paths: Paths): readonly Finding[] {
+  const { source, hasDefaultRoute, members, wayOut } = paths;
+  const address = parseAddress(source);
+  const pool = facts.pools.find(
+    ({ prefix }) => address.ok && contains(prefixOf(prefix), address.value),
+  );
+  if (pool === undefined) return [];
+  const sender = { network, pool: pool.prefix };
+  if (hasDefaultRoute)
+    return [
+      ...members.flatMap((member) => judgeMember(facts, sender, member)),
+      ...(wayOut ? [judgeWayOut(facts, sender, wayOut)] : []),
+    ];
+  const destination = familyOf(source) === 4 ? '0.0.0.0/0' : '::/0';
+  const reached = members.filter(({ answered }) => answered.length > 0);
+  return [
+    fault('packet-path', 'no-default-route', { network, destination }),
+    ...reached.flatMap((member) => judgeMember(facts, sender, member)),
+  ];
+}
+
+function judgeMember(facts: Facts, { network, pool }: Sender, path: MemberPath): Finding[] {
+  const { name, addresses, containers, answered, device, fullSize, limit } = path;
+  if (path.answersOnlyHost) {
+    const remedy = forwardingRemedy(facts, pool, 'members');
+    return [fault('packet-path', 'not-forwarded', { network, name, device, remedy })];
+  }
+  if (limit !== undefined) {
+    const remedy = mtuRemedy(facts, device, limit);
+    return [fault('packet-path', 'mtu', { network, name, fullSize, mtu: limit, remedy })];
+  }
+  const answersHost = facts.probes.some((probe) =>
+    probe.answered.some((each) => addresses.includes(each)),
+  );
+  // The check of the routes reports a member that answers nothing at all.
+  if (answered.length === 0 && !answersHost) return [];
+  if (containers.length > 0 && !containers.some((each) => answered.includes(each)))
+    return [fault('packet-path', 'containers-silent', { network, name, addresses: containers })];
+  if (answered.length === 0)
+    return [skipped(`${name} runs no container, and does not answer probes from ${network}`)];
+  return [fine(`packets of ${fullSize} bytes from ${network} reach ${answered.at(-1)} on ${name}`)];
+}
+
+/** VXLAN adds at least this many bytes to a packet. */
+const tunnelOverhead = 50;
+
+function mtuRemedy({ agent, runtimes }: Facts, device: string, mtu: number): string {
+  const [least] = routingLimits.tunnelMtu;
+  if (mtu < least && device === agent.status?.tunnel?.device)
+    return `the tunnel needs an MTU of ${least}, so let both hosts fragment its packets: set the MTU of their uplinks to ${mtu + tunnelOverhead}`;
+  if (device !== agent.status?.tunnel?.device)
+    return `lower the MTU on both hosts, now and at each boot: ip link set ${device} mtu ${mtu}`;
+  return runtimes === undefined
+    ? `restart the agents of both hosts with --tunnel-mtu ${mtu}`
+    : `on both hosts, run: hedgerow up --tunnel-mtu ${mtu}`;
+}
+
+function judgeWayOut(facts: Facts, { network, pool }: Sender, wayOut: WayOut): Finding {
+  const untested = `the IPv${familyOf(pool)} way out of ${network} is untested`;
+  if (wayOut.outcome === 'no-gateway')
+    return skipped(`${untested}: this host has no default gateway that a container can address`);
+  const { outcome, gateway, device } = wayOut;
+  if (outcome === 'silent') return skipped(`${untested}: the gateway ${gateway} ignores probes`);
+  if (outcome === 'answers') return fine(`packets from ${network} reach the gateway ${gateway}`);
+  const remedy = forwardingRemedy(facts, pool, 'outside');
+  return fault('packet-path', 'no-way-out', { network, gateway, device, remedy });
+}

@@ -1,0 +1,23 @@
+/** Sends one UDP packet. The process in a probe's namespace runs the source text of this function, so it may use only globals. */
+
+/** A packet with `bytes` of payload, and how long to wait for an answer. */
+export interface Datagram {
+  readonly address: string;
+  readonly port: number;
+  readonly bytes: number;
+  readonly waitMs: number;
+}
+
+/** True if the answer is "port unreachable". Never rejects. */
+export function isRefused({ address, port, bytes, waitMs }: Datagram): Promise<boolean> {
+  const type = address.includes(':') ? 'udp6' : 'udp4';
+  const socket = process.getBuiltinModule('node:dgram').createSocket(type);
+  return new Promise<boolean>((resolve) => {
+    socket.on('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'ECONNREFUSED'));
+    socket.on('connect', () => {
+      socket.send(Buffer.alloc(bytes));
+      setTimeout(resolve, waitMs, false).unref();
+    });
+    socket.connect(port, address);
+  }).finally(() => socket.close());
+}

@@ -1,0 +1,66 @@
+/** The packet probe: it attaches a short-lived namespace to each network, and sends what a container would send. */
+import { forwardingSwitches } from '../../../host/machine/forwarding.ts';
+import { publishedState } from '../../../host/routes/index.ts';
+import { familyOf } from '../../../support/addresses.ts';
+import type { Host } from '../../commands/up/host.ts';
+import { installAdvice } from '../../commands/up/packages.ts';
+import type { Facts } from '../facts.ts';
+import { attach, detach, type Places } from './attach.ts';
+import { openNamespace } from './namespace.ts';
+import { probedNetworks } from './networks.ts';
+import { type Targets, tracePaths } from './paths.ts';
+import type { PacketFacts, ProbedNetwork } from './types.ts';
+
+type Outcome = Partial<PacketFacts>;
+
+/** `facts` has the results of all other sources. Never rejects. */
+export function gatherPackets(facts: Facts, host: Host): Promise<readonly PacketFacts[]> {
+  const places = { runDir: facts.config.run, binDirs: facts.cni.binDirs };
+  const targets = {
+    members: facts.probes,
+    outbound: publishedState(places.runDir)?.state.forwarded ?? [],
+    ping: [['ping'], ['busybox', 'ping']].find(([program = '']) => host.isInstalled(program)),
+  };
+  const probes = probedNetworks(facts).map(async (network) => {
+    const skipped = obstacleTo(network, facts, host);
+    const outcome: Outcome = skipped
+      ? { skipped }
+      : await probe(network, places, targets).catch(({ message }: Error) => ({ skipped: message }));
+    return { label: network.label, repair: network.repair, paths: [], ...outcome };
+  });
+  return Promise.all(probes);
+}
+
+function obstacleTo(network: ProbedNetwork, facts: Facts, host: Host): string | undefined {
+  // The agent must share this network namespace, so that it can tell a running probe from a killed one.
+  if (facts.agent.status === undefined || facts.kernel === undefined)
+    return 'the probe needs a running agent of this version that manages routes or forwarding';
+  if (process.geteuid?.() !== 0) return 'the probe needs root';
+  const missing = ['unshare', 'nsenter', 'ip', 'nft'].filter((name) => !host.isInstalled(name));
+  if (missing.length > 0)
+    return `the probe needs ${missing.join(' and ')}; ${installAdvice(host, missing)}`;
+  // The standard plugins would turn forwarding on.
+  const isOff = facts.pools
+    .filter(({ name }) => network.pools.includes(name))
+    .some(({ prefix }) => facts.switches[forwardingSwitches[familyOf(prefix)]] === '0');
+  return isOff ? 'forwarding is off' : undefined;
+}
+
+async function probe(network: ProbedNetwork, places: Places, targets: Targets): Promise<Outcome> {
+  const namespace = await openNamespace();
+  let sources: readonly string[] = [];
+  try {
+    const attached = await attach(namespace, network, places);
+    if (!attached.ok)
+      return attached.error.code === 'no-address'
+        ? { skipped: 'no address is available for the probe' }
+        : { failure: attached.error.message };
+    sources = attached.value;
+    return {
+      paths: await Promise.all(sources.map((each) => tracePaths(namespace, each, targets))),
+    };
+  } finally {
+    await detach(namespace, network, sources, places);
+    namespace.close();
+  }
+}

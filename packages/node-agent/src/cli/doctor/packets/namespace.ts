@@ -1,0 +1,84 @@
+/** A network namespace without a name or a mount. It ends with this process, even after a kill, and its interfaces end with it. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:net';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { probeSocket } from '../../../host/leaks/index.ts';
+import { runProgram } from '../../../support/programs.ts';
+import { searchPath } from '../../commands/up/host.ts';
+import { type Datagram, isRefused } from './datagram.ts';
+
+/** A place from which packets are sent: the host, or a probe's namespace. */
+export interface Origin {
+  /** Runs a program of the host there, and returns its output. */
+  exec(command: readonly string[], input?: string): Promise<Result<string>>;
+  /** Sends a UDP packet from there. True if the answer is "port unreachable". */
+  isRefused(datagram: Datagram): Promise<boolean>;
+}
+
+/** The namespace of one probe. */
+export interface Namespace extends Origin {
+  /** The container id under which its addresses are allocated. */
+  readonly id: string;
+  readonly pid: number;
+  close(): void;
+}
+
+/** The host's own network namespace. */
+export const onHost: Origin = {
+  async exec([program = '', ...args], input = '') {
+    const options = { env: { PATH: searchPath }, timeout: 30_000, input };
+    const { error, stdout, stderr } = await runProgram(program, args, options);
+    return error === null ? ok(stdout) : refuse('failed', stderr.trim() || error.message.trim());
+  },
+  isRefused,
+};
+
+/** This program holds the namespace and the probe's abstract socket. It also sends the datagrams, because Node cannot enter a namespace. */
+const holderProgram = `
+process.on('disconnect', () => process.exit());
+process.on('message', async ({ serial, datagram }) => {
+  process.send({ serial, answer: datagram && (await (${isRefused})(datagram)) });
+});`;
+
+/** Needs root and `unshare`. Rejects if the namespace cannot be created. */
+export async function openNamespace(): Promise<Namespace> {
+  const id = randomBytes(5).toString('hex');
+  const server = createServer().listen(probeSocket(id));
+  await once(server, 'listening');
+  const holder = spawn('unshare', ['--net', process.execPath, '-e', holderProgram], {
+    env: { PATH: searchPath },
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+  });
+  const request = requestsTo(holder);
+  await request({}, server).finally(() => server.close());
+  const pid = Number(holder.pid);
+  return {
+    id,
+    pid,
+    exec: (command, input) =>
+      onHost.exec(['nsenter', `--net=/proc/${pid}/ns/net`, ...command], input),
+    isRefused: async (datagram) => (await request({ datagram })) === true,
+    close: () => holder.kill('SIGKILL'),
+  };
+}
+
+/** Each request resolves to the holder's answer, and rejects if the holder has ended. */
+function requestsTo(holder: ChildProcess): (message: object, server?: Server) => Promise<unknown> {
+  const replies: ((answer: unknown) => void)[] = [];
+  holder.on('message', ({ serial, answer }: { serial: number; answer: unknown }) =>
+    replies[serial]?.(answer),
+  );
+  const ended = new Promise((_, reject) => {
+    holder.on('error', reject);
+    holder.on('exit', () => reject(new Error('"unshare --net" failed or was killed')));
+  });
+  return (message, server) => {
+    const reply = new Promise((resolve) => {
+      const serial = replies.push(resolve) - 1;
+      holder.send({ ...message, serial }, server);
+    });
+    return Promise.race([reply, ended]);
+  };
+}

@@ -1,0 +1,96 @@
+/** Sends packets from an attached namespace. Where they get no answer, the host sends the same ones, which shows the hop that fails. */
+import { must, ok, type Result } from '@hedgerow/core';
+import { familyOf } from '../../../support/addresses.ts';
+import { waitFor } from '../../ask.ts';
+import type { Facts } from '../facts.ts';
+import { device as ownDevice } from './attach.ts';
+import { findEcho, ignoreRejections, sizeLimit } from './echo.ts';
+import { defaultRoute, linkOf, routeTo } from './links.ts';
+import { type Origin, onHost } from './namespace.ts';
+import type { MemberPath, Paths, WayOut } from './types.ts';
+
+/** Duplicate address detection normally takes up to 2 s. */
+const settleMs = 5_000;
+
+/** Where to send packets, and how. */
+export interface Targets {
+  readonly members: Facts['probes'];
+  /** The address families whose outbound traffic the agent manages. */
+  readonly outbound: readonly (4 | 6)[];
+  /** The host's ping command, if it has one. */
+  readonly ping: readonly string[] | undefined;
+}
+
+/** Contacts only members, their containers and the default gateway. Rejects if `nft` fails in the namespace. */
+export async function tracePaths(
+  namespace: Origin,
+  source: string,
+  { members, outbound, ping }: Targets,
+): Promise<Paths> {
+  const family = familyOf(source);
+  const isUsable = (address: string): boolean =>
+    familyOf(address) === family && !address.startsWith('fe80:');
+  const peers = members
+    .map((member) => ({ ...member, addresses: member.addresses.filter(isUsable) }))
+    .filter(({ addresses }) => addresses.length > 0);
+  const { gateway: next, dev = '' } = (await defaultRoute(onHost, family)) ?? {};
+  const gateway = next !== undefined && isUsable(next) ? next : undefined;
+  const targets = peers.flatMap(({ addresses }) => addresses).concat(gateway ?? []);
+  must(await ignoreRejections(namespace, targets));
+  if (family === 6) await untilAddressesSettle(namespace, source);
+  const hasDefaultRoute = (await defaultRoute(namespace, family)) !== undefined;
+  const [wayOut, ...paths] = await Promise.all([
+    outbound.includes(family) ? traceWayOut(namespace, gateway, dev, ping) : undefined,
+    ...peers.map((peer) => traceMember(namespace, peer, ping)),
+  ]);
+  return { source, hasDefaultRoute, members: paths, wayOut };
+}
+
+/** A new link carries IPv6 only after duplicate address detection has ended on both sides. */
+async function untilAddressesSettle(namespace: Origin, source: string): Promise<void> {
+  const { dev = '' } = (await routeTo(onHost, source)) ?? {};
+  const isSettled = async (): Promise<Result<boolean>> => {
+    const ends = await Promise.all([linkOf(namespace, ownDevice), linkOf(onHost, dev)]);
+    const isUsable = ({ local = '', tentative = false }): boolean =>
+      local.startsWith('fe80:') && !tentative;
+    return ok(ends.every((end) => end?.addr_info.some(isUsable)));
+  };
+  await waitFor(isSettled, Boolean, settleMs);
+}
+
+async function traceWayOut(
+  namespace: Origin,
+  gateway: string | undefined,
+  device: string,
+  ping: Targets['ping'],
+): Promise<WayOut> {
+  if (gateway === undefined) return { outcome: 'no-gateway' };
+  if (await findEcho(namespace, gateway, ping)) return { outcome: 'answers', gateway, device };
+  const outcome = (await findEcho(onHost, gateway, ping)) ? 'answers-only-host' : 'silent';
+  return { outcome, gateway, device };
+}
+
+async function traceMember(
+  namespace: Origin,
+  { name, addresses, port, answered: answeredHost }: Facts['probes'][number],
+  ping: Targets['ping'],
+): Promise<MemberPath> {
+  const echoes = await Promise.all(addresses.map((each) => findEcho(namespace, each, ping)));
+  // A member lists its tunnel's address first, so the last answer is a container's if there is one.
+  const echo = echoes.findLast(Boolean);
+  const toCompare = echo ? [] : addresses.filter((each) => answeredHost.includes(each));
+  const fromHost = await Promise.all(toCompare.map((each) => findEcho(onHost, each, ping)));
+  const { dev: device = '' } = (await routeTo(onHost, addresses[0] ?? '')) ?? {};
+  const links = await Promise.all([linkOf(namespace, ownDevice), linkOf(onHost, device)]);
+  const fullSize = Math.min(...links.map((link) => link?.mtu ?? 1500));
+  return {
+    name,
+    addresses,
+    containers: port === undefined ? addresses : addresses.slice(1),
+    answered: addresses.filter((_, at) => echoes[at]),
+    answersOnlyHost: fromHost.some(Boolean),
+    device,
+    fullSize,
+    limit: echo && (await sizeLimit(echo, fullSize)),
+  };
+}

@@ -1,0 +1,49 @@
+/** Finds the command that lets a pool's packets through this host's firewall. */
+import { prefixOf } from '@hedgerow/core/address';
+import type { Facts } from '../facts.ts';
+import { type ForwardChain, fateOf, firewalldCommand, outsidePrefix } from '../firewall/chains.ts';
+
+/** Names the forward chains that can drop the packets. If there are none, it says how to list the other rules. */
+export function forwardingRemedy(
+  { firewall = [] }: Facts,
+  pool: string,
+  towards: 'members' | 'outside',
+): string {
+  const { family } = prefixOf(pool);
+  const suspects = firewall.filter(
+    (chain) => chain.families.includes(family) && canDrop(chain, pool, towards),
+  );
+  if (suspects.length === 0) {
+    const save = family === 4 ? 'iptables-save' : 'ip6tables-save';
+    const fault = towards === 'members' ? 'drops them' : 'drops them or prevents masquerading';
+    return `look for a rule that ${fault}: ${save} -c; nft list ruleset; ip -${family} rule`;
+  }
+  const commands = suspects.flatMap((chain) => {
+    const { program, label } = chain;
+    const ofFirewalld = firewalldCommand(chain, pool);
+    if (ofFirewalld !== undefined) return ofFirewalld;
+    const ip = family === 4 ? 'ip' : 'ip6';
+    if (program !== 'nft')
+      return `${program} -I FORWARD -s ${pool}${towards === 'members' ? ` -d ${pool}` : ''} -j ACCEPT`;
+    const matches =
+      towards === 'members'
+        ? [`saddr ${pool} ${ip} daddr ${pool}`]
+        : [`saddr ${pool}`, `daddr ${pool} ct state established,related`];
+    return matches.map((match) => `nft insert rule ${label} ${ip} ${match} accept`);
+  });
+  return `run this now and at each boot: ${commands.join(' && ')}`;
+}
+
+/** Packets are known to be lost, so a rule that drops only some of them counts too. */
+function canDrop(chain: ForwardChain, pool: string, towards: 'members' | 'outside'): boolean {
+  // The agent rewrites its tables, so a rule inserted there would not last.
+  if (chain.label.includes('hedgerow')) return false;
+  const prefix = prefixOf(pool);
+  // The chain of firewalld always ends with a rejection.
+  if (firewalldCommand(chain, pool)) return fateOf(chain, prefix) !== 'accepted';
+  const own = [...chain.rules, ...(chain.chains.get('DOCKER-USER') ?? [])];
+  if (own.some(({ action }) => action === 'drop')) return true;
+  return (
+    fateOf(chain, towards === 'members' ? prefix : outsidePrefix[prefix.family]) !== 'accepted'
+  );
+}

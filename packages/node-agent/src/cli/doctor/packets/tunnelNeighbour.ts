@@ -1,0 +1,32 @@
+/** Tests the tunnel with ARP or neighbour discovery, which a member answers even if its firewall drops everything else from the tunnel. */
+import { ok } from '@hedgerow/core';
+import { waitFor } from '../../ask.ts';
+import { firstRow, routeTo } from './links.ts';
+import { onHost } from './namespace.ts';
+
+interface Neighbour {
+  readonly lladdr?: string;
+  readonly state?: readonly string[];
+}
+
+/** The kernel repeats its request once in this time. */
+const answerMs = 1_500;
+
+/** `address` is that of the member's tunnel device. No route uses the entry that this creates, and after a kill it expires. */
+export async function answersInTunnel(device: string, address: string): Promise<boolean> {
+  const entryOf = (neighbour: string): Promise<Neighbour | undefined> =>
+    firstRow(onHost, 'neigh', 'show', neighbour, 'dev', device);
+  const { gateway } = (await routeTo(onHost, address)) ?? {};
+  const mac = gateway && (await entryOf(gateway))?.lladdr;
+  if (!mac) return false;
+  const entry = [address, 'dev', device, 'lladdr', mac];
+  const asked = await onHost.exec(['ip', 'neigh', 'replace', ...entry, 'nud', 'probe']);
+  if (!asked.ok) return false;
+  const reached = await waitFor(
+    async () => ok((await entryOf(address))?.state?.includes('REACHABLE') === true),
+    Boolean,
+    answerMs,
+  );
+  await onHost.exec(['ip', 'neigh', 'delete', ...entry]);
+  return reached.ok && reached.value;
+}

@@ -1,0 +1,63 @@
+/** The input and the results of the packet probe, as plain data. */
+
+/** The configuration of the CNI plugin that creates a container's interface. */
+export interface MainPlugin {
+  readonly type: string;
+  readonly ipam?: object | undefined;
+  readonly [key: string]: unknown;
+}
+
+/** A network to which the probe attaches: through `plugin` if it has one, and otherwise as a port of `bridge`. */
+export interface ProbedNetwork {
+  /** Its name in messages, such as "the Docker network". */
+  readonly label: string;
+  readonly pools: readonly string[];
+  readonly plugin?: MainPlugin | undefined;
+  readonly bridge?: string | undefined;
+  /** What to do if it cannot attach a container. */
+  readonly repair: string;
+}
+
+/** What happened to the packets for one member, in one address family. */
+export interface MemberPath {
+  readonly name: string;
+  readonly addresses: readonly string[];
+  /** Those of `addresses` that belong to containers. */
+  readonly containers: readonly string[];
+  readonly answered: readonly string[];
+  /** True if only the host itself gets an answer. */
+  readonly answersOnlyHost: boolean;
+  /** The host's interface towards the member. */
+  readonly device: string;
+  /** The size of a full packet in bytes. */
+  readonly fullSize: number;
+  /** The largest size that arrives, if full packets do not. */
+  readonly limit?: number | undefined;
+}
+
+/** What happened to the packets for the host's default gateway. */
+export type WayOut =
+  | { readonly outcome: 'no-gateway' }
+  | {
+      readonly outcome: 'answers' | 'answers-only-host' | 'silent';
+      readonly gateway: string;
+      readonly device: string;
+    };
+
+/** The paths from one of the probe's addresses. */
+export interface Paths {
+  readonly source: string;
+  readonly hasDefaultRoute: boolean;
+  readonly members: readonly MemberPath[];
+  /** Undefined unless the agent manages outbound traffic. */
+  readonly wayOut?: WayOut | undefined;
+}
+
+/** The probe of one network. */
+export interface PacketFacts extends Pick<ProbedNetwork, 'label' | 'repair'> {
+  /** Why the probe could not run, if that is no fault of the network. */
+  readonly skipped?: string;
+  /** Why the network could not attach the namespace. */
+  readonly failure?: string;
+  readonly paths: readonly Paths[];
+}

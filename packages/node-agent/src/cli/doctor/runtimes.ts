@@ -1,0 +1,84 @@
+/** Checks what containers need of the installed software: a network in each runtime, the firewall rules of Docker, and kernel modules. */
+import type { Pool } from '@hedgerow/core/pool';
+import { gatherNetworks } from '../commands/up/facts.ts';
+import { type Host, hasService } from '../commands/up/host.ts';
+import { recordedRuntimes } from '../commands/up/runtimeRecord.ts';
+import type { Facts, RuntimeFacts } from './facts.ts';
+import { type Finding, fault, fine } from './findings.ts';
+import { fateOf, outsidePrefix } from './firewall/chains.ts';
+
+/** Calls no runtime that the last `up` skipped. */
+export async function gatherRuntimes(
+  host: Host,
+  pools: readonly Pool[],
+): Promise<readonly RuntimeFacts[]> {
+  const { runtimes } = await gatherNetworks(host, recordedRuntimes(host, 'skipped'));
+  const configured = recordedRuntimes(host, 'configured');
+  const gathered = runtimes.map(async ({ id, name, obstacle, stored, hasFile }) => ({
+    id,
+    name,
+    obstacle,
+    hasNetwork: stored !== undefined || hasFile === true,
+    wasConfigured: configured.includes(id),
+    pools: pools.filter((pool) => stored?.uses(pool)).map((pool) => pool.name),
+    link: stored?.link,
+    iptables: id === 'docker' && !obstacle ? await dockerRules(host) : undefined,
+  }));
+  return Promise.all(gathered);
+}
+
+/** Undefined if Docker does not use iptables, or if the rules cannot be read. */
+async function dockerRules(host: Host): Promise<RuntimeFacts['iptables']> {
+  const settings = [
+    '/etc/docker/daemon.json',
+    '/var/snap/docker/current/config/daemon.json',
+    `/proc/${host.read('/run/docker.pid').trim()}/cmdline`,
+  ].map((path) => host.read(path));
+  const optsOut = /\biptables\W+(false|0)|firewall-backend\W+nftables/;
+  if (settings.some((text) => optsOut.test(text))) return undefined;
+  // Docker may use another backend of iptables than the host's default.
+  const programs = ['iptables-save', 'iptables-nft-save', 'iptables-legacy-save'];
+  const saved = await Promise.all(programs.map((program) => host.exec(program)));
+  if (!saved.some(({ ok }) => ok)) return undefined;
+  const rules = saved.map((each) => (each.ok ? each.value : '')).join('\n');
+  const jumps = [/^-A PREROUTING .*-j DOCKER$/m, /^-A FORWARD .*-j DOCKER/m];
+  return { hasChains: jumps.every((jump) => jump.test(rules)), restart: dockerRestart(host) };
+}
+
+function dockerRestart(host: Host): string {
+  if (host.exists('/snap/bin/docker')) return 'snap restart docker';
+  return hasService(host) ? 'systemctl restart docker' : 'service docker restart';
+}
+
+/** At least one finding for each runtime. */
+export function checkRuntimes({ runtimes = [], firewall }: Facts): readonly Finding[] {
+  return runtimes.flatMap((runtime) => [judgeNetwork(runtime), ...judgeRules(runtime, firewall)]);
+}
+
+function judgeNetwork({ id, name, obstacle, hasNetwork, wasConfigured }: RuntimeFacts): Finding {
+  if (obstacle !== undefined) return fault('runtime', 'unusable', { name, detail: obstacle });
+  if (hasNetwork) return fine(`${name} has a Hedgerow network`);
+  if (wasConfigured) return fault('runtime', 'network-removed', { name });
+  return fault('runtime', 'no-network', { name, id });
+}
+
+function judgeRules({ iptables }: RuntimeFacts, firewall: Facts['firewall']): readonly Finding[] {
+  if (iptables === undefined) return [];
+  const forwardsAll = firewall
+    ?.filter(({ families }) => families.includes(4))
+    .every((chain) => fateOf(chain, outsidePrefix[4]) === 'accepted');
+  // Docker also leaves the policy alone if forwarding was on before it started, which may be intended.
+  const level = iptables.hasChains ? 'ok' : 'warning';
+  const policy: Finding = { ...fault('runtime', 'forward-policy', {}), level };
+  return [
+    ...(iptables.hasChains
+      ? []
+      : [fault('runtime', 'docker-chains', { command: iptables.restart })]),
+    ...(forwardsAll ? [policy] : []),
+  ];
+}
+
+/** Reports the kernel modules that this host needs and lacks. */
+export function checkKernelModules({ modules = [] }: Facts): readonly Finding[] {
+  return modules.map(({ module, remedy }) => fault('kernel-module', 'missing', { module, remedy }));
+}

@@ -1,0 +1,156 @@
+// The packet probe of `hedgerow doctor` on real hosts: each test breaks one hop, and expects the finding that names it.
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import type { Diagnosed } from '../../packages/node-agent/src/cli/doctor/findings.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { debianPluginDir } from '../support/cni.ts';
+import type { Namespace } from '../support/namespaces.ts';
+import { requires } from '../support/requires.ts';
+import { shellIn } from '../support/subnets.ts';
+import { hedgerow } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+import {
+  createRoutedCluster,
+  type Member,
+  type Pod,
+  type RoutedCluster,
+  restart,
+  startPod,
+  untilReached,
+} from './routedCluster.ts';
+
+const needs = { root: true, netns: true, binaries: ['ip', 'nft', 'iptables', 'ptp', 'ping'] };
+const timeout = 180_000;
+
+describe.skipIf(requires(needs))('the packet probe', { timeout }, () => {
+  const cleanup = createCleanup();
+  let cluster: RoutedCluster;
+  let [a, b, c] = [] as unknown as [Member, Member, Member];
+  let pod: Pod;
+  let doctor = '';
+  /** With this prefix, no ping is answered, so the probe falls back to UDP. */
+  let withoutPing = '';
+  const filtered: Namespace[] = [];
+
+  function writeNetwork(routes = [{ dst: '0.0.0.0/0' }, { dst: '::/0' }]): void {
+    const ipam = {
+      type: 'hedgerow-ipam',
+      runDir: a.node.place.runDir,
+      pools: ['default', 'six'],
+      routes,
+    };
+    const network = { cniVersion: '1.0.0', name: 'pods', plugins: [{ type: 'ptp', ipam }] };
+    writeFileSync(join(cluster.home, 'pods.conflist'), JSON.stringify(network));
+  }
+
+  async function filter(where: Namespace, hook: string, rule: string): Promise<void> {
+    const chain = `chain test { type filter hook ${hook} priority 0; ${rule}; };`;
+    await shellIn(where, `nft 'table inet broken { ${chain} }'`);
+    filtered.push(where);
+  }
+
+  async function findings(prefix = ''): Promise<readonly Diagnosed[]> {
+    const all: Diagnosed[] = JSON.parse(await shellIn(a.host, `${prefix} ${doctor} || :`)).findings;
+    return all.filter(({ check }) => check === 'packets' || check === 'routes');
+  }
+  const faults = async (prefix = '') => (await findings(prefix)).filter(({ code }) => code);
+  const allocations = async () => (await a.node.cli('addr', 'ls')).stdout;
+
+  beforeAll(async () => {
+    cluster = await createRoutedCluster(cleanup, 'vxlan');
+    [a, b, c] = cluster.members;
+    await restart(a, 'vxlan', '--forwarding', 'on');
+    pod = await startPod(cluster, b);
+    await untilReached(a.host, pod);
+    const { stateDir, runDir } = a.node.place;
+    doctor = `${hedgerow} doctor --json --state ${stateDir} --run ${runDir} --conf-dir ${cluster.home} --bin-dir ${debianPluginDir} --bin-dir ${dirname(hedgerow)}`;
+    const programs = join(cluster.home, 'programs');
+    mkdirSync(programs);
+    writeFileSync(join(programs, 'ping'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+    withoutPing = `PATH=${programs}:$PATH`;
+    writeNetwork();
+  }, timeout);
+  afterEach(async () => {
+    writeNetwork();
+    for (const where of filtered.splice(0)) await shellIn(where, 'nft delete table inet broken');
+  });
+  afterAll(() => cleanup.run(), timeout);
+
+  test('reaches a container, a member and the gateway, and leaves nothing', async () => {
+    for (const prefix of ['', withoutPing]) {
+      const text = (await findings(prefix)).map(({ message }) => message).join('\n');
+      for (const address of pod.addresses) expect(text).toContain(`reach ${address} on b`);
+      expect(text).toMatch(/packets of 1450 bytes .* on c/);
+      expect(text).toContain('reach the gateway');
+    }
+    expect(await shellIn(a.host, 'ip -brief link')).not.toContain('veth');
+    expect(await allocations()).not.toContain('hedgerow-probe');
+  });
+
+  test('names this host if it rejects forwarded packets, with commands that work', async () => {
+    await filter(a.host, 'forward', 'reject');
+    const found = await faults();
+    expect(new Set(found.map(({ cause }) => cause))).toEqual(
+      new Set(['not-forwarded', 'no-way-out']),
+    );
+    for (const { todo = '' } of found) await shellIn(a.host, todo.replace(/^.*boot: /, ''));
+    expect(await faults()).toEqual([]);
+  });
+
+  test('names the member that does not forward to its containers', async () => {
+    await filter(b.host, 'forward', 'meta nfproto ipv4 reject');
+    expect(await faults()).toMatchObject([{ cause: 'containers-silent', args: { name: 'b' } }]);
+  });
+
+  test('accepts a gateway and a member that ignore it', async () => {
+    await filter(cluster.router, 'input', 'meta nfproto ipv4 drop');
+    await filter(c.host, 'input', 'iifname "hedgerow*" meta nfproto ipv4 drop');
+    expect(await faults()).toEqual([]);
+  });
+
+  test('names a missing default route', async () => {
+    writeNetwork([{ dst: '::/0' }]);
+    expect(await faults()).toMatchObject([{ cause: 'no-default-route' }]);
+  });
+
+  test('names the MTU to set', async () => {
+    await filter(b.host, 'input', 'udp dport 4710 meta length > 1400 drop');
+    const expected = {
+      cause: 'mtu',
+      args: { name: 'b' },
+      todo: expect.stringContaining('--tunnel-mtu 1350'),
+    };
+    expect(await faults()).toMatchObject([expected, expected]);
+  });
+
+  test('leaves nothing after a kill', async () => {
+    await filter(a.host, 'forward', 'drop');
+    await shellIn(
+      a.host,
+      `${doctor} & until ip route | grep -q veth; do sleep 0.1; done; kill -9 $!`,
+    );
+    await until(
+      'the interface is gone',
+      async () => !(await shellIn(a.host, 'ip -brief link')).includes('veth'),
+    );
+    await until(
+      'the addresses are released',
+      async () => !(await allocations()).includes('hedgerow-probe'),
+    );
+  });
+
+  test('accepts a host without a default route, and a member that is off', async () => {
+    await shellIn(c.host, 'ip link set eth0 down');
+    await shellIn(
+      a.host,
+      `ip route add ${b.host.address} $(ip route show default | cut -d ' ' -f 2-5); ip route delete default`,
+    );
+    const found = await findings();
+    expect(found.filter(({ code }) => code)).toEqual([]);
+    expect(found.map(({ message }) => message).join()).toMatch(
+      /IPv4 way out .* no default gateway/,
+    );
+  });
+});
