@@ -1,6 +1,6 @@
 /** The recovery plan of a node, for `status` and `doctor`. */
 export { holdDownLeftMs, isHoldDownExtended, isServing } from '../cluster/blocks/index.ts';
-export { hasSynchronized } from '../cluster/members/index.ts';
+export { hasSynchronized, seemsAlive } from '../cluster/members/index.ts';
 export {
   dueForProbe,
   previewForget,

@@ -1,9 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Command } from 'commander';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Io } from './io.ts';
-import { tokenFrom } from './joining.ts';
+import { givenToken, tokenFrom } from './joining.ts';
 
 let home: string;
 let warnings: string[];
@@ -51,4 +52,14 @@ test('none, two, and a file that is not there are refused', async () => {
   expect(await given(undefined, join(home, 'none'))).toMatchObject({
     error: { code: 'token-file', message: expect.stringContaining('ENOENT') },
   });
+});
+
+test('HEDGEROW_TOKEN counts unless it is blank or the command line has a token', async () => {
+  const read = (variable: string, ...args: string[]) =>
+    givenToken(Object.assign(new Command(), { args }), {
+      env: { HEDGEROW_TOKEN: variable },
+    } as unknown as Io);
+  expect(await read('hedgerow2-token')).toEqual(token);
+  expect(await read('hedgerow2-other', 'hedgerow2-token')).toEqual(token);
+  expect(await read(' ')).toMatchObject({ error: { code: 'usage' } });
 });

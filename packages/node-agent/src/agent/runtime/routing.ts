@@ -1,5 +1,7 @@
 /** Connects the kernel loop to a running node. The kernel's state follows ownership, and never decides it. */
+
 import { defaultRunDir } from '@hedgerow/core/claims';
+import { seemsAlive } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import { hostAddresses } from '../../host/machine/host.ts';
 import {
@@ -20,6 +22,7 @@ import {
   type RouteProblem,
   repairedParts,
   routeModeOf,
+  routeProblems,
   scriptState,
   thisKernel,
   unmanagedState,
@@ -163,8 +166,9 @@ class Routing implements Routes {
       releaseTunnelAddresses(this.#needs, state.tunnel?.device.addresses);
     const carriers: PartName[] = ['tunnel device', 'tunnel peers', 'routes'];
     if (routeModeOf(options).exportsBlocks) carriers.push('blackholes');
+    const node = { state: this.#needs.shell.state, env: this.#needs.env };
     this.problems = [
-      ...state.unroutable.map(({ prefix, reason }) => ({ prefix, reason })),
+      ...routeProblems(state.unroutable, (member) => !seemsAlive(node, member)),
       ...carriers
         .flatMap((part) => failures[part] ?? [])
         .slice(0, 1)

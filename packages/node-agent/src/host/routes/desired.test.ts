@@ -1,6 +1,6 @@
 import type { Ownership } from '@hedgerow/core/ownership';
 import { expect, test } from 'vitest';
-import { desiredRoutes } from './desired.ts';
+import { desiredRoutes, routeProblems } from './desired.ts';
 
 function piece(prefix: string, owner: string): Ownership {
   return { pool: 'p', prefix, owner, version: 1, record: '', disputed: false };
@@ -64,4 +64,12 @@ test('nothing goes to somebody who was shut out', () => {
       { prefix: '10.0.0.0/24', owner: 'a', reason: expect.stringContaining('no longer a member') },
     ],
   });
+});
+
+test('a taken host address is a problem only while its member is reachable', () => {
+  const members = new Map([['a', { nodeAddresses: ['192.0.2.1'] }]]);
+  const view = { pools: ['p'], pieces: () => [piece('10.0.0.0/24', 'a'), piece('fd00::/64', 'a')] };
+  const { unroutable } = desiredRoutes(view, members, 'me', () => undefined);
+  expect(routeProblems(unroutable, () => false)).toHaveLength(2);
+  expect(routeProblems(unroutable, () => true)).toMatchObject([{ prefix: 'fd00::/64' }]);
 });

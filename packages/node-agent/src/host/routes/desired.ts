@@ -32,6 +32,8 @@ interface Unroutable {
   readonly reason: string;
   /** Its owner has not announced itself yet, so a route from before this cluster was imported may still be right. */
   readonly isUnannounced?: true;
+  /** This host or another member has each address that the owner announced. */
+  readonly isAddressTaken?: true;
 }
 
 /** Chooses the next hop among the addresses that a member announced in one family. Undefined if none leads to it. */
@@ -77,7 +79,8 @@ export function desiredRoutes(
         const unheard = `${owner} has not announced its host address yet`;
         const reason = addresses === undefined ? unheard : noHop(owner, family, told);
         const unannounced = addresses === undefined ? { isUnannounced: true as const } : {};
-        unroutable.push({ prefix: text, owner, reason, ...unannounced });
+        const taken = told.length > 0 && { isAddressTaken: true as const };
+        unroutable.push({ prefix: text, owner, reason, ...unannounced, ...taken });
       } else {
         const reason = `its owner ${owner} is no longer a member: run "hedgerow forget" to reclaim its addresses`;
         unroutable.push({ prefix: text, owner, reason });
@@ -85,6 +88,19 @@ export function desiredRoutes(
     }
   }
   return { routes, unroutable };
+}
+
+/**
+ * Returns the missing routes that an operator must repair. An unreachable member whose address another host has taken was
+ * probably replaced, and is reported only as unreachable.
+ */
+export function routeProblems(
+  unroutable: readonly Unroutable[],
+  isUnreachable: (member: MemberId) => boolean,
+): readonly Pick<Unroutable, 'prefix' | 'reason'>[] {
+  return unroutable
+    .filter(({ owner, isAddressTaken }) => !(isAddressTaken && isUnreachable(owner)))
+    .map(({ prefix, reason }) => ({ prefix, reason }));
 }
 
 function noHop(owner: MemberId, family: 4 | 6, told: readonly string[]): string {

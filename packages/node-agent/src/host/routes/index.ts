@@ -1,5 +1,5 @@
 export { thisKernel } from './access.ts';
-export { isPodBridge, onlyRouted } from './desired.ts';
+export { isPodBridge, onlyRouted, routeProblems } from './desired.ts';
 export { desiredState, emptyState, unmanagedState } from './desiredState.ts';
 export { type Route, tableOf } from './kernel.ts';
 export { KernelLoop } from './loop.ts';
