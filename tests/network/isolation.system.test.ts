@@ -50,6 +50,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('isolation', ()
   let a: Member;
   let local: Pod;
   let remote: Pod;
+  let bridged: Pod;
   let foreign: Namespace;
   let neighbour: Namespace;
   let device: string;
@@ -94,6 +95,13 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('isolation', ()
     a = first;
     [local, remote] = [await startPod(cluster, a), await startPod(cluster, b)];
     [foreign, neighbour] = [await attach(1, 'compose'), await attach(2)];
+    const ipam = { type: 'hedgerow-ipam', runDir: a.node.place.runDir, pools: ['default'] };
+    bridged = await startPod(cluster, a, {
+      type: 'bridge',
+      bridge: 'hedgerow0',
+      isDefaultGateway: true,
+      ipam,
+    });
     device = (await statusOf(a)).tunnel?.device ?? '';
     for (const { host } of [a, b])
       await shellIn(host, 'for f in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 0 >$f; done');
@@ -144,6 +152,26 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('isolation', ()
         await untilReached(client, { addresses: published });
       await shellIn(a.host, 'nft delete table inet service');
     }
+  });
+
+  test("the bridge works, and stays closed, where Docker's nftables backend leaves it unprotected", async () => {
+    // The last rule of Docker's chain for a bridge drops by default, and accepts with `nat-unprotected`.
+    const docker = (verdict: string) =>
+      shellIn(
+        a.host,
+        `sysctl -qw net.ipv4.conf.hedgerow0.proxy_arp=1
+      nft 'add table ip docker-bridges; flush table ip docker-bridges
+      add chain ip docker-bridges in { type filter hook forward priority 0; }
+      add rule ip docker-bridges in ct state established,related accept
+      add rule ip docker-bridges in oifname hedgerow0 iifname != hedgerow0 ${verdict}'`,
+      );
+    await docker('drop');
+    expect(await arrivals(remote, bridged, bridged.addresses)).toEqual(neither);
+    await docker('accept');
+    for (const peer of [remote, local]) await untilReached(peer, bridged);
+    for (const other of [foreign, neighbour])
+      expect(await arrivals(other, bridged, bridged.addresses)).toEqual(neither);
+    await shellIn(a.host, 'ip link delete hedgerow0');
   });
 
   test('without the device, nothing takes a wide route or the default route', async () => {

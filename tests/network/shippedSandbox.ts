@@ -21,7 +21,7 @@ export const sandboxPrograms: readonly string[] = [
 ];
 
 /** These do not restrict what the agent can see, or only take away what it has no capability for. */
-const withoutEffect = `Type ExecStart Restart RestartSec RestartPreventExitStatus CPUWeight StateDirectory StateDirectoryMode
+const withoutEffect = `Type ExecStart ExecStartPre Restart RestartSec RestartPreventExitStatus KillMode CPUWeight StateDirectory StateDirectoryMode
   CacheDirectory RuntimeDirectory RuntimeDirectoryPreserve UMask LoadCredential PrivateDevices ProtectClock ProtectHostname
   ProtectKernelLogs ProtectKernelModules RestrictRealtime RestrictSUIDSGID LockPersonality KeyringMode SystemCallArchitectures`;
 const emulated = `CapabilityBoundingSet NoNewPrivileges ProtectSystem ReadWritePaths ProtectHome PrivateTmp PrivateMounts

@@ -12,6 +12,7 @@ import {
   acceptedSources,
   isInstalled,
   type Kind,
+  listRules,
   nameOf,
   runningFirewalld,
   storedSources,
@@ -109,7 +110,9 @@ async function removalSteps(kernel: KernelAccess, device: string): Promise<reado
   const deletions = (['policy', 'zone'] as const)
     .filter((kind) => storedSources(kernel, kind, device) !== undefined)
     .map((kind) => `--delete-${kind}=${nameOf(kind, device)}`);
-  if (deletions.length === 0) return [];
+  // An interrupted removal may have left the objects in the running firewall.
+  if (deletions.length === 0)
+    return (await listRules(kernel))?.includes(`_${device}`) ? [reload] : [];
   if ((await runningFirewalld(kernel)) === undefined)
     return deletions.map((deletion) => command('firewall-offline-cmd', deletion));
   return [...deletions.map((deletion) => command('firewall-cmd', '--permanent', deletion)), reload];

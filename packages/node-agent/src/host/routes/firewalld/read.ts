@@ -60,7 +60,7 @@ export async function acceptedSources(
 }
 
 /** Lists firewalld's rules with either backend, or returns undefined if the kernel has none. */
-async function listRules(kernel: KernelAccess): Promise<string | undefined> {
+export async function listRules(kernel: KernelAccess): Promise<string | undefined> {
   const native = await kernel.run('nft', ['--terse', 'list', 'table', 'inet', 'firewalld']);
   if (native.stdout.includes('hook forward')) return native.stdout;
   const four = await kernel.run('iptables-save', []);
