@@ -30,7 +30,7 @@ describe.skipIf(requires({ binaries: ['systemd-analyze'] }))('units of packages'
     const program = join(root, 'usr/bin/hedgerow');
     mkdirSync(join(root, 'usr/bin'), { recursive: true });
     for (const tool of ['cp', 'sh'])
-      cpSync(`/bin/${tool}`, join(root, 'usr/bin', tool), { dereference: true });
+      writeFileSync(join(root, 'usr/bin', tool), '#!/bin/sh\n', { mode: 0o755 });
     writeFileSync(program, '#!/bin/sh\n');
     chmodSync(program, 0o755);
     expect(await run('systemd-analyze', verify)).toMatchObject({ code: 0, stdout: '', stderr: '' });

@@ -1,0 +1,75 @@
+// Docker and Podman containers come back after a power cut, on a host that boots before its only peer. The tests share the hosts, in order.
+
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { requires } from '../support/requires.ts';
+import { createSubnets } from '../support/subnets.ts';
+import { createHome } from '../support/testNode.ts';
+import { type BareHost, createBareHost } from './bareHost.ts';
+import { builtPackage } from './builtPackage.ts';
+
+const needs = { root: true, netns: true, binaries: ['ip', 'nft', 'dpkg-deb', 'apt-get', 'gcc'] };
+const timeout = 600_000;
+const patiently = { timeout: 180_000, interval: 2_000 };
+const install = 'apt install ./hedgerow_*.deb';
+
+describe.skipIf(requires(needs))('a host that boots alone', { timeout }, () => {
+  const cleanup = createCleanup();
+  afterAll(() => cleanup.run(), timeout);
+  let [host, peer] = [] as unknown as [BareHost, BareHost];
+  const running = (): Promise<string> =>
+    host.sh('for each in docker podman; do $each ps --format {{.Names}}; done | sort | xargs');
+
+  beforeAll(async () => {
+    const common = { home: createHome(cleanup), debian: await builtPackage() };
+    const subnets = await createSubnets(cleanup);
+    const create = async (name: string, ...more: ('docker' | 'podman')[]): Promise<BareHost> => {
+      const on = await subnets.addHost(name);
+      return createBareHost(cleanup, { ...common, name, on, runtimes: ['containerd', ...more] });
+    };
+    [host, peer] = await Promise.all([create('alder', 'docker', 'podman'), create('birch')]);
+    await Promise.all([host.sh(install), peer.sh(install)]);
+    const { token } = JSON.parse(await peer.sh('hedgerow up --json'));
+    await host.sh(`hedgerow up ${token}
+      for each in docker podman; do
+        for name in $each stopped; do
+          $each run -d --restart unless-stopped --name $name --network hedgerow busybox sleep 100000
+        done
+        $each stop -t 0 stopped
+      done
+      docker run -d --restart always --name sidecar --network container:docker busybox sleep 100000`);
+  }, timeout);
+
+  it('starts its containers from offline blocks, except the stopped ones', async () => {
+    await peer.cutPower();
+    await host.reboot();
+    await expect.poll(running, patiently).toBe('docker podman sidecar');
+    expect((await host.try('hedgerow status')).stdout).toContain('Containers can start');
+  });
+
+  it('without offline blocks, starts them when the peer returns', async () => {
+    await host.sh("echo 'offline-blocks: 0' >>/etc/hedgerow/config.yaml");
+    await host.reboot();
+    const error = (): Promise<string> => host.sh('docker inspect --format {{.State.Error}} docker');
+    await expect.poll(error, patiently).toContain('Hedgerow retries');
+    expect((await host.try('hedgerow status')).stdout).toContain('Containers cannot start');
+    await host.sh('systemctl restart hedgerow-docker.service');
+    await peer.powerOn();
+    await expect.poll(running, patiently).toBe('docker podman sidecar');
+  });
+
+  it('warns at a purge, which removes the Docker network', async () => {
+    await host.sh('docker rm -f sidecar docker');
+    expect(await host.sh('dpkg --purge hedgerow 2>&1')).toContain('still a member');
+    expect(await host.sh('docker network ls')).not.toContain('hedgerow');
+  });
+
+  it('gets no second agent from the package', async () => {
+    await peer.sh(`systemctl disable --now hedgerow; systemd-run hedgerow agent
+      until test -S /run/hedgerow/api.sock; do sleep 0.2; done`);
+    expect(await peer.sh('dpkg --force-depends -i hedgerow_*.deb 2>&1')).toContain(
+      'outside systemd',
+    );
+    expect((await peer.try('systemctl is-active hedgerow')).stdout).toContain('inactive');
+  });
+});
