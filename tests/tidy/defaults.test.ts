@@ -112,7 +112,8 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'one dispute': ['clusterShape.ts maxUpheld', 'clusterShape.ts maxYielding'],
     'probe before': [
       'tasks/probeHoldDowns.ts mostAddresses',
-      'tasks/probeHoldDowns.ts mostInPrefix',
+      'tasks/probeTargets.ts maxComplete',
+      'tasks/probeTargets.ts sampleSize',
     ],
     'logs per member': ['replica/limits.ts maxLogs'],
     'logs in the cluster': ['replica/limits.ts maxVectorClients'],

@@ -5,7 +5,7 @@ import { countSpans, type Span, spanOf, withoutSpans } from '@hedgerow/core/inte
 import type { Pool } from '@hedgerow/core/pool';
 
 /** Probing this many addresses takes 17 minutes. Of a prefix with more, only a sample is probed. */
-const maxComplete = 65_536n;
+const maxComplete = 65_536;
 const sampleSize = 1_024;
 
 /** The addresses to probe in one prefix. */
