@@ -12,7 +12,7 @@ import {
   publishedState,
 } from '../../../host/routes/index.ts';
 import { checkUnused, moveState, openState } from '../../../store/index.ts';
-import { tunnelNetwork } from '../../../support/holderNames.ts';
+import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';
 import { answers } from '../../../support/sockets.ts';
 import { acrossRestart, waitFor } from '../../ask.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
@@ -119,7 +119,7 @@ function genesisPools(stateDir: string): Result<readonly Pool[]> {
 
 async function containerNames(runDir: string): Promise<readonly string[]> {
   const rows = liveHolders({ runDir })
-    .filter(({ attachment }) => attachment?.network !== tunnelNetwork)
+    .filter(({ attachment }) => ![tunnelNetwork, probeNetwork].includes(attachment?.network ?? ''))
     .map(({ name, attachment }) => ({ name, container: attachment?.containerId ?? '' }));
   return (await withDockerNames(rows)).map(({ pod, name }) => pod ?? name);
 }
