@@ -43,6 +43,7 @@ const shares = {
   sticky: 0.6,
   earlyOperator: 0.3,
   filledIfSmall: 0.4,
+  fittedOfflineBlocks: 0.15,
 };
 
 /** The share of seeds that have each feature that adds scripted actions. These have their own random streams. */
@@ -126,6 +127,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
     founders: has('twoFounders') ? 2 : 1,
     zones: has('zones') || has('zonedPools') ? 3 : 0,
     offlineBlocks: has('offlineBlocks') ? 1 + random.below(2) : 0,
+    ...(has('fittedOfflineBlocks') && { offlineBlocks: 256, fitsOfflineBlocks: true }),
     operator: has('earlyOperator') ? 'early' : 'late',
     fillsPools: has('smallPool') && has('filledIfSmall'),
     ...(has('yjsReplica') && { replica: createYjsReplica, encoding: yjsEncoding }),
