@@ -75,7 +75,7 @@ const outboxEntry: fc.Arbitrary<OutboxEntry> = fc.record(
 const adding = fc
   .tuple(recordOf('pool'), hash)
   .map(([record, adds]): SignedRecord => ({ ...record, body: { ...record.body, adds } }));
-/** Keys in any order: the hash of an estate must not depend on it. */
+/** Generates estates with their keys in any order, because the hash of an estate must not depend on it. */
 export const estate: fc.Arbitrary<Estate> = fc.record(
   {
     sealed: isTrue,

@@ -11,13 +11,15 @@ import type { SignedRecord } from '../entries/types.ts';
 /** The longest message on the wire, 1 MiB. A receiver closes the stream of a peer that exceeds it. */
 export const maxFrameBytes: number = 1024 * 1024;
 
-/** Most bytes of an update or a vector in one message: a frame less its other fields. */
+/**
+ * The size limit of an update or a vector in one message, in bytes. It leaves room in the frame for the other fields.
+ */
 export const maxPayloadBytes: number = maxFrameBytes - 1024;
 
 /** Most guardians of one register, and most votes in one proof. */
 export const maxGuardians = 16;
 
-/** Longest text of an IPv6 prefix is 43 characters. */
+/** The length limit of a prefix as text. The longest canonical IPv6 prefix has 43 characters. */
 const maxCidrLength = 49;
 
 export const member: z.ZodType<MemberId> = z
@@ -45,7 +47,7 @@ export const signature: z.ZodType<Uint8Array> = z
   .instanceof(Uint8Array)
   .refine((bytes) => bytes.length === signatureLength, `${signatureLength} bytes`);
 
-/** A record as a map of its own fields; see `checkEntry` for what is checked. */
+/** The schema of a signed record, which `checkEntry` validates. */
 export const record: z.ZodType<SignedRecord> = z.unknown().transform((value, context) => {
   const entry = checkEntry(value);
   if (entry.ok && entry.value.type === 'ownership') return entry.value;

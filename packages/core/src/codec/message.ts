@@ -27,7 +27,7 @@ export function encodeMessage(message: Message): Uint8Array {
   );
 }
 
-/** The message in a frame. Codes: `message-too-long`, `message-malformed`. */
+/** Decodes and validates the message in a frame. Codes: `message-too-long`, `message-malformed`. */
 export function decodeMessage(bytes: Uint8Array): Result<Message, Refusal<MessageFault>> {
   if (bytes.length > maxFrameBytes) {
     return refuse(

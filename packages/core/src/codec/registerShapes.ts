@@ -124,7 +124,7 @@ const equivocation: z.ZodType<Equivocation> = z.strictObject({
   signatures: z.tuple([proposed, proposed]),
 });
 
-/** What a register holds, with the votes for it. */
+/** The schema of a register's decided cell, with the votes for it. */
 export const decided: z.ZodType<Extract<ErrandResult, { outcome: 'read' }>> = z.strictObject({
   outcome: z.literal('read'),
   epoch: counter,
@@ -135,7 +135,7 @@ export const decided: z.ZodType<Extract<ErrandResult, { outcome: 'read' }>> = z.
 
 const about = { owner: member, epoch: counter };
 
-/** From a proposer to a guardian. */
+/** The schema of a proposer's request to a guardian. */
 export const ask: z.ZodType<Ask<Estate, Change>> = z.discriminatedUnion('type', [
   z.strictObject({
     ...about,
@@ -156,7 +156,7 @@ export const ask: z.ZodType<Ask<Estate, Change>> = z.discriminatedUnion('type', 
 
 const from = { ...about, guardian };
 
-/** From a guardian to a proposer. */
+/** The schema of a guardian's answer to a proposer. */
 export const answer: z.ZodType<Answer<Estate>> = z.discriminatedUnion('type', [
   z.strictObject({
     ...from,

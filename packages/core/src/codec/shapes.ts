@@ -115,7 +115,7 @@ const nameKey = z.string().regex(/^[0-9a-f]{0,8}$/, 'up to 8 hex digits');
 const vmText = z.string().max(maxVmChars);
 const vmAddress = z.strictObject({ ...piece, network: vmText, ifname: vmText });
 
-/** A table of names, or a part of one. */
+/** The schema of a list of sticky name bindings: a node's whole table, or a part of it. */
 export const bindingsShape: z.ZodType<readonly NameBinding[]> = z
   .array(
     z.strictObject({

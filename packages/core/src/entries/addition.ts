@@ -32,7 +32,7 @@ function read(certificate: Uint8Array): SignedAddition | undefined {
   return isWider && former.length <= pool.blockLength ? entry.value : undefined;
 }
 
-/** The addresses that get an owner when this request is carried out. */
+/** The addresses that get an owner when this request to add or grow a pool is carried out. */
 export function addedPrefixes({ pool, grows }: AdditionBody): readonly Prefix[] {
   return grows === undefined ? ownable(pool) : subtract(prefixOf(pool.prefix), [prefixOf(grows)]);
 }

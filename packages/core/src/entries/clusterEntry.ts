@@ -60,17 +60,17 @@ function signed<const Entry extends Unsigned>(
   return { ...entry, writer: signer.member, signature: signer.sign(signingBytes(entry)) };
 }
 
-/** The admission, written by this signer. */
+/** Signs the admission of a member. */
 export function signAdmission(signer: Signer, body: AdmissionBody): SignedAdmission {
   return signed(signer, { type: 'admission', body });
 }
 
-/** The revocation, written by this authority. */
+/** Signs the revocation of a member, as an authority. */
 export function signRevocation(signer: Signer, body: RevocationBody): SignedRevocation {
   return signed(signer, { type: 'revocation', body });
 }
 
-/** This authority's vote for the next authorities. */
+/** Signs an authority's vote for the next list of authorities. */
 export function signAuthorities(signer: Signer, body: AuthoritiesBody): SignedAuthorities {
   return signed(signer, { type: 'authorities', body });
 }
@@ -90,7 +90,7 @@ export function signRuling(signer: Signer, body: RulingBody): SignedRuling {
   return signed(signer, { type: 'ruling', body });
 }
 
-/** True when the writer signed this body. Says nothing about whether the writer may. */
+/** True if the entry's signature is valid. It does not check that the writer is entitled to write the entry. */
 export function verifyMembership(entry: ClusterEntry, verify: Verify): boolean {
   return verify(entry.writer, signingBytes(entry), entry.signature);
 }

@@ -15,7 +15,7 @@ import {
 
 /** Maximum number of authorities, in the genesis and in later votes. */
 export const maxAuthorities: number = 16;
-/** Maximum upheld records and, below, yielding members in one dispute resolution. Both fit into one entry together. */
+/** The most records that one dispute resolution upholds. They fit into one entry together with the yielding members. */
 export const maxUpheld = 256;
 export const maxYielding = 128;
 /** Maximum number of host addresses in an admission. */
@@ -32,7 +32,7 @@ const keysOf: Readonly<Record<string, readonly string[]>> = {
   ruling: ['network', 'sequence', 'stands', 'yields'],
 };
 
-/** What is wrong with the body of an entry that is no record, announcement or proof about a register. */
+/** Validates the body of an entry about members, authorities, pools or disputes. Returns the problem, if any. */
 export function membershipProblem(type: unknown, body: unknown): Problem {
   const keys = typeof type === 'string' && Object.hasOwn(keysOf, type) ? keysOf[type] : undefined;
   if (keys === undefined) return 'the entry is of no known type';

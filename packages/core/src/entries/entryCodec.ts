@@ -1,4 +1,4 @@
-// Entries as bytes: CBOR (RFC 8949), one map an entry, keys named as in the types. Decoding is strict and
+// Encodes each entry as one CBOR map (RFC 8949), whose keys are the field names of its type. Decoding is strict and
 // bounded and never throws. Ids and signatures do not depend on these bytes, only on the fields.
 import { type DecodeOptions, decode, encode } from 'cborg';
 import { type Refusal, type Result, refuse } from '../result.ts';
@@ -45,7 +45,7 @@ export function decodeEntry(bytes: unknown): Result<SignedEntry, Refusal<'malfor
   return entry;
 }
 
-/** Fields that many entries have in common. */
+/** The fields whose strings `shrink` interns, because many entries have the same values. */
 const names = new Set(['writer', 'network', 'member', 'owner', 'store', 'pool', 'kind', 'role']);
 
 /**

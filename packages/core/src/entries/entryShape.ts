@@ -56,7 +56,9 @@ const memberKeys = [
 ];
 const registerKeys = ['network', 'owner', 'certificate'];
 
-/** The entry, if every field is there, in bounds and canonical, and there is none besides. */
+/**
+ * Validates an entry's shape: every field must be present, in bounds and canonical, and no unknown field may appear.
+ */
 export function checkEntry(value: unknown): Result<SignedEntry, Refusal<'malformed-entry'>> {
   const problem = entryProblem(value);
   if (problem === undefined) return ok(value as SignedEntry);

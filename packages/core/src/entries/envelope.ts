@@ -26,7 +26,10 @@ export const bytesField: z.ZodType<Uint8Array> = z.custom<Uint8Array>(
   (value) => value instanceof Uint8Array,
 );
 
-/** The entry that carries `fields`. `owner` names their kind, and the signature covers `signed`. */
+/**
+ * Wraps `fields` in a signed register proof. Its `owner` names the kind of statement instead of a member. The inner
+ * signature covers the bytes `signed`.
+ */
 export function signEnvelope(
   signer: Signer,
   { network, owner }: { readonly network: NetworkId; readonly owner: string },

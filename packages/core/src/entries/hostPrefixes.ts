@@ -16,7 +16,7 @@ import {
 import { isCanonicalPrefix } from '../pool/table.ts';
 import { isListOf } from './shapeFields.ts';
 
-/** Most prefixes of one announcement. */
+/** The most host prefixes that one announcement may list. */
 export const maxHostPrefixes = 64;
 
 /** Maximum number of addresses in all prefixes of one announcement. */

@@ -100,13 +100,13 @@ export function registerSigningBytes(body: RegisterBody): Uint8Array {
   return concat(proofSigningTag, canonicalRegisterBytes(body));
 }
 
-/** The record, written by this signer. */
+/** Signs a record, with the signer as its writer. */
 export function signRecord(signer: Signer, body: RecordBody): SignedRecord {
   const signature = signer.sign(recordSigningBytes(body));
   return { type: 'ownership', body, writer: signer.member, signature };
 }
 
-/** The announcement of the signer itself: `body.member` must be the signer's. */
+/** Signs a member's announcement. `body.member` must be the signer's own id. */
 export function signMember(signer: Signer, body: MemberBody): SignedMember {
   const signature = signer.sign(memberSigningBytes(body));
   return { type: 'member', body, writer: signer.member, signature };
@@ -140,7 +140,7 @@ export function verifyRegister(entry: SignedRegister, verify: Verify): boolean {
   return verify(entry.writer, registerSigningBytes(entry.body), entry.signature);
 }
 
-/** `verifyRecord`, `verifyMember`, `verifyRegister` or `verifyMembership`, by type. */
+/** Verifies the signature of an entry of any type. */
 export function verifyEntry(entry: SignedEntry, verify: Verify): boolean {
   switch (entry.type) {
     case 'ownership':

@@ -59,7 +59,7 @@ export interface MemberBody {
 /** A member's permissions. A `sponsor` may admit nodes. An `operator` may also order members to leave or be forgotten. */
 export type Role = 'member' | 'sponsor' | 'operator';
 
-/** "This key is a member." */
+/** The statement that admits a key as a member. */
 export interface AdmissionBody {
   readonly network: NetworkId;
   readonly member: MemberId;
@@ -87,7 +87,7 @@ export interface AuthoritiesBody {
   readonly network: NetworkId;
   /** The proposed list's number: one more than that of the voters' list. The list in the genesis is number 1. */
   readonly sequence: number;
-  /** 1 to 16, sorted. */
+  /** The keys of the proposed authorities: 1 to 16, sorted. */
   readonly authorities: readonly MemberId[];
 }
 
@@ -100,7 +100,10 @@ export interface AdditionBody {
   /** Numbers the requests for this pool name, from 1. Of the pending ones, the highest counts. */
   readonly sequence: number;
   readonly pool: Pool;
-  /** The pool exists with this prefix, and is to grow to that of `pool`. It keeps its properties. */
+  /**
+   * The pool's current prefix, if the request grows an existing pool to the prefix in `pool`. The pool keeps its
+   * properties.
+   */
   readonly grows?: Cidr;
 }
 
@@ -155,7 +158,7 @@ export interface RegisterBody {
   readonly certificate: Uint8Array;
 }
 
-/** A proof about a register, with whoever published it. Its id is the hash of the body alone. */
+/** A proof about a register, signed by the member that published it. Its id is the hash of the body alone. */
 export interface SignedRegister {
   readonly type: 'register';
   readonly body: RegisterBody;

@@ -135,7 +135,7 @@ function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed
   });
 }
 
-/** Do these disjoint pieces cover all of `prefix`? */
+/** True if the disjoint holdings in `parts` cover all of `cidr`. */
 function isWhole(parts: readonly Holding[], cidr: Cidr): boolean {
   const prefix = prefixOf(cidr);
   let covered = 0n;

@@ -8,11 +8,11 @@ import type { Estate, HandoverTarget, Stamped } from './types.ts';
 
 /** One change of an estate. */
 export type Change =
-  /** A start of the owner's agent. */
+  /** Records the boot nonce of a new start of the owner's agent. */
   | { readonly kind: 'boot'; readonly bootNonce: string }
-  /** reserve → committed, of one block. */
+  /** Turns one block of the reserve into an open block. */
   | { readonly kind: 'commit'; readonly pool: string; readonly block: Cidr }
-  /** committed → reserve, of one block that is gone from the run directory. */
+  /** Returns an open block to the reserve, after it has left the run directory. */
   | { readonly kind: 'release'; readonly pool: string; readonly block: Cidr }
   /** Grants reserve to another member. `counter` is `out[to] + 1`. */
   | {
@@ -77,7 +77,7 @@ export interface Pooling {
 }
 
 /**
- * One record of kind `coalesce` in place of those of the holdings that fill its prefix. Guardians of 45f18412 cannot
+ * Replaces the records of the holdings that fill a prefix with one `coalesce` record. Guardians of release 0.1.1 cannot
  * read this change.
  */
 export interface Coalescing {
@@ -113,7 +113,7 @@ export type Recovery =
   /** All reserve goes to an heir: one record for each holding, as `reclaimBodies` makes them. */
   | {
       readonly kind: 'reclaim';
-      /** Only the parts of the reserve that the records name. */
+      /** If set, the reclaim takes only the parts of the reserve that its records name. */
       readonly isPartial?: true;
       readonly to: MemberId;
       readonly counter: number;
@@ -160,5 +160,5 @@ export type Census =
       readonly records: readonly SignedRecord[];
       readonly rest?: true;
     }
-  /** These records are in the replicated set. */
+  /** Removes these records from `unpublished`, because the replicated set now has them. */
   | { readonly kind: 'published'; readonly records: readonly RecordId[] };

@@ -2,8 +2,8 @@
  * Coalescing: one new record for adjacent holdings that came by different records. No address changes its owner or its
  * use.
  *
- * Blocks in hold-down keep their records. Hold-down reports name them by these, and a census infers from a record of
- * the kind `reclaim` that its space may still be in hold-down.
+ * Blocks in hold-down keep their records. Hold-down reports identify blocks by their records, and a census infers from
+ * a record of the kind `reclaim` that its space may still be in hold-down.
  */
 import { covers, formatPrefix, halves, prefixOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
@@ -48,7 +48,10 @@ function* byAggregate(holdings: readonly Holding[]): Generator<Filled, void> {
   }
 }
 
-/** The largest parts of a prefix that have too many pieces, and few enough records for one successor. */
+/**
+ * Returns the largest parts of a prefix that are worth coalescing, and whose records are few enough to be the
+ * predecessors of one new record.
+ */
 function fragmented(prefix: Prefix, parts: readonly Holding[]): readonly Filled[] {
   if (parts.length <= mostPieces) return [];
   const byRecord = groupBy(parts, ({ record }) => record);

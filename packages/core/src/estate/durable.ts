@@ -25,7 +25,7 @@ function entriesOf({ durableKeys }: Holding): readonly string[] {
   return durableKeys?.split(' ') ?? [];
 }
 
-/** The bindings of one block. */
+/** Returns the durable addresses of one block, each with the key of its name. */
 export function bindingsOf(holding: Holding): readonly DurableBinding[] {
   return entriesOf(holding).map((entry) => {
     const [key = '', offset = ''] = entry.split(':');
@@ -45,7 +45,7 @@ export function durableCount({ holdings, durableSerial }: Estate): number {
   return sum;
 }
 
-/** The size of an estate, in holdings. Twelve bindings take as many bytes as one holding. */
+/** The size of an estate, in holdings. Twelve durable addresses take as many bytes as one holding. */
 export function weightOf(estate: Estate): number {
   return estate.holdings.length + durableCount(estate) / 12;
 }

@@ -17,7 +17,7 @@ import type { Estate, Stamped } from './types.ts';
 /** What a register knows of the grants that it accepted. */
 export type Accepted = Pick<Estate, 'in' | 'generations' | 'floor'>;
 
-/** A generation as grants carry it. 0 is left out, because release 45f18412 rejects the field. */
+/** Returns the `generation` field of a grant. It omits generation 0, because release 0.1.1 rejects the field. */
 export function stamp(generation: number | undefined): Stamped {
   return generation === undefined || generation === 0 ? {} : { generation };
 }

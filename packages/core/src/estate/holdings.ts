@@ -39,7 +39,10 @@ function joined(a: Cidr, b: Cidr): Cidr | undefined {
   return covers(parent, right) ? formatPrefix(parent) : undefined;
 }
 
-/** Sorted and merged. Linear after the sort: a merged piece is tried against the one before it. */
+/**
+ * Sorts holdings and merges adjacent ones. Merging takes linear time, because each result is compared only with its
+ * predecessor.
+ */
 export function normalise(holdings: readonly Holding[]): readonly Holding[] {
   const result: Holding[] = [];
   for (const next of [...holdings].sort(compareHoldings)) {
@@ -59,8 +62,8 @@ export function normalise(holdings: readonly Holding[]): readonly Holding[] {
 const normalised = new WeakSet<readonly Holding[]>();
 
 /**
- * The holdings with `part` cut out of `whole`, which is one of them. A committed part merges with nothing, so a series
- * of commits sorts once.
+ * Returns the holdings with `part` split off from the holding `whole`. A committed part never merges with its
+ * neighbours, so a series of commits needs only one sort.
  */
 export function withPart(
   holdings: readonly Holding[],
@@ -140,7 +143,7 @@ export function reserveBlocks(
   pool: string,
   blockLength: number,
 ): number {
-  // Sums of powers of two below 2^53 are exact.
+  // A float suffices for this sum, which is exact up to the cap of 2^53 - 1.
   let blocks = 0;
   for (const holding of holdings) {
     if (holding.use !== 'reserve' || holding.pool !== pool) continue;

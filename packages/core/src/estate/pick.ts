@@ -34,7 +34,7 @@ function aggregates({ holdings }: Estate, pool: string): readonly Prefix[] {
   );
 }
 
-/** Smallest aggregate with at least the size of `length`; else the largest there is. */
+/** Returns the smallest prefix that can hold a prefix of this length. If none can, returns the largest. */
 function bestFit(prefixes: readonly Prefix[], length: number): Prefix | undefined {
   let best: Prefix | undefined;
   for (const prefix of prefixes) {

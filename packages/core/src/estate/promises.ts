@@ -9,12 +9,12 @@ import type { Changed, Promising } from './changes.ts';
 import { normalise } from './holdings.ts';
 import type { Estate, HandoverTarget, Holding, Promised } from './types.ts';
 
-/** The field to copy into a holding, a grant or an outbox entry. */
+/** Returns the `promisedTo` field, if present, to copy into a holding, a grant or an outbox entry. */
 export function promiseOf({ promisedTo }: Promised): Promised {
   return promisedTo === undefined ? {} : { promisedTo };
 }
 
-/** True if both are absent, or are the same promise. */
+/** True if both handover targets are absent, or name the same member and request. */
 export function isSameTarget(one?: HandoverTarget, other?: HandoverTarget): boolean {
   return one?.member === other?.member && one?.id === other?.id;
 }

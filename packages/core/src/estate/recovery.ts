@@ -57,7 +57,10 @@ function reclaimBody(network: NetworkId, owner: MemberId, holding: Holding): Rec
   return { ...head, predecessors: [record], kind: 'reclaim' };
 }
 
-/** Half of what one answer to a census can list. */
+/**
+ * The number of prefixes at which an estate allows no more partial reclaims. It is half of what a census answer can
+ * list.
+ */
 const mostPrefixes = 1024;
 
 /**

@@ -10,7 +10,7 @@ import type { RecordId, SignedRecord } from '../entries/types.ts';
  */
 export type Use = 'reserve' | 'committed' | 'resting';
 
-/** The node to which a VM is migrating, and the id that this node gave its request. */
+/** The node to which a VM is migrating, and the id of its handover request. */
 export interface HandoverTarget {
   readonly member: MemberId;
   readonly id: string;
@@ -18,7 +18,10 @@ export interface HandoverTarget {
 
 /** A single address that may be promised to another node. Needs feature level 3. */
 export interface Promised {
-  /** A pod on that node may use the address, so it is never reserve, and is granted to no other node. */
+  /**
+   * The target of a handover. One of its pods may use the address, so the address is never reserve, and is granted to
+   * no other node.
+   */
   readonly promisedTo?: HandoverTarget;
 }
 
@@ -34,16 +37,16 @@ export interface Holding extends Promised {
   readonly durableKeys?: string;
 }
 
-/** A grant, or a change that makes or accepts some. */
+/** The checkpoint generation that a grant carries, as does a change that makes or accepts grants. */
 export interface Stamped {
-  /** The generation of the checkpoint that its writer had. Absent for 0, and so before the first checkpoint. */
+  /** The checkpoint generation of the member that wrote the grant. It is absent before the first checkpoint. */
   readonly generation?: number;
 }
 
-/** A grant that left our holdings and is not acknowledged yet. Resent until it is. */
+/** A grant whose space has left the donor's holdings. The donor resends it until the recipient acknowledges it. */
 export interface OutboxEntry extends Stamped, Promised {
   readonly to: MemberId;
-  /** Counter of grants from us to `to`, from 1 without gaps. */
+  /** Numbers this estate's grants to `to`, from 1 and without gaps. */
   readonly counter: number;
   readonly record: SignedRecord;
   /** The addresses may still be in use, so the recipient puts them in hold-down. */
@@ -83,7 +86,10 @@ export interface Estate {
   readonly generations?: Readonly<
     Record<MemberId, { readonly floor: number; readonly last: number }>
   >;
-  /** Above the generation of every grant whose counter was dropped. Absent until the first is. */
+  /**
+   * The estate's floor, which exceeds the generation of every grant whose counter was dropped. It is absent until a
+   * counter is dropped.
+   */
   readonly floor?: number;
   /** Counts the changes of durable addresses. Absent until the first. */
   readonly durableSerial?: number;

@@ -1,4 +1,4 @@
-/** The block size of a new pool that does not name one. */
+/** Chooses the block size of a new pool whose definition has no `block=`. */
 import { bitsOf, prefixOf } from '../address/index.ts';
 import { countSpans, parseSpan, type Span, withoutSpans } from '../address/spans.ts';
 import { must } from '../result.ts';
@@ -16,7 +16,10 @@ const mostInSingles = 256;
  */
 const mostInSinglesWithStatic = 1024;
 
-/** /26 or /122, or the whole pool if that is smaller. Earlier releases gave it to every pool. */
+/**
+ * Returns the block length of a large pool: /26 or /122, or the whole pool if that is smaller. Earlier releases used
+ * this length for every pool.
+ */
 export function largeBlockLength(pool: Pick<Pool, 'prefix'>): number {
   const { family, length } = prefixOf(pool.prefix);
   return Math.max(bitsOf(family) - largeBlockBits, length);

@@ -39,7 +39,7 @@ export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
   });
   if (blockLength !== undefined) return checkPool(sized(blockLength));
   const large = sized(largeBlockLength({ prefix }));
-  // The bound of `reserve-blocks` depends on the size that is still to be chosen.
+  // Validate without `reserve-blocks` first, because its limit depends on the block size, which is not chosen yet.
   const { reserveBlocks: _, ...unbounded } = large;
   const sound = checkPool(unbounded);
   if (!sound.ok) return sound;

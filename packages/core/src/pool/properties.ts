@@ -13,7 +13,7 @@ export function withProperties(pool: Pool, properties: Properties): Pool {
   return Object.fromEntries(said) as unknown as Pool;
 }
 
-/** The first problem with a property of this pool, or undefined. `prefix`: the pool's, checked before. */
+/** The first problem with a property of this pool, or undefined. `prefix` is the pool's validated prefix. */
 export function propertyProblem(pool: Pool, prefix: Prefix): string | undefined {
   for (const property of poolProperties) {
     const value = pool[property.field];
@@ -45,7 +45,10 @@ export function ownable(pool: Pool): readonly Prefix[] {
   );
 }
 
-/** A new pool, with `ownsExcluded` if its fitted blocks would otherwise make an exclusion permanent. */
+/**
+ * Sets `ownsExcluded` on a new pool if its automatic block size would otherwise leave excluded blocks without an owner,
+ * which would make the exclusion permanent.
+ */
 export function withLiftableExclusions(pool: Pool): Pool {
   if (pool.exclude === undefined || pool.blockLength !== fittedBlockLength(pool)) return pool;
   const marked: Pool = { ...pool, ownsExcluded: true };

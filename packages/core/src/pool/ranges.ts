@@ -18,7 +18,7 @@ import { must, ok, type Result, refuse } from '../result.ts';
 /** Most items in `range`, and in `static`. The plugin reads them at every ADD. */
 export const maxRanges = 32;
 
-/** Parses a typed list. Items that overlap are joined. */
+/** Parses a list of ranges, prefixes and addresses from the command line. Merges items that overlap. */
 export function parseRanges(text: string): Result<readonly string[]> {
   let items: readonly string[] = [];
   for (const typed of listItems(text)) {

@@ -88,7 +88,7 @@ export function settingsHelp(settings: readonly Setting[]): string {
     .join('; ');
 }
 
-/** Values by field. Null stands for `KEY=default`. */
+/** The parsed settings, by field of `Pool`. Null stands for `KEY=default`. */
 type Values = Partial<Record<keyof Pool, unknown>>;
 
 /** The most items of one list before they are merged. Merging takes quadratic time, and no list may keep nearly as many. */
@@ -136,7 +136,7 @@ export function parseSettings(
     const before = field in values ? values[field] : current[field];
     const value = nextValue(setting, each, first.get(setting), before);
     if (!value.ok) return value;
-    // One range of IPv6 addresses can make over 200 prefixes.
+    // Check the list's length again after parsing, because one IPv6 range can expand to over 200 prefixes.
     if (Array.isArray(value.value) && value.value.length > maxUnmerged)
       return tooMany(setting.key, value.value.length);
     values[field] = value.value;

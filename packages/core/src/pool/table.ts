@@ -28,7 +28,7 @@ import type { Pool, PropertyName } from './types.ts';
 import { defaultWatermarks, highestWatermarks, reserveProblem } from './watermarks.ts';
 import { editZones, maxZones, parseZones, zonesProblem } from './zones.ts';
 
-/** How the value of a `KEY=VALUE` setting is typed. */
+/** The command-line syntax of one `KEY=VALUE` setting. */
 export interface Syntax<Value> {
   readonly key: string;
   /** A second key with the same meaning. */
@@ -38,7 +38,9 @@ export interface Syntax<Value> {
   readonly help: string;
   /** Reads the text after `=`. Bounds are checked later. Null unsets the property. */
   parse(text: string): Result<Value | null>;
-  /** Only a list has it: applies `KEY+=` or `KEY-=`. A repeated `KEY=` adds too. Null is the empty list. */
+  /**
+   * Applies `KEY+=` or `KEY-=`, which only lists support. A repeated `KEY=` also adds. A null result is the empty list.
+   */
   edit?(current: Value | undefined, sign: '+' | '-', operand: Value): Result<Value | null>;
 }
 
@@ -48,11 +50,14 @@ interface Property<Value> extends Syntax<Value> {
   readonly level: number;
   /** The type of the field in the genesis and in JSON. */
   readonly schema: z.ZodType<Value>;
-  /** What reports show when neither the pool nor the node sets it. Without it, they omit the field. */
+  /** The value that reports show if neither the pool nor the node sets the property. By default they omit the field. */
   readonly unset?: Value | 'default';
-  /** Where `pool ls` prints it: in a column, one line per item, or below the pool if a property of this group is set. */
+  /**
+   * Where `pool ls` prints the property: in a column, one line per item, or below the pool if a property of this group
+   * is set.
+   */
   readonly listed: 'column' | 'lines' | { readonly group: string };
-  /** The value as it is typed; a list yields one string per item. */
+  /** Formats the value in command-line syntax. A list yields one string per item. */
   format(value: Value): readonly string[];
   /** True if a signed entry may carry the value, whatever its pool. Nodes of all releases must agree on this. */
   isInBounds(value: unknown): boolean;
@@ -65,7 +70,7 @@ interface Property<Value> extends Syntax<Value> {
 
 type Table = { readonly [Name in PropertyName]: Property<NonNullable<Pool[Name]>> };
 
-/** Rows by field of `Pool`, in the order in which they are shown. */
+/** The definition of each pool property, by field of `Pool`, in the order in which reports show them. */
 const table: Table = {
   gateway: {
     level: 0,
@@ -214,13 +219,16 @@ export interface PoolProperty extends Property<unknown> {
 /** The fields of all properties, in the order of the table. */
 export const propertyNames: readonly PropertyName[] = Object.keys(table) as PropertyName[];
 
-/** All rows, in order. */
+/** The definitions of all pool properties, in the order of the table. */
 export const poolProperties: readonly PoolProperty[] = propertyNames.map((field) => ({
   ...table[field],
   field,
 }));
 
-/** Schemas of all properties by field, as part of an object schema. The caller's type annotation names the result. */
+/**
+ * Returns the schemas of all properties by field, for use in an object schema. The caller supplies the result's type as
+ * `Fields`.
+ */
 export function propertySchemas<Fields>(wrap: (property: PoolProperty) => z.ZodType): {
   readonly [Name in keyof Fields]-?: undefined extends Fields[Name]
     ? z.ZodExactOptional<z.ZodType<Exclude<Fields[Name], undefined>>>
@@ -250,7 +258,7 @@ function isOff(text: string): boolean {
   return /^(none|off|false|no)$/i.test(text);
 }
 
-/** A list of address ranges. */
+/** Defines a property whose value is a list of address ranges. */
 function ranges(key: string): Omit<Property<readonly string[]>, 'help' | 'level'> {
   return {
     key,
@@ -268,7 +276,7 @@ function ranges(key: string): Omit<Property<readonly string[]>, 'help' | 'level'
 
 type Numeric = Omit<Property<number>, 'help' | 'level' | 'listed'>;
 
-/** An integer between two inclusive bounds. `noun` names it in messages. */
+/** Defines a property whose value is an integer between two inclusive bounds. `noun` names it in messages. */
 function whole(
   key: string,
   noun: string,
@@ -291,7 +299,7 @@ function whole(
   };
 }
 
-/** A duration in milliseconds, from 0. */
+/** Defines a property whose value is a duration from 0 to `mostMs` milliseconds. */
 function duration(key: string, noun: string, mostMs: number): Numeric {
   const show = (ms: number): string => {
     if (ms % 1000 !== 0) return `${ms}ms`;

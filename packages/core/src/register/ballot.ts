@@ -28,7 +28,7 @@ export function compareBallots(a: Ballot, b: Ballot): number {
   return compareTexts(a.proposer, b.proposer) || compareTexts(a.bootNonce, b.bootNonce);
 }
 
-/** Are both the same proposal? */
+/** True if the two ballots are equal. */
 export function sameBallot(a: Ballot, b: Ballot): boolean {
   return compareBallots(a, b) === 0;
 }

@@ -44,7 +44,7 @@ interface KnownStop {
   readonly place: Told['place'];
 }
 
-/** Epochs before the latest whose Stops are kept. */
+/** How many epochs before the latest keep their Stops in memory. */
 const keptStops = 2;
 
 /** Hex digits that tell the Stops of one epoch apart. In V8, a longer slice would keep the whole digest in memory. */
@@ -239,7 +239,8 @@ class Book implements RegisterBook {
         continue;
       }
       const { owner, epoch, head } = certificate;
-      // Sets of later epochs are known already. The first one is only stored for `setOf`: no other proof rests on it.
+      // Store the guardian set of epoch 1, which only `setOf` needs. The set of a later epoch is already known from the
+      // previous epoch's Stop.
       if (epoch === 1) this.sets.add(owner, set);
       if (head.sealed && !this.gone.has(owner)) {
         this.end(owner);

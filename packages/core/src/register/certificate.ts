@@ -33,7 +33,7 @@ export interface Certificate {
   readonly path?: MerklePath;
 }
 
-/** The certificate of a decided cell; with a record id also the proof that the cell vouches for it. */
+/** Builds the certificate of a decided cell. Given a record id, it adds the Merkle path that proves that record. */
 export function certify(
   owner: MemberId,
   epoch: number,
@@ -156,7 +156,7 @@ export function encodeCertificate(certificate: Certificate): Uint8Array {
   return encode(certificate, { ignoreUndefinedProperties: true });
 }
 
-/** The certificate in these bytes. Code: `malformed-certificate`. */
+/** Decodes a certificate. Code: `malformed-certificate`. */
 export function decodeCertificate(bytes: Uint8Array): Decoded<Certificate> {
   return decodeAs(shape, bytes);
 }

@@ -51,7 +51,8 @@ export function chosen<R extends Reading>(asked: Asked, all: readonly R[]): read
       sameBallot(accepted.ballot, top.accepted.ballot) &&
       !isSameCell(accepted, top.accepted),
   );
-  // The runner-up may have been decided too: its Byzantine proposer and the silent guardians may have voted for it.
+  // Wait for more promises if another cell under the same ballot may have been decided. Its Byzantine proposer and the
+  // guardians that have not answered may have voted for it.
   const unheard = set.members.length - heard.length;
   return other !== undefined && shownBy(other) + unheard >= quorumOf(set) ? [] : counted;
 }

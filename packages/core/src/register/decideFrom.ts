@@ -96,7 +96,7 @@ export function decideFromStanding<V, C>(
   return advance(rules, state, standing, current, writeStep(state, goal, standing, current));
 }
 
-/** Does the move lead from the epoch that this proposer knows to the next one? */
+/** True if the new guardians are for the epoch that directly follows the proposer's current one. */
 export function isNext<V, C>({ set }: ProposerState<V, C>, { next }: MoveGoal): boolean {
   return next.epoch === set.epoch + 1;
 }

@@ -27,7 +27,9 @@ export function estateBytes(estate: Estate): Uint8Array {
   return joined(parts);
 }
 
-/** Shorter keys first (RFC 8949, section 4.2.3): all of them are ASCII. */
+/**
+ * Orders CBOR map keys, the shorter first (RFC 8949, section 4.2.3). All keys are ASCII, so characters count as bytes.
+ */
 function compareKeys(one: string, other: string): number {
   if (one.length !== other.length) return one.length - other.length;
   return one < other ? -1 : 1;

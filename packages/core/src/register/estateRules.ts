@@ -49,7 +49,7 @@ export function vouchedRecords(estate: Estate): readonly RecordId[] {
   );
 }
 
-/** One list per outbox, so that `merklePath` builds its tree once. */
+/** Caches `vouchedRecords` by outbox. Reusing the same list lets `merklePath` build its tree only once. */
 const vouched = new WeakMap<Estate['outbox'], readonly RecordId[]>();
 
 /** Cache of each estate's hashes and encoded length. Estates are immutable, and their digests are needed repeatedly. */

@@ -1,4 +1,4 @@
-// Certificates for tests: votes of whoever is named, over whatever is said, without a register that decided it.
+// Builds certificates for tests, with any voters and content, without running a register.
 import { fakeSigner } from '../crypto/index.ts';
 import type { MemberId, NetworkId, Signer } from '../crypto/types.ts';
 import { signRegister } from '../entries/names.ts';
@@ -12,15 +12,15 @@ import { merklePath, merkleRoot } from './merkle.ts';
 export interface Shown {
   readonly network: NetworkId;
   readonly owner: MemberId;
-  /** Who keeps the register in this epoch. */
+  /** The register's guardians in this epoch. */
   readonly set: GuardianSet;
-  /** Who votes. Default: the whole set. */
+  /** The guardians that vote. Default: the whole set. */
   readonly voters?: readonly Guardian[];
   readonly next?: GuardianSet;
   readonly sealed?: boolean;
-  /** The one record vouched for. */
+  /** The record that the certificate proves. */
   readonly record?: RecordId;
-  /** Who signs for a voter. Default: a key for tests. */
+  /** Returns a voter's signer. Default: a fake key. */
   readonly signerOf?: (member: MemberId) => Signer;
 }
 

@@ -65,8 +65,8 @@ export function chooseGuardians(
 }
 
 /**
- * `staying` and enough of `others` for a set of `size`, if there are enough. Zones with the fewest guardians come
- * first, then the given order.
+ * Adds candidates from `others` to `staying` until the set has `size` guardians, or none are left. Zones with the
+ * fewest guardians come first, then the given order.
  */
 export function fillGuardians(
   staying: readonly Candidate[],
@@ -85,7 +85,10 @@ function spreadOver(others: readonly Candidate[]): readonly Candidate[] | undefi
   return large.flatMap((zone) => zone.slice(0, 2));
 }
 
-/** One per zone first, then two, and so on. A member without a zone counts as a zone of its own. */
+/**
+ * Adds candidates to `staying`, up to `size`. It allows one guardian per zone first, then two, and so on. A member
+ * without a zone counts as a zone of its own.
+ */
 function fill(
   staying: readonly Candidate[],
   others: readonly Candidate[],
@@ -102,7 +105,7 @@ function fill(
   return picked;
 }
 
-/** Highest weight first. */
+/** Sorts the candidates by their pseudo-random weight under `seed`, the highest first. */
 function ranked(members: readonly Candidate[], seed: string): readonly Candidate[] {
   const heavy = members.map((each) => ({ each, weight: weightOf(seed, each.member) }));
   heavy.sort((a, b) => (a.weight < b.weight ? 1 : -1));

@@ -19,7 +19,7 @@ export interface AcceptorRecord<V, C = Change> {
   readonly ready: boolean;
   /** The highest promised ballot. Lower ballots are refused. */
   readonly promised: Ballot;
-  /** Absent until seeded. */
+  /** The proposal that this guardian accepted last. It is absent until the guardian is seeded. */
   readonly accepted?: Accepted<V, C>;
   /** If present, the guardian has stopped voting in this epoch, for this reason. */
   readonly abstains?: string;

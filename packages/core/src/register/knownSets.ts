@@ -16,7 +16,7 @@ import { guardianKey, newSetText } from './quorum.ts';
 
 /** The proven guardian sets of one owner. */
 interface Chain {
-  /** Ascending. An epoch appears once for each of its proven sets. */
+  /** The proven epochs, in ascending order. An epoch appears once for each of its proven sets. */
   epochs: readonly number[];
   /** For each element of `epochs`, the numbers of the set's guardians, such as '12 45 7 9'. */
   sets: readonly string[];
@@ -45,7 +45,7 @@ export class KnownSets {
     const first = firstFrom(chain.epochs, epoch);
     const next = firstFrom(chain.epochs, epoch + 1);
     for (let at = first; at < next; at += 1) if (chain.sets[at] === text) return false;
-    // An honest owner has one set per epoch, so the sort key is usually not needed.
+    // Compute the sort key only if the epoch already has another set, which never happens with an honest owner.
     const whole = first === next ? '' : newSetText(set);
     const at = firstWhere(first, next, (each) => {
       return compareTexts(newSetText(this.setAt(chain, each)), whole) > 0;

@@ -8,7 +8,7 @@ import { once } from '../memoized.ts';
 const leafPrefix = Uint8Array.of(0);
 const nodePrefix = Uint8Array.of(1);
 
-/** From the leaf to the root: the neighbour at each level, and on which side it stands. */
+/** The proof that a leaf is in a Merkle tree: the sibling's hash and side at each level, from the leaf to the root. */
 export type MerklePath = readonly { readonly side: 'left' | 'right'; readonly hash: string }[];
 
 function leafHash(id: string): string {
@@ -19,7 +19,7 @@ function nodeHash(left: string, right: string): string {
   return sha256Hex(concat(nodePrefix, fromHex(left) as Uint8Array, fromHex(right) as Uint8Array));
 }
 
-/** The root, 64 hex digits; that of an empty list is the hash of nothing. */
+/** Returns the Merkle root of the ids, as 64 hex digits. The root of an empty list is the hash of empty input. */
 export function merkleRoot(ids: readonly string[]): string {
   return ids.length === 0 ? sha256Hex(new Uint8Array(0)) : treeOf(ids).hash;
 }
@@ -38,8 +38,8 @@ interface Tree {
 }
 
 /**
- * Trees by list. An heir asks for the path of every id in a list, and hashing the list for each would take quadratic
- * time.
+ * Caches the Merkle tree of each list. An heir asks for the path of every id in a list, and hashing the list for each
+ * would take quadratic time.
  */
 const trees = new WeakMap<readonly string[], Tree>();
 

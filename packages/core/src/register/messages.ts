@@ -100,7 +100,7 @@ interface About {
   readonly epoch: number;
 }
 
-/** From a proposer to an acceptor. */
+/** A proposer's request to an acceptor. */
 export type Ask<V, C> = About &
   (
     | { readonly type: 'prepare'; readonly ballot: Ballot; readonly has: Digest }
@@ -141,7 +141,7 @@ export type RefusedBecause =
  */
 export type Heard = 'yes' | 'unsure';
 
-/** From an acceptor to a proposer. */
+/** An acceptor's answer to a proposer. */
 export type Answer<V, C = Change> = About & { readonly guardian: Guardian } & (
     | {
         readonly type: 'promise';

@@ -182,9 +182,8 @@ function onTimeout<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Propos
 }
 
 /**
- * The counter that a proposer learned before a pause is outdated if a guardian has read the register since. An owner's
- * pauses only grow, so it would lose every round. After a few tries it therefore skips more ballots than guardians use
- * in a pause.
+ * Raises an owner's ballot counter by a wide margin after it has lost several rounds. Guardians that read the register
+ * raise the counter while the owner backs off. Its pauses only grow, so without this lead it would lose every round.
  */
 function withLead<V, C>(state: ProposerState<V, C>): ProposerState<V, C> {
   const isStarved = state.member === state.owner && state.tries > triesBeforeLead;

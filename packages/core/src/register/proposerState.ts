@@ -37,7 +37,7 @@ interface Sent {
 export type Goal<C> =
   /** With `proof`, the guardians vote again on an already decided cell, so that a certificate can be built. */
   | { readonly kind: 'read'; readonly proof?: true }
-  /** With `base` a compare-and-set; without, the changes apply to whatever is there. */
+  /** Writes changes. With `base`, the write is a compare-and-set. Without it, the changes apply to the current cell. */
   | {
       readonly kind: 'write';
       readonly changes: readonly C[];
@@ -58,7 +58,7 @@ export interface Promised<V> extends Reading {
 /** A proposer's current phase. Answers are indexed by `guardianKey`, so that no guardian counts twice. */
 export type Phase<V, C> =
   | { readonly kind: 'idle' }
-  /** Outbid: waits for a timeout, then tries a higher ballot. */
+  /** Another proposer has a higher ballot. This proposer waits for a timeout, then raises its own. */
   | { readonly kind: 'waiting' }
   | { readonly kind: 'enlisting'; readonly next: GuardianSet; readonly ready: readonly string[] }
   | {
@@ -87,7 +87,7 @@ export type Phase<V, C> =
 export interface ProposerState<V, C> {
   readonly owner: MemberId;
   readonly member: MemberId;
-  /** Fresh at each start: no ballot is ever used by two starts. */
+  /** The random id of this start, which keeps two starts from using the same ballot. */
   readonly bootNonce: string;
   /** The guardians as far as this proposer knows. Members are never empty. */
   readonly set: GuardianSet;
@@ -112,7 +112,7 @@ export interface ProposerState<V, C> {
    */
   readonly helped?: Readonly<Record<string, 'seeded' | 'asked'>>;
   readonly phase: Phase<V, C>;
-  /** Rounds and timeouts of this goal so far. */
+  /** How many rounds and timeouts the current goal has taken so far. */
   readonly tries: number;
 }
 

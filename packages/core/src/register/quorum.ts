@@ -5,8 +5,8 @@ import type { Guardian, GuardianSet } from '../estate/types.ts';
 import { once } from '../memoized.ts';
 
 /**
- * Guardians that decide together: a majority. 1 of 1, 2 of 3, 3 of 4, 4 of 6. With N guardians and quorum Q
- * a register survives N-Q crashes and 2Q-N-1 rollbacks that nobody notices.
+ * Returns the size of a majority of the guardians: 1 of 1, 2 of 3, 3 of 4, or 4 of 6. With N guardians and a quorum of
+ * Q, a register survives N-Q crashes and 2Q-N-1 undetected rollbacks.
  */
 export function quorumOf(set: GuardianSet): number {
   return Math.floor(set.members.length / 2) + 1;
@@ -42,7 +42,7 @@ export function mayPropose(
   );
 }
 
-/** The same epoch and the same guardians, in whatever order. */
+/** True if both sets have the same epoch and the same guardians, in any order. */
 export function sameSet(a: GuardianSet, b: GuardianSet): boolean {
   if (a.epoch !== b.epoch || a.members.length !== b.members.length) return false;
   const isInOrder = a.members.every(

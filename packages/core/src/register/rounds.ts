@@ -187,7 +187,7 @@ export function seedNext<V, C>(
   return askAll(rules, { ...state, set: next, seed, phase: { kind: 'seeding', seeded: [] } });
 }
 
-/** Ends the goal. */
+/** Ends the proposer's current read, write or change of guardians with an outcome. */
 export function finish<V, C>(
   { goal: _, helped: __, ...state }: ProposerState<V, C>,
   outcome: ProposerOutcome<V>,

@@ -7,7 +7,7 @@ import type { Seed } from './messages.ts';
 import { guardianKey, isGuardian, quorumOf, sameSet } from './quorum.ts';
 import type { Ballot, StopProof, Vote } from './types.ts';
 
-/** What a set is said to have decided. */
+/** A decision that a set of guardians is claimed to have made, which `isDecided` verifies. */
 export interface Claim {
   readonly owner: MemberId;
   readonly set: GuardianSet;
@@ -37,7 +37,7 @@ export function isDecided(
   return counted.size >= quorumOf(set);
 }
 
-/** Does this seed prove that `from` stopped in favour of the set that the Stop names? */
+/** True if the seed proves that the guardians in `from` decided its Stop, which names the next guardians. */
 export function isSeedValid<V, C>(
   rules: Rules<V, C>,
   owner: MemberId,

@@ -7,13 +7,13 @@
 import type { Estate } from '../estate/types.ts';
 import type { Ballot, Versioned } from './types.ts';
 
-/** State of a self-register: the durable value, and the one on its way to the disk. */
+/** The state of a register that its owner stores alone: the durable value, and the value being written. */
 export interface SelfState {
   readonly value: Versioned;
   readonly proposed: Versioned | undefined;
 }
 
-/** The register as the database has it. */
+/** Opens a register that its owner stores alone, from the value in the database. */
 export function openSelf(value: Versioned): SelfState {
   return { value, proposed: undefined };
 }
@@ -24,7 +24,7 @@ export function proposeSelf({ value, proposed }: SelfState, estate: Estate): Pro
   return { value, proposed: { ballot: nextBallot(value.ballot, estate), estate } };
 }
 
-/** A self-register with a write in flight. */
+/** The state of a register that its owner stores alone, while a write is in flight. */
 export type ProposedSelf = SelfState & { readonly proposed: Versioned };
 
 /** The write was stored: it is decided. */

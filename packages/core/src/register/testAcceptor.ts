@@ -1,4 +1,4 @@
-// One acceptor over words, for tests: signatures are one byte, right or wrong, and a disk that stores when told to.
+// A test acceptor whose values are strings. Its signatures are one byte, and its disk stores when the test says so.
 import type { Guardian } from '../estate/types.ts';
 import {
   type AcceptorEffect,
@@ -20,11 +20,11 @@ export interface Letter {
   readonly letter: string;
 }
 
-/** The acceptor. */
+/** The state of the test acceptor. */
 export type State = AcceptorState<string, Letter>;
 type Effect = AcceptorEffect<string, Letter>;
 
-/** Signatures are one byte: right or wrong. */
+/** The register rules for strings. A signature is one byte, which is either valid or invalid. */
 export const rules: Rules<string, Letter> = {
   apply: (value, { letter }) => (letter === '!' ? undefined : value + letter),
   isForGuardians: ({ letter }) => letter === letter.toLowerCase(),
@@ -34,14 +34,14 @@ export const rules: Rules<string, Letter> = {
   verify: (_signer, _statement, signature) => signature[0] === 1,
 };
 
-/** Whose acceptor it is. */
+/** The guardian that runs the test acceptor. */
 export const guardian: Guardian = { member: 'g', store: 's' };
 /** A ballot of the owner, unless another is named. */
 export function ballot(counter: number, proposer = 'x', bootNonce = 'n'): Ballot {
   return { counter, proposer, bootNonce };
 }
 
-/** As the store of the owner begins. */
+/** Returns the acceptor's initial state. */
 export function born(): State {
   return openAcceptor(bornRecord(rules, 'x', guardian, { version: 0, mark: '', value: '' }));
 }
@@ -51,14 +51,16 @@ export function prepare(at: Ballot): Ask<string, Letter> {
   return { owner: 'x', epoch: 1, type: 'prepare', ballot: at, has: '' };
 }
 
-/** The promise of this one guardian, which shows this cell. The owner needs none. */
+/**
+ * Builds a justification from the test guardian's promise, which reports the cell of `digest`. The owner needs none.
+ */
 export function basis(digest: string, under: Ballot = seedBallot): Basis {
   const signature = Uint8Array.of(1);
   const accepted = { ballot: under, digest, signature };
   return { kind: 'promises', readings: [{ guardian, accepted, signature }] };
 }
 
-/** Asks to accept one more letter. */
+/** Builds an accept request that appends one letter to the value. */
 export function accept(
   at: Ballot,
   letter: string,
@@ -71,7 +73,7 @@ export function accept(
   return { owner: 'x', epoch: 1, type: 'accept', ballot: at, digest: after, signature, body };
 }
 
-/** One input; the acceptor after it, and what it wants done. */
+/** Applies one input, and returns the acceptor's new state and effects. */
 export function step(
   state: State,
   input: AcceptorInput<string, Letter>,
@@ -80,7 +82,7 @@ export function step(
   return [next, effects];
 }
 
-/** The same for a message. */
+/** Delivers one request, and returns the acceptor's new state and effects. */
 export function ask(
   state: State,
   message: Ask<string, Letter>,
@@ -89,7 +91,7 @@ export function ask(
   return step(state, { type: 'ask', from, ask: message });
 }
 
-/** Asks, and lets whatever must be stored be stored. */
+/** Delivers one request, and completes any disk write that it causes. */
 export function answered(
   state: State,
   message: Ask<string, Letter>,

@@ -20,11 +20,11 @@ import {
   type Rules,
 } from './index.ts';
 
-/** Of the network. */
+/** The test cluster's id. */
 export const network = 'sha256:test';
-/** Whose estate it is. */
+/** The owner of the estate under test. */
 export const owner = 'x';
-/** Who kept its register at first: its own store. */
+/** The register's first guardian, which is the owner itself. */
 export const birth: Guardian = { member: owner, store: 'sx' };
 
 /** The rules by which a member votes and proposes. */
@@ -34,7 +34,7 @@ export function rulesOf(member: string): Rules<Estate, Change> {
 
 /** Guardians that answer at once, unless they are silent. */
 export class Cluster {
-  /** By member and epoch, `a 3` say. */
+  /** The acceptors, keyed by member and epoch, as in `a 3`. */
   readonly acceptors: Map<string, AcceptorState<Estate, Change>> = new Map();
   readonly silent: Set<string> = new Set();
   asks: { readonly to: string; readonly ask: Ask<Estate, Change> }[] = [];
@@ -45,7 +45,7 @@ export class Cluster {
     this.acceptors.set(`${owner} 1`, openAcceptor(record));
   }
 
-  /** Carries messages until nobody has anything to say; the step that ended the goal, or the last one. */
+  /** Delivers messages until none are left. Returns the step that ended the goal, or else the last step. */
   run(
     member: string,
     first: ProposerStep<Estate, Change>,
@@ -84,7 +84,7 @@ export class Cluster {
   }
 }
 
-/** One pool, all of it in reserve. */
+/** Returns an estate that has one whole pool in reserve. */
 export function firstOne(): Estate {
   return firstEstate(owner, [
     { pool: 'p', prefix: '10.0.0.0/24', version: 1, record: '1'.repeat(64), use: 'reserve' },
@@ -96,7 +96,7 @@ export function commit(index: number): Change {
   return { kind: 'commit', pool: 'p', block: `10.0.0.${index * 16}/28` };
 }
 
-/** x with four guardians besides itself, and a standing ballot. */
+/** Sets up the owner `x` with four other guardians, which have already promised its next ballot. */
 export function grown(estate: Estate = firstOne()): {
   cluster: Cluster;
   state: ProposerState<Estate, Change>;

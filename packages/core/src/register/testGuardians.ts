@@ -1,5 +1,5 @@
-// Guardians over words for tests of proposers: real acceptors on disks that never fail, and a proposer that is
-// carried through one message at a time. Signatures are the signed statement itself, so none fits another.
+// Test helpers that drive a proposer one message at a time, against real acceptors whose disks never fail. Register
+// values are strings. A signature is the signed statement itself, so it is valid for no other statement.
 import { equalBytes, utf8 } from '../crypto/bytes.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
 import {
@@ -20,16 +20,16 @@ import {
   seedBallot,
 } from './index.ts';
 
-/** A proposer over words. */
+/** The state of a proposer whose register holds a string. */
 export type State = ProposerState<string, string>;
-/** One step of it. */
+/** The result of one step of the test proposer. */
 export type Step = ProposerStep<string, string>;
-/** What a guardian says. */
+/** A test guardian's answer. */
 export type Reply = Answer<string, string>;
 
-/** Whose register it is. */
+/** The owner of the register under test. */
 export const owner = 'x';
-/** What it holds at first. */
+/** The register's initial cell. */
 export const first: Cell<string> = { version: 0, mark: '', value: '' };
 
 /** Values are words, a change adds a letter; `!` does not apply. Signatures name signer and statement. */
@@ -68,7 +68,7 @@ export class Guardians {
     }
   }
 
-  /** What a guardian answers; it stores what it must. */
+  /** Delivers a request to a guardian, completes its disk writes, and returns what it answers. */
   answer(from: string, to: string, ask: Ask<string, string>): Reply {
     const key = `${to} ${ask.epoch}`;
     const guardian: Guardian = { member: to, store: `s${to}` };
@@ -87,14 +87,14 @@ export class Guardians {
     return effects.find((each) => each.type === 'send')?.message as Reply;
   }
 
-  /** Answers to the messages of a step, of these guardians. */
+  /** Returns the answers of the guardians in `of` to the messages of a step. */
   replies(step: Step, ...of: readonly string[]): readonly Reply[] {
     return step.effects
       .filter(({ to }) => of.includes(to))
       .map(({ to, message }) => this.answer(step.state.member, to, message));
   }
 
-  /** Carries messages to and from these until nobody has anything to say, or the goal has ended. */
+  /** Exchanges messages with the guardians in `of` until none are left, or the goal has ended. */
   run(from: Step, ...of: readonly string[]): Step {
     let step = from;
     const waiting = [...this.replies(step, ...of)];
@@ -112,22 +112,22 @@ export function give(state: State, answer: Reply, from: string = answer.guardian
   return proposerStep(rulesOf(state.member), state, { type: 'answer', from, answer });
 }
 
-/** Hands answers over one after the other. */
+/** Gives the answers to the proposer in order. */
 export function giveAll(step: Step, answers: readonly Reply[]): Step {
   return answers.reduce((before, answer) => give(before.state, answer), step);
 }
 
-/** Lets a proposer's patience end once. */
+/** Gives the proposer one timeout. */
 export function timeout(state: State): Step {
   return proposerStep(rulesOf(state.member), state, { type: 'timeout' });
 }
 
-/** Sets a goal. */
+/** Starts a read, a write or a change of guardians. */
 export function start(state: State, goal: Goal<string>): Step {
   return propose(rulesOf(state.member), state, goal);
 }
 
-/** A proposer that knows nothing but the set. */
+/** Creates a proposer that knows only the set of guardians. */
 export function opened(
   member: string = owner,
   bootNonce: string = 'n',
@@ -138,22 +138,22 @@ export function opened(
 
 /** The goal to read. */
 export const read: Goal<string> = { kind: 'read' };
-/** The goal to add letters, where there is still `base` if that is given. */
+/** Builds the goal of appending letters. With `base`, the write is a compare-and-set. */
 export const write = (changes: string, base?: string): Goal<string> => ({
   kind: 'write',
   changes: [...changes],
   ...(base === undefined ? {} : { base }),
 });
 
-/** A proposer that has read, with its guardians. */
+/** Returns a proposer that has already read the register, and its guardians. */
 export function ready(member: string = owner): readonly [State, Guardians] {
   const guardians = new Guardians();
   return [guardians.run(start(opened(member), read), 'a', 'b', 'c').state, guardians];
 }
 
-/** Who is sent what, in a word each. */
+/** Describes each message of a step, with its recipient, as a short string. */
 export const sent = (step: Step): readonly string[] =>
   step.effects.map(({ to, message }) => `${to} ${message.type}`);
-/** The word that a goal ended with. */
+/** Returns the register value with which a goal ended. */
 export const value = (step: Step): unknown =>
   step.outcome !== undefined && 'value' in step.outcome ? step.outcome.value.cell.value : undefined;

@@ -1,5 +1,5 @@
-// A guardian that lies in each way that its own signature allows, for random walks. It keeps all that it is told, and makes of it
-// promises and proposals that are as close to true ones as they can be.
+// A Byzantine guardian for randomized tests, which forges anything that its own key can sign. It remembers all
+// messages, and builds from them promises and proposals that look as genuine as possible.
 import { foundedOn, promised } from './choice.ts';
 import type {
   Accepted,
@@ -15,22 +15,22 @@ import type {
 } from './index.ts';
 import { first, type Guardians, owner, rulesOf, setOf } from './testGuardians.ts';
 
-/** What a walk draws. */
+/** The source of a test's random choices. */
 export interface Draw {
   /** True with this probability. */
   readonly chance: (probability: number) => boolean;
   readonly below: (limit: number) => number;
-  /** One of these. */
+  /** Picks a random element of the list. */
   readonly pick: <T>(list: readonly [T, ...T[]]) => T;
 }
 
-/** Promises of one ballot of the liar. */
+/** The promises that the Byzantine guardian collected for one of its ballots. */
 interface Asked {
   readonly ballot: Ballot;
   readonly readings: Map<string, Reading>;
 }
 
-/** See the head of this file. */
+/** A Byzantine guardian that forges promises and proposals from the messages that it has seen. */
 export class Liar {
   readonly #guardians: Guardians;
   readonly #names: readonly string[];
@@ -38,17 +38,17 @@ export class Liar {
   readonly #rules = rulesOf('d');
   readonly #asked: [Asked, ...Asked[]];
   #highest = 1;
-  /** Cells that it has seen, or made up. */
+  /** The cells that this guardian has seen or invented. */
   readonly cells: [Cell<string>, ...Cell<string>[]] = [
     first,
     { version: 9, mark: '', value: 'lie' },
   ];
-  /** What others proposed. */
+  /** The proposals of other members that this guardian has seen. */
   readonly proposals: Proposal[] = [];
-  /** What was decided. */
+  /** The proofs of decided cells that this guardian has seen. */
   readonly proofs: Proof[] = [];
 
-  /** It is `d`. */
+  /** Creates the Byzantine guardian, whose member id is always `d`. */
   constructor(guardians: Guardians, names: readonly string[], draw: Draw) {
     this.#guardians = guardians;
     this.#names = names;
@@ -57,7 +57,7 @@ export class Liar {
     this.#asked = [{ ballot, readings: new Map() }];
   }
 
-  /** Asks others for promises, and proposes what it likes with them. */
+  /** Collects promises from the other guardians, and uses them for an arbitrary proposal. */
   propose(): void {
     const { ballot } = this.#prepare();
     for (let attempt = 0; attempt < 6; attempt += 1) {
@@ -68,7 +68,7 @@ export class Liar {
     }
   }
 
-  /** What it says where it was asked for a promise. */
+  /** Returns this guardian's possibly forged answer to a prepare request. */
   promise({ ballot }: Ask<string, string> & { readonly type: 'prepare' }): Answer<string, string> {
     this.#hear(ballot);
     const guardian = { member: 'd', store: 'sd' };
@@ -101,7 +101,7 @@ export class Liar {
     return asked;
   }
 
-  /** A cell that may follow from what it was promised, with the grounds for that; or from what it says that it was promised. */
+  /** Builds a cell with a justification from promises that this guardian received, or claims to have received. */
   #grounded(): Accepted<string, string> {
     const { ballot } = this.#draw.pick(this.#asked);
     const basis = this.#basis(ballot);
@@ -120,7 +120,7 @@ export class Liar {
     return { ...this.#signed(ballot, cell), cell, from: from(start) ?? ballot, grounds };
   }
 
-  /** Any cell, as if it had been proposed a moment ago. */
+  /** Invents an arbitrary cell, as if it had been proposed a moment ago. */
   #invented(before: Ballot): Accepted<string, string> {
     const ballot = { ...this.#asked[0].ballot, counter: Math.max(1, before.counter - 1) };
     const cell = this.#draw.pick(this.cells);
@@ -141,7 +141,7 @@ export class Liar {
     };
   }
 
-  /** What others promised, and whatever it says of itself. */
+  /** Returns the other guardians' promises for a ballot, with an arbitrary one of this guardian. */
   #readings(ballot: Ballot): readonly Reading[] {
     const all = this.#asked.find((each) => each.ballot === ballot)?.readings ?? new Map();
     const kept = [...all.values()].filter(() => this.#draw.chance(0.9));

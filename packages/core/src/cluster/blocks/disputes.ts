@@ -41,8 +41,9 @@ function lowerEnded(turn: Turn, disputes: readonly Dispute[]): void {
   }
 }
 
-// Holdings that the last checkpoint gives to another member. That happens if a faulty member granted them twice and the voters knew only of
-// the other grant, or if the checkpoint is false. No dispute can show it, because the records' history is gone.
+// This section handles holdings that the last checkpoint gives to another member. That happens if a faulty member
+// granted them twice and the voters knew only of the other grant, or if the checkpoint is false. No dispute can show
+// it, because the records' history is gone.
 
 /** True if the holding's record predates the checkpoint, and the view names another owner. */
 export function isContradicted(state: NodeState, view: OwnershipView, holding: Holding): boolean {
@@ -61,7 +62,8 @@ export function closeContradicted(turn: Turn): void {
   const contradicted = estateOf(state).holdings.filter(
     (each) => each.use === 'committed' && isContradicted(state, env.replica.view, each),
   );
-  // A withdrawn block has no containers. The guardians may have decided its release, and a reclaim, without this node knowing.
+  // Skip withdrawn blocks, which have no containers. The guardians may have decided such a block's release, and then a
+  // reclaim, without this node knowing.
   const blocks = contradicted.filter(
     ({ pool, prefix }) => state.blocks.get(blockKey(pool, prefix))?.phase !== 'withdrawn',
   );

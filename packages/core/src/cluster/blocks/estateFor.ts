@@ -10,18 +10,22 @@ import { capacityOf } from './usable.ts';
 
 type Holdings = Estate['holdings'];
 
-/** Returns the same array if it has nothing to remove, so that the caches of later filters apply. */
+/**
+ * Removes some space from holdings. A filter returns the same array if it removes nothing, so that the caches of later
+ * filters still apply.
+ */
 type Filter = (holdings: Holdings, state: NodeState, view: OwnershipView) => Holdings;
 
-/** Blocks with an address that is live on this host without a claim. */
+/** Filters out blocks with an address that is live on this host without a claim. */
 const held = removing(
   (state) => stateOf(state).held,
   (state) => [...stateOf(state).held.values()].map(({ pool, prefix }) => [pool, prefixOf(prefix)]),
 );
 
 /**
- * Blocks that a pool excludes entirely. No container could use them, so they stay with their owner until the exclusion ends. The same
- * holds for blocks that are withheld entirely: a recipient might not know of the machines that use them.
+ * Filters out blocks that a pool excludes entirely. No container could use them, so they stay with their owner until
+ * the exclusion ends. The same holds for blocks that are withheld entirely: a recipient might not know of the machines
+ * that use them.
  */
 const forbidden = removing(
   (state) => state.withheld,
@@ -33,7 +37,7 @@ const forbidden = removing(
     ),
 );
 
-/** Blocks that serve only requested addresses, or none. */
+/** Filters out blocks in which no address is allocated automatically. */
 const unusable = removing(
   (state) => state.pools,
   ({ pools }) =>
@@ -42,7 +46,7 @@ const unusable = removing(
     ),
 );
 
-/** Reserve blocks whose one address is kept for a name. */
+/** Filters out single-address reserve blocks that are kept for a sticky name. */
 const kept = removing(
   (state) => state.names?.kept,
   ({ names }, holdings) => {
@@ -55,21 +59,21 @@ const kept = removing(
 
 type Purpose = 'own' | 'openNamed' | 'open' | 'transfer' | 'grantNamed' | 'count' | 'grant';
 
-/** What each purpose leaves out. */
+/** For each purpose, the filters that remove the space which may not be used for it. */
 const leftOut: Readonly<Record<Purpose, readonly Filter[]>> = {
-  /** Treat as this node's own. */
+  /** The space that this node may treat as its own. */
   own: [uncertain],
-  /** Open for a requested address. */
+  /** The space that this node may open for a requested address. */
   openNamed: [uncertain, forbidden],
-  /** Open for any container. */
+  /** The space that this node may open for any container. */
   open: [uncertain, forbidden, unusable, kept],
-  /** Pass on whether or not containers can use it, as a leaving node does. */
+  /** The space that this node may pass on even if containers cannot use it, as it does when it leaves. */
   transfer: [held, uncertain, unpublished],
-  /** Grant to a member that names the block. */
+  /** The space that this node may grant to a member that requests a specific block. */
   grantNamed: [held, uncertain, unpublished, forbidden],
-  /** Count as stock, which includes what is kept for names. */
+  /** The space that this node counts when it reports its free addresses. This includes sticky addresses. */
   count: [held, uncertain, unpublished, forbidden, unusable],
-  /** Grant as free space. */
+  /** The space that this node may grant to a member that requests any free space. */
   grant: [held, uncertain, unpublished, forbidden, unusable, kept],
 };
 
@@ -97,7 +101,10 @@ export function allowedFor(
   return { ...estate, holdings: addresses === 'requested' ? holdings : unusable(holdings, state) };
 }
 
-/** Disputed space, and space that containers of another member on this machine use, whatever its pool and block size were. */
+/**
+ * Filters out disputed space. Also filters out space that another member's containers use on this machine, whatever
+ * pool and block size that member had.
+ */
 function uncertain(all: Holdings, state: NodeState, view: OwnershipView): Holdings {
   let holdings = all;
   for (const { phase, prefix } of state.blocks.values()) {
@@ -114,15 +121,19 @@ function uncertain(all: Holdings, state: NodeState, view: OwnershipView): Holdin
 }
 
 /**
- * Holdings whose record is not in the replicated set. A grant of one would wait at its recipient for that record, and so would all
- * later grants. Example: this node accepted a Byzantine member's record, and crashed before publishing it.
+ * Filters out holdings whose record is not in the replicated set. A grant of such a holding would wait at its recipient
+ * for that record, and so would all later grants. Example: this node accepted a Byzantine member's record, and crashed
+ * before publishing it.
  */
 function unpublished(holdings: Holdings, _state: NodeState, view: OwnershipView): Holdings {
   const published = holdings.filter(({ record }) => view.status(record) !== undefined);
   return published.length === holdings.length ? holdings : published;
 }
 
-/** A filter that removes prefixes. Most steps ask, so it caches its result until the holdings, the pools or the source are replaced. */
+/**
+ * Creates a filter that removes the prefixes from `prefixesOf`. Most reducer steps run the filter, so it caches its
+ * result until the holdings, the pools or the value of `sourceOf` are replaced.
+ */
 function removing(
   sourceOf: (state: NodeState) => unknown,
   prefixesOf: (state: NodeState, holdings: Holdings) => (readonly [pool: string, Prefix])[],

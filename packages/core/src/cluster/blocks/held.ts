@@ -24,7 +24,10 @@ export function noteHeld({ state }: Turn, name: string, addresses: readonly Cidr
   sliceOf(state, 'blocks').held = held;
 }
 
-/** Each block splits the reserve around it. Beyond this many holdings, further blocks stay in reserve and are only not granted. */
+/**
+ * The limit on holdings up to which this node commits blocks with held addresses, since each commit splits the reserve.
+ * Further blocks with held addresses stay in reserve, but this node still does not grant them.
+ */
 const mostPieces = mostHoldings / 2;
 
 /** Commits the reserve blocks that have held addresses: one at a time, so that the estate is measured after each. */
@@ -39,7 +42,8 @@ export function heldDue(turn: Turn): void {
     const pool = state.pools.get(name);
     if (pool === undefined || containing(estate.holdings, name, prefixOf(block))?.use !== 'reserve')
       continue;
-    // The same block of an earlier member of this machine stays closed when it is committed, so it is no obstacle.
+    // Ignore this block's own entry in the run directory, which an earlier member on this machine may have left. Such a
+    // block stays closed when it is committed, so the commit is safe.
     const blocks = new Map([...state.blocks].filter(([other]) => other !== key));
     const usable = estateFor({ state: { ...state, blocks }, env }, 'own');
     if (reservedBlock(usable, pool, prefixOf(block)) === undefined) continue;

@@ -108,7 +108,8 @@ function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
     isCounted: isNew || found !== undefined,
     emptySinceMs: found === undefined ? env.nowMs : found.emptySinceMs,
   });
-  // The answer that is under way may be `withdrawn`. A second request would reopen a block that is then released.
+  // Send no second request to publish the block. The pending request may be answered with `withdrawn`, and this node
+  // would then release a block that the second request reopens.
   if (found?.phase === 'found' && found.isPublishing === true) return;
   requestBlock(turn, { type: 'publishBlock', pool: pool.name, prefix, isNew });
 }

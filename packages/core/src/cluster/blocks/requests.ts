@@ -23,8 +23,10 @@ export function amendRequest({ state, effects }: Turn, effect: BlockEffect): voi
 }
 
 /**
- * True for an answer to a superseded request. An answer without a number is never stale. Nor is `wiped`, because a loss is a fact
- * whichever request found it, or `lent`, because a handover has one check under way at a time and waits for it.
+ * True if the input is the run directory's answer to a superseded request. These inputs are never stale:
+ * - an answer without a request number;
+ * - `wiped`, because the block is lost whichever request found that out;
+ * - `lent`, because a handover makes one check at a time and waits for its answer.
  */
 export function isStaleAnswer(state: State, input: Input): boolean {
   if (input.type !== 'published' && input.type !== 'withdrawn') return false;

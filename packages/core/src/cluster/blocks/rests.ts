@@ -157,7 +157,10 @@ export function valueChanged({ state, env }: Turn): void {
   for (const key of extended.keys()) if (!keys.has(key)) extended.delete(key);
 }
 
-/** What remains of a holding after a probe has released parts of it keeps the holding's time and cause. */
+/**
+ * Copies the deadline and cause of an extended hold-down to `prefix`, which remains of a holding after a probe has
+ * released other parts. Returns false if no extended hold-down covers `prefix`.
+ */
 function continuesExtended(state: NodeState, pool: string, prefix: Cidr): boolean {
   const { rests, extended } = sliceOf(state, 'blocks');
   for (const [key, extension] of extended) {
@@ -172,9 +175,10 @@ function continuesExtended(state: NodeState, pool: string, prefix: Cidr): boolea
   return false;
 }
 
-// The probe before a hold-down ends. The shell sends the packets, and reports who answered.
+// Before a hold-down ends, the shell probes its addresses on the network, and reports which of them answered.
 //
-// Guarantee: a block with an address that answered stays in hold-down in the register, so no node opens it, also after a restart.
+// Guarantee: a block with an address that answered stays in hold-down in the register, so no node opens it, also after
+// a restart.
 
 /**
  * If a probe would release a prefix in more parts than this, all of it stays in hold-down, so that the register stays

@@ -35,7 +35,8 @@ export function lend(turn: Turn, { pool, prefix }: Piece, vm?: string): void {
   const check = vm === undefined ? {} : { handover: { role: 'lend', vm } satisfies HandoverRole };
   const effect = { type: 'closeBlock', pool, prefix, ...check } as const;
   if (closes) requestBlock(turn, effect);
-  // The check alone may change nothing, so a withdrawal that is under way still needs its answer.
+  // Keep the latest request number. This request only checks the VM's address, so the answer to a pending withdrawal
+  // must still count.
   else if (vm !== undefined) amendRequest(turn, effect);
 }
 
@@ -55,7 +56,10 @@ export function borrow(turn: Turn, { pool, prefix }: Piece, vm: string): void {
   requestBlock(turn, { type: 'closeBlock', pool, prefix, handover: { role: 'borrow', vm } });
 }
 
-/** A borrowed block was not withdrawn, because a pod has its address. It may have become this node's in the meantime. */
+/**
+ * Handles a borrowed block that could not be withdrawn, because a pod has its address. Reopens the block if this node
+ * has become its owner in the meantime.
+ */
 export function keepBorrowed(turn: Turn, at: Piece): void {
   const block = sliceOf(turn.state, 'blocks').blocks.get(blockKey(at.pool, at.prefix));
   if (block === undefined) return;
@@ -73,7 +77,10 @@ export function closeBorrowed(turn: Turn): void {
     if (phase === 'borrowed') requestBlock(turn, { type: 'closeBlock', pool, prefix });
 }
 
-/** Withdraws a borrowed block. For one that is not here, `withdrawn` proves that it was not wiped under a running pod either. */
+/**
+ * Withdraws a borrowed block. This is useful even if the block is missing from the run directory: the answer
+ * `withdrawn` then proves that it was not wiped while a pod used it.
+ */
 export function giveBack(turn: Turn, { pool, prefix }: Piece): void {
   enter(turn, { pool, prefix }, 'lost');
   requestBlock(turn, { type: 'withdrawBlock', pool, prefix, skipsCooldown: true });

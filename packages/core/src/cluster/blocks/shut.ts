@@ -30,7 +30,7 @@ import { requestBlock } from './requests.ts';
 export type Cause = 'doubt' | 'foreign' | 'leaving' | 'spare' | 'moved';
 
 interface Way {
-  /** Blocks in other phases are left alone. */
+  /** The phases in which the cause applies. Blocks in other phases are left alone. */
   readonly from: readonly BlockPhase[];
   readonly to: BlockPhase;
   readonly effects: readonly ('closeBlock' | 'withdrawBlock')[];
@@ -40,8 +40,8 @@ const inRunDirectory: readonly BlockPhase[] = ['found', 'opening', 'late', 'open
 
 const ways: Readonly<Record<Cause, Way>> = {
   doubt: { from: inRunDirectory, to: 'closed', effects: ['closeBlock'] },
-  // Includes `closed`: a block in doubt may turn out to be another member's. Its allocations must then count as
-  // orphaned, and it must not be reused.
+  // This cause also applies to `closed` blocks, because a block in doubt may turn out to be another member's. Its
+  // allocations must then count as orphaned, and it must not be reused.
   foreign: {
     from: [...inRunDirectory, 'closed', 'lent'],
     to: 'lost',

@@ -1,4 +1,4 @@
-/** A block in a given phase, for the tests of this room. */
+/** Puts a block into a given phase, for the tests of this module. */
 import type { Cidr } from '../../address/types.ts';
 import type { BlockPhase, Durable, Turn } from '../state/index.ts';
 import { noteFound } from './letGo.ts';
@@ -6,7 +6,7 @@ import { openBlock, openingDue, openingMs } from './open.ts';
 import { shut } from './shut.ts';
 import { noteOpened, noteWithdrawn } from './usage.ts';
 
-/** In tests every write was stored. */
+/** A stand-in for the proof that a write is stored. */
 export const stored: Durable = {} as Durable;
 
 type OrdinaryPhase = Exclude<BlockPhase, 'lent' | 'borrowed'>;
@@ -23,7 +23,7 @@ export const phases: readonly OrdinaryPhase[] = [
   'withdrawn',
 ];
 
-/** Brings an empty block there, on the way that it takes in a run. */
+/** Brings an empty block into `phase`, by the same transitions as on a running node. */
 export function bring(turn: Turn, phase: OrdinaryPhase, prefix: Cidr): void {
   const [pool] = turn.state.pools.values();
   if (pool === undefined) throw new Error('a node has pools');

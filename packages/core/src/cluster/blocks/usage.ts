@@ -60,8 +60,8 @@ export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
   const block = blocks.get(key);
   if (block === undefined) return false;
   const { quarantined, booted } = turn.state;
-  // Release nothing in quarantine: a clone may be using the block, or it may belong to others already. Nor before the
-  // boot, which reopens this node's blocks.
+  // A quarantined node releases no block, because a clone may be using it, or it may belong to another member. A node
+  // that has not booted releases none either, because the boot reopens its blocks.
   if (quarantined || !booted || block.phase === 'lost' || block.phase === 'borrowed') {
     blocks.delete(key);
     watchStrays(turn);
@@ -75,6 +75,7 @@ export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
 export function noteReleased({ state }: Turn, pool: string, prefix: Cidr): void {
   const { blocks } = sliceOf(state, 'blocks');
   const key = blockKey(pool, prefix);
-  // A block that was found open during the write may have containers. Its record keeps it from being granted.
+  // Keep tracking a `lost` block, so that it is not granted. It was found open during the write, and may have
+  // containers.
   if (blocks.get(key)?.phase !== 'lost') blocks.delete(key);
 }

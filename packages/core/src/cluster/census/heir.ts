@@ -54,7 +54,7 @@ import { onCensus, ownedHash } from './witness.ts';
 
 type GiveUp = Extract<Input, { type: 'giveUp' }>;
 
-/** Members that are asked at a time in a large cluster: each must be connected to first. */
+/** How many members a census polls at a time in a large cluster, where each poll needs a new connection. */
 const mostAsked = 64;
 
 /** An operator force-forgets members: checks the conditions, and starts the census. */
@@ -214,8 +214,8 @@ function giveBack(turn: Turn, census: Census): void {
     (env.replica.registers.givenBack(member)?.epoch ?? 0) > epoch;
   const missing = census.stuck.filter((each) => !isGiven(each));
   const overrides = missing.flatMap((each) => consentOf(turn, census, each) ?? []);
-  // A member that has moved to other guardians meanwhile is no longer stuck and does not consent, because it would lose
-  // its writes there.
+  // Restart the poll if a stuck member has not consented to storing its register alone. It may have moved to other
+  // guardians meanwhile, and would lose the writes that they decided.
   if (overrides.length < missing.length) return startRound(census, []);
   const found = contradiction(env.replica.view, census.stuck, census.answers);
   sliceOf(state, 'census').censuses.contradicted = found?.member;
@@ -251,7 +251,8 @@ function finish(turn: Turn, census: Census, inherits: ReadonlyMap<MemberId, numb
   sliceOf(state, 'census').censuses.taken = undefined;
   for (const member of census.named) {
     const count = inherits.get(member);
-    // The set ignores proofs about a retired member. Its records carry the override themselves.
+    // A retired member counts as force-forgotten without a proof, because the replicated set ignores proofs about it.
+    // The records that transfer its space carry the override themselves.
     const isGivenUp = registers.isOverridden(member) || isRetired(env.replica, member);
     if (count === undefined) {
       reportEnd(turn, member, 'done', 'it was already forgotten; no register depends on it now');
@@ -275,7 +276,7 @@ function fail(turn: Turn, census: Census, problem: string): void {
   }
 }
 
-/** When a census must be looked at again. */
+/** Returns the next time at which a running census has work to do. */
 export function censusWakeMs({ censuses }: NodeState): number {
   const census = censuses.taken;
   if (census === undefined || census.inherits !== undefined) return Number.POSITIVE_INFINITY;

@@ -14,7 +14,7 @@ import { latestKept, publishProof } from '../guarding/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 
-/** Records that go into one write. */
+/** The most inherited records that the heir puts into one register write. */
 const recordsPerWrite = 64;
 
 /**

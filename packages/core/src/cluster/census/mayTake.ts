@@ -70,8 +70,10 @@ export function isLast(turn: Turn, owners: readonly MemberId[]): boolean {
 }
 
 /**
- * True if a plain `forget` is the way to remove this owner. It is not on a node that has not started, which refuses that command,
- * or on one that needs the census for its own register anyway. The second still waits for an owner that went silent a moment ago.
+ * True if the operator must try a plain `forget` of this owner before a force-forget.
+ *
+ * It is false on a node that has not booted, which refuses a plain `forget`. It is also false on a node that needs the
+ * census to restore its own quorum, unless the owner went silent only a moment ago.
  */
 function mustForgetFirst(turn: Turn, owner: MemberId, owners: readonly MemberId[]): boolean {
   if (!turn.state.booted || !canBeForgotten(turn, owner)) return false;
@@ -79,8 +81,8 @@ function mustForgetFirst(turn: Turn, owner: MemberId, owners: readonly MemberId[
 }
 
 /**
- * True while a quorum of the owner's guardians seems to be left, so that an ordinary forget can seal its register.
- * Some of them may abstain, or may never have been seeded: that shows only when the ordinary way was tried.
+ * True while a quorum of the owner's guardians seems to be left, so that an ordinary forget can seal its register. Some
+ * guardians may have stopped voting, or may never have been seeded. Only a failed `forget` reveals that.
  */
 export function canBeForgotten(turn: Knowledge & Moment, owner: MemberId): boolean {
   if (isTried(turn.state, owner) || turn.env.replica.registers.isGone(owner)) return false;
@@ -103,7 +105,8 @@ export function isStranded(turn: Knowledge & Moment, member: MemberId): boolean 
   if (!hasLeftovers(turn, member)) return false;
   const { state, env } = turn;
   const { registers } = env.replica;
-  // The heir of a census takes leftovers by itself, as long as it lives.
+  // The heir of a force-forgotten member reclaims leftover space automatically, so that space is stranded only if the
+  // heir is lost too.
   const heir = registers.overridden.get(member)?.heir;
   if (heir !== undefined) return registers.isGone(heir) || !seemsAlive(turn, heir);
   const { pauseMs = 0 } = state.recoveries.get(member) ?? state.errands.get(member) ?? {};
@@ -113,7 +116,7 @@ export function isStranded(turn: Knowledge & Moment, member: MemberId): boolean 
 
 /** True once recovery through the member's guardians has failed here, or a census has ended it. */
 function isTried(state: NodeState, member: MemberId): boolean {
-  // A long pause means that guardians were asked many times: they are connected, and do not answer as guardians.
+  // Treat the longest retry pause as a failure: the guardians were asked many times, and did not answer.
   const pauseMs = state.recoveries.get(member)?.proposing.pauseMs ?? 0;
   const hasFailed = state.failedForgets.has(member) || pauseMs >= state.tuning.registerMaxMs;
   return hasFailed || isGivenUp(state, member);

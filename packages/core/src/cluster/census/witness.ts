@@ -105,8 +105,9 @@ export function countDue(turn: Turn): CensusAnswer | undefined {
 }
 
 /**
- * A node that stops while it accepts a grant may hold the space without the record, and relies on the donor to send that again. If it
- * is the donor's guardian, its copy of the donor's register is the last source.
+ * Publishes the records of grants that this node accepted from `donor`, from its copy of the donor's register. A node
+ * that crashes while it accepts a grant may own the space but lack the record. The donor normally resends the record,
+ * which a lost donor cannot do.
  */
 function publishAccepted(turn: Turn, donor: MemberId): void {
   const outbox = latestKept(turn.state, donor)?.record.accepted?.cell.value.outbox ?? [];
@@ -118,8 +119,8 @@ function publishAccepted(turn: Turn, donor: MemberId): void {
 }
 
 /**
- * This node's signed statement that it has lost its quorum. Adds its consent to store the register alone once the poll
- * has told all members so.
+ * This node's signed statement that it has lost its quorum. The result also has its consent to store the register
+ * alone, once the census lists this node in `stuck`.
  */
 function ownWord(turn: Turn, stuck: CensusOf['stuck']): Pick<CensusAnswer, 'own' | 'consent'> {
   const { state, env } = turn;

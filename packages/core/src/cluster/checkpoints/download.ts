@@ -18,7 +18,7 @@ function patienceOf({ state }: Turn): number {
   return Math.min(patienceMs, 3 * state.tuning.heartbeatMs);
 }
 
-/** Starts a download if a peer reports a checkpoint that this node lacks. Returns when to look again. */
+/** Starts a download if a peer reports a checkpoint that this node lacks. Returns the time of the next check. */
 export function downloadDue(turn: Turn): number {
   const slice = checkpointsOf(turn);
   const { nowMs } = turn.env;
@@ -28,7 +28,7 @@ export function downloadDue(turn: Turn): number {
     endDownload(turn, slice.download);
   }
   const sources = [...slice.reports].filter(([peer, report]) => isSource(turn, peer, report));
-  // The peer that has waited longest comes first, so a faulty one cannot keep the turn.
+  // Ask the peer that has waited longest, so that a faulty peer cannot be chosen for every download.
   const [first] = sources.sort(([, a], [, b]) => a.askAtMs - b.askAtMs);
   if (first === undefined) return Number.POSITIVE_INFINITY;
   const [peer, { id, askAtMs }] = first;
@@ -71,7 +71,7 @@ export function onCheckpointRequest(
   send(turn, from, { type: 'checkpointPart', id, offset, total: checkpoint.bytes.length, bytes });
 }
 
-/** A part arrived. */
+/** Handles one part of the checkpoint that this node is downloading. */
 export function onCheckpointPart(
   turn: Turn,
   from: MemberId,

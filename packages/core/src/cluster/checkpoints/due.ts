@@ -1,4 +1,7 @@
-/** When a node looks at checkpoints: after its set or a peer's report has changed, at a deadline, and once per heartbeat. */
+/**
+ * Schedules the work on checkpoints. It runs after the replicated set or a peer's report has changed, at a deadline,
+ * and once per heartbeat.
+ */
 
 import { checkpointQuorum } from '../../checkpoint/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
@@ -53,7 +56,10 @@ export function checkpointsWakeMs(state: NodeState): number {
   return isIdle ? Number.POSITIVE_INFINITY : checkpoints.lookAtMs;
 }
 
-/** Called once per heartbeat. */
+/**
+ * Once per heartbeat, tells peers about this node's checkpoint, closes the blocks that the checkpoint assigns to
+ * others, and checks whether the next one is overdue.
+ */
 export function checkpointsBeat(turn: Turn): void {
   if (!takesPart(turn.state)) return;
   checkpointsOf(turn).lookAtMs = 0;

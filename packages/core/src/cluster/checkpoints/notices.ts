@@ -14,10 +14,16 @@ import { checkpointsOf } from './state.ts';
 
 type Notice = Extract<Message, { type: 'checkpoint' }>;
 
-/** Votes that spread by gossip arrive within this time, which saves the download. Milliseconds. */
+/**
+ * How long this node waits before it downloads a peer's checkpoint, in milliseconds. The votes may arrive by gossip
+ * meanwhile, which makes the download unnecessary.
+ */
 const votesMs = 2_000;
 
-/** True for a member, and for a retired one: that needs the checkpoint to learn that it has ended. */
+/**
+ * True if this node may tell the peer about its checkpoint. That includes retired members, which learn from the
+ * checkpoint that their membership has ended.
+ */
 export function mayBeTold({ env }: Turn, peer: MemberId): boolean {
   const { admissions } = env.replica;
   return (
@@ -25,7 +31,7 @@ export function mayBeTold({ env }: Turn, peer: MemberId): boolean {
   );
 }
 
-/** Connected, whether or not this node knows it as a member. */
+/** True if the peer is connected, whether or not this node knows it as a member. */
 export function isConnected({ peers, strangers }: NodeState, peer: MemberId): boolean {
   return peers.get(peer)?.connected === true || strangers.has(peer);
 }

@@ -25,16 +25,19 @@ import { checkpointsOf } from './state.ts';
 import { witnessesOf } from './status.ts';
 import { take } from './take.ts';
 
-/** Guardians that run have connected and reported within this time. Milliseconds. */
+/** How long this node waits for its guardians to connect and report their checkpoints, in milliseconds. */
 const guardiansMs = 30_000;
 
-/** An offer that stays unconfirmed for this many heartbeats raises an alarm. */
+/** A downloaded checkpoint that stays unconfirmed for this many heartbeats raises an alarm. */
 const askAfterHeartbeats = 3;
 
-/** With one faulty member, one of so many independent members is honest. */
+/** How many independent members must confirm a checkpoint, so that one of them is honest even if another is faulty. */
 const leastWitnesses = 2;
 
-/** `witnessed`: it may be taken once the guardians have had time to object. */
+/**
+ * How far this node trusts a downloaded checkpoint. It may take a `witnessed` checkpoint once its guardians have had
+ * time to object.
+ */
 type Verdict = 'confirmed' | 'witnessed' | 'unconfirmed';
 
 /** Verifies a downloaded checkpoint. Takes it if this node computes the same base, and otherwise keeps it until it has witnesses. */
@@ -79,8 +82,8 @@ function verdictOn(turn: Turn, offered: Offered): Verdict {
   const { state, env } = turn;
   if (!continues(env.replica, offered.checkpoint.base)) return 'unconfirmed';
   const { epoch, members, quorum } = guardiansOf(state);
-  // Test the epoch, not the guardians: a node whose register a census returned to it has no guardians either, but it
-  // knows members.
+  // Only a node in epoch 1 counts as joining. Having no guardians is not enough: after a census, a node may store its
+  // register alone although it knows other members.
   if (epoch === 1) return suitsJoining(turn, offered) ? 'confirmed' : 'unconfirmed';
   const witnesses = knownWitnesses(turn, offered);
   const guardians = members.filter((member) => member !== state.member);
@@ -123,7 +126,7 @@ function hasAnother(turn: Turn, peer: MemberId, { checkpoint }: Offered): boolea
   );
 }
 
-/** Takes the offered checkpoint once it is confirmed, or asks an operator. Returns when to look again. */
+/** Takes the offered checkpoint once it is confirmed, or asks an operator. Returns the time of the next check. */
 export function offeredDue(turn: Turn): number {
   const { state, env } = turn;
   dropWithdrawn(turn);
@@ -143,7 +146,10 @@ export function offeredDue(turn: Turn): number {
   return atMs;
 }
 
-/** An offer ends when every peer has this node's checkpoint or an earlier one, as after the member that made it was revoked. */
+/**
+ * Drops the offered checkpoint once every peer has this node's checkpoint or an earlier one. That happens, for example,
+ * after the member that made the offered checkpoint was revoked.
+ */
 function dropWithdrawn(turn: Turn): void {
   const slice = checkpointsOf(turn);
   if (slice.offered === undefined) return;
@@ -155,14 +161,14 @@ function dropWithdrawn(turn: Turn): void {
   lower(turn, 'checkpoint', 'offered');
 }
 
-/** The alarm names the latest offer only. */
+/** Raises the alarm about the offered checkpoint `id`, in place of the alarms about earlier offers. */
 function raiseOnly(turn: Turn, id: string, raised: Alarm): void {
   if (alarmOf(turn, 'checkpoint', 'offered')?.args?.['id'] !== id)
     lower(turn, 'checkpoint', 'offered');
   raise(turn, 'offered', raised);
 }
 
-/** An operator confirms the offered checkpoint. Another id changes nothing. */
+/** Takes the offered checkpoint on an operator's confirmation. Does nothing if the operator names another id. */
 export function onTakeCheckpoint(
   turn: Turn,
   { id }: Extract<Input, { type: 'takeCheckpoint' }>,

@@ -48,12 +48,15 @@ import { isBehind } from './trust.ts';
 /** Each member's turn to propose comes this long after the previous member's. Milliseconds. */
 const turnMs = 5_000;
 
-/** Turns that a round is given to finish. */
+/** How long a voting round may take before members propose the next one, counted in turns to propose. */
 const patienceTurns = 6;
 
 const never = Number.POSITIVE_INFINITY;
 
-/** Takes a decided checkpoint, votes, supports or proposes. Returns when to look again. */
+/**
+ * Takes the next step towards a checkpoint: takes a decided one, votes, supports a proposal or proposes. Returns the
+ * time of the next check.
+ */
 export function votingDue(turn: Turn, proposals: Proposals): number {
   const { state, env } = turn;
   const all = proposals.all();
@@ -70,7 +73,7 @@ export function votingDue(turn: Turn, proposals: Proposals): number {
     return publish(turn, [signVote(env.signer, state.network, leading)]);
   const locked = leading ?? (voted && canStillWin(turn, voted) ? voted : undefined);
   if (env.nowMs < (slice.supported?.nextAtMs ?? 0)) return slice.supported?.nextAtMs ?? never;
-  // A faulty member could otherwise use up the rounds with one proposal.
+  // Ignore implausibly high rounds. A faulty member could otherwise use up all round numbers with one proposal.
   const open = all.filter((each) => each.round <= proposals.size);
   const choice = open.find((each) => each.round > round && isAcceptable(turn, each, locked));
   if (choice !== undefined) return support(turn, choice, []);
@@ -110,7 +113,10 @@ function takeIfDecided(turn: Turn, proposal: Proposal): boolean {
   return true;
 }
 
-/** A start that has not read its register may run on a restored disk, which has forgotten its vote. */
+/**
+ * True if this node may vote on checkpoints. It must have booted, because until then it may be running on a rolled-back
+ * disk that has lost an earlier vote.
+ */
 export function mayVote(turn: Turn): boolean {
   const { state, env } = turn;
   if (!state.booted || state.quarantined || isPublishing(state, voteCarrier)) return false;
@@ -165,8 +171,8 @@ function isVoter(turn: Turn, proposal: Proposal): boolean {
 }
 
 /**
- * True if this node may support the proposal. While it is `locked`, only that base qualifies. A quorum supported it and
- * it may be decided already, so it is not validated again.
+ * True if this node may support the proposal. If this node is locked on an earlier proposal, only the base of `locked`
+ * qualifies. That base is not validated again, because a quorum supported it and it may be decided already.
  */
 function isAcceptable(turn: Turn, proposal: Proposal, locked: Proposal | undefined): boolean {
   if (locked !== undefined) return proposal.id === locked.id && isVoter(turn, proposal);
@@ -176,10 +182,12 @@ function isAcceptable(turn: Turn, proposal: Proposal, locked: Proposal | undefin
 
 function isSound(turn: Turn, computed: Computed): boolean {
   const { replica } = turn.env;
-  // An earlier cut could list fewer members, whose quorum need not meet that of another proposal.
+  // Every current member must be a voter. An earlier cut could list fewer members, and their quorum might not overlap
+  // with the quorum of another proposal.
   const voters = new Set(computed.base.voters);
   if (!livingMembers(turn).every((member) => voters.has(member))) return false;
-  // A faulty member could otherwise use up every generation with a cut that removes nothing.
+  // The cut must remove at least half of the entries. A faulty member could otherwise waste every generation on a cut
+  // that removes nothing.
   if (2 * entriesLeftBy(replica, computed.base) > entriesAfterCut(replica)) return false;
   computed.isHarmless ??= isHarmless(replica, computed.base);
   return computed.isHarmless;
@@ -215,7 +223,7 @@ function proposeDue(
   if (locked !== undefined && !isVoter(turn, locked)) return giveUpTurn(turn);
   const voters = (locked && votersOf(turn, locked)) ?? livingMembers(turn).toSorted();
   const hasAnswered = (member: MemberId): boolean => proposals.roundOf(member) >= round;
-  // Members that have not answered this round would not answer another one.
+  // Propose no new round until a quorum has answered the current one. Silent members would not answer that either.
   if (hasAnswered(state.member) && !isQuorum(turn, voters, hasAnswered)) return giveUpTurn(turn);
   if (!isDue(turn) || !canTake(state)) return giveUpTurn(turn);
   if (!isQuorum(turn, voters, (member) => seemsAlive(turn, member))) return giveUpTurn(turn);
@@ -245,7 +253,7 @@ function newBase(turn: Turn): Base | undefined {
 
 // Computes the bases that members propose. A faulty proposer can delay only its own proposals.
 
-/** Computed bases that are kept. */
+/** The most computed checkpoint bases that this node caches. */
 const maxComputed = 4;
 
 /** The base of a proposal, if this node has the entries before its cut and computes the same id. */

@@ -284,7 +284,7 @@ export function carryOut(
  */
 function openHandedOver(turn: Turn, durable: Durable, { pool: name, prefix }: Piece): void {
   const { state } = turn;
-  // The estate may already show a later commit. That one opens the block when it is stored.
+  // If a commit of this block is pending, leave the block to that commit, which opens it once it is stored.
   if (isChangeOnItsWay(state, 'commit', ({ block }) => block === prefix)) return;
   const pool = state.pools.get(name);
   const holding = containing(estateOf(state).holdings, name, prefixOf(prefix));
@@ -308,7 +308,8 @@ function openCommitted(
 ): void {
   const { state } = turn;
   if (containing(estateOf(state).holdings, pool, prefixOf(block)) === undefined) return;
-  // An earlier change of the same write may have opened it. A shell that numbers no answers could not tell two requests apart.
+  // Skip a block that an earlier change of the same write has opened. If the shell does not number its answers, the
+  // reducer could not tell the answers to two requests apart.
   const phase = state.blocks.get(blockKey(pool, block))?.phase;
   if (phase === 'opening' || phase === 'withdrawing') return;
   openBlock(turn, durable, state.pools.get(pool) as Pool, block, true);

@@ -43,8 +43,8 @@ export function fold(turn: Turn, intents: readonly Intent[]): Folded {
   const changes: Change[] = [];
   const shut = new Set(intents.map(whomItShuts));
   for (const intent of intents) {
-    // Refuse a grant to a member that this same write fences for a force-forget: the census would have to take it back
-    // at once.
+    // Refuse a grant to a member that this same write bars for a force-forget: the census would have to take the grant
+    // back at once.
     const isLate = intent.kind === 'grant' && shut.has(intent.to);
     const change = isLate ? undefined : changeOf(turn, estate, intent);
     if (change === undefined) {

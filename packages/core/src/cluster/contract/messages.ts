@@ -32,9 +32,12 @@ export type RefusalReason =
   | 'unknown-pool'
   | 'not-ready';
 
-/** What an owner has for a container that waits on another node. The counts are free addresses that it cannot offer. */
+/**
+ * An owner's report of the blocks that it can spare for a container that waits on another node. The counts are free
+ * addresses that it cannot offer.
+ */
 export interface Stock {
-  /** Blocks that it would grant: from its reserve, and open ones that no container uses. */
+  /** The reserve blocks that the owner would grant. `idle` lists the unused open blocks that it would grant. */
   readonly reserve: readonly Cidr[];
   readonly idle: readonly Cidr[];
   /** Free addresses in empty blocks that are being opened or closed. */
@@ -46,14 +49,14 @@ export interface Stock {
   readonly stranded: number;
   /** Free addresses in offline or disputed blocks, in hold-down, or anywhere while the owner cannot grant. */
   readonly held: number;
-  /** All addresses of the pool that it owns, free or not. */
+  /** All addresses of the pool that the sender owns, free or not. */
   readonly owned: number;
 }
 
-/** Most blocks of each kind in one `stock`. */
+/** The most reserve blocks, and the most unused open blocks, that one `stock` message offers. */
 export const maxOffers = 16;
 
-/** Most prefixes that one `survey` excludes. */
+/** The most prefixes that one `survey` message may exclude. */
 export const maxSurveyExcluded = 512;
 
 /**
@@ -61,7 +64,7 @@ export const maxSurveyExcluded = 512;
  * checkpoint messages.
  */
 export type Message =
-  /** First on every connection, both ways. */
+  /** Both peers send `hello` as the first message on every connection. */
   | {
       readonly type: 'hello';
       readonly network: NetworkId;
@@ -87,7 +90,7 @@ export type Message =
       readonly isSmall?: true;
       /** Asks the receiver to send its `hello` again, because the first may have been lost. */
       readonly asks?: true;
-      /** The id of the sender's checkpoint, once it has one. Likewise in the messages that compare sets. */
+      /** The id of the sender's checkpoint, once it has one. The anti-entropy messages have the same field. */
       readonly checkpoint?: string;
     }
   /**
@@ -106,8 +109,8 @@ export type Message =
       /** How many grants the requester has accepted from this donor. */
       readonly inCounter: number;
       /**
-       * The number of acknowledged grants that the donor claimed and the requester denies, which proves the requester's
-       * rollback. A low `inCounter` alone does not, because a request may be old.
+       * If the donor claimed more acknowledged grants than the requester knows of, this field repeats the donor's
+       * number. That proves the requester's rollback. A low `inCounter` alone does not, because the request may be old.
        */
       readonly denies?: number;
       /** Requests this specific block instead of any space. */
@@ -122,7 +125,10 @@ export type Message =
       /** The requester can accept no grant of an earlier generation from this donor. */
       readonly floor?: number;
     }
-  /** To the guardians of this block's owner, which does not answer: a container requests an address of it. Answered only by a `refusal`. */
+  /**
+   * Asks the guardians of an unresponsive owner to reclaim this block, because a container requests one of its
+   * addresses. A guardian replies only to refuse.
+   */
   | { readonly type: 'handOut'; readonly pool: string; readonly block: Cidr }
   /**
    * Asks an owner which blocks it could spare for a container that waits for an address outside `excluded`. Changes
@@ -157,7 +163,7 @@ export type Message =
       readonly acknowledged?: number;
       /** The specific block that was requested. The refusal then says nothing about the sender's other space. */
       readonly block?: Cidr;
-      /** With `block`: which of the reason's causes applies. */
+      /** The detailed cause within `reason`. It is sent only if a specific `block` was refused. */
       readonly cause?: string;
     }
   /**
@@ -182,7 +188,10 @@ export type Message =
       readonly reply: boolean;
     }
   | { readonly type: 'syncUpdate'; readonly update: Update; readonly more: boolean }
-  /** For the rare case of equal vectors and different hashes: hashes of the 16 parts of a slice of ids. */
+  /**
+   * Carries the hashes of the 16 parts of a range of entry ids. Peers send it in the rare case that their vectors are
+   * equal but their sets differ.
+   */
   | {
       readonly type: 'syncSlice';
       readonly slice: string;
@@ -254,23 +263,36 @@ export type Message =
    */
   | ({ readonly type: 'census'; readonly orders: readonly GiveUpOrder[] } & CensusOf)
   | ({ readonly type: 'censusAnswer' } & CensusAnswer)
-  /** Bindings that may be new to the receiver. With `hash`, that of the sender's table, a receiver whose table differs sends all of it. */
+  /**
+   * Carries sticky name bindings that may be new to the receiver. `hash` is the hash of the sender's table. If the
+   * receiver's table differs, the receiver replies with all its bindings.
+   */
   | { readonly type: 'names'; readonly bindings: readonly NameBinding[]; readonly hash?: string }
-  /** A pod of this VM is about to start on the sender. Safe to repeat. */
+  /**
+   * Asks the receiver for the addresses of a VM, because a pod of that VM is about to start on the sender. It is safe
+   * to repeat.
+   */
   | ({ readonly type: 'findVm' } & VmQuestion)
-  /** The addresses of that VM's pods on the sender, and the bindings of the name. */
+  /** Answers `findVm` with the addresses of the VM's pods on the sender, and the bindings of the VM's sticky name. */
   | {
       readonly type: 'vmFound';
       readonly id: string;
       readonly addresses: readonly VmAddress[];
       readonly bindings: readonly NameBinding[];
     }
-  /** Between the holder of a VM's address and the node that the VM migrates to. The target draws `id`, once for each request. */
+  /**
+   * One step of a handover, sent between the node that holds a VM's address and the target of the migration. The target
+   * picks a random `id` for each request.
+   */
   | ({ readonly type: 'handover'; readonly id: string; readonly step: HandoverStep } & Piece);
 
 /**
- * From the target: `request`, and `released` once no pod there has the address or can get it under this id. From the holder: `promised`,
- * which lets the second pod start; `refused`; and `reminder`, which only says that the promise stands.
+ * The steps of a handover. The holder has the VM's address, and the VM migrates to the target.
+ * - `request`: the target asks for the address.
+ * - `released`: no pod on the target has the address, or can get it under this request's id.
+ * - `promised`: the holder lets the pod on the target start.
+ * - `refused`: the holder rejects the request.
+ * - `reminder`: the holder repeats that its promise still stands.
  */
 export type HandoverStep =
   | { readonly kind: 'request'; readonly vm: string }
@@ -279,13 +301,13 @@ export type HandoverStep =
 
 /** The name that one address is kept for. It is a hint: ownership never depends on it. Times are wall-clock milliseconds. */
 export interface NameBinding extends Piece {
-  /** Counts the bindings of this address, from 1. The highest counts. */
+  /** Numbers the bindings of this address, from 1. The binding with the highest version wins. */
   readonly version: number;
   /** The hash of the name; empty if no name has the address. */
   readonly key: string;
   /** When the name's container got the address. */
   readonly sinceMs: number;
-  /** Absent while that container may use it. */
+  /** When the container released the address. It is absent while the container may still use it. */
   readonly releasedAtMs?: number;
   /** The container's node was forgotten, and the hold-down has not ended. */
   readonly isHeldDown?: true;
@@ -320,9 +342,12 @@ export type ErrandResult =
     }
   /** The owner is forgotten, and `heir` has its space. */
   | { readonly outcome: 'forgotten'; readonly heir?: MemberId }
-  /** The owner is not forgotten, and no other guardian would do it. `cause`: one of the refusal `refused`, if any applies. */
+  /**
+   * The guardian refused to forget the owner, and any other guardian would too. `cause` names a cause of the diagnostic
+   * `refused`, if one applies.
+   */
   | { readonly outcome: 'refused'; readonly message: string; readonly cause?: string }
-  /** This guardian cannot do it: ask another one. */
+  /** This guardian cannot carry out the request, so the requester should ask another guardian. */
   | { readonly outcome: 'failed'; readonly message: string };
 
 /** Whom a census is about. */
@@ -360,8 +385,8 @@ export interface KeptAddition {
   /** The record of the keystone that names the pool, signed by the owner. */
   readonly record: SignedRecord;
   /**
-   * The epoch and ballot in which the guardian accepted it. The latest of several counts, since it builds on all
-   * decided writes.
+   * The epoch and ballot in which the guardian accepted the addition. If guardians report several, the latest wins,
+   * since it builds on all decided writes.
    */
   readonly epoch: number;
   readonly ballot: Ballot;

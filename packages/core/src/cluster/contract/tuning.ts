@@ -52,7 +52,7 @@ export interface Tuning {
    * guards.
    */
   readonly neighbours: number;
-  /** A checkpoint is due after this many entries, and one more for each member. Default: 1,024. */
+  /** A checkpoint is due after this many new entries, plus one entry per member. Default: 1,024. */
   readonly checkpointEntries?: number;
   /** The least time between two checkpoints. A member that has ended stays listed for four of them. Default: 6 hours. */
   readonly checkpointMs?: number;

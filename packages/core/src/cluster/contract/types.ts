@@ -32,7 +32,7 @@ export interface Env {
   readonly random: () => number;
   readonly signer: Signer;
   readonly verify: Verify;
-  /** Owned by the reducer: nobody else may change it. */
+  /** This node's replica. Only the reducer may change it. */
   readonly replica: Replica;
 }
 
@@ -41,20 +41,20 @@ export interface BlockUsage {
   readonly pool: string;
   readonly prefix: Cidr;
   readonly used: number;
-  /** Only among the blocks that a start found: its address is here for a handover. */
+  /** True if the block's address is on this node for a handover. It is set only for blocks found at startup. */
   readonly isBorrowed?: true;
-  /** Plugins can allocate from it. The reducer closes such a block if the register does not list it. */
+  /** True if plugins can allocate from the block. The reducer closes such a block if the register does not list it. */
   readonly isOpen?: true;
 }
 
 /** The stored record of a node's offline blocks. Times are wall-clock milliseconds. */
 export interface OfflineMarks {
   readonly blocks: readonly Piece[];
-  /** The boot nonce of the start that confirmed them last. */
+  /** The boot nonce of the start that last confirmed that this node owns the offline blocks. */
   readonly start: string;
-  /** When that start confirmed them. Absent once the node has had a reason to doubt what it owns. */
+  /** When the offline blocks were last confirmed. It is absent once the node has had a reason to doubt what it owns. */
   readonly confirmedAtMs?: number;
-  /** The latest time that the clock has shown since. */
+  /** The latest time that the wall clock has shown since the last confirmation. */
   readonly seenAtMs: number;
 }
 
@@ -90,7 +90,7 @@ export type Input =
       readonly fitsOfflineBlocks?: boolean;
       /** What the last `persistOffline` stored. It must be passed even if `offlineBlocks` is 0 now. */
       readonly offlineMarks?: OfflineMarks;
-      /** The table of names as it was after an earlier event `names`. Default: empty. */
+      /** The table of sticky names that the shell stored after the last `names` event. Default: empty. */
       readonly names?: readonly NameBinding[];
       /** True if a hold-down ends only by an input `probed`. Not stable. */
       readonly probesHoldDowns?: boolean;
@@ -144,21 +144,30 @@ export type Input =
     }
   /** Changes of durable addresses. The stored register shows the outcome. Not stable: programs call `Agent.allocateDurable`. */
   | { readonly type: 'durable'; readonly changes: readonly DurableChange[] }
-  /** Hand everything over and stop. Ends in an event `left`; progress is in `waiting`. */
+  /**
+   * Tells the node to hand over all its space and leave. Waiting codes show the progress, and the event `left` reports
+   * the end.
+   */
   | { readonly type: 'leave' }
   /** A `persist` effect is durable. Each is answered by either this input or `persistFailed`. */
   | { readonly type: 'persisted'; readonly write: number }
   /** A `persist` effect failed and left the database as it was. The reducer will try again. */
   | { readonly type: 'persistFailed'; readonly write: number; readonly reason: string }
-  /** `roundTripMs`: an estimate, by which the wait for this member's answers is extended. Default: 0. */
+  /** A peer has connected. The estimate `roundTripMs` (default: 0) extends the timeouts for its answers. */
   | { readonly type: 'connected'; readonly peer: MemberId; readonly roundTripMs?: number }
-  /** `isSilent`: the connection timed out instead of closing. The member may be stalled, or its link broken. */
+  /**
+   * A peer has disconnected. `isSilent` means that the connection timed out instead of closing. The member may be
+   * stalled, or its link broken.
+   */
   | { readonly type: 'disconnected'; readonly peer: MemberId; readonly isSilent?: boolean }
   | {
       readonly type: 'message';
       readonly from: MemberId;
       readonly message: Message;
-      /** With a `survey`, or a `request` for a requested address: the blocks as the run directory has them now. Default: the last `usage` counts, and no cooldown is known. */
+      /**
+       * The current state of the blocks in the run directory. The shell adds it to a `survey`, and to a `request` for a
+       * specific address. Without it, the reducer uses the last `usage` input and knows of no cooldowns.
+       */
       readonly blocks?: readonly BlockStock[];
     }
   | { readonly type: 'gossip'; readonly update: Update; readonly from: MemberId }
@@ -173,7 +182,7 @@ export type Input =
   | { readonly type: 'membership'; readonly entries: readonly ClusterEntry[] }
   /** A step in the migration of a pool from another allocator. Not stable: programs call `Agent.migrate`. */
   | { readonly type: 'migration'; readonly pool: string; readonly step: FenceStep }
-  /** Use of all blocks that hold anything; one that is not listed is empty. Sent when it changed, at most once a second. */
+  /** Reports the usage of all non-empty blocks. The shell sends it when the usage changes, at most once a second. */
   | { readonly type: 'usage'; readonly blocks: readonly BlockUsage[] }
   /**
    * All addresses of a pool that this host keeps from its plugins because other machines use them, merged. It replaces the last such
@@ -190,7 +199,10 @@ export type Input =
    * the launcher pod that wants `requested`, see `vmOf`.
    */
   | ({ readonly type: 'wanted'; readonly count?: number; readonly vm?: string } & SpaceWish)
-  /** The answer to each `closeBlock` that lends. `isUsedByVm`: the block is closed, and a pod of that VM has its address. Not stable. */
+  /**
+   * Answers a `closeBlock` effect that lends a block for a handover. `isUsedByVm` means that the block is closed, and
+   * that a pod of the migrating VM has its address. Not stable.
+   */
   | {
       readonly type: 'lent';
       readonly pool: string;
@@ -263,12 +275,12 @@ export type ClusterEvent =
       readonly isChecked: boolean;
     }
   | { readonly type: 'alarm'; readonly alarm: Alarm }
-  /** How a `forget` ended. `refused` changed nothing; `heir` has everything when it is done. */
+  /** Reports how a `forget` ended. If it was refused, nothing changed. If it is done, `heir` has all the space. */
   | {
       readonly type: 'forgotten';
       readonly member: MemberId;
       readonly outcome: 'done' | 'refused';
-      /** Who has the addresses now: this node, or another one that was faster. */
+      /** The member that now owns the space: this node, or another member that forgot the owner first. */
       readonly heir?: MemberId;
       readonly message: string;
     }
@@ -345,7 +357,7 @@ export type Effect =
       readonly request?: number;
       readonly skipsCooldown?: true;
     }
-  /** Move to draining/ and keep it there: a dispute or an alarm stops new addresses, or the address is in a `handover`. */
+  /** Closes a block by moving it to draining/, where it stays. The cause is a dispute, an alarm or a `handover`. */
   | {
       readonly type: 'closeBlock';
       readonly pool: string;
@@ -363,7 +375,7 @@ export type Effect =
       readonly prefix: Cidr;
       readonly request?: number;
     }
-  /** Give a `tick` at this time (monotonic); replaces the one before. */
+  /** Requests a `tick` input at this monotonic time. It replaces the previous `wake`. */
   | { readonly type: 'wake'; readonly atMs: number }
   | { readonly type: 'event'; readonly event: ClusterEvent };
 
@@ -377,7 +389,7 @@ export interface Waiting {
   readonly cause?: string;
   readonly args?: Readonly<Record<string, unknown>>;
   readonly pool?: string;
-  /** The member that it concerns. */
+  /** The member that the waiting code concerns. */
   readonly member?: MemberId;
   readonly message: string;
   /** The text that follows the count when several entries of this kind are summarized in one line. */
@@ -398,7 +410,7 @@ export interface Alarm {
     | 'forgotten'
     /** Containers use blocks that this node found in its run directory and does not own. */
     | 'strays'
-    /** another machine uses the address of a container; the agent raises it, not the reducer */
+    /** Another machine uses the address of a container. The agent raises this alarm, not the reducer. */
     | 'duplicate'
     | 'revoked'
     /** This node has had no quorum for so long that it may have been forgotten. */
@@ -413,10 +425,10 @@ export interface Alarm {
   /** Which of the code's causes applies, and the values in the message: see docs/reference/diagnostics.md. */
   readonly cause?: string;
   readonly args?: Readonly<Record<string, unknown>>;
-  /** The other member that it concerns, if any. */
+  /** The other member that the alarm concerns, if any. */
   readonly member?: MemberId;
   readonly message: string;
-  /** Of a dispute: the records that contradict each other. */
+  /** The records that contradict each other, if the alarm is about a dispute. */
   readonly records?: readonly RecordId[];
   /** Each report of the alarm appends the current number of addresses in use on this node. */
   readonly countsLive?: true;

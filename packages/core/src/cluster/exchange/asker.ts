@@ -38,7 +38,7 @@ import { foundNothing, isLeftOut, noteScarce, oneAddress } from './scarce.ts';
 
 type Refusal = Extract<Message, { type: 'refusal' }>;
 
-/** Donors that are asked in one round when only the reserve runs low. */
+/** The most donors that this node asks in one round if it only refills its reserve. */
 const maxAskedInStock = 3;
 
 /**
@@ -70,8 +70,8 @@ function demandOf(state: NodeState, pool: string): Demand {
 /** Why this node requests space. */
 interface Need {
   /**
-   * No block is left to open here. Such a round replaces a round, or ends a pause, that only served to refill the
-   * reserve.
+   * True if this node has no block left to open. Its urgent round of requests then overrides any round or backoff that
+   * only served to refill the reserve.
    */
   readonly needed: boolean;
   /** The waiting ADD excludes addresses, so not every block would help. */
@@ -231,7 +231,8 @@ export function onRefusal(turn: Turn, from: MemberId, message: Refusal): void {
   const pool = state.pools.get(message.pool);
   const demand = pool && demandOf(state, pool.name);
   if (message.reason === 'rolled-back' && !answerDoubt(turn, from, message)) return;
-  // The refusal of a specific block is not part of the round, and says nothing about the donor's other space.
+  // Ignore the refusal of a specific block. It is not part of the round of requests, and says nothing about the donor's
+  // other space.
   if (message.block !== undefined) return;
   if (demand?.round === undefined || demand.round.asked !== from) return;
   learn(demand, from, message);
@@ -298,7 +299,7 @@ export function resetPause(turn: Turn, pool: string): void {
   demand.pausedUntilMs = 0;
 }
 
-/** The connection to a member is gone: its answer is not waited for. */
+/** Stops waiting for the answer of a donor that has disconnected. */
 export function donorGone({ state, env }: Turn, member: MemberId): void {
   for (const { round } of sliceOf(state, 'exchange').demands.values()) {
     if (round?.asked === member) round.deadlineMs = env.nowMs;

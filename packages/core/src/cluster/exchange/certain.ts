@@ -108,7 +108,7 @@ export function isIdleKept({ state }: Turn, pool: string, prefix: Cidr): boolean
 /** What the owner does about the block of a requested address. With neither field, it grants the block from its reserve. */
 interface Verdict {
   readonly why?: Diagnostic<'no-reserve'> | undefined;
-  /** The block closes, or is closing, and goes to the requester when it has. */
+  /** True if the block closes or is already closing. The owner grants it to the requester afterwards. */
   readonly closes?: boolean;
 }
 
@@ -148,8 +148,8 @@ function judgeOpen(turn: Turn, { name }: Pool, prefix: Cidr, seen?: BlockStock):
   const isClosing = block?.phase === 'withdrawing';
   const closes = isClosing || isClosable(turn, name, prefix);
   if (cooldownMs === 0) return closes ? { closes } : { why: moving };
-  // A block in cooldown stays open for its owner, unless it has several addresses: automatic allocations could then
-  // keep it in use forever.
+  // A single-address block in cooldown stays open for its owner. A larger block closes now, because automatic
+  // allocations could otherwise keep it in use forever.
   const why = grantRefusal('no-reserve', 'cooldown', { seconds: Math.ceil(cooldownMs / 1000) });
   return { why, closes: isClosing || (closes && (block?.usable ?? 0) > 1) };
 }

@@ -15,10 +15,14 @@ import { intend, isChangeOnItsWay } from '../writes/index.ts';
 //
 // Guarantee: coalescing moves no address and triggers no grant, so it ends when no more space arrives.
 
-/** Records per heartbeat. Each stays in the register until it is published. */
+/**
+ * The most `coalesce` records that this node writes per heartbeat. Each stays in the register until it is published.
+ */
 const mostCoalesced = 16;
 
-/** Holdings with nothing to coalesce. They are immutable, and seldom change between heartbeats. */
+/**
+ * Caches the lists of holdings that have nothing to coalesce. They are immutable, and seldom change between heartbeats.
+ */
 const compact = new WeakSet<Estate['holdings']>();
 
 /** Queues `coalesce` records for adjacent holdings. */
@@ -27,7 +31,7 @@ export function coalesceDue(turn: Turn): void {
   const estate = estateOf(state);
   if (compact.has(estate.holdings) || !mayCoalesce(turn)) return;
   if (estate.unpublished !== undefined || isChangeOnItsWay(state, 'coalesce')) return;
-  // As with grants, the rest of the publishing limit is kept for entries that the node cannot do without.
+  // Stop coalescing at half of the publishing limit. The other half is kept for essential entries.
   if (isHalfFull(env.replica.published(state.member))) return;
   const holdings = estate.holdings.filter((holding) => isShown(turn, holding));
   const bodies = coalesceBodies({ ...estate, holdings }, state.network);
@@ -45,7 +49,8 @@ export function coalesceDue(turn: Turn): void {
  */
 export function mayCoalesce({ state, env }: Turn): boolean {
   if (!state.booted || state.quarantined || state.isLeaving) return false;
-  // A restored disk would forget the record, and the node's next grant would contradict it.
+  // A node without guardians does not coalesce. After a rollback it would have lost the record, and its next grant
+  // would contradict that record.
   if (isKeptAlone(state)) return false;
   const guardians = state.register.proposing?.proposer.set.members ?? [];
   return guardians.every(({ member }) => (env.replica.levels?.of(member) ?? 0) >= coalesceLevel);
@@ -68,8 +73,9 @@ function isShown({ env }: Turn, { pool, prefix, record }: Holding): boolean {
 const mostPruned = 64;
 
 /**
- * The counters of so many retired donors stay, and the floor does not rise above their generations. A grant in flight therefore
- * falls below the floor only after this node has accepted later ones from that many donors, however long it was off or cut off.
+ * How many retired donors keep their grant counters in this node's register. The floor does not rise above their
+ * generations. A grant in flight therefore falls below the floor only after this node has accepted later ones from that
+ * many donors, however long it was off or cut off.
  */
 export const retiredKept = 16;
 

@@ -213,8 +213,8 @@ function promise(turn: Turn, to: MemberId, { name }: Pool, block: Cidr): void {
 }
 
 /**
- * The run directory has answered about a block. If it was promised and `isReleased`, the grant goes into the same write as the
- * release, so that this node cannot open it again in between.
+ * Grants or refuses a block that this node tried to close for another node's container. If the block was withdrawn
+ * (`isReleased`), the grant goes into the same write as the release, so that this node cannot reopen it in between.
  */
 export function keepPromise(turn: Turn, { pool, prefix }: Piece, isReleased: boolean): void {
   const { promised } = sliceOf(turn.state, 'exchange');
@@ -319,7 +319,7 @@ function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
 /** How many members a hint names at most. */
 const maxHinted = 3;
 
-/** What is left here, and up to three members that own more, as the view has it. */
+/** Builds the hint for a refusal: this node's remaining reserve, and up to three members that own more in the view. */
 function hintFor(turn: Turn, pool: string, asker: MemberId): FreeHint {
   const { state, env } = turn;
   const shape = state.pools.get(pool);
@@ -359,7 +359,7 @@ function isLarger(one: readonly [MemberId, bigint], other: readonly [MemberId, b
 
 // The quota limits how much of a pool one member may own, so that a compromised member cannot request all of it.
 
-/** One node can run containers on all addresses of a pool up to this size. */
+/** The size of the largest pool that the containers of a single node could fill, in addresses. */
 const oneNodePool = 1024;
 
 /** True if the quota does not stop a waiting container: it is the default, and one node could fill the pool. */

@@ -50,8 +50,9 @@ export function lowerTooOld(turn: Turn): void {
 }
 
 /**
- * True for a grant with a generation while agents of 45f18412 may still have to read this node's register. Otherwise a grant of any
- * later generation is accepted, so a node that is behind still gets space.
+ * True if the grant must wait because it has a generation, which agents of release 0.1.1 could not read in this node's
+ * register. Once no such agent remains, this node accepts grants of any later generation, so it still gets space while
+ * its checkpoint is behind.
  */
 export function isPremature(turn: Turn, { generation }: Stamped): boolean {
   const { checkpoint, levels } = turn.env.replica;

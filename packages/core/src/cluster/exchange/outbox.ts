@@ -62,8 +62,8 @@ export function resendTo(turn: Turn, to: MemberId, after: number): void {
 }
 
 /**
- * A member accepted all grants up to a counter. Their records go into the set, as it may have died before it could
- * publish them; then they leave the outbox.
+ * Handles a recipient's acknowledgement of all grants up to a counter. This node publishes their records, in case the
+ * recipient dies before it does so, and then removes them from the outbox.
  */
 export function onAck(turn: Turn, from: MemberId, message: Ack): void {
   const { state } = turn;

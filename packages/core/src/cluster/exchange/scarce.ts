@@ -57,8 +57,8 @@ export function noteScarce({ state, env }: Turn, pool: string): void {
 }
 
 /**
- * Closes an empty block for a starved member, unless it sends surveys: then it names the one block that it needs, and every other
- * donor would close one for nothing.
+ * Closes an empty block for a member that has found no free space. A member that recently sent a `survey` is skipped,
+ * because it will request the one block that it needs. Other donors would close theirs for nothing.
  */
 export function makeRoom(turn: Turn, pool: string, member: MemberId): void {
   const { state, env } = turn;

@@ -63,12 +63,14 @@ export function stockOf(
     );
   const offered = mayGrant ? count(spare, 'reserve') : 0n;
   const waiting = count(estate, 'resting') + count(usable, 'reserve') - offered;
-  // Guardians decide that a grant is accepted before this node has stored its record, and only then can it be offered.
+  // These holdings cannot be offered yet: the guardians have decided their acceptance, but this node has not stored
+  // their records.
   const unstored = estate.holdings.filter(
     ({ record }) => env.replica.view.status(record) === undefined,
   );
   const arriving = count({ ...estate, holdings: unstored }, 'reserve');
-  // Likewise, a committed block opens only once this node has stored that decision.
+  // These holdings have no block in the run directory. A committed block opens only once this node has stored the
+  // commit.
   const unopened = usable.holdings.filter(
     (each) => !state.blocks.has(blockKey(each.pool, each.prefix)),
   );
@@ -125,7 +127,7 @@ function stockInBlocks(
   for (const block of turn.state.blocks.values()) {
     if (block.pool !== pool.name || block.phase === 'lost' || block.phase === 'borrowed') continue;
     const { prefix } = block;
-    // Only an empty block is withdrawn, and its last count may be older than that.
+    // A withdrawn block is empty, even if its last usage count says otherwise.
     const used = block.phase === 'withdrawn' ? 0 : block.used;
     const withFree = (count: Omit<BlockStock, 'free'>): BlockStock => ({
       ...count,

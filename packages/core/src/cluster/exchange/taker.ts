@@ -35,7 +35,7 @@ type Grant = Extract<Message, { type: 'grant' }>;
 /** How many grants of one sender may wait here. Further ones are requested again later. */
 const maxWaiting = 16;
 
-/** A grant arrived. */
+/** Handles a grant from a donor. The top of this file lists the cases. */
 export function onGrant(turn: Turn, from: MemberId, message: Grant): void {
   if (!isForUs(turn, from, message)) return;
   if (message.isLeaving === true) leaves(turn, from);
@@ -45,7 +45,7 @@ export function onGrant(turn: Turn, from: MemberId, message: Grant): void {
   if (message.counter <= stored) acknowledgeAgain(turn, from, message, stored);
   else if (message.counter > last + 1) askForMissing(turn, from, last);
   else if (message.counter === last + 1) judge(turn, from, message);
-  // Otherwise its acceptance is already being written.
+  // Any other counter belongs to a grant whose acceptance is already being written.
 }
 
 /**
@@ -86,7 +86,7 @@ function acknowledgeAgain(turn: Turn, from: MemberId, { record }: Grant, accepte
   const { view } = turn.env.replica;
   const known = isPublished(turn, record);
   const verdict = known ? 'active' : view.assess(record);
-  // This node's set may be behind: then it proves nothing against the sender.
+  // A pending record proves no rollback of the sender, because this node's replica may be behind. Sync first.
   if (verdict === 'pending') return void askForDiff(turn, from);
   if (verdict !== 'active') {
     const args = { member: from, prefix: record.body.prefix };

@@ -36,7 +36,7 @@ export function keptKey(owner: MemberId, epoch: number): string {
   return `${owner} ${epoch}`;
 }
 
-/** Opens an acceptor: one that the disk has, or a new one. */
+/** Opens an acceptor from a stored or new record, and adds it to this node's state. */
 export function takeUp(state: NodeState, record: AcceptorRecord<Estate>): Kept {
   const { owner, set } = record;
   const kept = openAcceptor<Estate, Change>(record);
@@ -87,7 +87,8 @@ export function keptNow({ state, env }: Turn, owner: MemberId): Kept | undefined
 export function onAsk(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): void {
   const key = keptKey(ask.owner, ask.epoch);
   const kept = turn.state.acceptors.get(key);
-  // Every guardian enlists before it is seeded. So this node has lost or dropped the epoch, and may have voted in it.
+  // Refuse a seed for an unknown epoch. Every guardian enlists before it is seeded, so this node has lost or deleted
+  // its acceptor, and may already have voted in that epoch.
   if (kept === undefined && ask.type === 'seed') return refuse(turn, from, ask, 'abstains');
   if (kept === undefined && !enlist(turn, from, ask)) return refuse(turn, from, ask, 'unseeded');
   if (kept && !isProposer(turn, from, ask, kept)) return refuse(turn, from, ask, 'invalid');
@@ -256,7 +257,7 @@ function takeEarly({ state, env }: Turn, owner: MemberId): EarlyAsk | undefined 
 // Limits how often one owner may enlist this node for a new epoch. Each may leave a permanent database row of up to a
 // megabyte, and a Byzantine owner can change its guardians as often as it likes.
 
-/** The burst of new epochs allowed per owner. The allowance refills by one per reclaim delay. */
+/** How many new epochs one owner may start on this node in a burst. The allowance refills by one per reclaim delay. */
 export const mostBegun = 32;
 
 /** Charges one new epoch to the owner's allowance. False if that is used up; the owner then retries later. */
@@ -272,7 +273,10 @@ function takeAllowance({ state, env }: Pick<Turn, 'state' | 'env'>, owner: Membe
 /** The share of an epoch's cost that is refunded when its row is deleted. The remainder limits how many proofs an owner can cause. */
 const refund = 7 / 8;
 
-/** The row of an epoch was deleted. Without the refund, an owner in a cluster with much churn could not replace its guardians. */
+/**
+ * Refunds part of an owner's allowance of new epochs, after this node has deleted one of its acceptors. Without the
+ * refund, an owner in a cluster with much churn could not replace its guardians.
+ */
 export function refundAllowance({ state }: Pick<Turn, 'state'>, owner: MemberId): void {
   const { begun } = sliceOf(state, 'guarding');
   const count = begun.get(owner);

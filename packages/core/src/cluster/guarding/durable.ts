@@ -5,7 +5,10 @@ import type { Env } from '../contract/index.ts';
 import type { NodeState } from '../state/index.ts';
 import { latestKept } from './acceptors.ts';
 
-/** The number in the member's announcement, or in the copy of its register here if that is newer. */
+/**
+ * Returns the member's number of durable addresses from its announcement, or from this node's copy of its register if
+ * that is newer.
+ */
 export function knownDurable(
   state: NodeState,
   { replica }: Pick<Env, 'replica'>,

@@ -20,7 +20,10 @@ type Report = Extract<Message, { type: 'holdDown' }>;
 /** Reports name a record by the start of its id, which keeps them small. */
 const keyOf = (record: RecordId): string => record.slice(0, 16);
 
-/** This node's report for its guardians; undefined without a block in hold-down. */
+/**
+ * Builds the report of this node's remaining hold-down times for its guardians. Returns undefined without a block in
+ * hold-down.
+ */
 export function ownHoldDown({ state, env }: Turn): Report | undefined {
   if (state.rests.size === 0) return undefined;
   const left = new Map<string, number>();
@@ -41,7 +44,10 @@ export function ownHoldDown({ state, env }: Turn): Report | undefined {
   return { type: 'holdDown', owner: state.member, blocks: blocks.slice(0, maxHoldDowns) };
 }
 
-/** Takes a report from its owner. One that another guardian passes on counts only while this node has none. */
+/**
+ * Stores an owner's report of its remaining hold-down times. A report that another guardian forwards is accepted only
+ * if this node has none for that owner.
+ */
 export function onHoldDown(turn: Turn, from: MemberId, { owner, blocks }: Report): void {
   const { state, env } = turn;
   const set = keptNow(turn, owner)?.record.set;
@@ -52,7 +58,10 @@ export function onHoldDown(turn: Turn, from: MemberId, { owner, blocks }: Report
   sliceOf(state, 'guarding').holdDowns.set(owner, { epoch: set.epoch, untilMs });
 }
 
-/** Passes the report of a silent owner on after its guardians have changed: a new guardian may become the heir. */
+/**
+ * Passes the hold-down report of a silent owner on after its guardians have changed: a new guardian may become the
+ * heir.
+ */
 export function passOnHoldDown(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
   const known = state.holdDowns.get(owner);
@@ -68,7 +77,10 @@ export function passOnHoldDown(turn: Turn, owner: MemberId): void {
   }
 }
 
-/** This node proposes to seal `estate`, with one of `bodies` for each holding: notes when the hold-down of each new record ends. */
+/**
+ * Records when each inherited hold-down ends, as this node proposes to seal an estate. `bodies` has the new record for
+ * each holding, in the same order.
+ */
 export function inheritHoldDown(
   { state }: Turn,
   { member, holdings }: Estate,
@@ -84,7 +96,7 @@ export function inheritHoldDown(
   sliceOf(state, 'guarding').holdDowns.set(member, { ...known, inherited });
 }
 
-/** Drops the reports about registers that this node no longer stores. */
+/** Drops the hold-down reports about registers that this node no longer stores. */
 export function dropHoldDowns({ state }: Turn): void {
   for (const owner of state.holdDowns.keys()) {
     if (!state.keptEpochs.has(owner)) sliceOf(state, 'guarding').holdDowns.delete(owner);

@@ -79,8 +79,9 @@ function isInPlace(turn: Turn, guarded: Guarded, change: Change): boolean {
   switch (change.kind) {
     case 'reclaim':
       if (change.isPartial) return mayTakeBlocks(turn, guarded, change.records);
-      // The owner must have been silent here too for the reclaim delay. Only the proposer must also reach most of its
-      // peers: voters have other peers, and with that condition could block it indefinitely.
+      // Vote only if this node too has had no contact with the owner for the reclaim delay. Unlike the proposer, a
+      // voter need not reach most of its peers. Voters have other peers, so that condition could block the reclaim
+      // forever.
       return silentMs(turn, owner) >= state.tuning.reclaimMs;
     case 'seal':
       return isOrdered(
@@ -90,7 +91,8 @@ function isInPlace(turn: Turn, guarded: Guarded, change: Change): boolean {
         change.order,
       );
     case 'takeBack':
-      // A recipient that is still a member may have accepted the grant, and both would own the space.
+      // Allow a take-back only from a departed recipient. A current member may have accepted the grant, and then both
+      // it and the donor would own the space.
       return env.replica.registers.isGone(change.to);
     default:
       return true;
@@ -98,8 +100,8 @@ function isInPlace(turn: Turn, guarded: Guarded, change: Change): boolean {
 }
 
 /**
- * True for a set that only replaces a minority that is unreachable from here too, and still survives a rollback. The proposer
- * waits one heartbeat longer, so its voters have noticed by then.
+ * True if `next` replaces only a minority of the guardians, which this node cannot reach either, and is still large
+ * enough to survive a rollback. The proposer waits one heartbeat longer than this check, so that the voters agree.
  */
 function isSubstitution(turn: Turn, set: GuardianSet, next: GuardianSet): boolean {
   const { length } = set.members;

@@ -78,8 +78,8 @@ function hasEnded(turn: Turn, owner: MemberId): boolean {
   const { registers, view } = turn.env.replica;
   if (!registers.isGone(owner) || turn.state.recoveries.has(owner)) return false;
   const { accepted, set } = keptNow(turn, owner)?.record ?? {};
-  // Without a copy of the last epoch, go by the view: until all its space has moved, a guardian may need to be seeded
-  // from here.
+  // If this node has no copy of the last epoch, wait until the view shows that all the owner's space has moved. Until
+  // then, another guardian may need its seed from this node.
   if (accepted === undefined) return [...view.ownedBy(owner)].length === 0;
   // Keep an epoch that has no proof, because nothing would stop this node from rejoining it.
   if (set?.epoch !== registers.latest(owner)?.epoch) return false;

@@ -20,7 +20,7 @@ import { intend, isEntryOnItsWay } from '../writes/index.ts';
  * any restart.
  */
 const firstMs = 100;
-/** How much longer each further guardian waits than the one before it. */
+/** How much longer each further guardian waits than the previous one before it publishes the proof, in milliseconds. */
 const patienceMs = 500;
 
 /** Publishes the proof of a reconfiguration, unless it is already published or queued. */
@@ -60,7 +60,7 @@ export function watchSeed(
   });
 }
 
-/** Publishes the proofs that nobody else has published in time. */
+/** Publishes the proofs that no other member has published in time. */
 export function seedsDue(turn: Turn): void {
   const { state, env } = turn;
   for (const [key, { owner, seed, dueMs }] of state.seeds) {

@@ -61,7 +61,8 @@ export function onStillUsed(turn: Turn, { pool, prefix }: Piece): void {
  */
 export function onStillHeard(turn: Turn, from: MemberId, owner: MemberId): void {
   const { registers, admissions } = turn.env.replica;
-  // For a made-up id, any member could prove a seal and that it was the guardian.
+  // Ignore an owner that was never admitted. Any member could invent an id, and forge proofs that its register is
+  // sealed and that this member guarded it.
   if (!admissions.wasAdmitted(owner)) return;
   if (registers.isGone(owner) && registers.hasKept(from, owner)) postpone(turn);
 }

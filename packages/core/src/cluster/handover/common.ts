@@ -23,7 +23,7 @@ export function keyOf({ pool, prefix }: Piece): string {
   return blockKey(pool, prefix);
 }
 
-/** Creates the state at its first use. */
+/** Returns this node's handover state, and creates it on first use. */
 export function handoversOf(state: NodeState): Handovers {
   const slice = sliceOf(state, 'handover');
   slice.handovers ??= {
@@ -48,7 +48,7 @@ export function whyNotBegin(turn: Turn): HandoverRefusal | undefined {
   return livingMembers(turn).some(isOld) ? 'old-agent' : undefined;
 }
 
-/** Sends one step. Each is repeated until it has had its effect. */
+/** Sends one step of a handover to the other node. Callers repeat each step until it has taken effect. */
 export function tell(
   turn: Turn,
   to: MemberId,

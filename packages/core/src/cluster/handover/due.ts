@@ -23,7 +23,7 @@ export function onHandover(turn: Turn, from: MemberId, message: HandoverMessage)
   else if (isSound(turn.state)) onReleased(turn, from, message);
 }
 
-/** Called in every step, after the other modules have seen its input. */
+/** Advances this node's handovers. It runs in every reducer step, after the other modules have handled the input. */
 export function handoversDue(turn: Turn, input: Input): void {
   const { state, env } = turn;
   if (input.type === 'wanted' && input.vm !== undefined && input.requested !== undefined)

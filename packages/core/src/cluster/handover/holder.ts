@@ -33,7 +33,9 @@ import {
   whyNotBegin,
 } from './common.ts';
 
-/** A target that has restarted or rebooted learns of a promise within this time. Milliseconds. */
+/**
+ * The interval at which the holder reminds the target of a handover, in case the target has restarted. Milliseconds.
+ */
 const remindMs = 5_000;
 
 /** Caches `promisedIn`, which every step calls. Holdings are immutable. */
@@ -95,7 +97,7 @@ function whyNot(turn: Turn, at: Piece, target: HandoverTarget): HandoverRefusal 
   return isSameTarget(other, target) || isGone(turn, other.member) ? undefined : 'busy';
 }
 
-/** A pod of `vm` waits on another node for this address. */
+/** Handles another node's request for the handover of an address, for which a pod of `vm` waits there. */
 export function onRequest(turn: Turn, from: MemberId, message: HandoverMessage, vm: string): void {
   const { pool, prefix, id } = message;
   const promisedTo = { member: from, id };
@@ -124,7 +126,7 @@ export function onRequest(turn: Turn, from: MemberId, message: HandoverMessage, 
 export function onLent(turn: Turn, input: Extract<Input, { type: 'lent' }>): void {
   const lending = handoversOf(turn.state).lendings.get(keyOf(input));
   if (lending === undefined) return;
-  // An earlier withdrawal may have been answered in between, which made the block look open.
+  // Close the block again if a late answer to an earlier withdrawal has marked it as open.
   if (turn.state.blocks.get(keyOf(input))?.phase === 'open') lend(turn, input);
   lending.isChecked = true;
   if (input.isUsedByVm) return;
@@ -141,11 +143,12 @@ export function onReleased(turn: Turn, from: MemberId, message: HandoverMessage)
     write(turn, message, { kind: 'cancelPromise', promisedTo });
 }
 
-/** A request or a promise is over: the block is an ordinary one again, unless another promise stands. */
+/** Returns a block to ordinary use after a handover request or promise has ended, unless it is promised again. */
 export function settle(turn: Turn, at: Piece): void {
   const { state } = turn;
   const { lendings } = handoversOf(state);
-  // An unanswered check stays, so that its answer is not taken for that of a later one.
+  // Keep the request until the run directory has answered its check. That answer could otherwise be mistaken for the
+  // answer to a later request.
   if (lendings.get(keyOf(at))?.isChecked === false) return;
   lendings.delete(keyOf(at));
   const holding = holdingAt(estateOf(state), at);

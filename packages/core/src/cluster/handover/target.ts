@@ -100,7 +100,7 @@ export function onReturned(turn: Turn, at: Piece): void {
     tell(turn, promise.holder, at, promise.id, { kind: 'released' });
 }
 
-/** A withdrawal found the block in use: the count that led to it was old. */
+/** Handles a borrowed block that could not be withdrawn, because it came into use after its usage was last counted. */
 export function onStillBorrowed(turn: Turn, at: Piece): void {
   const loan = handoversOf(turn.state).loans.get(keyOf(at));
   if (loan?.isReturning !== true) return;
@@ -127,7 +127,8 @@ export function targetDue(turn: Turn): void {
     if (block.phase !== 'borrowed') continue;
     loan.isReturning = block.used === 0;
     if (loan.isReturning) giveBack(turn, loan);
-    // A force-forget of the holder loses the promise. Its heir then grants the block like that of any requested address.
+    // If the block has a new owner, request it like the block of any requested address. This happens after a
+    // force-forget of the holder, whose heir does not know of the handover.
     else if (
       pool &&
       env.replica.view.lookup(pool.name, loan.prefix)?.owner !== loan.promise?.holder

@@ -37,19 +37,21 @@ export function beginLeaving({ state, env }: Turn): void {
 export function leaveDue(turn: Turn): void {
   const { state } = turn;
   if (!state.isLeaving || state.hasLeft || state.quarantined) return;
-  // The guardians of a retired member have deleted its register, and no member listens to it.
+  // A retired node has nothing left to do: its guardians have deleted its register, and all members ignore it.
   if (isRetired(turn.env.replica, state.member)) return endLeaving(turn);
-  // The set may prove a seal that this node never stored, and whose guardians have left since.
+  // Check the replicated set too. It may prove a seal that this node never stored, and cannot read from its guardians
+  // because they have left.
   const isSealed = turn.env.replica.registers.isGone(state.member);
   if (isSealed && !state.booted && !hasBlocks(state)) return farewell(turn);
-  // A start never boots if an earlier one sealed the register. It must still get to `farewell`.
+  // Continue without a boot if an earlier start sealed the register. This start then never boots, but it must still
+  // finish the leave in `farewell`.
   if (!state.booted && !(state.register.isRead && estateOf(state).sealed)) return;
   shutAll(turn, 'leaving');
   if (isOnItsWay(state, ({ kind }) => kind === 'change' || kind === 'grant')) return;
   if (estateOf(state).sealed) return farewell(turn);
   if (handOver(turn) || estateOf(state).holdings.length > 0) return;
   if (estateOf(state).outbox.length > 0 || state.inFlight !== undefined) return;
-  // Members do not answer the census of a sealed node.
+  // Finish a running census before the seal, because members do not answer the census of a sealed node.
   if (state.censuses.taken !== undefined) return;
   // Seal only after the last block is gone: a node that finds its register sealed while it has blocks concludes that it
   // was forgotten.
@@ -100,7 +102,7 @@ function handOver(turn: Turn): boolean {
   return given.length > 0;
 }
 
-/** The heirs that the pool serves, or else all: a zone's last member must be able to leave. */
+/** Returns the heirs in the pool's zones. If there are none, returns all, so that a zone's last member can leave. */
 function preferZone(
   { state, env }: Turn,
   name: string,

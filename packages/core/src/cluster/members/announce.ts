@@ -79,7 +79,10 @@ function isSameList(one: readonly string[], other: readonly string[]): boolean {
   return one.length === other.length && one.every((each, at) => each === other[at]);
 }
 
-/** Publishes what the set does not have yet. A node need not have read its register for that. */
+/**
+ * Publishes the given membership entries that the replicated set lacks. This works even before the node has read its
+ * register.
+ */
 export function onMembership(turn: Turn, input: Extract<Input, { type: 'membership' }>): void {
   const entries = input.entries.filter((entry) => !turn.env.replica.has(entryId(entry)));
   if (entries.length > 0) intend(turn, { kind: 'publish', entries });

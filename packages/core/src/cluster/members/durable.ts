@@ -21,7 +21,7 @@ export function durableDueMs(state: State, { replica }: Env): number {
   return state.toldDurableMs + replica.published(state.member).entries ** 2 / 90;
 }
 
-/** The new field for this node's announcement, if one is due. */
+/** Returns the new `durable` field of this node's announcement, if an update is due. */
 export function durableNews({ state, env }: Turn): MemberBody['durable'] {
   if (state.inFlight !== undefined || env.nowMs < durableDueMs(state, env)) return undefined;
   const estate = estateOf(state);

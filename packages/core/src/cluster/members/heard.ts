@@ -183,12 +183,13 @@ export function answerMs(state: NodeState, member: MemberId, kind: 'stock' | 'gr
   return state.tuning.requestTimeoutMs + (kind === 'grant' ? 3 : 1) * roundTripMs;
 }
 
-/** Connected, or this node itself. */
+/** True if the member is connected, or is this node itself. */
 export function isReachable(state: NodeState, member: MemberId): boolean {
   return member === state.member || state.peers.get(member)?.connected === true;
 }
 
-// Whether a member answers right now. A machine that lost power stays connected for many seconds, and a quiet member says nothing for a minute.
+// Probes show whether a member answers right now. A connection does not show that, because a machine that lost power
+// stays connected for many seconds. Nor does silence, because an idle member may send nothing for a minute.
 
 /** A member that has sent a message this recently is not probed. Milliseconds. */
 const recentMs = 1_000;
@@ -208,7 +209,7 @@ export function contactWith(turn: Turn, member: MemberId): 'present' | 'probing'
   if (probedAtMs !== undefined && probedAtMs > lastHeardMs)
     return nowMs - probedAtMs < probeMs ? 'probing' : 'absent';
   peer.probedAtMs = nowMs;
-  // Every release answers this at once from memory, and it changes nothing.
+  // This read serves as the probe: agents of every release answer it at once from memory, and it changes nothing.
   send(turn, member, { type: 'errand', owner: member, errand: { want: 'read', accepted: 0 } });
   return 'probing';
 }

@@ -19,7 +19,7 @@ export function heard(turn: Turn, member: MemberId): void {
 export function estranged({ state, env }: Turn, member: MemberId): void {
   const { strangers, knocks } = sliceOf(state, 'members');
   strangers.add(member);
-  // A retired member that still runs may have containers in blocks that are in hold-down.
+  // Remember contact with a revoked or retired member, because its containers may still use blocks in hold-down.
   const isOut = env.replica.admissions.isRevoked(member) || isRetired(env.replica, member);
   if (isOut) knocks.set(member, env.nowMs);
 }

@@ -1,9 +1,9 @@
 /**
- * Kept addresses that containers on this node wait for. The node requests such a block at once, and again when its owner announces the
- * release. Timers repeat a request that was lost, or refused for another reason.
+ * Fetches the sticky ("kept") addresses that containers on this node wait for. The node requests such a block at once,
+ * and again when its owner announces the release. Timers repeat a request that was lost, or refused for another reason.
  *
- * A container without a name gets a kept address only as a last resort: once a survey has found no free address, or no block has
- * arrived for two seconds and none is on its way.
+ * A container without a name gets a kept address only as a last resort: once a survey has found no free address, or no
+ * block has arrived for two seconds and none is on its way.
  */
 import { overlaps, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
@@ -17,17 +17,26 @@ import { hasOnlyKept, isOfferPending, seek } from '../supply/index.ts';
 import { isFollowing, keyOf, refresh } from './table.ts';
 
 /**
- * An address stops being awaited this long after the last request. A waiting ADD repeats that at least once a second.
- * Milliseconds, as are the next two.
+ * How long an address stays awaited after the last request for it. A waiting ADD repeats its request at least once a
+ * second.
  */
 const awaitedMs = 1_500;
 const askAgainMs = 200;
 const lastResortMs = 2_000;
-/** After this many milliseconds another kept address is tried. Below `awaitedMs`, or the same one would be chosen again. */
+/**
+ * How long this node waits for a last-resort sticky address before it tries another. It must be below `awaitedMs`, or
+ * the node would choose the same address again.
+ */
 const fetchMs = 1_200;
-/** A name's request is repeated after this many milliseconds without news. Sooner would add to the work of a busy donor. */
+/**
+ * How long this node waits for an answer before it requests a name's sticky address again. A shorter wait would add to
+ * the work of a busy donor.
+ */
 const lostMs = 500;
-/** With more awaited addresses than this, requests are repeated half as often, and no sooner after a refusal. */
+/**
+ * If more addresses than this are awaited, this node repeats its requests half as often, and a refusal does not bring
+ * the next request forward.
+ */
 const fewAwaited = 4;
 /** For this many milliseconds after a refusal with a lasting cause, all other kept addresses are tried first. */
 const rememberMs = 60_000;
@@ -38,7 +47,7 @@ const lastingCauses: ReadonlySet<unknown> = new Set([
   'contended',
 ]);
 
-/** A container waits for a certain address, or for any. */
+/** Handles a waiting container in a sticky pool. It waits either for a specific address or for any address. */
 export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>): void {
   const { state, env } = turn;
   const { names } = sliceOf(state, 'names');
@@ -59,7 +68,7 @@ export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' 
     env.nowMs - firstMs >= lastResortMs || hasOnlyKept(state, pool.name, excluded, sinceMs);
   if (!isDue || isCoolingDown(turn, pool)) return;
   if (isOfferPending(state, pool.name)) return;
-  // The previous one may still be on its way.
+  // Wait if a last-resort address was requested a moment ago, because it may still arrive.
   for (const each of names.awaited.values())
     if (each.isLastResort && env.nowMs - each.sinceMs < askAgainMs) return;
   if (fetching(turn, names, pool) >= backlogOf(state, pool.name, env.nowMs)) return;
@@ -94,14 +103,17 @@ export function onKeptRefused(
   if (awaited.excluded === undefined || !lastingCauses.has(cause)) return;
   const isRepeated = names.refusedAtMs?.has(key);
   names.refusedAtMs?.set(key, env.nowMs);
-  // All candidates have been refused, so the next one can wait for its turn.
+  // A second refusal of the same address means that all candidates were refused, so do not try another at once.
   if (isRepeated) return;
   names.awaited.delete(key);
   refresh(turn, names, false);
   fetchLastResort(turn, names, pool, awaited.excluded);
 }
 
-/** The kept addresses that are on their way. One too many would go to the next container, even if a free address exists by then. */
+/**
+ * Counts the sticky addresses that this node is fetching as a last resort. It must not fetch too many: a surplus
+ * address would go to the next container, even if a free address exists by then.
+ */
 function fetching({ state, env }: Turn, names: Names, { name }: Pool): number {
   return [...names.awaited].filter(
     ([key, { pool, isLastResort, sinceMs }]) =>
@@ -130,14 +142,17 @@ function waitFor(
 ): void {
   const key = keyOf({ pool, prefix });
   const isLastResort = excluded !== undefined;
-  // For the name's own container, the supply module has just asked.
+  // Delay the first request for a name's own address, because the supply module has just sent one.
   const firstMs = env.nowMs + (isLastResort ? 0 : lostMs);
   const { sinceMs = env.nowMs, askAtMs = firstMs } = names.awaited.get(key) ?? {};
   const untilMs = env.nowMs + awaitedMs;
   names.awaited.set(key, { pool, prefix, sinceMs, untilMs, askAtMs, isLastResort, excluded });
 }
 
-/** Of the kept addresses that the container could get, the one that was released first. Refused ones come last. */
+/**
+ * Returns the sticky address that was released first, among those that the container could use. Addresses whose owners
+ * have refused them come last.
+ */
 function releasedFirst(
   turn: Turn,
   names: Names,
@@ -161,7 +176,10 @@ function releasedFirst(
     .find(isUsable);
 }
 
-/** A block has opened. If it is ordinary free space, the pool is not full. If it serves the only waiting ADD, the next one starts its own wait. */
+/**
+ * Restarts the wait before a last-resort address is taken, after a block has opened. That applies if the block is
+ * ordinary free space, which shows that the pool is not full, or if it serves the only waiting ADD.
+ */
 export function onSpaceArrived({ state, env }: Turn, block: Piece): void {
   const { names } = sliceOf(state, 'names');
   const shortage = names?.shortages.get(block.pool);

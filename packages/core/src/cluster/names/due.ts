@@ -58,7 +58,7 @@ function noNames(): Names {
   };
 }
 
-/** Takes the table that an earlier start stored. */
+/** Loads the table of sticky names that an earlier start stored. */
 function startNames(turn: Turn, stored: readonly NameBinding[] = []): void {
   if (stored.length === 0) return;
   const names = noNames();
@@ -66,7 +66,7 @@ function startNames(turn: Turn, stored: readonly NameBinding[] = []): void {
   sliceOf(turn.state, 'names').names = names;
 }
 
-/** The run directory has changed. */
+/** Handles the shell's report of which addresses sticky names use or have released in the run directory. */
 function onNamesSeen(turn: Turn, input: Extract<Input, { type: 'namesSeen' }>): void {
   const { names } = sliceOf(turn.state, 'names');
   if (names === undefined) return;
@@ -84,7 +84,7 @@ function onDropName(turn: Turn, input: Extract<Input, { type: 'dropName' }>): vo
   publish(turn, names, [rebound(names, input, unnamed(turn))]);
 }
 
-/** Called in every step, after the other modules have seen its input. */
+/** Does the due work on sticky names. It runs in every reducer step, after the other modules have handled the input. */
 export function namesDue(turn: Turn, input: Input): void {
   const { state, env } = turn;
   if (input.type === 'start') startNames(turn, input.names);
@@ -114,7 +114,7 @@ function correct(turn: Turn, names: Names): void {
   const bindings = corrections(turn, names);
   if (bindings !== undefined) names.seenAtMs = names.seen?.atMs ?? 0;
   for (const binding of bindings ?? []) {
-    // A container got it here, so it may move on as soon as it is released.
+    // Once a container here has claimed the address, stop awaiting it, so that it can move as soon as it is released.
     const isClaimed = binding.sinceMs !== names.bindings.get(keyOf(binding))?.sinceMs;
     if (isClaimed) names.awaited.delete(keyOf(binding));
   }
@@ -135,7 +135,7 @@ export function namesWakeMs({ names }: NodeState): number {
 
 type Use = Pick<NameBinding, 'key' | 'sinceMs' | 'releasedAtMs'>;
 
-/** The next binding of an address. */
+/** Builds the next version of an address's binding to a sticky name. */
 function rebound({ bindings }: Names, at: Piece, use: Use): NameBinding {
   const { key, sinceMs, releasedAtMs } = use;
   const version = (bindings.get(keyOf(at))?.version ?? 0) + 1;
@@ -203,7 +203,8 @@ function correction(
     if (seen.key === '') return (known?.key ?? '') === '' ? undefined : unnamed(turn);
     return isInUse && known.key === seen.key && known.sinceMs === seen.sinceMs ? undefined : seen;
   }
-  // Links of an earlier container may remain from before the address went to another node and came back.
+  // The run directory may still show an earlier container, from before the address moved to another node and back. Use
+  // its entry only if it is at least as new as the binding.
   const isLatest = seen !== undefined && seen.sinceMs >= (known?.sinceMs ?? 0);
   if (isLatest && (seen.releasedAtMs ?? 0) > (known?.releasedAtMs ?? -1)) return seen;
   // The container left no trace here: the machine rebooted, or this node inherited the address.

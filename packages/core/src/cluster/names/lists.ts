@@ -1,4 +1,7 @@
-/** What plugins are told: each kept address, its owner in the ownership view, and what keeps it there. */
+/**
+ * Builds the lists of sticky addresses for plugins. They show each address, its owner in the ownership view, and what
+ * keeps it there.
+ */
 import { prefixOf } from '../../address/index.ts';
 import type { NameLine, NameList } from '../../claims/messages/namesFile.ts';
 import type { MemberId } from '../../crypto/types.ts';
@@ -16,7 +19,7 @@ interface Moment {
 /** An owner that has answered no request for this long is unreachable, even if its connection is still open. Milliseconds. */
 const answerMs = 1_500;
 
-/** The list of each pool that follows names. */
+/** Returns the list of sticky addresses for each pool whose addresses follow names between nodes. */
 export function nameListsOf(
   state: NodeState,
   env: Pick<Env, 'nowMs' | 'replica'>,

@@ -33,8 +33,9 @@ export function compareNames(turn: Turn, member?: MemberId): void {
 }
 
 /**
- * True for one address of a pool that follows names. Honest versions count up from 1. The bound grows with the clock, so a Byzantine
- * member cannot write a version that the owner is unable to exceed.
+ * True if a binding is for a single address of a pool whose addresses follow names, and has a plausible version. Honest
+ * versions count up from 1. The limit on versions grows with the clock, so a Byzantine member cannot write a version
+ * that the owner is unable to exceed.
  */
 function isAcceptable(turn: Turn, binding: NameBinding): boolean {
   const pool = turn.state.pools.get(binding.pool);
@@ -44,7 +45,7 @@ function isAcceptable(turn: Turn, binding: NameBinding): boolean {
   return address.length === bitsOf(address.family) && covers(prefixOf(pool.prefix), address);
 }
 
-/** Bindings or a hash arrived. */
+/** Handles a peer's `names` message, which carries sticky name bindings or the hash of its table. */
 export function onNames(
   turn: Turn,
   from: MemberId,

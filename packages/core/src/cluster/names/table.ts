@@ -11,7 +11,7 @@ import type { Pool } from '../../pool/types.ts';
 import type { NameBinding, Piece } from '../contract/index.ts';
 import { blockKey, type Names, type NodeState, type Turn } from '../state/index.ts';
 
-/** True for a pool whose addresses follow names. */
+/** True for a pool whose sticky addresses follow their names from node to node. */
 export function isFollowing(pool: Pool | undefined): boolean {
   return pool?.stickyMs !== undefined && followsNames({ ...pool, prefix: prefixOf(pool.prefix) });
 }
@@ -21,7 +21,7 @@ export function keyOf({ pool, prefix }: Piece): string {
   return blockKey(pool, prefix);
 }
 
-/** The whole table, to store and to pass to the next start. */
+/** Returns all sticky name bindings, which the shell stores and passes to the next start. */
 export function bindingsOf({ names }: NodeState): readonly NameBinding[] {
   return [...(names?.bindings.values() ?? [])];
 }
@@ -31,7 +31,7 @@ export function keptAt({ names }: NodeState, pool: string, prefix: Cidr): NameBi
   return names?.kept.get(blockKey(pool, prefix));
 }
 
-/** The wall clock in whole milliseconds. Without one, nothing expires. */
+/** The wall clock in whole milliseconds. If the shell passes no wall clock, no binding expires. */
 export function wallOf({ env }: Pick<Turn, 'env'>): number {
   return Math.max(0, Math.floor(env.wallMs ?? 0));
 }
@@ -41,7 +41,7 @@ function textOf(binding: NameBinding): string {
   return `${keyOf(binding)} ${version} ${key} ${sinceMs} ${releasedAtMs} ${isHeldDown}`;
 }
 
-/** Equal for equal tables. */
+/** Hashes the table of bindings, so that peers can compare their tables. */
 export function hashOf({ bindings }: Names): string {
   return sha256Hex(utf8([...bindings.values()].map(textOf).sort().join('\n')));
 }
@@ -63,7 +63,7 @@ export function merge(names: Names, bindings: readonly NameBinding[]): readonly 
   return added.filter((binding) => names.bindings.get(keyOf(binding)) === binding);
 }
 
-/** Addresses in use come first, then those released last. */
+/** Orders bindings: addresses in use come first, followed by the most recently released ones. */
 function byWorth(one: NameBinding, other: NameBinding): number {
   const worth = ({ releasedAtMs = Number.MAX_SAFE_INTEGER }: NameBinding): number => releasedAtMs;
   return worth(other) - worth(one) || (keyOf(one) < keyOf(other) ? -1 : 1);

@@ -24,9 +24,12 @@ import {
 } from '../state/index.ts';
 import { compareNames, onNames } from './spread.ts';
 
-/** A silent peer is asked this often. A time limit could pass while this agent is too busy to read the answers. */
+/**
+ * How many times a lookup asks a silent peer. It counts rounds instead of time, because a time limit could pass while
+ * this agent is too busy to read the answers.
+ */
 const maxRounds = 8;
-/** Milliseconds, as is the next. */
+/** The pause before a lookup repeats its question to the peers that have not answered. */
 const askAgainMs = 250;
 /** For this long after its start, an agent also waits for members that are not connected yet. */
 const connectingMs = 10_000;
@@ -59,7 +62,10 @@ function addressesHere(names: Names | undefined, vm: string): readonly VmAddress
   return all.slice(0, maxVmAddresses);
 }
 
-/** A peer asks. An agent that has not read its run directory yet waits for the question to be repeated. */
+/**
+ * Answers a peer's question about a VM's addresses. An agent that has not read its run directory yet stays silent, and
+ * the peer asks again.
+ */
 export function onFindVm(turn: Turn, from: MemberId, { id, key, vm }: VmQuestion): void {
   const { names } = sliceOf(turn.state, 'names');
   if (names !== undefined && names.seen === undefined) return;
@@ -67,7 +73,7 @@ export function onFindVm(turn: Turn, from: MemberId, { id, key, vm }: VmQuestion
   send(turn, from, { type: 'vmFound', id, addresses: addressesHere(names, vm), bindings });
 }
 
-/** A peer answers. */
+/** Records a peer's answer about a VM's addresses. */
 export function onVmFound(
   turn: Turn,
   from: MemberId,
@@ -101,7 +107,8 @@ function ask(turn: Turn, lookup: VmLookup, members: readonly MemberId[]): void {
   for (const member of members.filter((each) => seemsAlive(turn, each))) {
     send(turn, member, { type: 'findVm', ...lookup.question });
     if (lookup.rounds === 1) continue;
-    // An agent of 0.2.0 never gets the question. It sends its table if that differs, and answers a probe.
+    // An agent of 0.2.0 does not support `findVm`. Compare name tables with the silent member and probe it, since that
+    // release answers both.
     compareNames(turn, member);
     contactWith(turn, member);
   }
@@ -137,12 +144,12 @@ function peersToAsk(turn: Turn, names: Names): readonly MemberId[] {
 
 function hasMajority(turn: Turn, { sinceMs }: VmLookup): boolean {
   const peers = regularPeers(turn);
-  // Of two members, each must be able to start VMs while the other is off.
+  // A cluster of two needs no majority, because each member must be able to start VMs while the other is off.
   if (livingMembers(turn).length === 2 && !isConnecting(turn)) return true;
   const inContact = peers.filter(
     (each) => (turn.state.peers.get(each)?.lastHeardMs ?? Number.NEGATIVE_INFINITY) >= sinceMs,
   );
-  // A joining node may know no other member yet.
+  // A node without peers is a majority only once it has booted. A joining node may just not know the others yet.
   if (peers.length === 0) return turn.state.booted && livingMembers(turn).length === 1;
   return 2 * inContact.length >= peers.length;
 }

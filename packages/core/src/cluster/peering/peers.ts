@@ -92,7 +92,7 @@ function neededPeers(turn: Turn): ReadonlySet<MemberId> {
   return new Set([...needed].filter((member) => !registers.isGone(member)));
 }
 
-/** Neighbours stay while they answer. */
+/** True if a random neighbour may stay: it is a current member, was reachable recently, and is not `needed` anyway. */
 function mayStay(turn: Turn, member: MemberId, needed: ReadonlySet<MemberId>): boolean {
   const { admissions, registers } = turn.env.replica;
   const lives = admissions.isAdmitted(member) && !registers.isGone(member);

@@ -1,7 +1,7 @@
 /**
  * Owns: the pool properties that this node applies.
  * May call: nobody.
- * Tells by: the event and the happening `pools`.
+ * Tells by: the event and the internal event `pools`.
  * Never: add a pool: the keystone's owner does that, in exchange.
  */
 export { poolsDue } from './poolsDue.ts';

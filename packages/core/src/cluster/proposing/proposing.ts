@@ -59,7 +59,7 @@ export function begin(turn: Turn, proposing: Proposing, goal: Goal<Change>): End
   return take(turn, proposing, propose(rulesOf(turn), proposing.proposer, goal), true);
 }
 
-/** A guardian answered. */
+/** Passes a guardian's answer to the proposer. */
 export function answered(
   turn: Turn,
   proposing: Proposing,
@@ -167,7 +167,7 @@ export function wereReplaced(turn: Turn, { proposer: { owner, set } }: Proposing
   return (latestOf(turn, owner)?.epoch ?? 0) > set.epoch;
 }
 
-/** Turns to the latest guardians that this node knows of. */
+/** Switches the proposer to the latest guardians that this node knows of. */
 export function goToLatest(turn: Turn, proposing: Proposing): void {
   const latest = latestOf(turn, proposing.proposer.owner);
   if (latest !== undefined) goTo(turn, proposing, latest);
@@ -208,7 +208,7 @@ export function timeoutDue(turn: Turn, proposing: Proposing): Ended {
   );
 }
 
-/** A member is connected again, perhaps a guardian: no need to wait for the end of a long pause. */
+/** Shortens the proposer's backoff after a member has reconnected, because that member may be a guardian. */
 export function hurry({ env, state }: Turn, proposing: Proposing): void {
   if (proposing.timeoutAtMs === undefined) return;
   proposing.pauseMs = state.tuning.registerMs;

@@ -44,7 +44,8 @@ export function startRecovery(
     known.order ??= options.order;
     known.releaseDurable = options.releaseDurable ?? known.releaseDurable;
   }
-  // A case that was opened to replace a guardian may still be waiting for something when the reclaim delay ends.
+  // Upgrade a `settle` case to a reclaim. It may have been opened to replace a guardian, and still be waiting when the
+  // reclaim delay ends.
   if (kind === 'reclaim' && known?.kind === 'settle') known.kind = kind;
   if (known !== undefined && (kind !== 'forget' || known.kind === 'forget')) return true;
   const set =
@@ -84,7 +85,7 @@ function isOtherHeirWanted(turn: Turn, owner: MemberId, set: GuardianSet): boole
   return reachable >= quorumOf(set);
 }
 
-/** A new proposer among these guardians. */
+/** Creates a proposer for the owner's register, with these guardians. */
 function openAmong(turn: Turn, owner: MemberId, set: GuardianSet): Proposing {
   const nonce = `${turn.state.bootNonce}.${sliceOf(turn.state, 'recovery').nextRecovery++}`;
   const known = turn.state.seen.get(owner);
@@ -168,7 +169,7 @@ function ownStore({ env }: Turn, owner: MemberId): GuardianSet | undefined {
   return { epoch: 1, members: [{ member: owner, store }] };
 }
 
-/** What is to be done next in a case. */
+/** The next step of a recovery case. */
 export type NextStep =
   | { readonly kind: 'write'; readonly changes: readonly Change[] }
   | { readonly kind: 'move'; readonly members: readonly Guardian[] }
@@ -187,7 +188,8 @@ export function longestPauseMs({ state: { tuning } }: Pick<Knowledge, 'state'>):
   return Math.max(tuning.registerMaxMs, longestPause * tuning.heartbeatMs);
 }
 
-// What recovery remembers of a member ends when a checkpoint retires it: no node can verify votes on its register any more.
+// This node drops its recovery state for a member once a checkpoint retires that member, because no node can verify
+// votes on its register any more.
 
 /** Drops what is kept about the registers of retired members. A `forget` ends by itself, and tells its operator. */
 export function dropRetired({ state, env }: Turn): void {

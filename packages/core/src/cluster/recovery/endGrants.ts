@@ -51,7 +51,10 @@ export function canEndGrant(turn: Turn, estate: Estate, entry: OutboxEntry): boo
   return turn.env.replica.registers.isGone(to) && !(sealed && isOwnSealed(turn));
 }
 
-/** Case 4: true if the recipient's register can no longer tell whether it accepted the grant. A census needs no such answer. */
+/**
+ * Case 4: true if the recipient's register can no longer tell whether it accepted the grant. After a force-forget,
+ * grants count as accepted regardless of the floor.
+ */
 function isForgottenThere({ state, env }: Turn, donor: MemberId, entry: OutboxEntry): boolean {
   if (isRetired(env.replica, entry.to)) return true;
   const ended = state.endedRegisters.get(entry.to);
@@ -65,7 +68,8 @@ function isShownAccepted(turn: Turn, estate: Estate, { to, counter }: OutboxEntr
   return estate.outbox
     .filter((each) => each.to === to && each.counter <= counter)
     .every(({ record }) => {
-      // A take-back first publishes the grant, then its own record. A recipient that had accepted has passed the space on by now.
+      // A published grant is not proof enough, because a take-back also publishes the grant first. If the departed
+      // recipient had accepted it, a third member owns the space by now.
       const owner = view.lookup(record.body.pool, record.body.prefix)?.owner;
       const isBack = owner === estate.member;
       return isPublished(turn, record) && !isBack && owner !== to;

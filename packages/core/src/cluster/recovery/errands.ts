@@ -63,8 +63,8 @@ function ask(turn: Turn, errand: ErrandCase): void {
 }
 
 /**
- * Runs the forget on this node after no other guardian could be the heir, if it is a guardian too. It accepts the space
- * once it can.
+ * Runs the `forget` locally if this node is a guardian and no other guardian could be the heir. This node accepts the
+ * space later, once it is able to.
  */
 function doesItself(turn: Turn, { owner, now, order, releaseDurable }: ErrandCase): boolean {
   const set = guardiansKnown(turn, owner);
@@ -81,7 +81,7 @@ function guardianFor(turn: Turn, errand: ErrandCase): MemberId | undefined {
   const { state, env } = turn;
   const { asked, askedAtMs, kind, tried, owner } = errand;
   const { heartbeatMs, registerMaxMs } = state.tuning;
-  // In a forget, the guardian may wait three heartbeats for other guardians that hang.
+  // Allow extra time for a `forget`, in which the asked guardian may wait three heartbeats for unresponsive ones.
   const needsMs = kind === 'forget' ? (silentHeartbeats + 1) * heartbeatMs : 0;
   const isAtIt = env.nowMs - askedAtMs < needsMs + registerMaxMs / 2;
   if (asked !== undefined && !tried.has(asked)) {
@@ -154,8 +154,8 @@ function goOn(turn: Turn, errand: ErrandCase, read: Read): void {
   errand.failures = 0;
   errand.askedAtMs = env.nowMs;
   errand.pauseMs = Math.min(errand.pauseMs * 2, longestPauseMs(turn));
-  // The next request has the guardian remove the accepted entries. Back off if the value is unchanged: the guardian may
-  // be unable to, for example while the owner is in quarantine.
+  // The next request asks the guardian to remove the accepted grants from the outbox. Back off if the register is
+  // unchanged, because the guardian may be unable to write, for example while the owner is in quarantine.
   const { digest } = read.decided;
   const isNews = step.kind !== 'wait' && errand.seen !== digest;
   errand.seen = digest;

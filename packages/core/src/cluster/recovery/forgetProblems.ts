@@ -15,7 +15,7 @@ export interface ForgetRefusal {
   readonly message: string;
 }
 
-/** A cause with its message from the catalogue. */
+/** Builds the refusal of a `forget`, with the message that the diagnostics catalogue has for the cause. */
 export function forgetRefusal<Cause extends keyof Causes>(
   cause: Cause,
   args: Causes[Cause],
@@ -32,7 +32,10 @@ const objections: ReadonlySet<string> = new Set<keyof Causes>([
   'quarantined',
 ]);
 
-/** True if a `forget` was refused because the member runs, or because of who asked or was asked. A force-forget is no remedy for that. */
+/**
+ * True if a `forget` was refused because the member runs, or because of which node ordered it or received the order. A
+ * force-forget is no remedy for that.
+ */
 export function isObjection({ cause }: ForgetRefusal): boolean {
   return cause !== undefined && objections.has(cause);
 }

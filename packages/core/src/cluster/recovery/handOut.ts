@@ -21,11 +21,14 @@ import { canTake } from '../register/index.ts';
 import { blockKey, estateOf, type RecoveryCase, sliceOf, type Turn } from '../state/index.ts';
 import { isKeptHere, type NextStep, startRecovery } from './cases.ts';
 
-/** A request that was not repeated for this long is over. Milliseconds, as is the next. */
+/** A guardian drops a request for a block if the requester has not repeated it for this long. */
 const liveMs = 2_000;
-/** All guardians are asked. Each waits this much longer than the one before it, so that their writes seldom compete. */
+/**
+ * The delay between the guardians' turns to reclaim a block. The requester asks all of them at once, and the delay
+ * keeps their writes from competing.
+ */
 const staggerMs = 600;
-/** Blocks that one guardian is asked for at a time. */
+/** The most requests to reclaim a block that a guardian keeps at a time. */
 const maxWanted = 256;
 
 type Why = Diagnostic<RefusalReason>;
@@ -41,7 +44,10 @@ export function onHandOut(
   if (why !== undefined) refuseRequest(turn, from, message, why);
 }
 
-/** Reclaims the block for `to`, which repeats its request. Returns the obstacle, or undefined if there is none or this node has no say. */
+/**
+ * Starts or continues to reclaim a block for the member `to`, which keeps repeating its request. Returns the reason for
+ * a refusal. Returns undefined if the work proceeds, or if this node is not in a position to reclaim the block.
+ */
 export function handOut(turn: Turn, to: MemberId, pool: Pool, block: Cidr): Why | undefined {
   const { state, env } = turn;
   const prefix = prefixOf(block);
@@ -58,7 +64,8 @@ export function handOut(turn: Turn, to: MemberId, pool: Pool, block: Cidr): Why 
   if (use === 'resting') return grantRefusal('no-reserve', 'hold-down', {});
   if (contact === 'probing') return undefined;
   if (use === undefined) {
-    // An earlier case may have ended between the reclaim and its acceptance.
+    // Fetch any transfer to this node that is still in the outbox. An earlier recovery case may have reclaimed the
+    // block, and ended before this node accepted it.
     if (estate.outbox.some((entry) => entry.to === state.member))
       startRecovery(turn, owner, 'collect');
     return grantRefusal('no-reserve', 'moving', {});

@@ -35,7 +35,7 @@ import { reclaimRequested } from './handOut.ts';
 import { certified, fetchOurs, isBack, noteAccepted } from './ours.ts';
 import { publishUnpublished } from './unpublished.ts';
 
-/** What comes next for this register. Queues what this node itself has to write for it. */
+/** Returns the next step of a recovery case. Also queues the writes that the case needs on this node. */
 export function nextStep(
   turn: Turn,
   recovery: RecoveryCase,
@@ -57,14 +57,14 @@ export function nextStep(
     // Replace unreachable guardians first: the register could lose its quorum while a grant is waited for.
     const move = own === undefined ? substitute(turn, recovery, value) : undefined;
     if (move !== undefined) return move;
-    // It may never be known whether the recipients accepted. That must not hold up the replacement of guardians that
-    // want to leave.
+    // Stop waiting for unsettled grants at the longest pause. This node may never learn whether their recipients
+    // accepted them, and must still replace guardians that want to leave.
     const isHopeless = ending?.kind === 'wait' && recovery.pauseMs >= longestPauseMs(turn);
     return ending !== undefined && !isHopeless ? ending : (replace(turn, recovery) ?? ending);
   };
   const next = isBack(turn, recovery.owner) ? undefined : others();
-  // Cases 5 and 6 come before waiting: this node may be waiting for a record in the same outbox that is addressed to
-  // another member.
+  // Settle other grants and replace guardians (cases 5 and 6) before waiting for a transfer to this node. That transfer
+  // may depend on a record in the same outbox that is addressed to another member.
   if (own !== undefined && (next === undefined || next.kind === 'wait')) return own;
   return (
     next ??
@@ -73,8 +73,8 @@ export function nextStep(
 }
 
 /**
- * Keeps a repeated forget waiting until the heir has accepted the space. That is unusable until then, so the forget
- * must not report success.
+ * Keeps a repeated forget waiting until the heir has accepted the space. The space is unusable until then, so the
+ * forget must not report success.
  */
 function untilTaken(turn: Turn, { kind }: RecoveryCase, { outbox }: Estate): NextStep | undefined {
   const { registers } = turn.env.replica;
@@ -149,8 +149,8 @@ function publishFirst(turn: Turn, estate: Estate): NextStep | undefined {
 }
 
 /**
- * Case 6, for guardians that are only unreachable. No `forget` waits for this: guardians of release 45f18412 vote for it only after the
- * reclaim delay.
+ * Replaces guardians that have been unreachable only briefly (case 6). A `forget` skips this step, because guardians of
+ * release 0.1.1 vote for it only after the reclaim delay.
  */
 function substitute(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
   const { kind, owner, proposing } = recovery;

@@ -74,7 +74,8 @@ function readFor(turn: Turn, from: MemberId, owner: MemberId, accepted: number):
 }
 
 /**
- * This node's own sealed value with its votes, for a donor that asks. The register may never have had another guardian.
+ * Returns this node's own sealed estate with its votes, for a donor that asks which grants it accepted. If the register
+ * never had other guardians, no other member can answer.
  */
 function ownEnd({ state }: Turn): ErrandResult {
   const { proven } = state.register;
@@ -156,7 +157,7 @@ export function tellForgotten(
   reportEnd(turn, member, outcome, problem?.message ?? done, heir);
 }
 
-/** The event of a forget that ended. `heir`: who has the addresses now, where that is known. */
+/** Emits the event `forgotten`, which reports how a `forget` ended. `heir` is the new owner of the space, if known. */
 export function reportEnd(
   { effects }: Turn,
   member: MemberId,

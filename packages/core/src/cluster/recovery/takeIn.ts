@@ -30,7 +30,7 @@ function isRuledLater({ env }: Turn, owner: MemberId, { body }: SignedRecord): b
   return body.kind === 'reclaim' && env.replica.admissions.isRevoked(owner);
 }
 
-/** What keeps this node's register from accepting a grant, whatever the set says of its record. */
+/** Returns why this node cannot accept a grant yet, even if the grant's record is valid. */
 function whyNotYet(turn: Turn, owner: MemberId, entry: OutboxEntry): string | undefined {
   if (!mayAccept(turn)) return "this node's register needs guardians first";
   if (isPremature(turn, entry)) return 'this node needs the first checkpoint';

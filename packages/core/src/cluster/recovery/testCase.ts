@@ -1,4 +1,4 @@
-/** Work on the register of a member in tests: what comes next for an estate that its guardians told, in a short text. */
+/** Test helpers that run a recovery case on a given estate, and describe its next step as a short string. */
 
 import type { MemberId } from '../../crypto/types.ts';
 import { signOrder } from '../../entries/order.ts';
@@ -8,17 +8,17 @@ import type { RecoveryCase, RecoveryKind, Turn } from '../state/index.ts';
 import { startRecovery } from './cases.ts';
 import { nextStep } from './nextStep.ts';
 
-/** Whose register it is. */
+/** The owner of the register under test. */
 export const owner: MemberId = 'x';
 
-/** What guardians of `x` decided: an estate as at its birth, but for this. */
+/** Builds a decided cell with the initial estate of `x`, overridden by the fields in `more`. */
 export function told(more: Partial<Estate> = {}): DecidedCell<Estate> {
   const ballot = { counter: 5, proposer: owner, bootNonce: 'n' };
   const value = { ...firstEstate(owner, []), ...more };
   return { ballot, digest: 'd', cell: { version: 5, mark: '', value }, votes: [] };
 }
 
-/** Opens a case of this kind; false when there is nobody to ask. */
+/** Opens a recovery case of this kind. Returns false if the owner has no guardians to ask. */
 export function opened(turn: Turn, kind: RecoveryKind): boolean {
   const order = signOrder(turn.state.network, turn.env.signer, owner);
   return startRecovery(turn, owner, kind, { order });
@@ -29,7 +29,10 @@ export function kindOf({ state }: Turn): RecoveryKind | undefined {
   return state.recoveries.get(owner)?.kind;
 }
 
-/** What comes next: "write seal", "wait: ..." or "done" say. `hearing`: guardians that say that they hear the owner. */
+/**
+ * Describes the case's next step, such as "write seal", "wait: ..." or "done". `hearing` lists the guardians that
+ * report contact with the owner.
+ */
 export function nextFor(
   turn: Turn,
   kind: RecoveryKind,

@@ -64,7 +64,7 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   for (const to of new Set(estate.outbox.map((entry) => entry.to))) {
     if (to === state.member && !isOwnSealed(turn)) startRecovery(turn, owner, 'collect');
     else if (isInReach(turn, to)) send(turn, to, { type: 'collect', owner });
-    // Look it up while the guardians of `to` are still there: they may leave as soon as its outbox is empty.
+    // Read the departed recipient's register now, because its guardians may leave as soon as its outbox is empty.
     if (registers.isGone(to) && !state.endedRegisters.has(to)) startRecovery(turn, to, 'lookUp');
   }
   substituteSoon(turn, owner);
@@ -77,7 +77,8 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   const isBehind = isGone && estate.sealed !== true && isDueAgain(turn, owner);
   const hasGrantsToEnd =
     isBehind || estate.outbox.some((entry) => canEndGrant(turn, estate, entry));
-  // A guardian that was added after the owner fell silent may never have had contact with it.
+  // Wait until this node itself has tried to reach the owner for the reclaim delay. A guardian that was added after the
+  // owner fell silent may never have had contact with it.
   const hasWaited = isReachable(state, owner) || mayBeDead(turn, missedMs(turn, owner));
   const mayReclaim = !isGone && isSilent(turn, owner) && hasWaited && !isOwnSealed(turn);
   if (mayReclaim && hasReserve) startRecovery(turn, owner, 'reclaim', { delayMs });
@@ -134,7 +135,8 @@ function endOwnGrants(turn: Turn): void {
   const estate = estateOf(state);
   for (const entry of estate.outbox) {
     const { to } = entry;
-    // That write drops the grant, so a take-back that is published now could never be completed.
+    // Skip a recipient that a pending write bars for a force-forget. That write drops the grant from the outbox, so a
+    // take-back that is published now could never be completed.
     if (isChangeOnItsWay(state, 'shut', ({ member }) => member === to)) continue;
     if (env.replica.registers.isGone(to)) {
       const change = endGrantToGone(turn, estate, entry, (record) => withOwnVotes(turn, record));
@@ -202,11 +204,11 @@ function isOnceMore({ state }: Turn, silenceMs: number): boolean {
   return silenceMs % reclaimMs < heartbeatMs * slack;
 }
 
-/** A guardian says that something waits for this node in the register of `owner`. */
+/** Handles a guardian's notice that a transfer to this node waits in the register of `owner`. */
 export function onCollect(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined || owner === state.member || isOwnSealed(turn)) return;
-  // For a made-up id, any member could prove a set of guardians.
+  // Ignore an owner that was never admitted, because any member could invent an id and prove guardians for it.
   if (env.replica.admissions.wasAdmitted(owner)) startRecovery(turn, owner, 'collect');
 }
 

@@ -31,7 +31,7 @@ import { heirOf, nextStep } from './nextStep.ts';
 import { noteEnd } from './ours.ts';
 import { serve, tellAskers, tellOperators } from './serving.ts';
 
-/** Rounds without success after which a case is closed. When a guardian looks again, it opens a new one. */
+/** How many rounds may fail before a recovery case is closed. The guardian's next periodic check opens a new case. */
 const maxFailures = 5;
 
 /** The limit on failed rounds of a `lookUp` case. It is lower because many members may look up the same register. */
@@ -82,8 +82,8 @@ export function recoveriesDue(turn: Turn): void {
 }
 
 /**
- * True for a stalled reconfiguration that the other guardians ignore, because the lost one is back or the owner has
- * replaced them all. It would block all other work on that register.
+ * True for a stalled reconfiguration that the other guardians ignore, because the guardian to be replaced is back or
+ * the owner has replaced them all. It would block all other work on that register.
  */
 function isInVain({ proposing: { proposer } }: RecoveryCase): boolean {
   const { goal, phase, tries } = proposer;
@@ -104,7 +104,7 @@ function handOn(turn: Turn, recovery: RecoveryCase): void {
   if (kind === 'collect') startRecovery(turn, owner, kind);
 }
 
-/** Keeps what this node saw of a register last, and forgets the oldest. */
+/** Caches the last value that this node saw of a register. Evicts the oldest entry if the cache is full. */
 function remember(
   { state }: Turn,
   owner: MemberId,
@@ -117,11 +117,12 @@ function remember(
   if (seen.size > mostSeen && oldest !== undefined) seen.delete(oldest);
 }
 
-/** The proposer has finished: something was read or written, or could not be. */
+/** Continues a recovery case after its read or write has succeeded or failed. */
 function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: Ended): void {
   if (outcome === undefined) return;
   const { seed, seen, set } = recovery.proposing.proposer;
-  // Also after a failed round, which may have left a value that only this node's acceptor has.
+  // Cache the proposer's evidence even after a failed round, which may have left a value that only this node's acceptor
+  // has.
   if (seen !== undefined) remember(turn, recovery.owner, { epoch: set.epoch, seen });
   if (seed !== undefined) publishSeed(turn, recovery.owner, seed);
   const isMoved = !isKeptHere(turn.state, recovery.proposing.proposer.set);
@@ -208,7 +209,7 @@ function tryLater(turn: Turn, recovery: RecoveryCase, reason: string, pauseMs?: 
   recovery.nextAtMs = env.nowMs + waitMs * (0.5 + env.random());
 }
 
-/** Closes the case, and tells those who asked for something how it ended. */
+/** Closes a recovery case, and reports its outcome to the members and operators that wait for it. */
 function closeCase(
   turn: Turn,
   recovery: RecoveryCase,

@@ -34,7 +34,7 @@ export function askForGreetings(turn: Turn): void {
   const { booted, isInDoubt, needsConfirmation, register } = turn.state;
   const isStarting = !booted && !isInDoubt && needsConfirmation;
   const isDoubtful = register.doubt !== undefined && isKeptAlone(turn.state);
-  // No member answers a retired node.
+  // A retired node sends no `hello`, because no member would answer it.
   if ((isStarting || isDoubtful) && !isRetired(turn.env.replica, turn.state.member)) greetAll(turn);
   if (isStarting || isDoubtful) dialAllIfIsolated(turn);
 }
@@ -69,14 +69,16 @@ function greet(turn: Turn, member: MemberId, more: Pick<Hello, 'asks'> = {}): vo
     bootNonce: state.bootNonce,
     hash: env.replica.mark(),
     about: {
-      // A newly seeded guardian knows the epoch before its proof is in the replicated set.
+      // Consider this node's own acceptor too: a newly seeded guardian knows the epoch before its proof is published.
       epoch: Math.max(
         registers.latest(member)?.epoch ?? 0,
         latestKept(state, member)?.record.set.epoch ?? 0,
       ),
-      // A census took its space without writing its register, so its own counters do not include those transfers.
+      // Report 0 to a force-forgotten member. The census took its space without writing its register, so the member's
+      // own counters do not include those transfers.
       taken: registers.isOverridden(member) ? 0 : (estateOf(state).in[member] ?? 0),
-      // Grants that were taken back count as acknowledged here, and a member that is gone never had them.
+      // Report 0 to a departed member. This node's counter includes grants that were taken back, which the member never
+      // accepted.
       given: registers.isGone(member) ? 0 : acknowledgedCounter(estateOf(state), member),
       ...(durable && { durableSerial: durable.serial }),
     },

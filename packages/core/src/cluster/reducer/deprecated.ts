@@ -1,4 +1,4 @@
-/** What `@hedgerow/core/cluster` exported in release 623671a and no longer needs itself. */
+/** Deprecated exports of `@hedgerow/core/cluster`, kept for programs that were written for release 0.1.0. */
 import type { Estate } from '../../estate/index.ts';
 import { defaultTuning as defaults, type Tuning } from '../contract/index.ts';
 import { estateOf as decidedEstate, type NodeState } from '../state/index.ts';

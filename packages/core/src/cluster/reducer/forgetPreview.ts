@@ -9,7 +9,7 @@ import { forgetProblem, guardiansKnown } from '../recovery/index.ts';
 import { guardiansOf, isStuck } from '../register/index.ts';
 import { type NodeState, stateOf, type Turn } from '../state/index.ts';
 
-/** The guardians may still refuse a `forget` for which this shows no obstacle. */
+/** The predicted outcome of a `forget`. The guardians may still refuse one for which the preview shows no obstacle. */
 interface ForgetPreview {
   /** This says why a plain `forget` would be refused. */
   readonly obstacle: string | undefined;

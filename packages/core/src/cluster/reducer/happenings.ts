@@ -35,7 +35,8 @@ function onCheckpoint(turn: Turn, isChecked: boolean): void {
   peersChanged(turn);
   if (!isChecked) {
     hear(turn, { type: 'proof', owner: state.member });
-    // Reserve may have been reclaimed by records that this node will never see.
+    // Reread this node's register. The checkpoint may have replaced records that reclaimed its reserve, and this node
+    // will never receive them.
     if (state.booted && state.register.proposing !== undefined) readOwn(turn);
   }
   hear(turn, { type: 'members' });
@@ -59,7 +60,7 @@ export function hear(turn: Turn, happening: Happening): void {
       return retryWaiting(turn);
     case 'pools':
     case 'fences':
-      // Fewer addresses may be left than containers need.
+      // Recount and refill the free addresses, because the change may have left fewer than containers need.
       recount(turn);
       return ensureAll(turn);
     case 'records':
@@ -75,7 +76,7 @@ export function hear(turn: Turn, happening: Happening): void {
       // A joining node requests no space before its first sync, so it does that now.
       return turn.state.booted ? ensureAll(turn) : undefined;
     case 'guardians':
-      // Grants may have waited for this: a node accepts none while it is about to get its first guardians.
+      // Retry deferred grants, because a node accepts none while it is about to get its first guardians.
       return retryWaiting(turn);
   }
 }

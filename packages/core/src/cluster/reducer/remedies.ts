@@ -24,20 +24,23 @@ import {
 import { abstainingOf, awaitsConfirmation, missingGuardians } from '../register/index.ts';
 import { estateOf, isSetOutdated, mayBeOutdated, type NodeState } from '../state/index.ts';
 
-/** A node between two steps. */
+/** The state and environment of a node, as they are available between two reducer steps. */
 interface Node {
   readonly state: NodeState;
   readonly env: Pick<Env, 'replica' | 'nowMs'>;
 }
 
-/** The steps in order. Empty if nothing needs an operator, or if the node cannot tell yet. */
+/**
+ * Returns the steps that an operator must take, in order. The list is empty if nothing needs an operator, or if the
+ * node cannot tell yet.
+ */
 export function remediesOf(state: NodeState, env: Node['env']): readonly Remedy[] {
   const node = { state, env };
   const own = quarantineRemedy(node);
   if (own !== undefined) return [{ action: own, members: [] }];
-  // The alarm `checkpoint` says what to do first.
+  // A node with an outdated checkpoint proposes no steps, because its alarm `checkpoint` says what to do first.
   if (isSetOutdated(state)) return [];
-  // A node that has left owns nothing and can inherit nothing: the members that stay have the plan.
+  // A node that has left proposes no steps, because it owns nothing and cannot inherit. The remaining members do that.
   const hasLeft = isOwnSealed(node) || env.replica.registers.isGone(state.member);
   return hasLeft || isCensusRunning(node) ? [] : clusterRemedies(node);
 }
@@ -81,17 +84,19 @@ function clusterRemedies(node: Node): readonly Remedy[] {
   const stranded = strandedMembers(node);
   const plain = isBlocked ? [] : due.filter((member) => canBeForgotten(node, member));
   const needsCensus = isBlocked || plain.length < due.length || fenced.length + stranded.length > 0;
-  // A census must name every unreachable member, including one that has only just stopped answering.
+  // Propose no force-forget while a member has only just stopped answering, because a census must name every
+  // unreachable member.
   if (!needsCensus || silent.length < absent.length || mayBeOutdated(state))
     return [...reconnect, ...step('forget', plain)];
 
   const first = isBlocked ? [] : absent.filter((member) => canBeForgotten(node, member));
   const departed = lost.filter((member) => env.replica.registers.isGone(member));
   const named = new Set([...absent, ...fenced, ...stranded, ...departed]);
-  // A census needs an order, which must name another member.
+  // A force-forget must name other members, and cannot name this node. If that is impossible, advise replacing this
+  // node.
   if (named.size === 0 || named.has(state.member)) return [{ action: 'replace', members: [] }];
-  // An operator must confirm that all named members are off. A member that has left keeps running while it is a guardian.
-  // A retired member may run too, and this node would not see it.
+  // Find the named members that may still run, because the operator must confirm that all are off. A member that has
+  // left keeps running while it is a guardian. A retired member may run without this node seeing it.
   const running = [...named].filter(
     (each) => fenced.includes(each) || isReachable(state, each) || isRetired(env.replica, each),
   );
@@ -148,8 +153,9 @@ function needsAnyMember(node: Node, absent: readonly MemberId[]): boolean {
 }
 
 /**
- * True once a start without guardians has waited three heartbeats for a member that counts more grants than this node's disk. Either the
- * disk was rolled back or that member lies. No proof may ever come, and a new member is safe in both cases.
+ * True once a start without guardians has waited three heartbeats for a member that counts more grants than this node's
+ * disk. Either the disk was rolled back or that member is Byzantine. Proof may never arrive, and rejoining as a new
+ * member is safe in both cases.
  */
 function isContradicted({ state, env }: Node): boolean {
   const isOverdue = env.nowMs - state.startedAtMs >= silentHeartbeats * state.tuning.heartbeatMs;

@@ -55,7 +55,8 @@ export function phaseOf(state: NodeState, knownMembers: number): Phase {
   if (state.quarantined && !servesOn(state)) return 'quarantined';
   if (state.isLeaving) return 'leaving';
   if (isServingOffline(state)) return 'isolated';
-  // Like a start, it allocates nothing until its guardians confirm it.
+  // A node with the alarm `isolated` reports `joining`, because it allocates nothing until its guardians confirm its
+  // register.
   if (isIsolated(state)) return 'joining';
   const needsNone = [...state.pools.keys()].every((pool) => state.onDemand?.has(pool));
   if (!state.booted || !(needsNone || [...state.blocks.values()].some(isOurs))) return 'joining';
@@ -144,11 +145,12 @@ function allocationOf(state: NodeState): Allocation {
   return state.offline?.untilMs === 0 ? 'expired' : 'expires';
 }
 
-/** What a missing quorum prevents right now, and what leaving waits for. */
+/** Returns the waiting codes for a missing quorum, and for a leave in progress. */
 function waitingForRegister(state: NodeState, env?: Pick<Env, 'replica'>): readonly Waiting[] {
   const all: Waiting[] = [];
   const { members, quorum, reachable } = guardiansOf(state);
-  // The guardians of a node that is behind may have left long ago, and a retired node has none.
+  // Report no missing quorum if this node's checkpoint is outdated, because the guardians that it knows may have left
+  // long ago. A retired node has no guardians at all.
   const areGuardiansOutdated =
     isSetOutdated(state) || (env !== undefined && isRetired(env.replica, state.member));
   if (reachable < quorum && !areGuardiansOutdated) {
@@ -215,7 +217,7 @@ function waitingForGuardians(known: Knowledge): readonly Waiting[] {
   return [waiting('guardians', 'unreachable', { members: missing })];
 }
 
-/** Whose agreement a `forget` waits for. */
+/** Returns the waiting code that says what a running `forget` waits for. */
 function waitingToForget(
   state: NodeState,
   { owner: member, proposing, lastRead, hearing, waitsSinceMs }: ReadOnly<RecoveryCase>,
@@ -256,7 +258,7 @@ function waitingForSpace(
     state.wanted.has(name) || latest !== undefined || free < watermarksOf(state, pool).lowFree;
   const isShort =
     capacityOf(pool).blocks > 0 && (getsOnDemand(state, name) ? isHindered(state, latest) : isLow);
-  // A missing reserve alone is harmless, and normal in a small pool.
+  // Report nothing while enough addresses are free. An empty reserve alone is harmless, and normal in a small pool.
   if (!isShort) return [];
   if ([...state.alarms.values()].some(({ code }) => code === 'storage'))
     return [waiting('space', 'storage', { pool: name, free })];
@@ -318,7 +320,7 @@ function shortageIn(state: NodeState, pool: Pool) {
   return { pool: pool.name, free: freeCommitted(state, pool), ...ranges };
 }
 
-/** Undefined unless this node has addresses outside `excluded` in hold-down. */
+/** Returns the waiting code for a hold-down, if this node has addresses outside `excluded` in hold-down. */
 function waitingForHoldDown(
   state: NodeState,
   pool: Pool,
@@ -349,7 +351,7 @@ function waitingInVain(
   if (kind === 'full') return waiting('space', 'full', about);
   if (kind === 'unreachable') return waiting('space', 'owners-unreachable', { ...about, members });
   if (kind === 'stranded') {
-    // A container that can start on another node need not wait for the hold-down here.
+    // Report this node's hold-down only if no other node has free addresses, since the container could start there.
     const here = stranded > 0 ? undefined : waitingForHoldDown(state, pool, excluded, nowMs);
     return here ?? waiting('space', 'stranded', { ...about, members, stranded, held });
   }
@@ -372,7 +374,7 @@ export function freeOf(state: NodeState, name: string): { committed: number; res
   return { committed: isOutsideZone(state, name) ? 0 : freeCommitted(state, pool), reserve };
 }
 
-/** An entry names at most so many addresses. */
+/** The most addresses that one waiting code about hold-downs lists. */
 const mostNamed = 16;
 
 /** The holdings to probe now. None without a quorum: silence may then mean that this node is cut off. */
@@ -380,7 +382,7 @@ export function dueForProbe(state: NodeState, nowMs: number): readonly Holding[]
   return canTake(state) ? overdueHoldDowns(state, nowMs) : [];
 }
 
-/** Why hold-downs last longer than their time: one entry for each pool and cause. */
+/** Returns the waiting codes that explain extended hold-downs, one for each pool and cause. */
 export function waitingForHoldDowns(state: NodeState): readonly Waiting[] {
   const { extended, pools } = stateOf(state);
   if (extended.size === 0) return [];

@@ -142,7 +142,7 @@ export function route(turn: Turn, input: Input): void {
   }
 }
 
-/** What the agent observes in its run directory and on its networks. */
+/** Routes the inputs that report what the agent observes in its run directory and on its networks. */
 function onHostInput(turn: Turn, input: Input): void {
   switch (input.type) {
     case 'usage':
@@ -197,7 +197,8 @@ function onRegister(turn: Turn, from: MemberId, message: Local): void {
 function onMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void {
   const { from, message } = input;
   if (message.type === 'hello') introduce(turn, from, message);
-  // These judge their sender themselves: a node that is behind may not know it as a member yet.
+  // Checkpoint messages skip the membership check below, and their handlers check the sender. A node with an old
+  // checkpoint may not know the sender as a member yet.
   if (message.type === 'checkpoint') return onCheckpointNotice(turn, from, message);
   if (message.type === 'checkpointRequest') return onCheckpointRequest(turn, from, message);
   if (message.type === 'checkpointPart') return onCheckpointPart(turn, from, message);
@@ -346,8 +347,9 @@ function onGossip(turn: Turn, input: Extract<Input, { type: 'gossip' }>): void {
 }
 
 /**
- * An honest peer may learn of an admission before this node does, so only a malformed update counts against it.
- * A revoked member is not an honest peer.
+ * Applies a gossiped update, and returns the effect that rejects or ignores it, if any. A revoked sender is always
+ * penalized. Other senders are penalized only for a malformed update, because an honest peer may learn of an admission
+ * before this node does.
  */
 function judge(
   turn: Turn,

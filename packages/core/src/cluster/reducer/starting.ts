@@ -61,8 +61,8 @@ function lostGuardians(state: NodeState): readonly MemberId[] {
 }
 
 /**
- * True once this start has waited twice the three heartbeats after which guardians accept it in place of a silent
- * earlier one.
+ * True once this start has waited six heartbeats for its guardians. They normally accept a new start after the previous
+ * one has been silent for three.
  */
 function isRefusedLong(state: NodeState): boolean {
   const { heartbeatAtMs, startedAtMs, tuning } = state;

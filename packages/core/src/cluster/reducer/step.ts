@@ -61,7 +61,7 @@ export function step(state: NodeState, input: Input, env: Env): StepResult {
 /** Work that every step does after its input. `because` explains its position in the order. */
 interface Stage {
   readonly does: (turn: Turn, input: Input) => void;
-  /** Default: in every step. */
+  /** Tells whether the stage runs in this step. By default it runs in every step. */
   readonly isDue?: (turn: Turn, input: Input) => boolean;
   readonly because: string;
 }
@@ -175,7 +175,7 @@ function commit(turn: Turn): void {
   }
 }
 
-/** Asks for the next tick when its time has changed, and after each tick, as that one is spent. */
+/** Requests the next tick if its time has changed, or if the previous request has just fired. */
 function setTimer(turn: Turn, input: Input): void {
   const { state, env } = turn;
   const atMs = nextWakeMs(state, env);

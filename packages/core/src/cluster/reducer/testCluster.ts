@@ -1,6 +1,6 @@
 /**
- * A few real nodes that keep each other's registers, for the tests of rooms: messages arrive at once and in order, unless a
- * node is down; time passes from one tick that a node asked for to the next.
+ * A few real nodes that guard each other's registers, for unit tests. Messages arrive at once and in order, unless a
+ * node is down. Time jumps from one requested tick to the next.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Effect, Input, Tuning } from '../contract/index.ts';
@@ -8,7 +8,7 @@ import { announced, founder } from './testEntries.ts';
 import { TestNode } from './testNode.ts';
 import { textsOf } from './testTexts.ts';
 
-/** More than these because of one input are members that never stop talking. */
+/** If one input causes more messages than this, the nodes are taken to be in an endless exchange. */
 const mostMessages = 10_000;
 
 /** A small cluster in one process. */
@@ -18,14 +18,14 @@ export class TestCluster {
   readonly #down = new Set<MemberId>();
   readonly #tuning: Partial<Tuning>;
 
-  /** All of them know each other and have started, the founder first; then this time has passed. */
+  /** Starts the members, the founder first, with knowledge of each other. Then lets the given time pass. */
   constructor(members: readonly MemberId[], tuning: Partial<Tuning> = {}, passedMs = 60_000) {
     this.#tuning = tuning;
     for (const member of members) this.join(member);
     this.pass(passedMs);
   }
 
-  /** A member comes that nobody knew. */
+  /** Adds a member that the others did not know. */
   join(member: MemberId): TestNode {
     const { clock } = this;
     const node = new TestNode({ member, tuning: this.#tuning, clock });
@@ -44,7 +44,7 @@ export class TestCluster {
     return node;
   }
 
-  /** Gives a node an input, and lets everybody answer until nobody has anything to say. What that node does. */
+  /** Gives a node an input, and delivers messages until none are left. Returns that node's effects as strings. */
   does(member: MemberId, input: Input): readonly string[] {
     const done: string[] = [];
     const inputs = [{ to: member, input }];
@@ -60,7 +60,7 @@ export class TestCluster {
     return done;
   }
 
-  /** These cannot be heard any more, and do nothing, until they are `up`. */
+  /** Disconnects and pauses these members until `up` is called for them. */
   down(...members: readonly MemberId[]): void {
     for (const member of members) {
       this.#down.add(member);
@@ -68,7 +68,7 @@ export class TestCluster {
     }
   }
 
-  /** What the next start of a member does, until nobody has anything to say. It was `down` before. */
+  /** Restarts a member that is `down`, delivers all resulting messages, and returns the member's effects. */
   restart(member: MemberId): readonly string[] {
     const start = this.of(member).starting();
     this.#down.delete(member);
@@ -81,7 +81,7 @@ export class TestCluster {
     return done;
   }
 
-  /** It goes on where it was. The others greet it, `first` before all. */
+  /** Resumes a paused member. The others reconnect to it, beginning with `first`. */
   up(member: MemberId, first: MemberId = member): void {
     this.#down.delete(member);
     for (const other of new Set([first, ...this.#up()])) {
@@ -89,7 +89,7 @@ export class TestCluster {
     }
   }
 
-  /** Lets time pass for all who are up. What `member` does meanwhile. */
+  /** Advances the time on all running nodes, and returns the effects of `member`. */
   pass(ms: number, member: MemberId = founder): readonly string[] {
     const endMs = this.clock.nowMs + ms;
     const done: string[] = [];
@@ -127,7 +127,7 @@ export class TestCluster {
   }
 }
 
-/** Numbers that are spread evenly, each node's in another order. */
+/** Returns a source of evenly spread numbers, in a different order for each node. */
 function chanceOf(index: number): () => number {
   let last = index / 7;
   return () => {

@@ -1,4 +1,4 @@
-/** The disk of a node in tests: what a start finds is what was stored. */
+/** An in-memory disk for tests, from which a restarted node reads what it stored. */
 import type { Estate } from '../../estate/index.ts';
 import type { AcceptorRecord, Versioned } from '../../register/index.ts';
 import type { Effect, Input } from '../contract/index.ts';
@@ -15,12 +15,12 @@ export class TestDisk {
     this.register = register;
   }
 
-  /** The registers that are kept here. */
+  /** The stored acceptor records of the registers that this node guards. */
   get acceptors(): readonly AcceptorRecord<Estate>[] {
     return [...this.#acceptors.values()];
   }
 
-  /** Stores it, and says so. */
+  /** Stores the write, and returns the input that reports its success. */
   store(write: Write): Input {
     if (write.type === 'persistCheckpoint') return { type: 'checkpointStored' };
     if (write.type === 'persist') {
@@ -32,7 +32,7 @@ export class TestDisk {
     return { type: 'acceptorPersisted', owner, epoch: set.epoch };
   }
 
-  /** Stores nothing, and says so. */
+  /** Discards the write, and returns the input that reports its failure. */
   refuse(write: Write): Input {
     if (write.type === 'persistCheckpoint')
       return { type: 'checkpointStored', failure: 'disk full' };

@@ -1,4 +1,4 @@
-/** A small network for the tests of rooms, and entries of its set: one founder owns one pool of 1,024 blocks. */
+/** A small cluster for unit tests, and builders of its entries. One founder owns one pool of 1,024 blocks. */
 import type { Cidr } from '../../address/types.ts';
 import { fakeSigner } from '../../crypto/index.ts';
 import type { MemberId, NetworkId } from '../../crypto/types.ts';
@@ -26,7 +26,7 @@ import {
   signStuck,
 } from '../../register/index.ts';
 
-/** The one pool. */
+/** The test cluster's only pool. */
 export const pool: Pool = {
   name: 'default',
   prefix: '10.0.0.0/16',
@@ -34,10 +34,12 @@ export const pool: Pool = {
   subnet: 'pool',
 };
 
-/** Who owns all of it from the start. */
+/** The member that initially owns the whole pool. */
 export const founder: MemberId = 'a';
 
-/** Members from the start, too, so that no test need admit them: `elsewhere` publishes what a test says is known. */
+/**
+ * Further initial members, which no test has to admit. The member `elsewhere` publishes the entries that tests inject.
+ */
 const others: readonly MemberId[] = [
   ...'bcdefghijklmnopqrstuvwxyz',
   'elsewhere',
@@ -45,7 +47,7 @@ const others: readonly MemberId[] = [
   ...Array.from({ length: 600 }, (_, at) => `m${at}`),
 ];
 
-/** The birth of the network. */
+/** The test cluster's genesis. */
 export const genesis: Genesis = {
   cluster: 'test',
   nonce: '0'.repeat(32),
@@ -57,13 +59,13 @@ export const genesis: Genesis = {
   authorities: [founder],
 };
 
-/** Its name. */
+/** The test cluster's id. */
 export const network: NetworkId = networkIdOf(genesis);
 
 /** What the founder owns from the start. */
 export const root: RecordBody = genesisRecords(genesis)[0] as RecordBody;
 
-/** A grant of the owner of `before` to somebody. */
+/** Builds a record in which the owner of `before` grants `prefix` to `owner`. */
 export function granted(prefix: Cidr, owner: MemberId, before: RecordBody = root): SignedRecord {
   return signRecord(fakeSigner(before.owner), {
     network,
@@ -76,7 +78,7 @@ export function granted(prefix: Cidr, owner: MemberId, before: RecordBody = root
   });
 }
 
-/** The wish of the authority, or of somebody else, for one more pool. */
+/** Builds a request to add a pool, signed by the authority unless the test names another signer. */
 export function wanted(
   name: string,
   prefix: Cidr,
@@ -87,13 +89,13 @@ export function wanted(
   return signAddition(fakeSigner(writer), { network, sequence, pool: more });
 }
 
-/** What its taker has of a grant. */
+/** Returns the holding that a grant gives its recipient. */
 export function pieceOf({ body }: Pick<SignedRecord, 'body'>): Holding {
   const { prefix, version } = body;
   return { pool: pool.name, prefix, version, record: recordId(body), use: 'reserve' };
 }
 
-/** The word of members about themselves; the store of `b` is `sb`. */
+/** Builds the members' announcements. Each store id is `s` followed by the member id. */
 export function announced(...members: readonly MemberId[]): readonly SignedMember[] {
   return members.map((member) => {
     const about = { name: member, zone: '', store: `s${member}`, nodeAddresses: [], dial: [] };
@@ -102,7 +104,7 @@ export function announced(...members: readonly MemberId[]): readonly SignedMembe
   });
 }
 
-/** The proof that a member's register, kept by its own store until then, ended: it left, or was forgotten. */
+/** Builds the proof of the seal of a register that its owner stored alone. */
 export function ended(member: MemberId): SignedRegister {
   return proofOf(
     network,
@@ -115,13 +117,16 @@ export function guarded(member: MemberId, next: GuardianSet): SignedRegister {
   return proofOf(network, certificateOf({ network, owner: member, set: setOf(1, member), next }));
 }
 
-/** The proof that a member was given up on the order of the founder, and that its heir found nothing to take. */
+/** Builds the proof that a member was force-forgotten on the founder's order, with no space for its heir. */
 export function givenUp(member: MemberId, heir: MemberId): SignedRegister {
   const order = signGiveUp(network, fakeSigner(founder), { member, heir });
   return overriding(signOverride(network, fakeSigner(heir), order, { epoch: 1, records: [] }));
 }
 
-/** The proof that a living member goes on alone after this epoch, because `lost` was given up, who kept its register. */
+/**
+ * Builds the proof that a member becomes its own only guardian after this epoch, because its guardian `lost` was
+ * force-forgotten.
+ */
 export function givenBack(
   member: MemberId,
   epoch: number,

@@ -1,8 +1,8 @@
 /**
- * A node in a given situation, for the tests of every room: the real reducer on a disk that stores at once, or when it is
- * told to. What a node does is told in short texts, "b: refusal quota" say, so that a failure is a line.
+ * A node for unit tests: the real reducer, on a disk that stores at once or when the test says so. Effects are returned
+ * as short strings, such as "b: refusal quota", which keeps failures readable.
  *
- * Tests look into the state, and change it, through here alone: a part of it that gets another name is mended in one place.
+ * Tests access the node's state only through this file, so a renamed field needs only one change.
  */
 import { fakeSigner, fakeVerify } from '../../crypto/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
@@ -32,13 +32,13 @@ import { textsOf } from './testTexts.ts';
 
 type Start = Extract<Input, { type: 'start' }>;
 
-/** More than these because of one input are a node that writes without end. */
+/** If one input causes more effects than this, the node is taken to be in an endless loop of writes. */
 const mostEffects = 10_000;
 
-/** What is different from a founder that starts for the first time. */
+/** How a test node differs from a founder that starts for the first time. */
 export interface Situation {
   readonly member?: MemberId;
-  /** What its register holds instead of what it was born with. */
+  /** Fields that override the node's initial estate. */
   readonly past?: Partial<Estate>;
   readonly tuning?: Partial<Tuning>;
   readonly clock?: { nowMs: number };
@@ -49,7 +49,7 @@ export class TestNode {
   readonly member: MemberId;
   readonly replica: PlainReplica;
   readonly clock: { nowMs: number };
-  /** What chance says next. */
+  /** The node's source of random numbers, which a test may replace. */
   random: () => number = () => 0.5;
   /** While true, writes wait for `store` or `fail`. */
   isDiskSlow = false;
@@ -73,12 +73,12 @@ export class TestNode {
     this.#state = this.#fresh();
   }
 
-  /** What a new process does that starts on what the disk has. Boot nonces are `start1`, `start2` and so on. */
+  /** Starts the node from its disk, and returns the effects. Boot nonces are `start1`, `start2` and so on. */
   start(more: Partial<Start> = {}): readonly string[] {
     return this.does(this.starting(more));
   }
 
-  /** The input of such a start, for callers that deliver what follows from it. */
+  /** Builds the `start` input, for callers that deliver its effects themselves. */
   starting(more: Partial<Start> = {}): Start {
     const nonces = ['', ...Array.from({ length: this.#starts }, (_, at) => `start${at + 1}`)];
     if (this.#starts > 0) this.#state = this.#fresh();
@@ -88,7 +88,7 @@ export class TestNode {
     return { type: 'start', register, bootNonce, nonces, acceptors, ...more };
   }
 
-  /** All that the node does because of an input, until nothing is on its way to the disk. */
+  /** Processes an input and the disk writes that it causes, and returns all effects. */
   take(input: Input): readonly Effect[] {
     const all: Effect[] = [];
     const inputs = [input];
@@ -101,53 +101,53 @@ export class TestNode {
     return all;
   }
 
-  /** The same in short texts. */
+  /** Works like `take`, but returns the effects as short strings. */
   does(input: Input): readonly string[] {
     return textsOf(this.take(input));
   }
 
-  /** What it does when a member says something. */
+  /** Delivers a member's message, and returns the effects. */
   hears(from: MemberId, message: Message): readonly string[] {
     return this.does({ type: 'message', from, message });
   }
 
-  /** What it does when these connect, one after the other. */
+  /** Connects these members in order, and returns the effects. */
   meets(...members: readonly MemberId[]): readonly string[] {
     return members.flatMap((peer) => this.does({ type: 'connected', peer }));
   }
 
-  /** What it does when entries come into its set. */
+  /** Delivers entries to the node's replica, and returns the effects. */
   learns(...entries: readonly SignedEntry[]): readonly string[] {
     return this.does({ type: 'gossip', from: 'elsewhere', update: this.#published(entries) });
   }
 
-  /** What it does when a member sends a part of its set, with more to follow or not. */
+  /** Delivers one part of a member's sync answer, and returns the effects. `more` says that further parts follow. */
   gets(from: MemberId, entries: readonly SignedEntry[], more: boolean): readonly string[] {
     return this.hears(from, { type: 'syncUpdate', update: this.#published(entries), more });
   }
 
-  /** These are in its set, as the disk has it, before it starts. */
+  /** Puts entries into the node's replica before it starts, as if they were on its disk. */
   knows(...entries: readonly SignedEntry[]): void {
     this.replica.receive(this.#published(entries));
   }
 
-  /** What it does when its clock goes on by this much, at the end of it. */
+  /** Advances the node's clock by `ms`, and returns the effects of one tick at the end. */
   waits(ms: number): readonly string[] {
     this.clock.nowMs += ms;
     return this.does({ type: 'tick' });
   }
 
-  /** What follows when the disk has stored what waits for it. */
+  /** Completes the pending disk writes, and returns the effects. */
   store(): readonly string[] {
     return this.#endWrites((write) => this.#disk.store(write));
   }
 
-  /** What follows when the disk refuses it. */
+  /** Fails the pending disk writes, and returns the effects. */
   fail(): readonly string[] {
     return this.#endWrites((write) => this.#disk.refuse(write));
   }
 
-  /** One step in the making, for what a room offers to others. */
+  /** Creates the context of a reducer step, for tests that call a module's functions directly. */
   turn(): Turn {
     return { state: stateOf(this.#state), env: this.#env(), effects: [], local: [], happens: hear };
   }
@@ -160,12 +160,12 @@ export class TestNode {
     return estateOf(this.#state);
   }
 
-  /** What it holds, "10.0.0.0/26 committed" say. */
+  /** The node's holdings, as strings such as "10.0.0.0/26 committed". */
   get holds(): readonly string[] {
     return this.estate.holdings.map(({ prefix, use }) => `${prefix} ${use}`);
   }
 
-  /** Its blocks in the run directory, "10.0.0.0/26 open" say. */
+  /** The node's blocks in the run directory, as strings such as "10.0.0.0/26 open". */
   get blocks(): readonly string[] {
     return [...this.#state.blocks.values()].map(({ prefix, phase }) => `${prefix} ${phase}`);
   }
@@ -182,7 +182,7 @@ export class TestNode {
     return this.#state.quarantined;
   }
 
-  /** The register of another as this node keeps it. */
+  /** Returns this node's copy of the estate of a member that it guards. */
   kept(owner: MemberId): Estate | undefined {
     return latestKept(this.#state, owner)?.record.accepted?.cell.value;
   }
@@ -244,7 +244,7 @@ export class TestNode {
   }
 }
 
-/** A node that has started and booted, though it may know others: nobody is left to ask. */
+/** Creates a node that has booted without waiting for another member's confirmation. */
 export function running(situation: Situation = {}): TestNode {
   const node = new TestNode(situation);
   node.start({ isAlone: true });

@@ -6,7 +6,7 @@ import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import type { Update } from '../../replica/types.ts';
 import { genesis, network } from './testEntries.ts';
 
-/** A member that has published nothing yet. Returns what it publishes from now on, one update after the other. */
+/** Returns a function that publishes entries as this member. Each call yields the next update of its new log. */
 export function publisher(member: string): (...entries: readonly SignedEntry[]) => Update {
   const verify = fakeVerify;
   const ledger = createLedger({ network, roots: genesisRecords(genesis), verify, trust: genesis });

@@ -1,4 +1,4 @@
-/** Sets of the small network of `testEntries`. */
+/** Builds replicas for the test cluster of `testEntries`. */
 import { type Base, Tombstones } from '../../checkpoint/index.ts';
 import { fakeVerify } from '../../crypto/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
@@ -7,7 +7,7 @@ import { adoptCheckpoint, baseAt, wholeCut } from '../../replica/checkpoints.ts'
 import { createLedger, createPlainReplica, type PlainReplica } from '../../replica/index.ts';
 import { genesis, network } from './testEntries.ts';
 
-/** An empty set of this network. */
+/** Creates an empty replica for a member of the test cluster. */
 export function emptySet(member: MemberId): PlainReplica {
   const verify = fakeVerify;
   const roots = genesisRecords(genesis);
@@ -15,7 +15,10 @@ export function emptySet(member: MemberId): PlainReplica {
   return createPlainReplica({ network, member, storeId: `s${member}`, verify, ledger });
 }
 
-/** Puts a set on a checkpoint of all that it has, without votes. The checkpoint claims this generation and these tombstones. */
+/**
+ * Moves a replica to a checkpoint that covers all its entries, without votes. The checkpoint claims this generation and
+ * these tombstones.
+ */
 export function atGeneration(
   replica: PlainReplica,
   generation: number,

@@ -1,7 +1,7 @@
-/** What a node does, in short texts for tests: effects in their order, without the timer and what it only tells. */
+/** Describes a node's effects as short strings for tests, in order. Timers and mere notifications are left out. */
 import type { Effect, Message } from '../contract/index.ts';
 
-/** One text for each effect that another can see, "persist" or "b: grant 1 of 10.0.0.0/26" say. */
+/** Returns one string for each observable effect, such as "persist" or "b: grant 1 of 10.0.0.0/26". */
 export function textsOf(effects: readonly Effect[]): readonly string[] {
   return effects.flatMap((effect) => {
     switch (effect.type) {

@@ -71,7 +71,7 @@ export function registersDue(turn: Turn): void {
   restsDue(turn);
 }
 
-/** The earliest time at which a register needs another look. What cannot go on by itself waits for an input instead. */
+/** Returns the earliest deadline of any work on registers. Work that is blocked has none, and waits for an input. */
 function registersWakeMs(state: State, nowMs: number): number {
   const { proposing, isSetStale, moveAtMs, lookAtMs } = state.register;
   let atMs = Math.min(state.heartbeatAtMs, proposing?.timeoutAtMs ?? Number.POSITIVE_INFINITY);
@@ -87,7 +87,7 @@ function registersWakeMs(state: State, nowMs: number): number {
     );
   }
   for (const { nextAtMs } of state.errands.values()) atMs = Math.min(atMs, nextAtMs);
-  // A shell that probes looks for hold-downs that are over by itself.
+  // Hold-downs need no tick if the shell probes them, because it then checks for expired ones itself.
   if (state.probesHoldDowns) return atMs;
   for (const restMs of state.rests.values()) atMs = Math.min(atMs, restMs);
   return atMs;

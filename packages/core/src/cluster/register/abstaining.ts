@@ -46,7 +46,8 @@ export function noteUnready(
   const untilMs = env.nowMs + state.tuning.reclaimMs;
   for (const key of phase.next.members.map(guardianKey)) {
     if (!phase.ready.includes(key)) declined.set(key, Math.max(untilMs, declined.get(key) ?? 0));
-    // It answers again. If it stayed excluded, it could be retried only together with members that never answer.
+    // Stop excluding a member that has confirmed. It would otherwise be retried only together with members that never
+    // answer.
     else declined.delete(key);
   }
   return outcome;

@@ -60,8 +60,8 @@ function watchForClone(turn: Turn, { bootNonce }: Estate): void {
 function checkNonce(turn: Turn, { bootNonce }: Estate): void {
   const { nonces } = turn.state;
   if (bootNonce === '' || nonces.length === 0 || nonces.includes(bootNonce)) return;
-  // A register that a census returned is read afresh, with the nonce that is already stored. Abstaining again would
-  // leave it stuck each time.
+  // The nonce that this node has already stored is no sign of a new rollback. The node reads it again after a census
+  // has returned its register, and would lose its quorum each time if it stopped voting.
   if (bootNonce === turn.state.register.value.estate.bootNonce) return;
   const reason = `the register was written by an agent start (${bootNonce}) that this state directory has no record of`;
   feedAll(turn, { type: 'suspect', reason });

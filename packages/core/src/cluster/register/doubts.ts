@@ -38,7 +38,7 @@ export function contradicts(
 export function learnGivenBefore(turn: Turn): void {
   if (!isKeptHere(turn)) return;
   const { replica } = turn.env;
-  // Only its own records are evidence, and each entry may cost a read from the disk.
+  // Load only the records that this node signed. No others prove a rollback, and each entry may cost a disk read.
   const ids = replica.recordsBy?.(turn.state.member) ?? replica.ids();
   const entries = ids.map((id) => replica.get(id));
   learnGiven(

@@ -25,8 +25,8 @@ import { putBack } from '../writes/index.ts';
 import { readOwn } from './own.ts';
 
 /**
- * A returned register restarts at its epoch times this. That exceeds every version that the lost guardians can have
- * decided, which no member knows.
+ * A register that a census returned to its owner restarts at the version `epoch * versionsOfEpoch`. No member knows the
+ * last version that the lost guardians decided, but it is certainly lower.
  */
 const versionsOfEpoch = 2 ** 32;
 
@@ -97,7 +97,7 @@ function takeBack(turn: Turn, set: GuardianSet): void {
     register.value.ballot.counter,
   );
   register.isRead = false;
-  // The register is read again, and may hold the boot nonce of this very start: that is no clone.
+  // Count the current boot nonce as known, so that finding it in the reread register is not mistaken for a clone.
   if (state.booted) own.nonces = [...state.nonces, state.bootNonce];
   readOwn(turn);
 }

@@ -52,7 +52,7 @@ export function ensureGuardians(turn: Turn): void {
     if (awaited === undefined) lookSoon(turn, members, isUnguarded(member, current.members));
     return;
   }
-  // A draw that outlived its deadline would be awaited forever.
+  // Clear the candidate guardians, or this node would keep waiting for them after their deadline.
   register.drawn = [];
   if (members === undefined) return;
   register.abstaining.clear();

@@ -15,7 +15,8 @@ export function beatWhenDue(turn: Turn): boolean {
   sliceOf(state, 'register').heartbeatAtMs =
     env.nowMs + state.tuning.heartbeatMs * (0.9 + env.random() / 5);
   feedAll(turn, { type: 'heartbeat' });
-  // A node in doubt keeps serving if only its run directory was wiped, and must not then appear dead.
+  // A quarantined node sends heartbeats as long as it still allocates, as after a wipe, so that it does not appear
+  // dead.
   if (state.booted && (!state.isInDoubt || isServing(state))) beat(turn, false);
   return true;
 }
@@ -35,7 +36,7 @@ function beat(turn: Turn, isLast: boolean): void {
   }
 }
 
-/** A guardian heard another process with this node's key a moment ago. */
+/** Handles a guardian's report of a recent start with this node's key. An unknown boot nonce indicates a clone. */
 export function onHeartbeatReply(turn: Turn, from: MemberId, bootNonce: string): void {
   const { state } = turn;
   const isGuardian = state.register.proposing?.proposer.set.members.some(

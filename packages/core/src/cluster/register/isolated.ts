@@ -1,5 +1,6 @@
 /**
- * This node has had no quorum for as long as the other members wait before they forget a member. The shell measures that time.
+ * Handles a node that has had no quorum for as long as the other members wait before they forget a member. The shell
+ * measures that time.
  *
  * Guarantee: the alarm, which stops all allocation, stays raised until the guardians have confirmed the register again.
  */
@@ -26,7 +27,7 @@ function isConfirmed({ booted, register }: NodeState): boolean {
 /** Raises the alarm after `afterMs` without a quorum. Skips a node in doubt, which has closed its blocks already. */
 export function onIsolated(turn: Turn, afterMs: number): void {
   if (turn.state.isInDoubt || turn.state.hasLeft) return;
-  // A start reads its register in any case.
+  // Only a booted node must be made to reread its register. A starting node reads it anyway.
   if (turn.state.booted) stoodStill(turn);
   raise(turn, '', alarm('isolated', 'no-quorum', { afterMs }));
 }

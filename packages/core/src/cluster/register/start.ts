@@ -50,8 +50,8 @@ export function start(turn: Turn, input: Start): void {
   letGoAtStart(turn);
   const isOwn = isKeptAlone(state) && input.isAlone !== true;
   own.needsConfirmation = isOwn && othersOf(turn).length > 0;
-  // Listen before booting: the disk may predate the register's move to guardians. A guardian that has had no contact
-  // since then publishes the proof of that move within this time.
+  // Wait for peers before booting, because a rolled-back disk may predate the register's move to guardians. A guardian
+  // publishes the proof of that move within `listenMs`.
   const isFirst = estateOf(state).bootNonce === '';
   if (isOwn && !isFirst) own.listensUntilMs = nowMs + state.tuning.listenMs;
 }
@@ -130,13 +130,14 @@ export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, ha
     own.listensUntilMs = 0;
   const known = register.proposing?.proposer.set.epoch ?? 0;
   if (isKeptAlone(state) && about.epoch > known) {
-    // Guardians keep this node's register by now. The proof of that comes as soon as the two sets are compared.
+    // The peer knows a later epoch, so this node's register has moved to guardians. Wait for the proof, which arrives
+    // when the two replicas sync.
     own.needsConfirmation = true;
     return;
   }
   if (contradicts(turn, from, about)) {
     register.doubtedBy.add(from);
-    // A member may have reclaimed reserve since the register was last read. The guardians would know.
+    // Reread the register from the guardians, because a member may have reclaimed reserve since the last read.
     if (register.proposing !== undefined) return readOwn(turn);
     own.needsConfirmation = true;
     return learnPublished(turn);
@@ -144,11 +145,15 @@ export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, ha
   register.doubtedBy.delete(from);
   if (register.doubtedBy.size > 0) return;
   own.needsConfirmation = false;
-  // A peer sends `hello` even if it has force-forgotten this node. Only equal replicated sets rule that out.
+  // End the doubt only if both replicated sets are equal. A `hello` alone proves nothing, because a peer sends it even
+  // after it has force-forgotten this node.
   if (isKeptAlone(state) && hash === env.replica.mark()) register.doubt = undefined;
 }
 
-/** A member has a later checkpoint, so others exist that this disk may not know of: an unbooted start waits for one of them to confirm it. */
+/**
+ * Makes a start that has not booted wait for a member to confirm its register. This is needed when a peer has a later
+ * checkpoint, because members may then exist that this node's disk does not know of.
+ */
 export function requireConfirmation({ state }: Turn): void {
   if (!state.booted && isKeptAlone(state)) sliceOf(state, 'register').needsConfirmation = true;
 }

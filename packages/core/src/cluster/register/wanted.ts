@@ -29,7 +29,7 @@ export const guardedFrom = 3;
  */
 export const comeMs = 2_000;
 
-/** Restrictions on a draw. */
+/** Restrictions on the random choice ("draw") of guardians. */
 interface Draw {
   /** Current guardians that must be replaced. */
   readonly lost?: readonly MemberId[];
@@ -66,7 +66,7 @@ export function wantedGuardians(
     // A joining node accepts overloaded members too: it has no space until it has guardians.
     if (candidate && (keeps || isNew || !hasEnough(turn, candidate))) candidates.push(candidate);
   }
-  // A draw differs from node to node and after every join, so current guardians come first.
+  // Prefer the current guardians, because the random choice differs from node to node and after every join.
   const fit = isOwn
     ? fitForOwn(turn, candidates, lost.length > 0 ? smallSet : guardedFrom)
     : candidates;
@@ -184,8 +184,8 @@ function notRelieved(
 // The next guardians of an owner that cannot choose them itself, because it is silent or has departed. One of its guardians proposes them.
 
 /**
- * The same set with other members in place of unreachable guardians. It shrinks only from six to four. Undefined when no guardian is
- * unreachable, no quorum is left, or there are too few other members.
+ * Returns the owner's set of guardians with other members in place of unreachable guardians. It shrinks only from six
+ * to four. Undefined when no guardian is unreachable, no quorum is left, or there are too few other members.
  */
 export function substitution(
   turn: Turn,
@@ -198,7 +198,7 @@ export function substitution(
     .map((each) => ({ ...each, zone: candidateOf(turn, each.member)?.zone ?? '' }));
   if (staying.length === length || staying.length < quorumOf(set) || wasCutOff(turn))
     return undefined;
-  // Every next guardian must confirm that it is ready.
+  // Give up if a remaining guardian seems dead, because every guardian of the next epoch must enlist.
   if (!staying.every(({ member }) => seemsAlive(turn, member))) return undefined;
   const others = substitutes(turn, owner, set, length - staying.length);
   const connected = others.filter(({ member }) => isReachable(turn.state, member));
@@ -236,8 +236,8 @@ function substitutes(
 }
 
 /**
- * A set drawn anew, which may be smaller, once a guardian has departed or was unreachable for the reclaim delay. Undefined when none has, or
- * when not enough others are connected.
+ * Chooses a new, possibly smaller set of guardians once a guardian has departed or was unreachable for the reclaim
+ * delay. Returns undefined if no guardian is lost, or if too few other members are connected.
  */
 export function replacement(
   turn: Turn,

@@ -6,12 +6,12 @@
  * exceeds its bounds, unless it is a single update.
  */
 
-/** Part of the protocol: peers accept up to 512 updates and 512 KiB in one message. */
+/** The timing and size limits of gossip batches. The protocol allows up to 512 updates and 512 KiB in one message. */
 export const gossipPace = {
   /** A node that has forwarded this many messages within `windowMs` is under load. Raising it costs messages in a mass join. */
   atOnce: 16,
   windowMs: 1_000,
-  /** Raising it saves messages, and delays an update by as much at each hop. */
+  /** The interval between batches under load. Raising it saves messages, but delays each update longer at every hop. */
   intervalMs: 100,
   maxUpdates: 256,
   maxBytes: 262_144,
@@ -26,7 +26,7 @@ export interface BatchPorts<Peer, Item> {
   send(to: Peer, items: readonly Item[]): void;
 }
 
-/** The updates that wait at one node. Memory is bounded by one full batch per peer. */
+/** Queues and batches one node's outgoing gossip. It holds at most one full batch per peer. */
 export class GossipBatches<Peer, Item> {
   readonly #ports: BatchPorts<Peer, Item>;
   readonly #waiting = new Map<Peer, { readonly items: Item[]; bytes: number }>();
@@ -49,7 +49,10 @@ export class GossipBatches<Peer, Item> {
     else this.#collect();
   }
 
-  /** Sends this node's own update now, behind what waits for that peer: no other node could supply it after a crash. */
+  /**
+   * Sends this node's own update at once, after any that are queued for the peer. It must not wait, because no other
+   * node could supply it after a crash.
+   */
   publish(to: Peer, item: Item, bytes: number): void {
     this.#add(to, item, bytes);
     this.#send(to);
@@ -65,7 +68,7 @@ export class GossipBatches<Peer, Item> {
     this.#waiting.set(to, batch);
   }
 
-  /** The load ends with the first interval that leaves nothing to send. */
+  /** Collects updates for one interval, then sends them. Batching ends after an interval with nothing to send. */
   #collect(): void {
     this.#isLoaded = true;
     this.#ports.after(gossipPace.intervalMs, () => {

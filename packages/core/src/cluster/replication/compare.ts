@@ -69,7 +69,7 @@ const firstLookMs = 1_000;
  */
 export function firstLookEndsMs(state: NodeState): number | undefined {
   const metMs = state.isNew ? inCompanySinceMs(state) : undefined;
-  // A large set comes in many parts.
+  // Extend the wait while parts of a large replicated set or checkpoint are still arriving.
   const partEndsMs = Math.max(
     state.diffFrom?.untilMs ?? 0,
     state.checkpoints?.download?.untilMs ?? 0,
@@ -98,7 +98,7 @@ function compareAgain(turn: Turn, peer: MemberId): void {
   send(turn, peer, { type: 'syncHash', hash: turn.env.replica.mark() });
 }
 
-/** True unless another peer is being asked. */
+/** True if this node may sync with the peer now, because no other peer has the turn. */
 function isFree({ state, env }: Turn, peer: MemberId): boolean {
   const { diffFrom } = state;
   return diffFrom === undefined || diffFrom.peer === peer || env.nowMs >= diffFrom.untilMs;
@@ -119,7 +119,10 @@ function waitFor({ state, env }: Turn, peer: MemberId, isWhole: boolean = false)
 /** The same peer is asked for a diff at most this often. */
 const diffPauseMs = 500;
 
-/** Asks a peer for what this node lacks. Not twice within a pause, unless something waits for the answer. True when it was asked. */
+/**
+ * Asks a peer for the entries that this node lacks, and returns true if it sent the request. Unless `isUrgent` is set,
+ * it asks each peer at most once per `diffPauseMs`.
+ */
 export function askForDiff(turn: Turn, to: MemberId, isUrgent = false): boolean {
   const { env, state } = turn;
   meet(turn, to);

@@ -1,7 +1,7 @@
 /**
  * Owns: receiving entries into the replicated set, gossip and anti-entropy.
  * May call: members, writes.
- * Tells by: the happenings `proof`, `members`, `records`, `joined`.
+ * Tells by: the internal events `proof`, `members`, `records`, `joined`.
  * Never: let an entry's validity depend on what this node happens to know.
  */
 

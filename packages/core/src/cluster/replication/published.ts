@@ -1,4 +1,4 @@
-/** Is a record in the set, so that it cannot be lost with this node any more? */
+/** Checks whether a record is in the replicated set, where it survives the loss of this node. */
 import { entryId, recordId, verifyRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Turn } from '../state/index.ts';

@@ -15,12 +15,12 @@ import { answeredDiff, compareBack, endNew, noteShared, sendVector } from './com
 import { receiveUpdate } from './receive.ts';
 import { noteNews } from './tell.ts';
 
-/** A slice with about this many ids is listed; a larger one is divided. */
+/** Anti-entropy lists the entry ids of a range ("slice") with up to about this many, and subdivides a larger range. */
 const idsPerSlice = 2048;
-/** Most ids in one message. */
+/** The most entry ids that one `syncIds` message lists. */
 const maxIds = 4 * idsPerSlice;
 
-/** Bytes of one `syncUpdate`. */
+/** The size limit of one `syncUpdate` message, in bytes. */
 const updateBytes = 256 * 1024;
 
 type Sync<T extends Message['type']> = Extract<Message, { type: T }>;
@@ -44,7 +44,7 @@ export function onSyncVector(turn: Turn, from: MemberId, message: Sync<'syncVect
   compareSlice(turn, from, '');
 }
 
-/** A peer sent what this node lacked, or a part of it: then the next part is asked for at once. */
+/** Applies the entries that a peer sent in a sync. If the peer has more, requests the next part at once. */
 export function onSyncUpdate(turn: Turn, from: MemberId, message: Sync<'syncUpdate'>): void {
   const { update } = receiveUpdate(turn, from, message.update);
   if (update !== undefined) noteNews(turn, 'comparing');
@@ -55,7 +55,9 @@ export function onSyncUpdate(turn: Turn, from: MemberId, message: Sync<'syncUpda
 
 const digits = [...'0123456789abcdef'];
 
-/** Lists a small slice; of a large one, tells the hashes of its 16 parts. */
+/**
+ * Sends a peer the entry ids that start with `slice`. If there are too many, sends the hashes of 16 subranges instead.
+ */
 function compareSlice(turn: Turn, to: MemberId, slice: string): void {
   const { replica } = turn.env;
   if (replica.size / 16 ** slice.length <= idsPerSlice) return sendIds(turn, to, slice, true);
@@ -63,7 +65,7 @@ function compareSlice(turn: Turn, to: MemberId, slice: string): void {
   send(turn, to, { type: 'syncSlice', slice, hashes });
 }
 
-/** A peer told the hashes of 16 slices: go on with one that differs. */
+/** Compares a peer's hashes of 16 ranges of entry ids with this node's, and continues with a range that differs. */
 export function onSyncSlice(turn: Turn, from: MemberId, message: Sync<'syncSlice'>): void {
   const { replica, random } = turn.env;
   const parts = digits.map((digit) => message.slice + digit);
@@ -77,7 +79,10 @@ function sendIds(turn: Turn, to: MemberId, slice: string, reply: boolean): void 
   send(turn, to, { type: 'syncIds', slice, ids, reply });
 }
 
-/** A peer listed its ids of one slice: publish again what it lacks, and answer once with this node's ids. */
+/**
+ * Handles a peer's list of the entry ids in one range. Republishes the entries that the peer lacks, and replies once
+ * with this node's own ids.
+ */
 export function onSyncIds(turn: Turn, from: MemberId, message: Sync<'syncIds'>): void {
   const theirs = new Set(message.ids);
   const { replica } = turn.env;

@@ -60,7 +60,7 @@ export function onRequested(turn: Turn, name: string, address: Cidr): void {
     : { pool: name, block, owner, sinceMs: env.nowMs, atMs: env.nowMs };
   request.atMs = env.nowMs;
   requests.set(key, request);
-  // The names module repeats the request for a kept address.
+  // Request a sticky address only once from here, because the names module repeats that request.
   if (!isSame || !isAwaitedHere(state, name, block)) seek(turn, pool, block, true);
   if (whyNotHere(turn, pool) === undefined) askGuardians(turn, pool, request);
   request.obstacle = obstacleOf(turn, pool, request);
@@ -154,7 +154,7 @@ function whyNotHere({ state }: Turn, pool: Pool): string | undefined {
   return "this node's space is too fragmented by scattered requests";
 }
 
-/** The present obstacle of a request. */
+/** Returns the reason why the block of a requested address is not open on this node yet. */
 function obstacleOf(turn: Turn, pool: Pool, request: AddressRequest): Obstacle {
   const { state, env } = turn;
   const here = whyNotHere(turn, pool);

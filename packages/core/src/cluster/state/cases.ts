@@ -38,7 +38,7 @@ export interface RecoveryCase {
   now: boolean;
   /** When the next round starts; undefined during a round. */
   nextAtMs: number | undefined;
-  /** Pause before the register is read again, while something is waited for; doubles. */
+  /** The pause before a waiting case reads the register again. It doubles each time. */
   pauseMs: number;
   /** Rounds in a row that failed. */
   failures: number;
@@ -59,7 +59,7 @@ export interface RecoveryCase {
   order: Order | undefined;
   /** The number of durable addresses that the operator agreed to release. */
   releaseDurable?: number | undefined;
-  /** Where an operator typed the forget: these nodes are told how it ends. */
+  /** The nodes on which an operator requested the `forget`. Each is told the outcome. */
   readonly operators: Set<MemberId>;
 }
 
@@ -74,7 +74,7 @@ export interface ErrandCase {
   /** The guardian that is handling the request, and when it was first asked. */
   asked: MemberId | undefined;
   askedAtMs: number;
-  /** Guardians that could not do it, or did not answer. */
+  /** The guardians that failed to carry out the request, or did not answer. */
   readonly tried: Set<MemberId>;
   nextAtMs: number;
   pauseMs: number;
@@ -144,7 +144,7 @@ export function noCensuses(): Censuses {
 
 // The state of requested addresses, on the requester and on a guardian of the owner. Times are monotonic milliseconds.
 
-/** The last refusal of a block. Agents of 43d9bbca and earlier send no cause. */
+/** The last refusal of a block. Agents of release 0.1.2 and earlier send no cause. */
 interface Answer {
   readonly cause: string | undefined;
   readonly message: string;
@@ -158,7 +158,7 @@ export interface AddressRequest {
   /** The block's owner in the view at `sinceMs`. A new owner begins a new request. */
   readonly owner: MemberId | undefined;
   readonly sinceMs: number;
-  /** When this node last asked. */
+  /** When this node last requested the block. */
   atMs: number;
   /** The owner is not connected, or has not answered, so its guardians are asked too. */
   isUnanswered?: boolean;
@@ -169,7 +169,7 @@ export interface AddressRequest {
 
 /** A block that this node, as a guardian, was asked to reclaim. */
 export interface HandOut extends Piece {
-  /** When it is this guardian's turn, and when it was last asked. */
+  /** When this guardian's turn to reclaim the block begins. `atMs` is the time of the latest request. */
   readonly dueMs: number;
   readonly atMs: number;
 }

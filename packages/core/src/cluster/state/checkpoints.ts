@@ -24,13 +24,19 @@ export interface Download {
 /** A downloaded checkpoint that this node could not compute itself. */
 export interface Offered {
   readonly checkpoint: Checkpoint;
-  /** The members whose votes it carries. */
+  /** The members whose votes the checkpoint carries. */
   readonly voters: readonly MemberId[];
-  /** How many of them are independent, by the base's admissions: a sponsor and the members that it admitted count once. */
+  /**
+   * How many of the voters are independent, by the base's admissions: a sponsor and the members that it admitted count
+   * once.
+   */
   readonly independent: number;
   /** Since when no quorum of this node's guardians has reported another checkpoint. */
   unopposedSinceMs?: number | undefined;
-  /** Since when this node has continuously had an offer that it could not compute, counting earlier ones. */
+  /**
+   * Since when this node has continuously had a downloaded checkpoint that it could not compute. A newer download does
+   * not reset this time.
+   */
   readonly sinceMs: number;
 }
 
@@ -57,7 +63,7 @@ export interface Checkpoints {
          * the cut.
          */
         isDeferred?: boolean;
-        /** How many writes have copied such entries of retiring members. */
+        /** How many writes have copied entries that retiring members published after the cut into this node's log. */
         rescues?: number;
       }
     | undefined;
@@ -67,7 +73,10 @@ export interface Checkpoints {
   readonly voters: Map<string, readonly MemberId[]>;
   /** Proposed cuts for which this node computed a different id than their proposal has. */
   readonly wrongCuts: Set<Uint8Array>;
-  /** After a proposer has wasted a computation, none of its cuts is computed before this time. */
+  /**
+   * For each member whose proposed cut turned out to be wrong: the time before which this node computes no more of its
+   * proposals.
+   */
   readonly computeAtMs: Map<MemberId, number>;
   /** How many rounds of this generation this node has supported, and when it may support the next. */
   supported?: { readonly rounds: number; readonly nextAtMs: number } | undefined;
@@ -77,9 +86,12 @@ export interface Checkpoints {
   notBeforeMs: number;
   /** Since when a checkpoint has been due. */
   dueSinceMs?: number | undefined;
-  /** When this node proposes, and the round that it waits on. */
+  /** When this node will propose a checkpoint, unless the voting round `round` ends in a decision first. */
   turn?: { readonly round: number; readonly atMs: number } | undefined;
-  /** The size of the set at the last look, and the time of the next look if it stays the same. */
+  /**
+   * The size of the replicated set when checkpoints were last checked. If it stays the same, the next check is at
+   * `lookAtMs`.
+   */
   lookedAtSize: number;
   lookAtMs: number;
 }

@@ -4,7 +4,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { HandoverTarget } from '../../estate/types.ts';
 import type { Piece } from '../contract/index.ts';
 
-/** On the holder: a request for which the block was closed. */
+/** A handover request for which this node, which holds the address, has closed the block. */
 interface Lending extends Piece {
   readonly promisedTo: HandoverTarget;
   /** The run directory has answered that a pod of the requesting VM has the address. */
@@ -12,7 +12,7 @@ interface Lending extends Piece {
   untilMs: number;
 }
 
-/** On the holder: a promise in its register. */
+/** A handover that this node, which holds the address, has promised in its register. */
 export interface Standing extends Piece {
   readonly promisedTo: HandoverTarget;
   remindAtMs: number;
@@ -20,7 +20,7 @@ export interface Standing extends Piece {
   goneSinceMs?: number;
 }
 
-/** On the target: a request that the holder has not granted. */
+/** A handover request of this node, the migration's target, that the address's holder has not granted yet. */
 interface Request extends Piece {
   readonly id: string;
   readonly vm: string;
@@ -29,13 +29,16 @@ interface Request extends Piece {
   refusal?: HandoverRefusal;
 }
 
-/** On the target: another node's block in the run directory. */
+/** Another node's block that this node, the migration's target, has borrowed into its run directory. */
 interface Loan extends Piece {
-  /** The promise to release. Unknown after a restart, until the next reminder. */
+  /**
+   * The holder's handover promise, which this node releases when it returns the block. After a restart it is unknown
+   * until the holder sends a reminder.
+   */
   promise?: { readonly holder: MemberId; readonly id: string };
   /** When the block is next withdrawn if it is empty. */
   lookAtMs: number;
-  /** The run directory has not yet answered its withdrawal. */
+  /** True while the run directory has not answered the request to withdraw the block. */
   isReturning?: boolean;
 }
 

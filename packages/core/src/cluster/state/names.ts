@@ -1,4 +1,4 @@
-/** The state of names whose addresses follow them, and what other modules ask of it. */
+/** The state of sticky names whose addresses follow them between nodes, and queries on it for other modules. */
 
 import type { Cidr } from '../../address/types.ts';
 import type { SeenName } from '../../claims/agent/seenNames.ts';
@@ -11,9 +11,9 @@ import type { NameBinding, Piece } from '../contract/index.ts';
 interface Awaited extends Piece {
   readonly sinceMs: number;
   readonly untilMs: number;
-  /** When its block is requested again. */
+  /** When this node next requests the address's block. */
   askAtMs: number;
-  /** It is kept for another name, and the pool has no other. */
+  /** True if the address is kept for another sticky name, and is requested only because the pool has no other. */
   readonly isLastResort: boolean;
   /** Only with `isLastResort`: the prefixes that the waiting container cannot use. */
   readonly excluded?: readonly Cidr[] | undefined;
@@ -27,7 +27,7 @@ export interface VmLookup {
   /** How often the question has been sent. */
   rounds: number;
   answers: ReadonlyMap<MemberId, readonly VmAddress[]>;
-  /** Set at the end. */
+  /** The result of the lookup, once it has ended. */
   report?: VmReport;
 }
 
@@ -35,18 +35,21 @@ export interface VmLookup {
 export interface Names {
   /** The latest binding of every address that has had a name. */
   readonly bindings: Map<string, NameBinding>;
-  /** The bindings in force: one for each name. Replaced, never changed. */
+  /** The unexpired bindings, one for each name. Each change replaces the map instead of mutating it. */
   kept: ReadonlyMap<string, NameBinding>;
-  /** The last look at the run directory. */
+  /** The addresses of sticky names that the agent last found in the run directory, and when it read them. */
   seen: { readonly addresses: readonly SeenName[]; readonly atMs: number } | undefined;
-  /** The wall-clock time of the last look that `bindings` cover. */
+  /** The wall-clock time of the last reading of the run directory that `bindings` reflect. */
   seenAtMs: number;
   readonly awaited: Map<string, Awaited>;
-  /** @internal By the id of the question. */
+  /** @internal The lookups of VMs' running pods, by the id of their question. */
   lookups?: ReadonlyMap<string, VmLookup>;
   /** For each sticky address requested as a last resort: when its owner last refused it for a lasting reason. */
   readonly refusedAtMs?: Map<string, number>;
-  /** Since when no block has arrived for containers that wait for any address, the first request since then, and the last request. By pool. */
+  /**
+   * For each pool in which containers wait for any address: since when no block has arrived (`sinceMs`), and the times
+   * of the first and the last request since then.
+   */
   readonly shortages: Map<
     string,
     { readonly sinceMs: number; readonly firstMs?: number; readonly lastMs: number }

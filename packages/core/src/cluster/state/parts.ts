@@ -21,13 +21,16 @@ export type Intent =
       readonly minLeft: number;
       /** Grant exactly this prefix, instead of choosing one. */
       readonly prefix?: Cidr;
-      /** `prefix` is a withdrawn block with this promise. */
+      /**
+       * Present if the grant completes a handover. `prefix` is then the withdrawn block that was promised to this
+       * target.
+       */
       readonly promisedTo?: HandoverTarget;
     }
   | { readonly kind: 'publish'; readonly entries: readonly SignedEntry[] }
   | { readonly kind: 'republish'; readonly ids: readonly string[] };
 
-/** An intent that went into a write, with what it became. */
+/** A queued intent that was included in a write, with the change that it produced. */
 export interface Applied {
   readonly intent: Intent;
   /** The change that was applied, if the intent changed the estate. */
@@ -38,9 +41,9 @@ export interface Applied {
 export interface InFlight {
   readonly write: number;
   readonly applied: readonly Applied[];
-  /** The entries that it adds to the replicated set. */
+  /** The entries that the write adds to the replicated set. */
   readonly entries: readonly SignedEntry[];
-  /** The register writes that it stores, which the guardians have already decided. */
+  /** The register writes that this disk write stores, which the guardians have already decided. */
   readonly decided: readonly Decided[];
   /** True if this persist itself decides a register write, because the node stores its register alone. */
   readonly isSelf: boolean;
@@ -67,13 +70,13 @@ export interface OwnRegister {
   doubt: 'new' | 'read' | undefined;
   /** The intents in the proposal that the guardians are voting on. */
   writing: readonly Applied[] | undefined;
-  /** Decided, and not stored here yet. */
+  /** The writes that the guardians have decided and this node has not stored yet. */
   decided: Decided[];
-  /** It must be read again, as soon as nothing else is under way: others may have written to it. */
+  /** True if another member may have written to the register, so this node must reread it once its proposer is idle. */
   wantsRead: boolean;
   /** When a change of guardians may be tried again. */
   moveAtMs: number;
-  /** Until when guardians that were drawn, and are not connected yet, are waited for. */
+  /** Until when this node waits for its newly chosen guardians to connect. */
   lookAtMs: number;
   /** In a large cluster, the drawn guardians that are awaited until `lookAtMs`. There is no new draw meanwhile. */
   drawn: readonly Guardian[];
@@ -89,9 +92,15 @@ export interface OwnRegister {
   relieved: MemberId | undefined;
   /** Members that declined to guard the next epoch or did not answer, and until when draws skip them. */
   readonly declined: Map<string, number>;
-  /** Members that were replaced recently as unreachable guardians: when last, and whether that was not the first time. */
+  /**
+   * The members that this node recently replaced as unreachable guardians. Each entry has the time of the last
+   * replacement, and whether the member had been replaced before.
+   */
   replaced?: Map<MemberId, { readonly atMs: number; readonly isRepeated: boolean }>;
-  /** The last value that was read with its votes, and the epoch of those who voted: what this member can prove to others. */
+  /**
+   * The last value that this node read together with its votes, and their epoch. The node can prove this value to
+   * others.
+   */
   proven: { readonly epoch: number; readonly decided: DecidedCell<Estate> } | undefined;
   /** This member was force-forgotten or retired, and writes nothing any more. */
   isGivenUp: boolean;
@@ -135,14 +144,14 @@ export interface BlockState {
   readonly prefix: Cidr;
   phase: BlockPhase;
   openedAtMs: number;
-  /** Whether it was opened for a container that waited, or may have been. */
+  /** True if the block was, or may have been, opened for a waiting container. */
   readonly isAwaited: boolean;
-  /** Addresses that containers may have: all but the reserved ones. */
+  /** The number of addresses in the block that containers may get. */
   usable: number;
   used: number;
-  /** False until its usage has been counted once, since it may have containers from before this start. */
+  /** False until the block's usage has been counted once, since it may have containers from before this start. */
   isCounted: boolean;
-  /** Since when it is empty; undefined while it is not. */
+  /** Since when the block has been empty. It is undefined while the block is in use. */
   emptySinceMs: number | undefined;
   /** An offline block that this start is opening before it has booted. The run directory has not answered yet. */
   isPublishing?: boolean;
@@ -150,7 +159,7 @@ export interface BlockState {
 
 /** This node's offline blocks. */
 export interface Offline {
-  /** How many of each pool are wanted. */
+  /** How many offline blocks this node wants in each pool. */
   readonly count: number;
   /** True if `count` is only an upper limit, below which the number follows the node's containers. */
   readonly isFitted?: boolean;
@@ -159,25 +168,31 @@ export interface Offline {
   writing?: OfflineMarks | undefined;
   /** After a failed write: when to try again. */
   retryAtMs?: number | undefined;
-  /** Marked blocks that have left the run directory, by `pool prefix`. */
+  /** The offline blocks that have left the run directory, by `pool prefix`. */
   readonly withdrawn: Map<string, Piece>;
-  /** Set if the wall clock was behind the marks at the start: it is trusted once it dates the start to this time or later. */
+  /**
+   * Set if, at startup, the wall clock was earlier than the stored record of offline blocks. The node trusts the clock
+   * again once it has been corrected so that the startup falls at or after this time.
+   */
   readonly earliestStartMs?: number;
   /** Since when this start has reached no member that could confirm it. */
   cutOffSinceMs?: number | undefined;
-  /** Set from when this start uses the blocks until it has booted: the wall-clock time until which plugins may allocate, or 0. */
+  /**
+   * The wall-clock time until which plugins may allocate from unconfirmed offline blocks, or 0 if they may not. It is
+   * set from when this start first uses those blocks until it has booted.
+   */
   untilMs?: number | undefined;
 }
 
 /** One round of asking donors for space in a pool. */
 export interface Round {
   readonly length: number;
-  /** False: only to fill up the reserve. */
+  /** True if this node needs a block now. False if the round only refills its reserve. */
   readonly needed: boolean;
   /** The waiting ADD excludes addresses, so a grant may not help it. */
   readonly isChoosy: boolean;
   readonly tried: Set<MemberId>;
-  /** Donors that others named as having more. */
+  /** The donors that other donors' refusals named as having more space. */
   readonly hinted: MemberId[];
   asked: MemberId | undefined;
   deadlineMs: number;
@@ -207,20 +222,23 @@ export interface Demand {
 /** The connection state of a member that this node has had contact with. */
 export interface Peer {
   connected: boolean;
-  /** When it was connected last; undefined when it never was. */
+  /** When the peer last connected, or undefined if it never has. */
   connectedAtMs: number | undefined;
-  /** When it first connected during this start. */
+  /** When the peer first connected during this start. */
   metAtMs?: number;
-  /** The estimated round-trip time of its last connection. */
+  /** The estimated round-trip time of the peer's last connection. */
   roundTripMs?: number;
   lastHeardMs: number | undefined;
-  /** When its last connection ended. It may have been running until then, so `missedMs` counts only from this time. */
+  /**
+   * When the peer's last connection ended. It may have been running until then, so `missedMs` counts only from this
+   * time.
+   */
   lostAtMs?: number;
-  /** When this node last probed whether it responds. */
+  /** When this node last probed whether the peer responds. */
   probedAtMs?: number;
-  /** Its last connection timed out instead of closing. */
+  /** True if the peer's last connection timed out instead of closing. */
   isSilent?: boolean;
-  /** It said that it leaves. */
+  /** True if the peer has said that it is leaving the cluster. */
   isLeaving: boolean;
 }
 
@@ -235,21 +253,21 @@ export interface Call {
 
 /** The state for a member that requests space from this node, or exchanges grants with it. */
 export interface Partner {
-  /** Token bucket for its requests. */
+  /** The tokens left in the bucket that rate-limits this member's requests for space. */
   tokens: number;
   tokensAtMs: number;
-  /** When the outbox for it is sent again, and the pause after that. */
+  /** When this node next resends its unacknowledged grants to the member. `resendPauseMs` is the pause after that. */
   resendAtMs: number;
   resendPauseMs: number;
-  /** The grant that it must accept next, and since when this node has waited for that. */
+  /** The grant that the member must accept next, and since when this node has waited for that. */
   oldestGrant?: { readonly counter: number; readonly sinceMs: number } | undefined;
   /** Grants that cannot be judged before a predecessor arrives, by counter. */
   readonly waitingGrants: Map<number, Extract<Message, { type: 'grant' }>>;
-  /** When this node last asked it to send missing grants again. */
+  /** When this node last asked the member to send missing grants again. */
   askedAgainAtMs: number;
-  /** This node has reread its register since the member claimed more grants than that has. */
+  /** True if this node has reread its register since the member claimed more grants than the register shows. */
   isDoubtRead: boolean;
-  /** When it last sent a survey. */
+  /** When the member last asked this node, by a `survey`, which blocks it could spare. */
   surveyedAtMs?: number;
 }
 
@@ -258,14 +276,17 @@ export interface Search {
   readonly pool: string;
   readonly excluded: readonly Cidr[];
   wishedAtMs: number;
-  /** Another survey is needed: an ADD asked again after the last one began, or that one had no conclusion. */
+  /**
+   * True if the owners must be surveyed again, because an ADD repeated its request after the last survey began, or
+   * because that survey was inconclusive.
+   */
   isRepeated: boolean;
   /** No survey begins before this time. */
   nextAtMs: number;
   survey?: Survey | undefined;
   /** The conclusion of the last survey. */
   shortage?: Shortage | undefined;
-  /** When the last survey began that found only kept addresses. */
+  /** The start time of the last survey that found no free addresses except those kept for sticky names. */
   onlyKeptAtMs?: number;
   /** An owner in reach did not answer a survey in time. */
   hasSilent: boolean;
@@ -290,19 +311,19 @@ export interface Survey {
 /** Why no owner offered a block. The counts are the sums of those in `Stock`. */
 export interface Shortage extends Pick<Stock, 'cooling' | 'stranded' | 'held'> {
   readonly kind: 'full' | 'stranded' | 'cooldown' | 'unreachable';
-  /** The members that have those addresses, or that are unreachable. */
+  /** The members that have the free addresses counted here, or the owners that are unreachable. */
   readonly members: readonly MemberId[];
   /** When the survey began, by the wall clock, and when it ended, by the monotonic one. */
   readonly checkedWallMs: number;
   readonly atMs: number;
-  /** From `atMs` until the first block can move. */
+  /** The time from `atMs` until the first block ends its cooldown and can be granted. */
   readonly cooldownMs?: number;
 }
 
 /** A waiting ADD's request for a block, with the prefixes that it cannot use. */
 export interface Wish {
   readonly excluded: readonly Prefix[];
-  /** Monotonic milliseconds. */
+  /** When the ADD last made the request, in monotonic milliseconds. */
   readonly atMs: number;
 }
 
@@ -310,7 +331,7 @@ export interface Wish {
 export interface Pace {
   readonly level: number;
   readonly headroom: number;
-  /** Monotonic milliseconds. */
+  /** When the rate was last updated, in monotonic milliseconds. */
   readonly atMs: number;
 }
 

@@ -41,7 +41,10 @@ import type {
   Wish,
 } from './parts.ts';
 
-/** The slices, as their modules may write them. New fields go here, where no public type shows them. */
+/**
+ * The writable parts ("slices") of a node's state, one for each module. New fields go here, where no public type shows
+ * them.
+ */
 export interface Slices extends PublicSlices {
   readonly fences: Always<'fences', 'fences'>;
   readonly blocks: PublicSlices['blocks'] & {
@@ -74,7 +77,7 @@ export interface Slices extends PublicSlices {
     readonly requests: Map<string, AddressRequest>;
   };
   readonly handover: {
-    /** Absent until this node first takes part in a handover. */
+    /** The state of VM address handovers. It is absent until this node first takes part in one. */
     handovers?: Handovers;
   };
 }
@@ -85,11 +88,11 @@ type Always<
   Field extends keyof PublicSlices[Module],
 > = PublicSlices[Module] & Required<Pick<PublicSlices[Module], Field>>;
 
-/** The fields that were released as part of `NodeState`. Add none. */
+/** The fields that were released as part of `NodeState`. Add new fields to `Slices` instead. */
 export interface PublicSlices {
-  /** Written by `raise`, `lower`, `send` and `endCall`. */
+  /** The alarms and on-demand dials. Only `raise`, `lower`, `send` and `endCall` write them. */
   readonly state: {
-    /** By `code subject`. */
+    /** The raised alarms, keyed by code and subject with a space between them. */
     readonly alarms: Map<string, Alarm>;
     /** Members that were dialled on demand and have not connected yet. Empty in a fully connected cluster. */
     readonly called: Map<MemberId, Call>;
@@ -107,7 +110,7 @@ export interface PublicSlices {
     toldEarlyMs: number;
     /** When this start last announced a change of its durable addresses. */
     toldDurableMs?: number;
-    /** In the order in which this node met them. */
+    /** The members that this node has had contact with, in the order of first contact. */
     readonly peers: Map<MemberId, Peer>;
     /** Connected peers that this node does not know as members. Their messages are ignored. */
     readonly strangers: Set<MemberId>;
@@ -128,7 +131,7 @@ export interface PublicSlices {
     confirmedFor?: PoolsByName | undefined;
   };
   readonly blocks: {
-    /** By `pool prefix`. */
+    /** The blocks in this node's run directory, by `blockKey`. */
     readonly blocks: Map<string, BlockState>;
     /** When each hold-down ends, by `pool prefix`. */
     readonly rests: Map<string, number>;
@@ -142,7 +145,7 @@ export interface PublicSlices {
     isInDoubt: boolean;
   };
   readonly replication: {
-    /** When hashes are compared next. */
+    /** When this node next compares the hash of its replicated set with a peer's. */
     syncAtMs: number;
     /** This node has just joined and has not synced with any member, so it does not know who owns what. */
     isNew: boolean;
@@ -187,7 +190,10 @@ export interface PublicSlices {
     readonly endedAtMs: Map<MemberId, number>;
     /** Each owner's remaining allowance of new epochs on this node, and when it was computed. */
     readonly begun: Map<MemberId, { readonly left: number; readonly atMs: number }>;
-    /** Hold-down reports by owner, as local deadlines. `inherited`: the same by the records of a seal that this node proposed. */
+    /**
+     * The hold-down deadlines that each guarded owner has reported, converted to this node's clock. If this node has
+     * proposed the owner's seal, `inherited` has the same deadlines under the ids of the new records.
+     */
     holdDowns?: Map<
       MemberId,
       {
@@ -241,7 +247,7 @@ export interface PublicSlices {
   readonly exchange: {
     readonly demands: Map<string, Demand>;
     readonly partners: Map<MemberId, Partner>;
-    /** Partners whose grants wait here; some may have none left. */
+    /** The donors whose grants this node has deferred. A donor may stay listed after its last grant was accepted. */
     readonly waitingFrom: Set<MemberId>;
     /** A request or a grant waits until this node can accept space. */
     isExchangeDeferred: boolean;
@@ -251,7 +257,7 @@ export interface PublicSlices {
     readonly promised?: Map<string, { readonly to: MemberId; readonly atMs: number }>;
   };
   readonly supply: {
-    /** Absent on a node that neither wants nor has offline blocks. */
+    /** The state of the offline blocks. It is absent on a node that neither wants nor has any. */
     offline?: Offline;
     /** Pools in which an ADD found no free address, and no block has opened since. */
     readonly wanted: Set<string>;
@@ -299,11 +305,11 @@ export interface PublicSlices {
     readonly failedForgets: Set<MemberId>;
   };
   readonly names: {
-    /** Absent unless a pool's addresses follow names. */
+    /** The table of sticky names. It is absent unless a pool's addresses follow names between nodes. */
     names?: Names;
   };
   readonly checkpoints: {
-    /** Absent until this node first has to do with checkpoints. */
+    /** The state of the work on checkpoints, which is created on first use. */
     checkpoints?: Checkpoints;
   };
   readonly census: { readonly censuses: Censuses };
@@ -322,7 +328,7 @@ export interface PublicSlices {
     retryAtMs: number | undefined;
   };
   readonly reducer: {
-    /** The tick that was asked for last. */
+    /** The time of the tick that the reducer last requested. */
     wakeAtMs: number;
   };
 }

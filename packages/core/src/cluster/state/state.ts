@@ -34,7 +34,7 @@ export interface NodeState extends Fixed, ReadOnly<Joined<PublicSlices>> {}
 
 /** A `NodeState` with its private fields. No public type may refer to it. */
 export interface State extends Fixed, ReadOnly<Joined<Slices>> {
-  /** See `NodeOptions.zone`. */
+  /** The node's zone until its first `announce` input. */
   readonly startZone: string;
 }
 
@@ -138,7 +138,7 @@ function noBlocks(): Slices['blocks'] {
   };
 }
 
-/** No space was requested or promised yet. */
+/** Returns the initial state of the exchange module, before any request or grant. */
 function nothingTraded({ pools }: Genesis): Slices['exchange'] {
   const demands = new Map(pools.map((pool) => [pool.name, newDemand()]));
   return {
@@ -180,7 +180,7 @@ function nothingKept(rules: Rules<Estate, Change> | undefined): Slices['guarding
   };
 }
 
-/** A node begins as in a small cluster: it stays connected to everybody. */
+/** Returns the initial peering state, in which a node stays connected to all members. */
 function smallCluster(): Slices['peering'] {
   return { stayConnectedTo: undefined, neighbours: [], renewAtMs: 0, arePeersStale: true };
 }
@@ -241,7 +241,7 @@ export function newDemand(): Demand {
   };
 }
 
-/** The agent repeats the count of waiting ADDs ten times a second, so an older one is void. Milliseconds. */
+/** How long a count of waiting ADDs stays valid, in milliseconds. The agent repeats the count ten times a second. */
 const backlogMs = 1_000;
 
 /** How many more blocks of a pool the waiting ADDs need: 1 unless the agent has counted more. */
@@ -306,7 +306,7 @@ export function unusableIn(
   return withheld === undefined ? fencedIn(state, pool) : [...fencedIn(state, pool), ...withheld];
 }
 
-/** The blocks that the disk has, or may have in a moment, as offline blocks. */
+/** Returns the offline blocks that are recorded on disk, or whose record is being written. */
 export function markedOffline({ offline }: Pick<NodeState, 'offline'>): readonly Piece[] {
   return [...(offline?.stored?.blocks ?? []), ...(offline?.writing?.blocks ?? [])];
 }

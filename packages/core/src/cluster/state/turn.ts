@@ -148,7 +148,10 @@ export function withLiveCount(state: NodeState, alarm: Alarm): Alarm {
   return { ...alarm, args: { ...alarm.args, inUse }, message: `${alarm.message}. ${live}` };
 }
 
-/** How many addresses of these blocks are in use; empty when none is. `areLost`: others own them for certain. */
+/**
+ * Describes for an alarm how many addresses of these blocks are in use, or returns an empty string if none is.
+ * `areLost` means that other members certainly own the blocks.
+ */
 export function stillUsed(blocks: Iterable<Pick<BlockUsage, 'used'>>, areLost: boolean): string {
   const counts = [...blocks].flatMap(({ used }) => (used > 0 ? [used] : []));
   const live = counts.reduce((sum, each) => sum + each, 0);

@@ -1,24 +1,31 @@
 /**
  * How many offline blocks of a pool a node wants.
  *
- * Guarantee: a fitted number is never below that of the stored marks, because only an operator's action may drop a mark.
+ * Guarantee: an automatically chosen ("fitted") number is never below the number of offline blocks recorded on disk,
+ * because only an operator's action may remove one from that record.
  */
 import { capacityOf } from '../blocks/index.ts';
 import { blockKey, type NodeState, sliceOf } from '../state/index.ts';
 
-/** A node fits at most this share of a pool's blocks as offline blocks, because it never grants them to other nodes. */
+/**
+ * A node automatically keeps at most this share of a pool's blocks as offline blocks, because it never grants them to
+ * other nodes.
+ */
 const largestShare = 1 / 8;
-/** A pool with at most this many addresses cannot spare any for fitted offline blocks. */
+/** In a pool with at most this many addresses, a node keeps no offline blocks automatically. */
 const smallPoolAddresses = 256;
 
-/** The configured number, or with `isFitted`, one more than the node has while its containers would fill those. */
+/**
+ * Returns how many offline blocks this node wants in a pool. That is the configured number, unless `isFitted` makes it
+ * an upper limit. The node then adds one block at a time while its containers would fill those that it has.
+ */
 export function offlineCount(state: NodeState, name: string): number {
   const { count = 0, isFitted, stored } = state.offline ?? {};
   const pool = state.pools.get(name);
   if (!isFitted || pool === undefined) return count;
   const marked = (stored?.blocks ?? []).filter((block) => block.pool === name);
   const { blocks, addresses } = capacityOf(pool);
-  // Single-address blocks exist so that each address can move between nodes.
+  // A pool of single-address blocks counts as small, because its addresses must stay free to move between nodes.
   const isSmall =
     addresses <= smallPoolAddresses ||
     addresses <= blocks ||

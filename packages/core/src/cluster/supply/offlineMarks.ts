@@ -1,9 +1,10 @@
 /**
- * Which blocks are offline blocks, and the record of them on disk.
+ * Which blocks are offline blocks, and the record of them on disk. A block in that record is "marked".
  *
- * Guarantee: a block is marked only while it is open, and leaves the register's open blocks only after its mark is durably gone. So
- * every marked block is still this node's after any crash, unless an operator moved it. A mark is dropped only as a result of what an
- * operator or a Byzantine member did, because a restored disk brings dropped marks back.
+ * Guarantee: a block is marked only while it is open, and leaves the register's open blocks only after its mark is
+ * durably gone. So every marked block is still this node's after any crash, unless an operator moved it. A mark is
+ * dropped only as a result of what an operator or a Byzantine member did, because a restored disk brings dropped marks
+ * back.
  */
 
 import { alarm } from '../../diagnostics/index.ts';
@@ -27,23 +28,28 @@ import {
 import { intend } from '../writes/index.ts';
 import { offlineCount } from './offlineCount.ts';
 
-/** How often the times on disk are renewed: every 5 minutes, or 20 times per hold-down. Milliseconds. */
+/**
+ * How often the timestamps in the stored record of offline blocks are renewed: every 5 minutes, or 20 times per
+ * hold-down. Milliseconds.
+ */
 function renewMs({ tuning }: NodeState): number {
   return Math.min(300_000, Math.max(1_000, tuning.forgetRestMs / 20));
 }
 
-/** Takes the option and the stored marks. Without either, a node has no offline state. */
+/**
+ * Loads the configured number of offline blocks and their stored record. Without either, a node has no offline state.
+ */
 export function startOffline({ state, env }: Turn, input: Extract<Input, { type: 'start' }>): void {
   const { offlineBlocks: count = 0, offlineMarks: stored } = input;
   if (count === 0 && (stored?.blocks.length ?? 0) === 0) return;
-  // A hardware clock may lag a little behind the system clock of the last boot.
+  // Allow some slack, because after a reboot the hardware clock may lag behind the previous boot's system clock.
   const earliestMs = (stored?.seenAtMs ?? 0) - renewMs(state);
   const behind = (env.wallMs ?? 0) < earliestMs ? { earliestStartMs: earliestMs } : {};
   const fitted = input.fitsOfflineBlocks ? { isFitted: true } : {};
   sliceOf(state, 'supply').offline = { count, stored, withdrawn: new Map(), ...behind, ...fitted };
 }
 
-/** Stores the marks if they changed, and reopens or releases marked blocks that have left the run directory. */
+/** Stores the record of offline blocks if it changed. Reopens or releases those that have left the run directory. */
 export function offlineMarksDue(turn: Turn): void {
   const { state, env } = turn;
   const { offline } = sliceOf(state, 'supply');
@@ -58,7 +64,7 @@ export function offlineMarksDue(turn: Turn): void {
   turn.effects.push({ type: 'persistOffline', marks: next });
 }
 
-/** The write of the marks has ended. */
+/** Handles the success or failure of storing the record of offline blocks. */
 export function onOfflineStored(turn: Turn, failure: string | undefined): void {
   const { state, env } = turn;
   const { offline } = sliceOf(state, 'supply');
@@ -73,7 +79,7 @@ export function onOfflineStored(turn: Turn, failure: string | undefined): void {
 
 /** Returns a withdrawn block to the reserve, once it is no longer recorded as an offline block. */
 export function release(turn: Turn, block: Piece): void {
-  // The run directory lost the claims of its durable addresses. Opening the block restores them.
+  // Reopen a block with durable addresses instead. That restores their claims, which the run directory has lost.
   if (hasDurable(turn.state, block)) return openAgain(turn, block);
   const { pool, prefix } = block;
   if (isMarkedOffline(turn.state, pool, prefix))
@@ -88,7 +94,8 @@ function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piec
   for (const [key, block] of [...withdrawn]) {
     withdrawn.delete(key);
     if (state.blocks.get(key)?.phase !== 'withdrawn') continue;
-    // A node that is cut off keeps its marks even while it leaves, and would withdraw the block again at once.
+    // A leaving node does not reopen the block, because it would withdraw it again at once. While such a node is cut
+    // off, `kept` still lists its offline blocks.
     if (!state.isLeaving && kept.some((each) => isSame(each, block))) openAgain(turn, block);
     else release(turn, block);
   }
@@ -136,7 +143,10 @@ function choose(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
   });
 }
 
-/** True if all its addresses are excluded or fenced, or if a dispute resolution has taken it out of the run directory. */
+/**
+ * True if all of the block's addresses are excluded or fenced, or if a dispute resolution has taken it out of the run
+ * directory.
+ */
 function isUnwanted({ state, env }: Turn, { pool, prefix }: Piece): boolean {
   const block = state.blocks.get(blockKey(pool, prefix));
   if (block !== undefined) return block.usable === 0;

@@ -27,17 +27,19 @@ export type OfflineTerm =
   | { readonly state: 'clock-behind'; readonly seenAtMs: number }
   | { readonly state: 'unconfirmed' };
 
-/** What the stored marks allow at this time. */
+/** Returns until when the stored record of offline blocks allows allocation, or why it allows none. */
 export function offlineTerm(state: NodeState, env: Pick<Env, 'wallMs' | 'nowMs'>): OfflineTerm {
   const { wallMs, nowMs } = env;
   const { confirmedAtMs, seenAtMs = 0, start } = state.offline?.stored ?? {};
   const { bootNonce } = estateOf(state);
-  // A start that did not keep these marks, such as one of an older version, may have released the blocks.
+  // The record of offline blocks is stale if another start has written the register since. That start, for example of
+  // an older release, may have released the blocks without updating the record.
   const isCurrent = bootNonce === start || bootNonce === state.bootNonce;
   const isDoubted = state.isInDoubt || state.register.doubt !== undefined || isIsolated(state);
   if (confirmedAtMs === undefined || wallMs === undefined || !isCurrent || isDoubted)
     return { state: 'unconfirmed' };
-  // A clock that was unset must be corrected. It is not right just because it has run long enough.
+  // Judge the wall clock by the startup time that it implies. A clock that was unset at boot must be corrected, and
+  // must not gain trust just by running long enough.
   const startMs = wallMs - (nowMs - state.startedAtMs);
   const isUnset = !state.booted && startMs < (state.offline?.earliestStartMs ?? startMs);
   if (wallMs < seenAtMs || isUnset) return { state: 'clock-behind', seenAtMs };
@@ -45,7 +47,7 @@ export function offlineTerm(state: NodeState, env: Pick<Env, 'wallMs' | 'nowMs'>
   return { state: wallMs < untilMs ? 'valid' : 'expired', untilMs };
 }
 
-/** The stored marks that this node may use, as far as it knows. */
+/** Returns the stored offline blocks that this node may still use, as far as it knows. */
 export function offlineBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): readonly Piece[] {
   const { stored, count = 0 } = state.offline ?? {};
   if (stored === undefined || state.isLeaving) return [];
@@ -81,8 +83,8 @@ function isCutOff(state: NodeState): boolean {
 }
 
 /**
- * True if offline blocks are open, and no others. The time limit applies to the whole run directory, so blocks that an earlier
- * start of this boot left there keep that start's limit.
+ * Opens the offline blocks, and returns true if any is open. Returns false at once if an earlier start left other
+ * blocks in the run directory: a new time limit would apply to those too, and they must keep their old one.
  */
 function openMarked(turn: Turn): boolean {
   const { state, env } = turn;

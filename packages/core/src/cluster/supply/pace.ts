@@ -8,7 +8,7 @@
 import type { Tuning } from '../contract/index.ts';
 import type { Pace } from '../state/index.ts';
 
-/** A burst asks for half as much headroom after this time. */
+/** The number of extra free addresses that a burst of allocations calls for halves after this time. */
 export const halfLifeMs = 300_000;
 /** The interval at which the agent counts allocated addresses. */
 export const usageEveryMs = 1_000;
@@ -31,7 +31,7 @@ export function quicken(pace: Pace, taken: number, nowMs: number, lead: number):
   return { level, headroom: Math.max(headroomAt(pace, nowMs), level), atMs: nowMs };
 }
 
-/** How many free addresses the pace asks for. */
+/** Returns how many free addresses the recent allocation rate calls for. */
 function headroomAt({ headroom, atMs }: Pace, nowMs: number): number {
   return headroom * 2 ** (-Math.max(0, nowMs - atMs) / halfLifeMs);
 }

@@ -37,10 +37,10 @@ export interface Supply {
   readonly excluded: readonly Prefix[];
 }
 
-/** What to do, in this order. */
+/** The actions that get a node enough free addresses of a pool, in the order in which it takes them. */
 interface Plan {
   readonly open: readonly Cidr[];
-  /** Request one block by name: see `sought.ts`. */
+  /** If set, the node requests one specific block. See `sought.ts`. */
   readonly named?:
     | { readonly kind: 'unfenced'; readonly fence: Fence }
     | { readonly kind: 'confined'; readonly hasReserve: boolean };
@@ -54,7 +54,7 @@ interface Need {
   readonly isShort: boolean;
   /** A block should be opened if the reserve has one. */
   readonly isDue: boolean;
-  /** Free addresses that the node lacks up to its low mark. */
+  /** How many more free addresses the node needs to reach `lowMark`. */
   readonly lacking: number;
   readonly hasFewFree: boolean;
   readonly needsOffline: boolean;
@@ -84,7 +84,7 @@ export function planSupply(supply: Supply): Plan {
   return { open, named, request: hasPlenty(spare, pool) ? request : 'urgent' };
 }
 
-/** While space is scarce, a node opens no block ahead of need. */
+/** Determines how much the node needs another block. While space is scarce, a node opens no block ahead of need. */
 function needOf({ state, pool, nowMs }: Supply): Need {
   const free = freeCommitted(state, pool);
   const marks = watermarksOf(state, pool);
@@ -116,14 +116,17 @@ function nextBlock({ state, pool, spare, excluded }: Supply, need: Need): Cidr |
   return pickFor(spare, pool, othersOwn) ?? pickCommit(spare, pool);
 }
 
-/** The blocks of one write: as many as `batchOf` says if no address is free, and otherwise enough to reach the low mark. */
+/**
+ * Picks the blocks to open in one write: `batchOf` blocks if no address is free, otherwise enough to reach `lowMark`.
+ */
 function batchFrom(
   { state, pool, nowMs, spare, excluded }: Supply,
   need: Need,
   first: Cidr,
 ): readonly Cidr[] {
   const isExhausted = state.wanted.has(pool.name) || freeCommitted(state, pool) === 0;
-  // The low mark of a small pool falls as the node learns of more members, so its spares open one by one.
+  // In a small pool, open one spare block at a time, because the wanted number of free addresses falls as this node
+  // learns of more members.
   const most = state.small.has(pool.name) ? 1 : maxBlocksAtOnce;
   const count = isExhausted
     ? batchOf(state, pool, nowMs)
@@ -133,14 +136,17 @@ function batchFrom(
   return [...new Set([first, ...blocksFor(spare, pool, unusable, count)])];
 }
 
-/** `reserve` counts the spare blocks, of which `opened` are about to be opened. */
+/**
+ * True if the node should request space for its reserve. `reserve` counts the spare blocks, of which `opened` are about
+ * to be opened.
+ */
 function needsRefill(supply: Supply, need: Need, reserve: number, opened: number): boolean {
   const { state, pool, nowMs } = supply;
   if (isScarce(state, pool.name, nowMs)) return false;
   if (reserve - opened < watermarksOf(state, pool).reserveBlocks) return true;
   if (reserve > 0) return false;
   if (opened === 0 && !hasOpen(state, pool)) return true;
-  // Under a fence, what arrives may be fenced too.
+  // Request no space for offline blocks during a migration, because the granted space may be fenced too.
   return need.needsOffline && fencedIn(state, pool.name).length === 0;
 }
 

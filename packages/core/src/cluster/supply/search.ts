@@ -36,19 +36,25 @@ import { batchOf, freeFor, helps, isCommitting, isConfined, pickFor } from './wi
 const liveMs = 1_000;
 /** `status` shows the result of a search for this long after the plugin's last request. */
 const keepMs = 30_000;
-/** Offers are collected for at most this long before one is chosen. An ordinary request gets the same head start. */
+/**
+ * The longest time for which a search collects owners' offers before it chooses one. An ordinary request for space gets
+ * the same time as a head start.
+ */
 const gatherMs = 100;
-/** An owner that has not answered by then may be too old for surveys, so ordinary requests go out as well. */
+/**
+ * If an owner has not answered a survey within this time, this node also sends ordinary requests for space. The owner
+ * may run a release without surveys.
+ */
 const silentMs = 250;
-/** Unanswered questions at a time: in a large cluster each needs a connection. */
+/** The most `survey` messages that may be unanswered at a time. In a large cluster, each needs a connection. */
 const maxOutstanding = 16;
-/** Owners that one survey asks. */
+/** The most owners that one survey asks for spare blocks. */
 const maxSurveyed = 256;
 
-/** A container waits for an address outside `excluded`. */
+/** Starts or prolongs the search for an address outside `excluded`, for a waiting container. */
 export function beginSearch({ state, env }: Turn, pool: Pool, excluded: readonly Cidr[]): void {
   const { searches } = sliceOf(state, 'supply');
-  // Under a fence the requester names the block itself: see `sought.ts`.
+  // Do not survey owners while a migration fence is open. This node then picks a block itself: see `sought.ts`.
   if (state.fences.get(pool.name)?.state === 'open' || capacityOf(pool).blocks === 0) return;
   const key = [pool.name, ...excluded].join(' ');
   const known = searches.get(key);
@@ -75,7 +81,10 @@ export function isSearching({ searches }: State, pool: string): boolean {
   return all.length > 0 && !all.some(({ hasSilent }) => hasSilent);
 }
 
-/** True if a survey that began at `sinceMs` or later found no free address outside `excluded`, but a kept one. */
+/**
+ * True if a survey that began at `sinceMs` or later found no free address outside `excluded`, except one that is kept
+ * for a sticky name.
+ */
 export function hasOnlyKept(
   { searches }: State,
   pool: string,
@@ -95,7 +104,7 @@ export function isOfferPending({ searches, sought }: State, name: string): boole
   );
 }
 
-/** Moves every search on, and ends those that are served or were not repeated. */
+/** Advances every search for an address. Ends a search once it has succeeded, or its ADD has stopped asking. */
 export function searchesDue(turn: Turn): void {
   const { state, env } = turn;
   const { searches, wanted } = sliceOf(state, 'supply');
@@ -109,12 +118,12 @@ export function searchesDue(turn: Turn): void {
       continue;
     }
     searches.delete(key);
-    // A small pool has no block to spare for a container that has stopped waiting.
+    // Cancel the request for space too. A small pool cannot spare a block for a container that has stopped waiting.
     if (state.small.has(search.pool)) wanted.delete(search.pool);
   }
 }
 
-/** When a search needs another look. */
+/** Returns the next time at which a search for an address has work to do. */
 export function searchesWakeMs({ searches }: State, nowMs: number): number {
   let atMs = Number.POSITIVE_INFINITY;
   for (const { survey, wishedAtMs, nextAtMs } of searches.values()) {
@@ -160,7 +169,10 @@ function advance(turn: Turn, pool: Pool, search: Search, excluded: readonly Pref
   search.nextAtMs = env.nowMs + pauseAfter(search, survey);
 }
 
-/** Longer where more owners were asked, and while nothing can come before a cooldown ends. */
+/**
+ * Returns the pause before the next survey of owners. It is longer if many owners were asked, or if no block can be
+ * granted until a cooldown ends.
+ */
 function pauseAfter({ shortage }: Search, { asked }: Survey): number {
   const leastMs = gatherMs + 5 * asked.size;
   return Math.max(leastMs, Math.min(shortage?.cooldownMs ?? 0, liveMs / 2));
@@ -172,7 +184,7 @@ function newSurvey(turn: Turn, pool: Pool, search: Search, excluded: readonly Pr
   const owners = [...sharesIn(env.replica.view, pool, area).keys()].filter(
     (member) => member !== state.member,
   );
-  // Connected owners first, and otherwise at random.
+  // Ask connected owners first, and otherwise in random order.
   const unasked = owners
     .filter((member) => isInReach(turn, member))
     .map((member) => ({ member, rank: env.random() - Number(isReachable(state, member)) }))
@@ -192,7 +204,7 @@ function newSurvey(turn: Turn, pool: Pool, search: Search, excluded: readonly Pr
   };
 }
 
-/** How many owners may still answer. */
+/** Notes whether an owner is late in answering the survey, and returns how many owners may still answer. */
 function watchSilence(turn: Turn, search: Search, { asked, answers }: Survey): number {
   const { state, env } = turn;
   const open = [...asked].filter(([member]) => !answers.has(member));
@@ -229,7 +241,7 @@ function request(
     if (env.nowMs - atMs < answerMs(state, donor, 'grant')) coming += 1;
     else slow.set(donor, 'no answer');
   }
-  // Reserve first: an idle block is some node's spare.
+  // Prefer offers of reserve blocks, because an unused open block is its owner's supply of free addresses.
   const cost = ({ donor, rank }: Survey['offers'][number]): number =>
     rank + (slow.has(donor) ? 2 : 0);
   survey.offers.sort((a, b) => cost(b) - cost(a));
@@ -257,7 +269,7 @@ export function onStock(
     if (!survey.asked.has(from) || survey.answers.has(from)) continue;
     survey.answers.set(from, stock);
     for (const [rank, blocks] of [stock.reserve, stock.idle].entries()) {
-      // At random, so that nodes which search at the same time choose different blocks.
+      // Rank the offers at random, so that nodes which search at the same time choose different blocks.
       for (const block of blocks.filter((each) => isOwner(turn, from, pool, each)))
         survey.offers.push({ donor: from, block, rank: rank + env.random() });
     }
@@ -265,7 +277,10 @@ export function onStock(
   searchesDue(turn);
 }
 
-/** A Byzantine member could otherwise fill the search with offers of what is not its own. */
+/**
+ * True if the member owns this block in the view. The check keeps a Byzantine member from flooding a search with offers
+ * of other members' blocks.
+ */
 function isOwner({ state, env }: Turn, member: MemberId, pool: string, block: Cidr): boolean {
   const isBlock = prefixOf(block).length === state.pools.get(pool)?.blockLength;
   return isBlock && env.replica.view.lookup(pool, block)?.owner === member;
@@ -331,7 +346,7 @@ function shortageOf(
     return undefined;
   const members = having(({ stranded, held }) => stranded + held > 0);
   if (members.length > 0) return { ...facts, kind: 'stranded', members };
-  // Fenced addresses were left out of the survey, and may be free.
+  // Do not report a pool with a fence as full. The survey skipped the fenced addresses, which may be free.
   return fencedIn(state, pool.name).length > 0 ? undefined : { ...facts, kind: 'full', members };
 }
 
@@ -339,8 +354,8 @@ function shortageOf(
 const waitingMs = 2_000;
 
 /**
- * True if a waiting container would take a kept address, and the names module can fetch one or is fetching one. It then no longer counts
- * as kept here.
+ * True if a waiting container could get another name's sticky address as a last resort. An address that is already
+ * being fetched counts too, although `names.kept` no longer lists it.
  */
 function hasLastResort({ state, env }: Turn, pool: Pool, excluded: readonly Prefix[]): boolean {
   const { names } = state;

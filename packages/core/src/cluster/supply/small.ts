@@ -43,7 +43,10 @@ export function onDemandDue({ state, env }: Turn, pool: Pool): void {
   else if (wasRefused || hasOpened(state, pool)) onDemand.add(pool.name);
 }
 
-/** A block that is still opening does not count, because plugins cannot use it yet. */
+/**
+ * True if this node has an open block of the pool. A block that is still opening does not count, because plugins cannot
+ * use it yet.
+ */
 function hasOpened({ blocks }: Turn['state'], { name }: Pool): boolean {
   for (const { pool, phase } of blocks.values()) if (pool === name && phase === 'open') return true;
   return false;

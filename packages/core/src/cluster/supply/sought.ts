@@ -76,13 +76,15 @@ function openThis(turn: Turn, pool: Pool, block: Cidr): boolean {
   return true;
 }
 
-// Space for a node whose reserve is all fenced. A donor does not know what is fenced for the requester, so the requester names a
-// block, as it does for a requested address.
+// This section gets space for a node whose reserve is all fenced. A donor does not know what is fenced for the
+// requester, so the requester names a block, as it does for a requested address.
 
-/** The least time between two requests for a drawn block. Milliseconds. */
+/** The least time between two requests for a randomly chosen block. Milliseconds. */
 const pauseMs = 200;
 const maxDraws = 32;
-/** Blocks are drawn from the start of a prefix: blocks far apart would fragment a large one. */
+/**
+ * A random block is chosen among this many at the start of a prefix. Blocks far apart would fragment a large prefix.
+ */
 const maxSpread = 256;
 
 /**

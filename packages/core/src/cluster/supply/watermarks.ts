@@ -54,7 +54,7 @@ const freshMs = 1_000;
 function ensureSpace(turn: Turn, pool: Pool): void {
   const { state, env } = turn;
   if (!mayOpen(state) || state.isLeaving) return;
-  // `poolsDue` applies new zones later in this step, and then plans again.
+  // Skip a pool whose zones have just changed. `poolsDue` applies them later in this step, and then plans again.
   if (env.replica.pools.current.get(pool.name)?.zone?.join() !== pool.zone?.join()) return;
   onDemandDue(turn, pool);
   if (isOutsideZone(state, pool.name)) {
@@ -105,7 +105,7 @@ export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>):
   ensureSpace(turn, pool);
 }
 
-/** The run directory's count of what is used. A block that is not listed is empty. */
+/** Handles the run directory's count of the addresses in use in each block. A block that is not listed is empty. */
 export function onUsage(turn: Turn, input: Extract<Input, { type: 'usage' }>): void {
   const { state, env } = turn;
   const { paces } = sliceOf(state, 'supply');
@@ -134,8 +134,8 @@ export function onPublished(turn: Turn, input: Extract<Input, { type: 'published
 }
 
 /**
- * Withdraws blocks that have been empty for long, while enough free addresses remain. None in quarantine: nothing goes back to
- * reserve then, and each new need would take another block out of it.
+ * Withdraws blocks that have been empty for long, while enough free addresses remain. A quarantined node withdraws
+ * none: it cannot return them to the reserve, so opening replacements would use the reserve up.
  */
 export function withdrawDue(turn: Turn): void {
   const { state, env } = turn;

@@ -40,7 +40,8 @@ export function excludedOf(state: State, pool: string, nowMs: number): readonly 
   const wish: Wish | undefined = state.wishes.get(pool);
   if (wish === undefined) return [];
   if (nowMs - wish.atMs < wishMs) return wish.excluded;
-  // Request rounds back off, so they may outlast the ADD. Under a fence nothing backs off, so the request must expire.
+  // Keep an expired request without exclusions, because its rounds of requests back off. Under a migration fence there
+  // is no backoff, so the request must be dropped.
   if (wish.excluded.length === 0 && state.fences.get(pool)?.state !== 'open') return [];
   sliceOf(state, 'supply').wishes.delete(pool);
   sliceOf(state, 'supply').wanted.delete(pool);
@@ -78,7 +79,10 @@ export function isConfined(pool: Pool, excluded: readonly Prefix[]): boolean {
   return 2 * left < capacityOf(pool).blocks;
 }
 
-/** At least this many addresses outside `excluded` are free in blocks that are open or about to be, and were opened after `sinceMs`. */
+/**
+ * Returns a lower bound on the free addresses outside `excluded`. It counts only blocks that are open or opening, and
+ * were opened after `sinceMs`.
+ */
 export function freeFor(
   state: State,
   pool: Pool,

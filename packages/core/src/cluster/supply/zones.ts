@@ -29,9 +29,9 @@ import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
 
 /** The pause after a probe or a batch of grants. It also slows two nodes that disagree about the zones. Milliseconds. */
 const pauseMs = 500;
-/** The grants of one write to one recipient. */
+/** The most grants to one recipient in one register write. */
 const maxBatch = 16;
-/** No further pool joins a write that has this many changes, which bounds the time of a step. */
+/** Once this many changes are queued, the grants of further pools wait. This bounds the duration of a reducer step. */
 const maxQueued = 64;
 
 /** Takes the next step for all pools that do not serve this node. */
@@ -95,7 +95,7 @@ function recipientsOf(turn: Turn, pool: Pool): readonly MemberId[] {
     .sort((one, other) => Number((shares.get(other) ?? 0n) - (shares.get(one) ?? 0n)));
 }
 
-/** In a large cluster, any message opens a connection. */
+/** In a large cluster, connects to one of these members by sending it a harmless message. */
 function connectToOne(turn: Turn, members: readonly MemberId[]): void {
   const { state, env } = turn;
   if (!isLargeCluster(state)) return;

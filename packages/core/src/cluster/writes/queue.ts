@@ -30,9 +30,7 @@ export function takeOut({ state }: Turn, intents: readonly Intent[]): void {
   sliceOf(state, 'writes').queue = state.queue.filter((each) => !taken.has(each));
 }
 
-/**
- * Puts intents back whose write did not happen. They come first at the next try: what waits now was queued after them.
- */
+/** Returns the intents of a failed write to the front of the queue, so that they keep their original order. */
 export function putBack({ state }: Turn, intents: readonly Intent[]): void {
   sliceOf(state, 'writes').queue = [...intents, ...state.queue];
 }
