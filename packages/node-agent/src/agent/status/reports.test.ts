@@ -61,7 +61,7 @@ function node({
     shell: { state: { ...state, peers, quarantined } },
     state: { store: { identity: { network: 'sha256:00' } } },
     transport: { dials: () => [] },
-    runDirectory: { problems: () => [] },
+    runDirectory: { hasExpired: () => false, problems: () => [] },
     routeProblems: () => [],
     blind: new Map(),
     findings: {
@@ -150,7 +150,10 @@ describe('the status of a node', () => {
           { member: 'Kc', addresses: [], connected: false, refusal: undefined },
         ],
       },
-      runDirectory: { problems: () => [waiting('run-directory', 'records-lost', {})] },
+      runDirectory: {
+        hasExpired: () => false,
+        problems: () => [waiting('run-directory', 'records-lost', {})],
+      },
       routeProblems: () => [
         { prefix: '10.0.1.0/24', reason: 'Kc has no address' },
         { prefix: '', reason: 'not permitted', isRefused: true },
