@@ -9,6 +9,7 @@ import { must } from '@hedgerow/core';
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { Random } from '@hedgerow/core/testing';
 import { createCleanup } from '../support/cleanup.ts';
+import { shuffled } from '../support/shuffled.ts';
 import { until } from '../support/until.ts';
 import { createOldCluster, type Machine, networkText, type OldCluster } from './oldCluster.ts';
 
@@ -70,24 +71,19 @@ export async function migrateRandomly(seed: number, mostNodes = 5): Promise<Tall
   }
 }
 
-function shuffled<T>(random: Random, items: readonly T[]): T[] {
-  const left = [...items];
-  return items.flatMap(() => left.splice(random.below(left.length), 1));
-}
-
 /** Containers run under the old allocator, and then all machines become members. */
 async function prepare(run: Run): Promise<void> {
   const { machines, random, tally } = run;
   // With ptp the new file allows the whole pool, so only the fence keeps a node out of the others' subnets.
   const main = random.chance(0.8) ? { type: 'ptp' } : { type: 'macvlan', master: 'eth0' };
-  for (const [at, machine] of shuffled(random, machines).entries()) {
+  for (const [at, machine] of shuffled(machines, random).entries()) {
     const plugin =
       tally.source === 'host-local'
         ? { ...main, ipam: { type: 'host-local', subnet: `10.244.0.${at * 16}/28` } }
         : { type: 'macvlan', master: 'eth0', ipam: { type: 'whereabouts', range: sharedRange } };
     writeFileSync(machine.host.outside(conf), networkText('old', plugin));
   }
-  for (const machine of shuffled(random, [...machines, ...machines])) await start(run, machine);
+  for (const machine of shuffled([...machines, ...machines], random)) await start(run, machine);
   const [first, ...others] = machines as [Machine, ...Machine[]];
   const token = await first.node.init(pool);
   await first.node.start().untilReady();
@@ -247,7 +243,7 @@ async function runKilled(run: Run, machine: Machine, isUndo: boolean): Promise<v
     switch: () => textOf(host.outside(conf)),
     claim: () => listed(`${boot}/attachments/old`),
   };
-  const [name, look] = shuffled(run.random, Object.entries(effects))[0] as [string, () => unknown];
+  const [name, look] = shuffled(Object.entries(effects), run.random)[0] as [string, () => unknown];
   const delayMs = run.random.below(name === 'start' ? 2_500 : 30);
   const before = look();
   const { ended, kill } = machine.begin(commandOf(run, machine, isUndo));

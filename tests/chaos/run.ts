@@ -5,12 +5,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Random } from '@hedgerow/core/testing';
 import { untilGuardedByAllOthers } from '../support/hostCluster.ts';
 import type { Needs } from '../support/requires.ts';
+import { shuffled } from '../support/shuffled.ts';
 import { checkEveryAddress, checkService } from './checks.ts';
 import { addMachines, type Cluster, together } from './cluster.ts';
 import type { Fault } from './faults.ts';
 import type { Machine } from './machine.ts';
 import { recover } from './operator.ts';
-import { shuffled } from './shuffled.ts';
 import { underLoad } from './workload.ts';
 
 export const needs: Needs = {

@@ -1,7 +1,7 @@
 // Draws everything that a seed decides before the run starts, so that timing cannot change it and a failure can print it.
 
 import { Random } from '@hedgerow/core/testing';
-import { shuffled } from '../shuffled.ts';
+import { shuffled } from '../../support/shuffled.ts';
 
 export const runtimes = ['docker', 'podman'] as const;
 export type Runtime = (typeof runtimes)[number];
