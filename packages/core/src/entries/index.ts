@@ -1,5 +1,6 @@
 /**
- * What members sign: the entries of the replicated set, with their ids, encoding and limits, and orders to remove a member.
+ * What members sign: the entries of the replicated set, with their ids, encoding and limits, and orders to remove a
+ * member.
  * @module
  */
 export { addedRoots, additionIn } from './addition.ts';

@@ -56,7 +56,9 @@ export interface MemberBody {
   readonly durable?: { readonly count: number; readonly serial: number };
 }
 
-/** A member's permissions. A `sponsor` may admit nodes. An `operator` may also order members to leave or be forgotten. */
+/**
+ * A member's permissions. A `sponsor` may admit nodes. An `operator` may also order members to leave or be forgotten.
+ */
 export type Role = 'member' | 'sponsor' | 'operator';
 
 /** The statement that admits a key as a member. */
@@ -71,7 +73,7 @@ export interface AdmissionBody {
    * key.
    */
   readonly salt: string;
-  /** Addresses that the writer saw the member at, canonical text. */
+  /** The host addresses at which the admission's writer saw the member, in canonical form. */
   readonly nodeAddresses?: readonly string[];
 }
 
@@ -206,7 +208,9 @@ export interface SignedAddition {
   readonly signature: Uint8Array;
 }
 
-/** A dispute resolution, signed by an authority or by a member that has yielded. `Rulings` decides if it is in effect. */
+/**
+ * A dispute resolution, signed by an authority or by a member that has yielded. `Rulings` decides if it is in effect.
+ */
 export interface SignedRuling {
   readonly type: 'ruling';
   readonly body: RulingBody;

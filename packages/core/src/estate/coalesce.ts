@@ -18,7 +18,10 @@ import { groupBy, mergedPrefixes, normalise, overlapping } from './holdings.ts';
 import { grantBody } from './pick.ts';
 import type { Estate, Holding } from './types.ts';
 
-/** A prefix with at most this many pieces is not coalesced. Coalescing two would cost as many records as it can save. */
+/**
+ * A prefix with at most this many pieces is not coalesced. Coalescing two pieces would cost as many records as it can
+ * save.
+ */
 const mostPieces = 2;
 
 /** The records that would coalesce these holdings. With more than 16 predecessors, a prefix takes several rounds. */

@@ -30,7 +30,7 @@ function compareHoldings(a: Holding, b: Holding): number {
   return comparePrefix(prefixOf(a.prefix), prefixOf(b.prefix));
 }
 
-/** The prefix that `a` and a later disjoint `b` are the two halves of, or undefined. */
+/** Returns the prefix whose lower half is `a` and whose upper half is `b`, or undefined if there is none. */
 function joined(a: Cidr, b: Cidr): Cidr | undefined {
   const left = prefixOf(a);
   const right = prefixOf(b);

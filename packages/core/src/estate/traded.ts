@@ -7,7 +7,9 @@
 import type { MemberId } from '../crypto/types.ts';
 import type { Estate } from './types.ts';
 
-/** Maximum number of members that an estate has grant counters for. With 1,000 open blocks, it fills 90% of a message. */
+/**
+ * Maximum number of members that an estate has grant counters for. With 1,000 open blocks, it fills 90% of a message.
+ */
 export const mostTraded = 4096;
 
 /**

@@ -1,4 +1,4 @@
-/** The excluded addresses of a pool: how they are typed, edited and checked. */
+/** The excluded addresses of a pool: how they are parsed, edited and checked. */
 import {
   formatPrefix,
   mergePrefixes,

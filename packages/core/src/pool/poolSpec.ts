@@ -126,8 +126,8 @@ export const propertyKeys: readonly string[] = poolProperties.map(({ key }) => k
 export const fixedKeys: readonly string[] = ['name', 'prefix', 'block', 'subnet'];
 
 /**
- * Parses changes to this pool, each written as in `parsePoolSpec`. `exclude=` replaces all exclusions; `exclude+=CIDR` and
- * `exclude-=CIDR` edit the current ones. `KEY=default` unsets a property.
+ * Parses changes to this pool, each written as in `parsePoolSpec`. `exclude=` replaces all exclusions; `exclude+=CIDR`
+ * and `exclude-=CIDR` edit the current ones. `KEY=default` unsets a property.
  */
 export function parseProperties(
   pool: Pool,

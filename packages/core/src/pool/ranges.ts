@@ -1,5 +1,5 @@
 /**
- * The ranges and the static area of a pool: how they are typed, edited and checked. Each is a list of disjoint items
+ * The ranges and the static area of a pool: how they are parsed, edited and checked. Each is a list of disjoint items
  * that keep the form and the order in which they were written: `FIRST-LAST`, a prefix or one address.
  */
 import { formatPrefix, type Prefix, parsePrefix } from '../address/index.ts';

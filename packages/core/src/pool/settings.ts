@@ -35,7 +35,7 @@ const layout: readonly Setting[] = [
   },
 ];
 
-/** Everything that may follow the prefix of a new pool. */
+/** All settings that may follow the prefix in the definition of a new pool. */
 export const poolSettings: readonly Setting[] = [...layout, ...poolProperties];
 
 /** One setting as typed. `sign` is that of `+=` or `-=`; `value` is absent without `=`. */
@@ -91,7 +91,9 @@ export function settingsHelp(settings: readonly Setting[]): string {
 /** The parsed settings, by field of `Pool`. Null stands for `KEY=default`. */
 type Values = Partial<Record<keyof Pool, unknown>>;
 
-/** The most items of one list before they are merged. Merging takes quadratic time, and no list may keep nearly as many. */
+/**
+ * The most items of one list before they are merged. Merging takes quadratic time, and no list may keep nearly as many.
+ */
 const maxUnmerged = 512;
 
 function tooMany(key: string, count: number): Result<never> {

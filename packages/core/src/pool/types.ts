@@ -44,7 +44,9 @@ export interface Pool {
   readonly quota?: number;
   /** A node opens another block when it has fewer free addresses than this. Default: the agent's setting. */
   readonly lowFree?: number;
-  /** A node closes an empty block if more than this many addresses stay free without it. Default: the agent's setting. */
+  /**
+   * A node closes an empty block if more than this many addresses stay free without it. Default: the agent's setting.
+   */
   readonly highFree?: number;
   /** The number of spare blocks that each node keeps in reserve. Default: the agent's setting. */
   readonly reserveBlocks?: number;

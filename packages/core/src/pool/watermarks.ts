@@ -11,7 +11,9 @@ export const defaultWatermarks: Required<Watermarks> = {
   reserveBlocks: 1,
 };
 
-/** Upper limits. A thousand containers make a very large node, and space that one node keeps is unavailable to others. */
+/**
+ * Upper limits. A thousand containers make a very large node, and space that one node keeps is unavailable to others.
+ */
 export const highestWatermarks: Required<Watermarks> = {
   lowFree: 65_536,
   highFree: 65_536,

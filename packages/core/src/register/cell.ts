@@ -11,7 +11,9 @@ import type { Ballot } from './types.ts';
 export interface Cell<V> {
   /** Counts versions: two decided cells of one version are the same cell. */
   readonly version: number;
-  /** Identifies the owner's last write that this cell includes: `nonce/counter` of the ballot that first proposed it. */
+  /**
+   * Identifies the owner's last write that this cell includes: `nonce/counter` of the ballot that first proposed it.
+   */
   readonly mark: string;
   readonly value: V;
   /** The next epoch's guardians. If present, this cell is a Stop: it ends its epoch, and seeds those guardians. */

@@ -87,7 +87,7 @@ export class KnownSets {
     return chain.sets.some((text) => this.guardiansIn(text).some((each) => each.member === member));
   }
 
-  /** The highest epoch; 0 for an owner of whom nothing is proven. */
+  /** Returns the highest proven epoch of the owner's register, or 0 if none is proven. */
   latestEpoch(owner: MemberId): number {
     return this.chains.get(owner)?.epochs.at(-1) ?? 0;
   }

@@ -47,7 +47,7 @@ export type Goal<C> =
   /** Changes the guardians to `next`. `ready` is set once all of them have enlisted. */
   | { readonly kind: 'move'; readonly next: GuardianSet; readonly ready?: true };
 
-/** How the goal ends once the cell of this round is decided. */
+/** How the proposer's operation ends once the cell of this round is decided. */
 export type Verdict = 'decided' | 'conflict' | 'uncertain';
 
 /** A guardian's promise, with the accepted cell that it reported. */
@@ -103,7 +103,9 @@ export interface ProposerState<V, C> {
   readonly seen?: Seen<V>;
   /** The previous epoch's Stop with its votes, for guardians of `set` that are not seeded yet. */
   readonly seed?: Seed<V>;
-  /** Proven Stops of `set`. If one guardian reports such a Stop or its parent, the proposer moves on without a quorum. */
+  /**
+   * Proven Stops of `set`. If one guardian reports such a Stop or its parent, the proposer moves on without a quorum.
+   */
   readonly stops?: readonly StopProof[];
   readonly goal?: Goal<C>;
   /**

@@ -1,8 +1,8 @@
 /**
  * Blocks with an address that is live on this host without a claim.
  *
- * Guarantee: such a block is neither closed as spare nor granted. One in reserve is committed, because guardians reclaim the reserve
- * of a silent node.
+ * Guarantee: such a block is neither closed as spare nor granted. One in reserve is committed, because guardians
+ * reclaim the reserve of a silent node.
  */
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';

@@ -1,8 +1,8 @@
 /**
  * Numbers the requests to the run directory. Requests and answers can both be delayed, so they can cross.
  *
- * Guarantee: the node acts only on the answer to its latest request for a block. It therefore never releases a block while a request
- * to open it is under way.
+ * Guarantee: the node acts only on the answer to its latest request for a block. It therefore never releases a block
+ * while a request to open it is under way.
  */
 import type { Effect, Input, Piece } from '../contract/index.ts';
 import { blockKey, type State, sliceOf, type Turn } from '../state/index.ts';

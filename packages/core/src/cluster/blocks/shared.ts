@@ -1,4 +1,6 @@
-/** Blocks whose one address is in a handover. On both nodes they are closed, so that no other container can claim it. */
+/**
+ * Blocks whose one address is in a handover. On both nodes they are closed, so that no other container can claim it.
+ */
 import type { HandoverRole } from '../../claims/allocation/handover.ts';
 import type { Piece } from '../contract/index.ts';
 import {
@@ -69,7 +71,10 @@ export function keepBorrowed(turn: Turn, at: Piece): void {
   closeBorrowed(turn);
 }
 
-/** A node that has stopped allocating closes its borrowed blocks to their VMs too. A running pod keeps its address and its promise. */
+/**
+ * A node that has stopped allocating closes its borrowed blocks to their VMs too. A running pod keeps its address and
+ * its promise.
+ */
 export function closeBorrowed(turn: Turn): void {
   const { state } = turn;
   if (!state.isInDoubt) return;

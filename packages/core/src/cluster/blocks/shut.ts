@@ -90,10 +90,15 @@ export function shutEmpty(
   if (isEmpty && (isReplaced || countOpen(turn, pool) > 1)) shut(turn, 'spare', pool, prefix);
 }
 
-/** A block stays open for at least this long, so that the container it was opened for can take an address. Milliseconds. */
+/**
+ * A block stays open for at least this long, so that the container it was opened for can take an address. Milliseconds.
+ */
 const leastOpenMs = 500;
 
-/** True for an open block that may close for another node's container, provided that it is empty. It may be the last one. */
+/**
+ * True for an open block that may close for another node's container, provided that it is empty. It may be the last
+ * one.
+ */
 export function isClosable({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
   const block = state.blocks.get(blockKey(pool, prefix));
   if (block?.phase !== 'open' || isMarkedOffline(state, pool, prefix)) return false;

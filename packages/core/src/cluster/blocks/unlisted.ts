@@ -1,8 +1,9 @@
 /**
- * Compares the run directory with the register, as a defence against bugs and against other programs that change the directory.
+ * Compares the run directory with the register, as a defence against bugs and against other programs that change the
+ * directory.
  *
- * Guarantee: a block that is reported open closes in the same step, unless the register lists it as committed and the node is not
- * releasing it. A report that only predates a request to close raises no alarm.
+ * Guarantee: a block that is reported open closes in the same step, unless the register lists it as committed and the
+ * node is not releasing it. A report that only predates a request to close raises no alarm.
  */
 import { alarm } from '../../diagnostics/index.ts';
 import type { BlockUsage } from '../contract/index.ts';

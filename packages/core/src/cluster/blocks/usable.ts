@@ -1,6 +1,6 @@
 /**
- * The part of a pool that is allocated automatically. Members own the whole prefix, but a block without such an address is opened
- * only for a requested address, and does not count towards a member's share.
+ * The part of a pool that is allocated automatically. Members own the whole prefix, but a block without such an address
+ * is opened only for a requested address, and does not count towards a member's share.
  */
 import { covers, prefixOf, sizeOf, subtract } from '../../address/index.ts';
 import { countSpans } from '../../address/spans.ts';

@@ -31,8 +31,8 @@ export function keptAdditions(state: NodeState, { owners }: CensusOf): readonly 
  */
 export function publishAdditions(turn: Turn, { answers, owners, added }: Census): boolean {
   const kept = [...answers.values()].flatMap(({ additions }) => additions);
-  // Take one per owner, which is all that a register holds at a time. An attacker with a lost member's key could
-  // otherwise prolong the census forever.
+  // Take one pool addition per owner, which is all that a register holds at a time. An attacker with a lost member's
+  // key could otherwise prolong the census forever.
   const records = owners
     .filter((owner) => !added.has(owner))
     .flatMap((owner) => {

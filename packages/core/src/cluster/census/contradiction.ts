@@ -7,8 +7,9 @@ import type { Stuck } from '../../register/index.ts';
 import type { CensusAnswer, Piece } from '../contract/index.ts';
 
 /**
- * Describes the first conflict between a stuck member's answer and the others. That member may not know of its
- * register's last write, which others may have read and acted on before its guardians were lost.
+ * Describes the first conflict between the census answer of a member that has lost its quorum and the other answers.
+ * That member may not know of its register's last write, which others may have read and acted on before its guardians
+ * were lost.
  */
 export function contradiction(
   view: OwnershipView,
@@ -31,7 +32,10 @@ export function contradiction(
   return undefined;
 }
 
-/** Space of this member that no answer lists. If its donor is gone, only the published record shows that the member accepted it. */
+/**
+ * Finds space of this member that no census answer lists. If the donor is gone, only the published record shows that
+ * the member accepted it.
+ */
 function unreported(
   view: OwnershipView,
   member: MemberId,

@@ -160,7 +160,10 @@ export function censusDue(turn: Turn): void {
   if (counted.every((member) => census.answers.has(member))) goOn(turn, census, counted);
 }
 
-/** Evaluates a round that all members have answered: polls again, returns stuck members' registers, or inherits. */
+/**
+ * Evaluates a census round that all members have answered. The heir then polls again, returns registers to the members
+ * that lost their quorum, or inherits the space.
+ */
 function goOn(turn: Turn, census: Census, counted: readonly MemberId[]): void {
   const { state } = turn;
   const mine = ownedHash(turn, census);
@@ -207,7 +210,7 @@ function startRound(census: Census, stuck: readonly Stuck[]): void {
   census.nextAtMs = 0;
 }
 
-/** Returns each stuck member's register to it, now that its old epoch can decide nothing more. */
+/** Returns its register to each member that has lost its quorum, now that the old epoch can decide nothing more. */
 function giveBack(turn: Turn, census: Census): void {
   const { state, env } = turn;
   const isGiven = ({ member, epoch }: Stuck): boolean =>

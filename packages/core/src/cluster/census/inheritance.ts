@@ -18,9 +18,9 @@ import { intend } from '../writes/index.ts';
 const recordsPerWrite = 64;
 
 /**
- * Signs and queues the records that give this node the member's space that no answer lists. Returns the counter of
- * grants from that member once they are written. Does nothing for a member that was force-forgotten before and has no
- * space left.
+ * Signs and queues the records that give this node the member's space that no census answer lists. Returns the counter
+ * of grants from that member once they are written. Does nothing for a member that was force-forgotten before and has
+ * no space left.
  */
 export function inheritFrom(
   turn: Turn,
@@ -69,7 +69,7 @@ function inWrites({ env }: Turn, records: readonly SignedRecord[], now: boolean)
   return parts;
 }
 
-/** Records that give this node each of the owner's pieces that no answer lists. Disputed pieces are skipped. */
+/** Records that give this node each of the owner's pieces that no census answer lists. Disputed pieces are skipped. */
 function leftOf(
   { state, env }: Turn,
   owner: MemberId,

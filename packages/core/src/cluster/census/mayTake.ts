@@ -90,8 +90,8 @@ export function canBeForgotten(turn: Knowledge & Moment, owner: MemberId): boole
 }
 
 /**
- * True for a member that has left or was forgotten, while space is still its own in the view or on its way to it from this node.
- * A census that names it treats it like a member that was never sealed.
+ * True for a member that has left or was forgotten, while space is still its own in the view or on its way to it from
+ * this node. A census that names it treats it like a member that was never sealed.
  */
 export function hasLeftovers({ state, env }: Knowledge, member: MemberId): boolean {
   const { registers, view } = env.replica;

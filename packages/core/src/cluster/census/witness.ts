@@ -52,7 +52,8 @@ export function onCensus(
   const { state, env } = turn;
   if (!areOrdered(turn, from, owners, orders) || env.replica.registers.isGone(from))
     return undefined;
-  // Without this check, a Byzantine heir could declare a healthy member stuck, and its guardians would stop voting.
+  // Require each member's own signature on the claim that it has lost its quorum. A Byzantine heir could otherwise make
+  // a healthy member's guardians stop voting.
   if (!stuck.every((each) => isStuckSigned(state.network, env.verify, each))) return undefined;
   if (state.quarantined || state.hasLeft) return undefined;
   const of = { owners, stuck };
@@ -193,7 +194,10 @@ function count(turn: Turn, of: CensusOf, isDone: boolean): CensusAnswer {
   return { ...of, isShut: isDone, held, leaving, additions, dealings, owned };
 }
 
-/** The grant counters between this node and the stuck members or, if it is stuck itself, all its partners. */
+/**
+ * Returns this node's grant counters for the members that have lost their quorum. If this node has lost its own,
+ * returns all its counters.
+ */
 function dealingsOf(state: NodeState, { stuck }: CensusOf): readonly Dealings[] {
   const estate = estateOf(state);
   const isAbout = (member: MemberId): boolean => stuck.some((each) => each.member === member);
@@ -209,8 +213,8 @@ function dealingsOf(state: NodeState, { stuck }: CensusOf): readonly Dealings[] 
 }
 
 /**
- * A hash of this node's knowledge: the members, the space of those that the census concerns, and the epochs of the
- * stuck ones. The heir compares it to check that all answers have the same basis.
+ * A hash of this node's knowledge: the members, the space of those that the census concerns, and the epochs of those
+ * that have lost their quorum. The heir compares it to check that all answers have the same basis.
  */
 export function ownedHash(turn: Turn, { owners, stuck }: CensusOf): string {
   const { view, registers } = turn.env.replica;

@@ -8,10 +8,16 @@ import { isConnected, mayBeTold } from './notices.ts';
 import { checkpointsOf } from './state.ts';
 import { consider } from './trust.ts';
 
-/** Every part but the last has this size, so a faulty peer cannot stretch a download. Bytes. */
+/**
+ * The size of each part of a checkpoint download except the last, in bytes. It is fixed, so that a faulty peer cannot
+ * prolong a download with tiny parts.
+ */
 const partBytes = 256 * 1024;
 
-/** How long a peer has to send one part, and how long it is not asked again after a download from it. Milliseconds. */
+/**
+ * How long a peer has to send one part of a checkpoint, and how long it is not asked again after a download from it.
+ * Milliseconds.
+ */
 const patienceMs = 10_000;
 
 function patienceOf({ state }: Turn): number {

@@ -1,6 +1,6 @@
 /**
- * Peers tell each other which checkpoint they have. Sets are compared only between peers with the same one, and a `hello` from another
- * generation confirms no start: its sender may have dropped the evidence of a rollback.
+ * Peers tell each other which checkpoint they have. Sets are compared only between peers with the same one, and a
+ * `hello` from another generation confirms no start: its sender may have dropped the evidence of a rollback.
  */
 
 import type { MemberId } from '../../crypto/index.ts';
@@ -36,7 +36,10 @@ export function isConnected({ peers, strangers }: NodeState, peer: MemberId): bo
   return peers.get(peer)?.connected === true || strangers.has(peer);
 }
 
-/** Notes the checkpoint id of a `hello` or an anti-entropy message. True if it is not this node's: drop the message then. */
+/**
+ * Notes the checkpoint id of a `hello` or an anti-entropy message. True if it is not this node's: drop the message
+ * then.
+ */
 export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message): boolean {
   if (!carriesCheckpointId(message)) return false;
   const [id, own] = [message.checkpoint ?? '', turn.env.replica.checkpoint?.id ?? ''];
@@ -49,7 +52,10 @@ export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message)
   return id !== own;
 }
 
-/** A peer says which checkpoint it has. It may have joined after this node's last checkpoint, so the notice proves its membership. */
+/**
+ * A peer says which checkpoint it has. It may have joined after this node's last checkpoint, so the notice proves its
+ * membership.
+ */
 export function onCheckpointNotice(turn: Turn, from: MemberId, notice: Notice): void {
   const { replica, nowMs } = turn.env;
   const { generation, id } = notice;
@@ -88,7 +94,10 @@ function tell(turn: Turn, peer: MemberId): void {
   send(turn, peer, { type: 'checkpoint', generation, id, proof });
 }
 
-/** Tells every connected peer that is not known to have this node's checkpoint, and drops the reports of peers that are gone. */
+/**
+ * Tells every connected peer that is not known to have this node's checkpoint, and drops the reports of peers that are
+ * gone.
+ */
 export function tellPeers(turn: Turn): void {
   const { state, env } = turn;
   const { reports } = checkpointsOf(turn);

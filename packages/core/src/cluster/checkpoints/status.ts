@@ -43,7 +43,10 @@ export function isDue(known: Knowledge): boolean {
   return livingMembers(known).length >= leastVoters;
 }
 
-/** Living members that have not announced the feature level of checkpoints. After the first one, sponsors admit no such member. */
+/**
+ * Living members that have not announced the feature level of checkpoints. After the first one, sponsors admit no such
+ * member.
+ */
 export function lackingLevel(known: Knowledge): readonly MemberId[] {
   const { checkpoint, levels } = known.env.replica;
   if (checkpoint !== undefined) return [];

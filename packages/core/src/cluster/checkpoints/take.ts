@@ -1,4 +1,7 @@
-/** Taking a checkpoint: it is stored first, and then the replica cuts its logs. After a crash in between, the next start loads it. */
+/**
+ * Taking a checkpoint: it is stored first, and then the replica cuts its logs. After a crash in between, the next start
+ * loads it.
+ */
 
 import type { Checkpoint } from '../../checkpoint/index.ts';
 import { adoptCheckpoint, strandedBy } from '../../replica/checkpoints.ts';
@@ -27,8 +30,8 @@ function storeDue(turn: Turn): void {
 }
 
 /**
- * Copies to this node's log what a retiring member published after the cut, such as a change of a pool. Otherwise the cut would undo
- * it, and a crash would lose it. True while the checkpoint must wait for that write.
+ * Copies to this node's log what a retiring member published after the cut, such as a change of a pool. Otherwise the
+ * cut would undo it, and a crash would lose it. True while the checkpoint must wait for that write.
  */
 function rescueStranded(turn: Turn): boolean {
   const { state, env } = turn;
@@ -58,7 +61,10 @@ export function onCheckpointStored(
   slice.lookAtMs = slice.retryAtMs;
 }
 
-/** Cuts the logs once the checkpoint is stored. It waits for the write in flight, whose positions could fall before the cut. */
+/**
+ * Cuts the logs once the checkpoint is stored. It waits for the write in flight, whose positions could fall before the
+ * cut.
+ */
 export function switchDue(turn: Turn): void {
   const { state, env, effects } = turn;
   const slice = checkpointsOf(turn);

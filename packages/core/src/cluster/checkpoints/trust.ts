@@ -1,9 +1,10 @@
 /**
- * When a node takes a downloaded checkpoint that it cannot compute, because it has just joined or was off, cut off or restored.
+ * When a node takes a downloaded checkpoint that it cannot compute, because it has just joined or was off, cut off or
+ * restored.
  *
- * The checkpoint must carry the votes of a quorum of admitted members. That is not enough, because a sponsor can admit keys of its own,
- * and the keys of former members still sign. A node with guardians therefore follows a quorum of them. If they do not answer, it needs two
- * independent witnesses that it already knew. Otherwise it waits for an operator.
+ * The checkpoint must carry the votes of a quorum of admitted members. That is not enough, because a sponsor can admit
+ * keys of its own, and the keys of former members still sign. A node with guardians therefore follows a quorum of them.
+ * If they do not answer, it needs two independent witnesses that it already knew. Otherwise it waits for an operator.
  */
 
 import { baseId, type Checkpoint } from '../../checkpoint/index.ts';
@@ -40,7 +41,10 @@ const leastWitnesses = 2;
  */
 type Verdict = 'confirmed' | 'witnessed' | 'unconfirmed';
 
-/** Verifies a downloaded checkpoint. Takes it if this node computes the same base, and otherwise keeps it until it has witnesses. */
+/**
+ * Verifies a downloaded checkpoint. Takes it if this node computes the same base, and otherwise keeps it until it has
+ * witnesses.
+ */
 export function consider(turn: Turn, checkpoint: Checkpoint): void {
   const { replica, verify, nowMs } = turn.env;
   const slice = checkpointsOf(turn);
@@ -62,8 +66,8 @@ function isComputable(turn: Turn, { id, base }: Checkpoint): boolean {
 }
 
 /**
- * True if offer `one` should replace `other`. Ranks by verdict, then by the number of peers that report it. The
- * generation counts last, because a false checkpoint can claim any.
+ * True if the downloaded checkpoint `one` should replace `other`. Ranks by verdict, then by the number of peers that
+ * report it. The generation counts last, because a false checkpoint can claim any.
  */
 function isBetter(turn: Turn, one: Offered, other: Offered): boolean {
   const rank = (offered: Offered): number =>
@@ -73,8 +77,8 @@ function isBetter(turn: Turn, one: Offered, other: Offered): boolean {
     reports.filter(({ id }) => id === checkpoint.id).length;
   const later = one.checkpoint.generation - other.checkpoint.generation;
   if (rank(one) !== rank(other)) return rank(one) > rank(other);
-  // Keep an offer that is only waiting out the guardians' time to object, or frequent checkpoints would restart the
-  // wait forever.
+  // Keep a downloaded checkpoint that is only waiting out the guardians' time to object, or frequent checkpoints would
+  // restart the wait forever.
   return other.unopposedSinceMs === undefined && (peers(one) - peers(other) || later) > 0;
 }
 
@@ -94,8 +98,8 @@ function verdictOn(turn: Turn, offered: Offered): Verdict {
 }
 
 /**
- * True if a node that never had guardians may take the offer. It may know no members, so two independent voters
- * suffice, or its own sponsor alone.
+ * True if a node that never had guardians may take the downloaded checkpoint. Such a node may know no members, so two
+ * independent voters suffice, or its own sponsor alone.
  */
 function suitsJoining({ state, env }: Turn, offered: Offered): boolean {
   if (offered.independent >= leastWitnesses) return true;

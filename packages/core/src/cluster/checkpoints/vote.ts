@@ -1,12 +1,13 @@
 /**
  * Deciding the next checkpoint, in rounds of two phases as in Tendermint (Buchman, Kwon and Milosevic, 2018).
  *
- *  1. Members take turns to propose a cut. A member supports one proposal per round, if it computes the same base from its own logs and
- *     nothing that it knows would change.
- *  2. A member votes for a proposal that a quorum supports, unless it has gone on to a later round. A quorum of votes decides.
+ * 1. Members take turns to propose a cut. A member supports one proposal per round, if it computes the same base from
+ *    its own logs and nothing that it knows would change.
+ * 2. A member votes for a proposal that a quorum supports, unless it has gone on to a later round. A quorum of votes
+ *    decides.
  *
- * A member that has voted supports no other base until a quorum has supported one in a later round. Two quorums share an honest member,
- * so one generation has one checkpoint. tests/model/checkpoint checks these rules.
+ * A member that has voted supports no other base until a quorum has supported one in a later round. Two quorums share
+ * an honest member, so one generation has one checkpoint. tests/model/checkpoint checks these rules.
  */
 
 import {
@@ -228,7 +229,8 @@ function proposeDue(
   if (!isDue(turn) || !canTake(state)) return giveUpTurn(turn);
   if (!isQuorum(turn, voters, (member) => seemsAlive(turn, member))) return giveUpTurn(turn);
   const generation = (env.replica.checkpoint?.generation ?? 0) + 1;
-  // Only the first round that this node cannot support postpones its turn, or a faulty member could postpone it forever.
+  // Only the first round that this node cannot support postpones its turn, or a faulty member could postpone it
+  // forever.
   const after = Math.min(round, proposals.roundOf(state.member) + 1);
   if (slice.turn?.round !== after) {
     const rank = (voters.indexOf(state.member) + generation + after) % voters.length;
@@ -278,8 +280,8 @@ export function computedFor(turn: Turn, { id, cuts }: Proposal): Computed | unde
 }
 
 /**
- * The voters of a proposal that `computedFor` accepts. They are kept after the base is dropped: counting signatures would otherwise
- * recompute a faulty member's proposals in turn, and displace the base that a quorum supports.
+ * The voters of a proposal that `computedFor` accepts. They are kept after the base is dropped: counting signatures
+ * would otherwise recompute a faulty member's proposals in turn, and displace the base that a quorum supports.
  */
 export function votersOf(turn: Turn, proposal: Proposal): readonly MemberId[] | undefined {
   return checkpointsOf(turn).voters.get(proposal.id) ?? computedFor(turn, proposal)?.base.voters;

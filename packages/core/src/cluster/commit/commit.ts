@@ -67,8 +67,8 @@ export function flush(turn: Turn): void {
 }
 
 /**
- * Selects the intents that can be persisted directly: all while this node stores its register alone, otherwise only
- * entries of the replicated set.
+ * Selects the queued writes that can be persisted directly: all while this node stores its register alone, otherwise
+ * only entries of the replicated set.
  */
 function isStorable(state: Turn['state']): (intent: Intent) => boolean {
   const isOwn = state.register.self !== undefined && !awaitsConfirmation(state);
@@ -105,7 +105,7 @@ function isSafe(turn: Turn, intent: Intent): boolean {
   );
 }
 
-/** Stores what guardians decided, and what is to be published. */
+/** Starts a disk write of the values that the guardians have decided, and of the entries to publish. */
 function storeDecided(turn: Turn): void {
   const { state } = turn;
   const { register } = state;
@@ -146,7 +146,7 @@ function storeBoth(turn: Turn, self: SelfState): void {
   turn.effects.push(persistEffect(write, proposeToSelf(turn, self, estate), update));
 }
 
-/** Notes the write that is about to be in flight; returns its number. */
+/** Records that a disk write is in flight, and returns its number. */
 function launch({ state }: Turn, flight: Omit<InFlight, 'write'>): number {
   const own = sliceOf(state, 'commit');
   const write = own.nextWrite++;
@@ -227,7 +227,7 @@ function publishAgain(turn: Turn, { entries }: InFlight): void {
   if (lost.length > 0) intend(turn, { kind: 'publish', entries: lost });
 }
 
-/** A disk write failed. It has had no consequences yet, so its intents are retried after a pause. */
+/** A disk write failed. It has had no consequences yet, so its changes are retried after a pause. */
 export function persistFailed(turn: Turn, input: Extract<Input, { type: 'persistFailed' }>): void {
   const { state, env } = turn;
   const own = sliceOf(state, 'commit');
@@ -253,7 +253,7 @@ export function durable(): Durable {
 
 // The consequences of a write. None of them happens before it is durable.
 
-/** Carries out the consequences of one stored intent, such as sending a grant or opening a block. */
+/** Carries out the consequences of one stored change, such as sending a grant or opening a block. */
 export function carryOut(
   turn: Turn,
   durable: Durable,

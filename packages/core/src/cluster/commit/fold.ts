@@ -1,4 +1,4 @@
-/** Applies queued intents to the register's estate, to compute the next write. */
+/** Applies the pending changes ("intents") to the register's estate, to compute the next write. */
 
 import { overlaps, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
@@ -26,7 +26,7 @@ import {
   type Turn,
 } from '../state/index.ts';
 
-/** The estate after a batch of intents, with the intents that applied and their changes. */
+/** The estate after a batch of queued writes ("intents"), with those that applied and the changes that they made. */
 export interface Folded {
   readonly estate: Estate;
   readonly applied: readonly Applied[];
@@ -34,8 +34,8 @@ export interface Folded {
 }
 
 /**
- * Applies intents in order, and drops those that no longer apply. If no space is left for a queued grant, its requester
- * gets a refusal.
+ * Applies queued writes in order, and drops those that no longer apply. If no space is left for a queued grant, its
+ * requester gets a refusal.
  */
 export function fold(turn: Turn, intents: readonly Intent[]): Folded {
   let estate = estateOf(turn.state);
@@ -67,7 +67,7 @@ function whomItShuts(intent: Intent): MemberId | undefined {
     : undefined;
 }
 
-/** Turns an intent into a change of the current estate. Undefined if it changes nothing there. */
+/** Turns a queued write into a change of the current estate. Undefined if it changes nothing there. */
 function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefined {
   if (intent.kind === 'change')
     return intent.change.kind !== 'coalesce' || mayCoalesce(turn) ? intent.change : undefined;

@@ -140,7 +140,7 @@ export type Message =
       readonly id: number;
       readonly excluded: readonly Cidr[];
     }
-  /** The answer to the survey with this id. */
+  /** Answers the `survey` message with this id, with the blocks that the sender can spare. */
   | ({ readonly type: 'stock'; readonly pool: string; readonly id: number } & Stock)
   | {
       readonly type: 'grant';
@@ -206,7 +206,10 @@ export type Message =
       readonly checkpoint?: string;
       readonly reply: boolean;
     }
-  /** Which checkpoint the sender has: generation 0 and an empty id for none. `proof` shows its membership to a peer that is behind. */
+  /**
+   * Which checkpoint the sender has: generation 0 and an empty id for none. `proof` shows its membership to a peer that
+   * is behind.
+   */
   | {
       readonly type: 'checkpoint';
       readonly generation: number;
@@ -227,7 +230,9 @@ export type Message =
   | { readonly type: 'registerAnswer'; readonly answer: Answer<Estate> }
   /** From an owner to its guardians, once per `heartbeatMs`. `isLast`: the agent is stopping cleanly. */
   | { readonly type: 'heartbeat'; readonly bootNonce: string; readonly isLast: boolean }
-  /** From a guardian: a start of the receiver that it was recently in contact with. An unknown one indicates a clone. */
+  /**
+   * From a guardian: a start of the receiver that it was recently in contact with. An unknown one indicates a clone.
+   */
   | { readonly type: 'heartbeatReply'; readonly bootNonce: string }
   /**
    * Tells the receiver to fetch a transfer that waits for it in the register of `owner`, which is silent or has
@@ -244,7 +249,10 @@ export type Message =
    * its hold-down must continue.
    */
   | { readonly type: 'stillUsed'; readonly pool: string; readonly prefix: Cidr }
-  /** To the guardians of `owner`: how long its blocks remain in hold-down. `record` is the first 16 digits of a holding's record id. */
+  /**
+   * To the guardians of `owner`: how long its blocks remain in hold-down. `record` is the first 16 digits of a
+   * holding's record id.
+   */
   | {
       readonly type: 'holdDown';
       readonly owner: MemberId;
@@ -299,7 +307,10 @@ export type HandoverStep =
   | { readonly kind: 'refused'; readonly reason: HandoverRefusal }
   | { readonly kind: 'promised' | 'reminder' | 'released' };
 
-/** The name that one address is kept for. It is a hint: ownership never depends on it. Times are wall-clock milliseconds. */
+/**
+ * The name that one address is kept for. It is a hint: ownership never depends on it. Times are wall-clock
+ * milliseconds.
+ */
 export interface NameBinding extends Piece {
   /** Numbers the bindings of this address, from 1. The binding with the highest version wins. */
   readonly version: number;

@@ -27,7 +27,9 @@ export interface Tuning {
   /** Token bucket a donor keeps per peer. */
   readonly grantsPerMinute: number;
   readonly grantBurst: number;
-  /** A restarted node that knows no other member waits this long for one to connect, in case its disk was rolled back. */
+  /**
+   * A restarted node that knows no other member waits this long for one to connect, in case its disk was rolled back.
+   */
   readonly listenMs: number;
   /** The interval between heartbeats to this node's guardians. */
   readonly heartbeatMs: number;
@@ -54,7 +56,9 @@ export interface Tuning {
   readonly neighbours: number;
   /** A checkpoint is due after this many new entries, plus one entry per member. Default: 1,024. */
   readonly checkpointEntries?: number;
-  /** The least time between two checkpoints. A member that has ended stays listed for four of them. Default: 6 hours. */
+  /**
+   * The least time between two checkpoints. A member that has ended stays listed for four of them. Default: 6 hours.
+   */
   readonly checkpointMs?: number;
 }
 
@@ -94,8 +98,8 @@ export const defaultTuning: Tuning = {
 };
 
 /**
- * The given values over the defaults, with `restMs` folded into `forgetRestMs`. A caller that spreads the public defaults
- * passes both names, so a name that has the default value does not override the other.
+ * The given values over the defaults, with `restMs` folded into `forgetRestMs`. A caller that spreads the public
+ * defaults passes both names, so a name that has the default value does not override the other.
  */
 export function completeTuning({ restMs, ...given }: Partial<Tuning> = {}): Tuning {
   const tuning = { ...defaultTuning, ...given };

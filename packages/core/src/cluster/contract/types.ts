@@ -26,7 +26,10 @@ export type { FreeHint, Message, NameBinding, RefusalReason } from './messages.t
 export interface Env {
   /** Monotonic milliseconds. Timeouts and pacing only: safety never depends on it. */
   readonly nowMs: number;
-  /** The wall clock, in milliseconds since the epoch. Only offline blocks need it: without it, they never open unconfirmed. */
+  /**
+   * The wall clock, in milliseconds since the epoch. Only offline blocks need it: without it, they never open
+   * unconfirmed.
+   */
   readonly wallMs?: number;
   /** Uniform in [0, 1). */
   readonly random: () => number;
@@ -86,7 +89,9 @@ export type Input =
       readonly found?: readonly BlockUsage[];
       /** How many blocks of each pool to keep open for use after a reboot without a quorum. Default: 0. */
       readonly offlineBlocks?: number;
-      /** Makes `offlineBlocks` an upper limit: the node keeps as many as its containers need, and none of a small pool. */
+      /**
+       * Makes `offlineBlocks` an upper limit: the node keeps as many as its containers need, and none of a small pool.
+       */
       readonly fitsOfflineBlocks?: boolean;
       /** What the last `persistOffline` stored. It must be passed even if `offlineBlocks` is 0 now. */
       readonly offlineMarks?: OfflineMarks;
@@ -103,7 +108,10 @@ export type Input =
     } & Piece)
   /** This node has had no quorum for `afterMs`, so the others may have forgotten it. Not stable. */
   | { readonly type: 'isolated'; readonly afterMs: number }
-  /** The used and released addresses of all pools that follow names, at the wall-clock time `atMs`. Sent when they changed. Not stable. */
+  /**
+   * The used and released addresses of all pools that follow names, at the wall-clock time `atMs`. Sent when they
+   * changed. Not stable.
+   */
   | {
       readonly type: 'namesSeen';
       readonly addresses: readonly SeenName[];
@@ -142,7 +150,10 @@ export type Input =
       readonly now: boolean;
       readonly orders: readonly [GiveUpOrder, ...(readonly GiveUpOrder[])];
     }
-  /** Changes of durable addresses. The stored register shows the outcome. Not stable: programs call `Agent.allocateDurable`. */
+  /**
+   * Changes of durable addresses. The stored register shows the outcome. Not stable: programs call
+   * `Agent.allocateDurable`.
+   */
   | { readonly type: 'durable'; readonly changes: readonly DurableChange[] }
   /**
    * Tells the node to hand over all its space and leave. Waiting codes show the progress, and the event `left` reports
@@ -185,8 +196,9 @@ export type Input =
   /** Reports the usage of all non-empty blocks. The shell sends it when the usage changes, at most once a second. */
   | { readonly type: 'usage'; readonly blocks: readonly BlockUsage[] }
   /**
-   * All addresses of a pool that this host keeps from its plugins because other machines use them, merged. It replaces the last such
-   * input, and is not stored. `held`: those that are live on this host without a claim; their blocks stay with this node.
+   * All addresses of a pool that this host keeps from its plugins because other machines use them, merged. It replaces
+   * the last such input, and is not stored. `held`: those that are live on this host without a claim; their blocks stay
+   * with this node.
    */
   | {
       readonly type: 'withheld';
@@ -211,9 +223,9 @@ export type Input =
       readonly isUsedByVm: boolean;
     }
   /**
-   * A block is open in the run directory. In each answer about a block, `request` is that of the latest effect that the shell has begun
-   * for it, or 0 if there is none. The reducer drops a `published` or `withdrawn` that a later effect has superseded. A shell that omits
-   * `request` must not delay effects on blocks.
+   * A block is open in the run directory. In each answer about a block, `request` is that of the latest effect that the
+   * shell has begun for it, or 0 if there is none. The reducer drops a `published` or `withdrawn` that a later effect
+   * has superseded. A shell that omits `request` must not delay effects on blocks.
    */
   | {
       readonly type: 'published';
@@ -267,7 +279,10 @@ export type ClusterEvent =
   | { readonly type: 'fences' }
   /** The addresses that are kept for names have changed. Tell plugins soon, and store the table when convenient. */
   | { readonly type: 'names' }
-  /** The set continues from this stored checkpoint: stored updates may be replaced by a snapshot. `isChecked`: this node computed it. */
+  /**
+   * The set continues from this stored checkpoint: stored updates may be replaced by a snapshot. `isChecked`: this node
+   * computed it.
+   */
   | {
       readonly type: 'checkpoint';
       readonly generation: number;
@@ -312,9 +327,15 @@ export type Effect =
    * unless that proof is on disk. Not answered.
    */
   | { readonly type: 'dropAcceptor'; readonly owner: MemberId; readonly epoch: number }
-  /** Durably replaces the record of the offline blocks. Answered by `offlineStored`. Occurs only on a node that has or had some. */
+  /**
+   * Durably replaces the record of the offline blocks. Answered by `offlineStored`. Occurs only on a node that has or
+   * had some.
+   */
   | { readonly type: 'persistOffline'; readonly marks: OfflineMarks }
-  /** Durably replaces the stored checkpoint. Answered by `checkpointStored`. Occurs only on a node that announces feature level 2. */
+  /**
+   * Durably replaces the stored checkpoint. Answered by `checkpointStored`. Occurs only on a node that announces
+   * feature level 2.
+   */
   | { readonly type: 'persistCheckpoint'; readonly bytes: Uint8Array }
   /** Entries received from others: store when convenient; losing them costs one anti-entropy round. */
   | { readonly type: 'storeLater'; readonly update: Update }

@@ -1,6 +1,6 @@
 /**
- * Whether this node could accept a grant now. It requests space only then, because no member can use a grant that waits in the
- * donor's outbox.
+ * Whether this node could accept a grant now. It requests space only then, because no member can use a grant that waits
+ * in the donor's outbox.
  */
 import { weightOf } from '../../estate/durable.ts';
 import { type Estate, heldPrefixes } from '../../estate/index.ts';

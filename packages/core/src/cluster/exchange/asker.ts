@@ -225,7 +225,7 @@ function drawByShare(
   return open.at(-1);
 }
 
-/** A donor gave nothing: remember why, and ask the next. */
+/** Records why a donor refused a request for space, and asks the next donor. */
 export function onRefusal(turn: Turn, from: MemberId, message: Refusal): void {
   const { state } = turn;
   const pool = state.pools.get(message.pool);

@@ -31,7 +31,9 @@ import { deferIfUnable } from './ability.ts';
 import { floorField } from './generations.ts';
 import { graceMs } from './scarce.ts';
 
-/** Asks the owner of this block for it. `isWaiting`: a container waits for it. `isRequested`: no other block would do. */
+/**
+ * Asks the owner of this block for it. `isWaiting`: a container waits for it. `isRequested`: no other block would do.
+ */
 export function askForThis(
   turn: Turn,
   pool: Pool,
@@ -97,7 +99,7 @@ export function isContended({ state }: Turn, from: MemberId, pool: string, block
   return to !== from && isKept(state, pool, block);
 }
 
-/** True for an open, unused block that is kept for a name and may move. */
+/** True for an open, unused block that is kept for a sticky name and may move to another node. */
 export function isIdleKept({ state }: Turn, pool: string, prefix: Cidr): boolean {
   const key = blockKey(pool, prefix);
   const { phase, used } = state.blocks.get(key) ?? {};
@@ -105,7 +107,9 @@ export function isIdleKept({ state }: Turn, pool: string, prefix: Cidr): boolean
   return phase === 'open' && used === 0 && isKept(state, pool, prefix) && !stays;
 }
 
-/** What the owner does about the block of a requested address. With neither field, it grants the block from its reserve. */
+/**
+ * What the owner does about the block of a requested address. With neither field, it grants the block from its reserve.
+ */
 interface Verdict {
   readonly why?: Diagnostic<'no-reserve'> | undefined;
   /** True if the block closes or is already closing. The owner grants it to the requester afterwards. */

@@ -10,8 +10,8 @@ import { isKeptAlone } from '../register/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 
-// Once per heartbeat, an owner coalesces its fragmented prefixes. Otherwise every `forget` would split the space further, because a
-// reclaim takes one record per holding.
+// Once per heartbeat, an owner coalesces its fragmented prefixes. Otherwise every `forget` would split the space
+// further, because a reclaim takes one record per holding.
 //
 // Guarantee: coalescing moves no address and triggers no grant, so it ends when no more space arrives.
 
@@ -65,9 +65,9 @@ function isShown({ env }: Turn, { pool, prefix, record }: Holding): boolean {
   return shown?.record === record && !shown.disputed;
 }
 
-// Drops the counters of departed members, so that a register does not grow with its past partners. A counter of grants to a member goes
-// when that member is gone. One of grants from it stays until a checkpoint has retired the member, because until then a grant may
-// still be in flight.
+// Drops the counters of departed members, so that a register does not grow with its past partners. A counter of grants
+// to a member goes when that member is gone. One of grants from it stays until a checkpoint has retired the member,
+// because until then a grant may still be in flight.
 
 /** Counters are dropped in batches of this size, because each batch costs a register write. */
 const mostPruned = 64;

@@ -203,7 +203,9 @@ export function whyNotReady({ state, env }: Turn, to: MemberId, pool: string): W
   return grantRefusal('not-ready', 'fence-unconfirmed', {});
 }
 
-/** A block that takes longer than this to close stays in the reserve: the container has stopped waiting. Milliseconds. */
+/**
+ * A block that takes longer than this to close stays in the reserve: the container has stopped waiting. Milliseconds.
+ */
 const promiseMs = 5_000;
 
 /** Closes an open block for a container that waits on another node. The run directory keeps it open if it is in use. */
@@ -227,8 +229,8 @@ export function keepPromise(turn: Turn, { pool, prefix }: Piece, isReleased: boo
 }
 
 /**
- * How many reserve blocks the donor keeps. A starved requester may take them all; while the pool is scarce, no other
- * requester gets any.
+ * How many reserve blocks the donor keeps. A requester that has found no space elsewhere may take them all. While such
+ * a requester exists, no other gets any.
  */
 function keptBack({ state, env }: Turn, pool: Pool, { length, needed }: Request): number {
   if (isHungry(pool, length)) return 0;
@@ -316,7 +318,7 @@ function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
 
 // The hint in every refusal: how much reserve is left here, and which members may have more.
 
-/** How many members a hint names at most. */
+/** The most members that a refusal recommends as better donors. */
 const maxHinted = 3;
 
 /** Builds the hint for a refusal: this node's remaining reserve, and up to three members that own more in the view. */
@@ -371,7 +373,10 @@ function hasDefaultQuota(state: NodeState, pool: Pool): boolean {
   return pool.quota === undefined && state.said.quota === undefined;
 }
 
-/** True if a member may have the block of a requested address. Only a quota that was set applies, and only to blocks that count towards it. */
+/**
+ * True if a member may have the block of a requested address. Only a quota that was set applies, and only to blocks
+ * that count towards it.
+ */
 function mayHaveRequested(turn: Turn, member: MemberId, pool: Pool, block: Cidr): boolean {
   if (hasDefaultQuota(turn.state, pool)) return true;
   if (sizeIn(prefixOf(block), capacityOf(pool).usable) === 0n) return true;

@@ -1,4 +1,7 @@
-/** The generations that this node writes into grants and accepts in them. Safety depends on none of this: see `estate/floor.ts`. */
+/**
+ * The generations that this node writes into grants and accepts in them. Safety depends on none of this: see
+ * `estate/floor.ts`.
+ */
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import {
@@ -14,8 +17,8 @@ import { livingMembers } from '../members/index.ts';
 import { estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
 
 /**
- * The generation of a grant or reclaim that this node writes now. It is that of its checkpoint, unless the disk was rolled back to
- * below the register's floor: an heir must be able to accept what it reclaims.
+ * The generation of a grant or reclaim that this node writes now. It is that of its checkpoint, unless the disk was
+ * rolled back to below the register's floor: an heir must be able to accept what it reclaims.
  */
 export function ownStamp({ state, env }: Turn): Stamped {
   return stamp(Math.max(env.replica.checkpoint?.generation ?? 0, estateOf(state).floor ?? 0));

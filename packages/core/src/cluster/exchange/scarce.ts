@@ -27,7 +27,7 @@ export const oneAddress = 128;
  */
 export const graceMs = 30_000;
 
-/** True if the requested length signals a starved node; see `oneAddress`. */
+/** True if the requested length signals that the requester has found no free space elsewhere. See `oneAddress`. */
 export function isHungry(pool: Pool, length: number): boolean {
   return length > pool.blockLength;
 }
@@ -45,12 +45,15 @@ export function isLeftOut({ state }: Turn, pool: Pool, pauseMs: number): boolean
   return pauseMs >= state.tuning.roundPauseMaxMs / 8 && !hasOpen(state, pool);
 }
 
-/** True if a starved node has requested space in the pool within twice the longest pause between rounds. */
+/**
+ * True if a node that found no free space elsewhere has requested space in the pool within twice the longest pause
+ * between rounds.
+ */
 export function isScarce(state: NodeState, pool: string, nowMs: number): boolean {
   return nowMs < (state.scarceUntilMs.get(pool) ?? Number.NEGATIVE_INFINITY);
 }
 
-/** Marks the pool as scarce, because this node or a requester is starved. */
+/** Marks the pool as scarce, because this node or a requester has found no reserve at any donor. */
 export function noteScarce({ state, env }: Turn, pool: string): void {
   const untilMs = env.nowMs + 2 * state.tuning.roundPauseMaxMs;
   sliceOf(state, 'exchange').scarceUntilMs.set(pool, untilMs);

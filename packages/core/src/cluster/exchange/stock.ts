@@ -1,6 +1,7 @@
 /**
- * The owner's side of a survey: what this node could spare for a container that waits on another node, and where its other free
- * addresses are. Answering changes nothing. The requester then asks for one of the offered blocks by name (`certain.ts`).
+ * The owner's side of a survey: what this node could spare for a container that waits on another node, and where its
+ * other free addresses are. Answering changes nothing. The requester then asks for one of the offered blocks by name
+ * (`certain.ts`).
  */
 import { prefixOf, sizeOf } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
@@ -28,7 +29,10 @@ type Survey = Extract<Message, { type: 'survey' }>;
 type Block = NonNullable<ReturnType<NodeState['blocks']['get']>>;
 type Place = 'idle' | 'moving' | 'cooling' | 'stranded' | 'held';
 
-/** Answers a survey. `seen`: the pool's blocks as the run directory has them right now. */
+/**
+ * Tells a requester which blocks this node can spare. `seen` is the current state of the pool's blocks in the run
+ * directory.
+ */
 export function onSurvey(
   turn: Turn,
   from: MemberId,
@@ -42,7 +46,9 @@ export function onSurvey(
   send(turn, from, { type: 'stock', pool: name, id, ...stock });
 }
 
-/** This node's free addresses outside `excluded`. Without `seen` it goes by the last count, which may be a second old. */
+/**
+ * This node's free addresses outside `excluded`. Without `seen` it goes by the last count, which may be a second old.
+ */
 export function stockOf(
   turn: Turn,
   pool: Pool,

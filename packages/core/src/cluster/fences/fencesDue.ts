@@ -1,4 +1,7 @@
-/** Guarantee: the event that puts a fence into the run directory comes before the write of the statement that confirms it. */
+/**
+ * Guarantee: the event that puts a fence into the run directory comes before the write of the statement that confirms
+ * it.
+ */
 
 import { prefixOf } from '../../address/index.ts';
 import {

@@ -163,7 +163,9 @@ function enlist(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): boolean {
   return true;
 }
 
-/** True if this node may have guarded the epoch and deleted it, with its votes. It must not join such an epoch again. */
+/**
+ * True if this node may have guarded the epoch and deleted it, with its votes. It must not join such an epoch again.
+ */
 function mayBeDropped({ env }: Turn, owner: MemberId, epoch: number): boolean {
   const { registers } = env.replica;
   if (isRetired(env.replica, owner)) return true;
@@ -225,7 +227,7 @@ function refuse(
 // proof, which spares the owner its backoff. This node also syncs with the owner, in case the proof was published
 // before the two connected.
 
-/** How many owners may have a waiting request, and how many milliseconds each waits. */
+/** The most owners whose `enlist` request may wait here for the proof of their current guardians. */
 const mostEarly = 64;
 const patienceMs = 5_000;
 
@@ -270,7 +272,10 @@ function takeAllowance({ state, env }: Pick<Turn, 'state' | 'env'>, owner: Membe
   return true;
 }
 
-/** The share of an epoch's cost that is refunded when its row is deleted. The remainder limits how many proofs an owner can cause. */
+/**
+ * The share of an epoch's cost that is refunded when its row is deleted. The remainder limits how many proofs an owner
+ * can cause.
+ */
 const refund = 7 / 8;
 
 /**

@@ -1,10 +1,10 @@
 /**
- * Carries the progress of a hold-down from one heir to the next. An owner reports to its guardians how long its blocks still have to
- * wait. The guardian that inherits them when the owner is forgotten waits only that long. If it started again at every heir, a
- * hold-down would never end in a cluster whose machines live for less than its length.
+ * Carries the progress of a hold-down from one heir to the next. An owner reports to its guardians how long its blocks
+ * still have to wait. The guardian that inherits them when the owner is forgotten waits only that long. If it started
+ * again at every heir, a hold-down would never end in a cluster whose machines live for less than its length.
  *
- * Guarantees: reports are kept in memory only, and without one the hold-down starts again; a late report only lengthens it; a report
- * applies only to blocks that were still in hold-down in the value that was sealed.
+ * Guarantees: reports are kept in memory only, and without one the hold-down starts again; a late report only lengthens
+ * it; a report applies only to blocks that were still in hold-down in the value that was sealed.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import { recordId } from '../../entries/names.ts';
@@ -17,7 +17,7 @@ import { keptNow } from './acceptors.ts';
 
 type Report = Extract<Message, { type: 'holdDown' }>;
 
-/** Reports name a record by the start of its id, which keeps them small. */
+/** Hold-down reports name a record by the start of its id, which keeps them small. */
 const keyOf = (record: RecordId): string => record.slice(0, 16);
 
 /**

@@ -113,7 +113,10 @@ function isSubstitution(turn: Turn, set: GuardianSet, next: GuardianSet): boolea
   return dropped.every(({ member }) => isMissedFor(turn, member, silentHeartbeats - 1));
 }
 
-/** A guardian may propose any new set only if a current guardian has departed or is long unreachable. Otherwise it could move the register to dead members. */
+/**
+ * A guardian may propose any new set only if a current guardian has departed or is long unreachable. Otherwise it could
+ * move the register to dead members.
+ */
 function isAnyLost(turn: Turn, { record }: AcceptorState<Estate, Change>): boolean {
   const { state, env } = turn;
   const { registers, admissions } = env.replica;

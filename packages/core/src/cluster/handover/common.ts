@@ -16,7 +16,7 @@ import {
 
 export type HandoverMessage = Extract<Message, { type: 'handover' }>;
 
-/** A request, or an empty borrowed block, is given up after this time without a waiting ADD. Milliseconds. */
+/** A handover request, or an empty borrowed block, is given up after this time without a waiting ADD. Milliseconds. */
 export const patienceMs = 5_000;
 
 export function keyOf({ pool, prefix }: Piece): string {
@@ -40,7 +40,10 @@ export function isSound(state: NodeState): boolean {
   return mayOpen(state) && !state.quarantined;
 }
 
-/** Why this node cannot begin a handover. Any member may become a guardian or an heir, so all must be able to read a promise. */
+/**
+ * Why this node cannot begin a handover. Any member may become a guardian or an heir, so all must be able to read
+ * `promisedTo` in an estate.
+ */
 export function whyNotBegin(turn: Turn): HandoverRefusal | undefined {
   if (!isSound(turn.state)) return 'not-ready';
   const { levels } = turn.env.replica;

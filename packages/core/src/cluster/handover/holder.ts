@@ -1,6 +1,7 @@
 /**
- * The node on which a migrating VM runs. It closes the block, checks that the VM's pod has the address, and writes the promise to its
- * register. Only then may the second pod start. When the first pod has ended, it grants the block to the target.
+ * The node on which a migrating VM runs. It closes the block, checks that the VM's pod has the address, and writes the
+ * promise to its register. Only then may the second pod start. When the first pod has ended, it grants the block to the
+ * target.
  *
  * Guarantee: a promise ends only by that grant, by the target's release, or because the target was forgotten.
  */
@@ -57,7 +58,7 @@ function isGone({ state, env }: Turn, member: MemberId): boolean {
   return replica.registers.isGone(member) || isRetired(replica, member) || isGivenUp(state, member);
 }
 
-/** True while a write that makes, cancels or fulfils the promise of this block is pending. */
+/** True while a write that makes, cancels or fulfils the handover promise of this block is pending. */
 function isWriting(state: NodeState, at: Piece): boolean {
   const isGrant = (intent: Intent): boolean =>
     intent.kind === 'grant' && intent.prefix === at.prefix && intent.promisedTo !== undefined;
@@ -135,7 +136,7 @@ export function onLent(turn: Turn, input: Extract<Input, { type: 'lent' }>): voi
   settle(turn, input);
 }
 
-/** Cancels a promise, because the target reports that none of its pods has the address. */
+/** Cancels a handover promise, because the target reports that none of its pods has the address. */
 export function onReleased(turn: Turn, from: MemberId, message: HandoverMessage): void {
   const promisedTo = { member: from, id: message.id };
   const standing = holdingAt(estateOf(turn.state), message)?.promisedTo;
@@ -161,7 +162,7 @@ export function settle(turn: Turn, at: Piece): void {
     intend(turn, { kind: 'change', change: { kind: 'release', pool: at.pool, block: at.prefix } });
 }
 
-/** Takes the next step of each request and each promise. */
+/** Advances each handover in which this node holds the address. */
 export function holderDue(turn: Turn): void {
   const { state, env } = turn;
   const { lendings, promises } = handoversOf(state);
@@ -211,8 +212,8 @@ function advance(turn: Turn, standing: Standing): void {
 }
 
 /**
- * Reminds the target of a promise. If the target was forgotten, cancels the promise after the same hold-down as for
- * that node's own blocks.
+ * Reminds the target of a handover promise. If the target was forgotten, cancels the promise after the same hold-down
+ * as for that node's own blocks.
  */
 function remind(turn: Turn, standing: Standing): void {
   const { state, env } = turn;

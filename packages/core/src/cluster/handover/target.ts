@@ -1,8 +1,9 @@
 /**
- * The node to which a VM migrates. It requests the address for the VM's second pod, and borrows the block once the holder has promised it.
+ * The node to which a VM migrates. It requests the address for the VM's second pod, and borrows the block once the
+ * holder has promised it.
  *
- * Guarantee: it releases a promise only after the run directory has shown that no pod here has the address, and never borrows under
- * that id again.
+ * Guarantee: it releases a promise only after the run directory has shown that no pod here has the address, and never
+ * borrows under that id again.
  */
 import { prefixOf } from '../../address/index.ts';
 import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
@@ -69,8 +70,8 @@ export function onRefused(
 }
 
 /**
- * Handles the holder's promise or reminder. If it answers a pending request, borrows the block. Otherwise starts
- * releasing the promise, unless the block is in the run directory.
+ * Handles a handover promise or reminder from the node that holds the address. If it answers a pending request, borrows
+ * the block. Otherwise starts releasing the promise, unless the block is in the run directory.
  */
 export function onPromise(turn: Turn, holder: MemberId, message: HandoverMessage): void {
   const { state, env } = turn;
@@ -91,7 +92,7 @@ export function onPromise(turn: Turn, holder: MemberId, message: HandoverMessage
   borrow(turn, message, request.vm);
 }
 
-/** A borrowed block has left the run directory: tells the holder that its promise is released. */
+/** A borrowed block has left the run directory: tells the holder that its handover promise is released. */
 export function onReturned(turn: Turn, at: Piece): void {
   const { loans } = handoversOf(turn.state);
   const { promise } = loans.get(keyOf(at)) ?? {};
@@ -108,7 +109,7 @@ export function onStillBorrowed(turn: Turn, at: Piece): void {
   keepBorrowed(turn, at);
 }
 
-/** Drops requests that no ADD waits for, and withdraws borrowed blocks that no pod uses. */
+/** Drops handover requests that no ADD waits for, and withdraws borrowed blocks that no pod uses. */
 export function targetDue(turn: Turn): void {
   const { state, env } = turn;
   const { requests, loans } = handoversOf(state);

@@ -1,6 +1,6 @@
 /**
- * A member announces how many durable addresses it has, for the cases in which its register cannot be read: a force-forget names that
- * number, and a member without guardians learns from the serial that its disk was restored.
+ * A member announces how many durable addresses it has, for the cases in which its register cannot be read: a
+ * force-forget names that number, and a member without guardians learns from the serial that its disk was restored.
  */
 import type { MemberBody } from '../../entries/types.ts';
 import { durableCount } from '../../estate/durable.ts';
@@ -8,8 +8,9 @@ import type { Env } from '../contract/index.ts';
 import { estateOf, mayOpen, type State, type Turn } from '../state/index.ts';
 
 /**
- * When the next announcement is due, in monotonic milliseconds. The pause grows with the square of this member's entries in the set,
- * to 1 s at 300, so that constant changes never reach the publishing limit. The first durable address is announced at once.
+ * When the next announcement is due, in monotonic milliseconds. The pause grows with the square of this member's
+ * entries in the set, to 1 s at 300, so that constant changes never reach the publishing limit. The first durable
+ * address is announced at once.
  */
 export function durableDueMs(state: State, { replica }: Env): number {
   const { durableSerial } = estateOf(state);

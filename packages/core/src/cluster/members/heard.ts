@@ -177,7 +177,9 @@ export function ownersOf({ env }: Knowledge, pool: string): readonly MemberId[] 
   return [...view.shares(pool).keys()].filter((member) => admissions.wasAdmitted(member));
 }
 
-/** How long to wait for a member's answer. A donor takes up to two more round trips to write its register. Milliseconds. */
+/**
+ * How long to wait for a member's answer. A donor takes up to two more round trips to write its register. Milliseconds.
+ */
 export function answerMs(state: NodeState, member: MemberId, kind: 'stock' | 'grant'): number {
   const roundTripMs = state.peers.get(member)?.roundTripMs ?? 0;
   return state.tuning.requestTimeoutMs + (kind === 'grant' ? 3 : 1) * roundTripMs;

@@ -38,7 +38,7 @@ const lostMs = 500;
  * the next request forward.
  */
 const fewAwaited = 4;
-/** For this many milliseconds after a refusal with a lasting cause, all other kept addresses are tried first. */
+/** For this many milliseconds after a refusal with a lasting cause, all other sticky addresses are tried first. */
 const rememberMs = 60_000;
 const lastingCauses: ReadonlySet<unknown> = new Set([
   'offline',
@@ -124,7 +124,7 @@ function fetching({ state, env }: Turn, names: Names, { name }: Pool): number {
   ).length;
 }
 
-/** True if the last survey found a free address that is only in its cooldown. */
+/** True if the last poll of the pool's owners found a free address that is only in its cooldown. */
 function isCoolingDown({ state }: Turn, { name }: Pool): boolean {
   const searches = [...state.searches.values()];
   return searches.some(({ pool, shortage }) => pool === name && shortage?.kind === 'cooldown');

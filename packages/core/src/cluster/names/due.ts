@@ -20,7 +20,7 @@ import { compareNames, publish } from './spread.ts';
 import { isFollowing, keyOf, merge, refresh, wallOf } from './table.ts';
 import { onVmQuestions, vmLookupsDue } from './vmLookup.ts';
 
-/** Creates, prunes or removes the table after the pools have changed. */
+/** Creates, prunes or removes the table of sticky names after the pools have changed. */
 function followPools(turn: Turn): void {
   const { state, env } = turn;
   const slice = sliceOf(state, 'names');
@@ -131,7 +131,8 @@ export function namesWakeMs({ names }: NodeState): number {
   return atMs;
 }
 
-// The bindings that a node writes: those of the addresses that it owns, wherever the table disagrees with its run directory.
+// A node writes the sticky name bindings of the addresses that it owns, wherever its table of names disagrees with its
+// run directory.
 
 type Use = Pick<NameBinding, 'key' | 'sinceMs' | 'releasedAtMs'>;
 
@@ -143,14 +144,14 @@ function rebound({ bindings }: Names, at: Piece, use: Use): NameBinding {
   return { pool: at.pool, prefix: at.prefix, version, key, sinceMs, ...released };
 }
 
-/** The fields of a binding that keeps the address for no name from now on. */
+/** Returns the fields that detach an address from its sticky name from now on. */
 function unnamed(turn: Turn): Use {
   return { key: '', sinceMs: wallOf(turn), releasedAtMs: wallOf(turn) };
 }
 
 /**
- * New bindings for this node's addresses where the table disagrees with the run directory. Undefined while the node
- * does not know what it owns, or its run directory is lost.
+ * Returns new sticky name bindings for this node's addresses where the table disagrees with the run directory.
+ * Undefined while the node does not know what it owns, or its run directory is lost.
  */
 function corrections(turn: Turn, names: Names): readonly NameBinding[] | undefined {
   if (names.seen === undefined || !mayOpen(turn.state) || turn.state.quarantined) return undefined;
@@ -174,7 +175,10 @@ function ownHolding({ state, env }: Turn, { pool, prefix }: Piece): Holding | un
   return containing(estateOf(state).holdings, pool, prefixOf(prefix));
 }
 
-/** A handover grants an address as soon as its container ends. This node writes its binding until the target accepts it. */
+/**
+ * True if this node has granted the address in a handover, which it does as soon as the container ends. It keeps
+ * writing the address's sticky name binding until the target accepts the grant.
+ */
 function isHandedOver({ state, env }: Turn, { pool, prefix }: Piece): boolean {
   const isGranted = estateOf(state).outbox.some(
     ({ promisedTo, record: { body } }) =>
@@ -184,8 +188,8 @@ function isHandedOver({ state, env }: Turn, { pool, prefix }: Piece): boolean {
 }
 
 /**
- * Marks a binding as in hold-down. The address may still be in use on the forgotten node, so its sticky time does not
- * run.
+ * Marks a sticky name's binding as in hold-down. The address may still be in use on the forgotten node, so its sticky
+ * time does not run.
  */
 function heldDown(names: Names, known: NameBinding | undefined): readonly NameBinding[] {
   if (known === undefined || known.key === '' || known.isHeldDown) return [];

@@ -16,7 +16,10 @@ interface Moment {
   readonly env: Pick<Env, 'nowMs' | 'replica'>;
 }
 
-/** An owner that has answered no request for this long is unreachable, even if its connection is still open. Milliseconds. */
+/**
+ * An owner that has answered no request for this long is unreachable, even if its connection is still open.
+ * Milliseconds.
+ */
 const answerMs = 1_500;
 
 /** Returns the list of sticky addresses for each pool whose addresses follow names between nodes. */

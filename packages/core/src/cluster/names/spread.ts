@@ -1,6 +1,7 @@
 /**
- * How bindings reach all nodes. The writer sends each one to its peers, which forward it in a large cluster. On each new connection, and
- * to one peer per `syncMs`, a node sends the hash of its table; a peer with another hash replies with its whole table.
+ * How the bindings of addresses to sticky names reach all nodes. The writer sends each one to its peers, which forward
+ * it in a large cluster. On each new connection, and to one peer per `syncMs`, a node sends the hash of its table; a
+ * peer with another hash replies with its whole table.
  */
 import { bitsOf, covers, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
@@ -8,7 +9,10 @@ import type { Message, NameBinding } from '../contract/index.ts';
 import { isLargeCluster, type Names, send, sliceOf, type Turn } from '../state/index.ts';
 import { hashOf, isFollowing, keyOf, merge, refresh, wallOf } from './table.ts';
 
-/** A peer gets the whole table at most this often, and an owner corrects bindings this long after receiving them. Milliseconds. */
+/**
+ * A peer gets the whole table of sticky names at most this often, and an owner corrects bindings this long after
+ * receiving them. Milliseconds.
+ */
 const pauseMs = 1_000;
 
 function sendAll(turn: Turn, message: Message, except?: MemberId): void {
@@ -16,14 +20,14 @@ function sendAll(turn: Turn, message: Message, except?: MemberId): void {
     if (connected && member !== except) send(turn, member, message);
 }
 
-/** Adds bindings that this node wrote, and sends them. */
+/** Adds the sticky name bindings that this node wrote to its table, and sends them to its peers. */
 export function publish(turn: Turn, names: Names, bindings: readonly NameBinding[]): void {
   const added = merge(names, bindings);
   if (added.length > 0) sendAll(turn, { type: 'names', bindings: added });
   refresh(turn, names, added.length > 0);
 }
 
-/** Asks one peer, or all, for their table if it differs. */
+/** Asks one peer, or all, for their table of sticky names if it differs. */
 export function compareNames(turn: Turn, member?: MemberId): void {
   const { names } = sliceOf(turn.state, 'names');
   if (names === undefined) return;

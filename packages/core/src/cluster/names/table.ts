@@ -1,7 +1,9 @@
 /**
- * The table of bindings: a last-writer-wins map from address to name. It has one row for each address, however often containers start.
+ * The table of bindings: a last-writer-wins map from address to name. It has one row for each address, however often
+ * containers start.
  *
- * Guarantee: nodes that have received the same bindings have the same table, in any order. It never has more than `maxNames` rows.
+ * Guarantee: nodes that have received the same bindings have the same table, in any order. It never has more than
+ * `maxNames` rows.
  */
 import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
@@ -26,7 +28,7 @@ export function bindingsOf({ names }: NodeState): readonly NameBinding[] {
   return [...(names?.bindings.values() ?? [])];
 }
 
-/** The binding in force for an address. */
+/** Returns the unexpired binding of an address to a sticky name, if any. */
 export function keptAt({ names }: NodeState, pool: string, prefix: Cidr): NameBinding | undefined {
   return names?.kept.get(blockKey(pool, prefix));
 }
@@ -46,7 +48,7 @@ export function hashOf({ bindings }: Names): string {
   return sha256Hex(utf8([...bindings.values()].map(textOf).sort().join('\n')));
 }
 
-/** Adds the bindings that are newer than those in the table, and returns them. */
+/** Adds the sticky name bindings that are newer than those in the table, and returns them. */
 export function merge(names: Names, bindings: readonly NameBinding[]): readonly NameBinding[] {
   const added = bindings.filter((binding) => {
     const known = names.bindings.get(keyOf(binding));
@@ -75,7 +77,10 @@ export function untilOf({ pools }: NodeState, { pool, releasedAtMs }: NameBindin
   return releasedAtMs + (pools.get(pool)?.stickyMs ?? 0);
 }
 
-/** The bindings that have not expired. Of two addresses for one name, that of the container that started last counts. */
+/**
+ * The sticky name bindings that have not expired. Of two addresses for one name, that of the container that started
+ * last counts.
+ */
 function inForce(turn: Turn, names: Names): ReadonlyMap<string, NameBinding> {
   const byName = new Map<string, NameBinding>();
   for (const binding of names.bindings.values()) {
@@ -89,7 +94,7 @@ function inForce(turn: Turn, names: Names): ReadonlyMap<string, NameBinding> {
   return new Map(kept.filter(([key]) => names.awaited.get(key)?.isLastResort !== true));
 }
 
-/** Computes the bindings in force again, and tells the shell if anything changed. */
+/** Recomputes which sticky name bindings have not expired, and tells the shell if anything changed. */
 export function refresh(turn: Turn, names: Names, isTableChanged: boolean): void {
   const kept = inForce(turn, names);
   const isSame =

@@ -1,8 +1,9 @@
 /**
- * Finds the running pods of a VM for an ADD. Each peer answers with the VM's addresses in its run directory, and with the bindings of
- * the name, which also cover nodes that do not answer.
+ * Finds the running pods of a VM for an ADD. Each peer answers with the VM's addresses in its run directory, and with
+ * the bindings of the name, which also cover nodes that do not answer.
  *
- * Guarantee: a report is without doubt only if a majority was in contact after the ADD began. An unreachable minority blocks no VM.
+ * Guarantee: a report is without doubt only if a majority was in contact after the ADD began. An unreachable minority
+ * blocks no VM.
  */
 import {
   maxVmAddresses,
@@ -33,10 +34,12 @@ const maxRounds = 8;
 const askAgainMs = 250;
 /** For this long after its start, an agent also waits for members that are not connected yet. */
 const connectingMs = 10_000;
-/** In a large cluster, a lookup connects to at most this many further nodes. */
+/** In a large cluster, the search for a VM's pods connects to at most this many further nodes. */
 const maxDialled = 32;
 
-/** Begins a lookup for each new question, and drops those whose ADD has ended. */
+/**
+ * Starts a search for a VM's running pods for each new question from an ADD. Drops the searches whose ADD has ended.
+ */
 export function onVmQuestions(turn: Turn, names: Names, questions: readonly VmQuestion[]): void {
   const { nowMs } = turn.env;
   const lookups = questions.map((question): [string, VmLookup] => {
@@ -46,7 +49,7 @@ export function onVmQuestions(turn: Turn, names: Names, questions: readonly VmQu
   names.lookups = new Map(lookups);
 }
 
-/** The reports of finished lookups, by the id of their question. */
+/** Returns the results of the finished searches for VMs' pods, by the id of their question. */
 export function vmReportsOf({ names }: NodeState): readonly (readonly [string, VmReport])[] {
   return [...(names?.lookups ?? [])].flatMap(([id, { report }]) =>
     report ? [[id, report] as const] : [],
@@ -85,7 +88,7 @@ export function onVmFound(
   lookup.answers = new Map(lookup.answers).set(from, addresses);
 }
 
-/** Asks the peers that have not answered, and ends each lookup that is complete or out of time. */
+/** Asks the peers that have not answered, and ends each search for a VM's pods that is complete or out of time. */
 export function vmLookupsDue(turn: Turn, names: Names): void {
   const { nowMs } = turn.env;
   for (const lookup of names.lookups?.values() ?? []) {
@@ -126,7 +129,10 @@ function isConnecting({ state, env }: Turn): boolean {
   return env.nowMs - state.startedAtMs < connectingMs;
 }
 
-/** The regular peers, and the nodes on which named containers run. */
+/**
+ * Returns the members to ask about a VM: this node's regular peers, and the nodes that run containers with sticky
+ * names.
+ */
 function peersToAsk(turn: Turn, names: Names): readonly MemberId[] {
   const { state, env } = turn;
   const regular = regularPeers(turn).filter(

@@ -48,7 +48,7 @@ export function openProposing(
   return { proposer, timeoutAtMs: undefined, pauseMs: state.tuning.registerMs, unseeded };
 }
 
-/** True while the proposer works on a goal. */
+/** True while the proposer works on a read, a write or a change of guardians. */
 export function isBusy({ proposer }: Pick<Proposing, 'proposer'>): boolean {
   return proposer.goal !== undefined;
 }

@@ -93,7 +93,7 @@ function openAmong(turn: Turn, owner: MemberId, set: GuardianSet): Proposing {
   return openProposing(turn, owner, nonce, set, 0, seen);
 }
 
-/** Restarts a case with a fresh proposer, as after a crash, among the latest known guardians. */
+/** Restarts the recovery of a register with a fresh proposer, as after a crash, among the latest known guardians. */
 export function beginAnew(turn: Turn, recovery: RecoveryCase): void {
   const { owner } = recovery;
   const set = guardiansKnown(turn, owner) ?? recovery.proposing.proposer.set;
@@ -145,7 +145,10 @@ function startErrand(
   return true;
 }
 
-/** Drops the case of a force-forgotten owner without notifying its requesters. Without `owner`, drops all cases. */
+/**
+ * Drops the recovery case of a force-forgotten owner without notifying its requesters. Without `owner`, drops all
+ * cases.
+ */
 export function dropRecovery({ state }: Turn, owner?: MemberId): void {
   for (const cases of [sliceOf(state, 'recovery').recoveries, sliceOf(state, 'recovery').errands]) {
     if (owner === undefined) cases.clear();
@@ -182,7 +185,8 @@ export type NextStep =
 const longestPause = 8;
 
 /**
- * The limit of a case's backoff. What it waits for may never happen, and each read costs a round trip to all guardians.
+ * The limit of the backoff in the recovery of a register. What the recovery waits for may never happen, and each read
+ * costs a round trip to all guardians.
  */
 export function longestPauseMs({ state: { tuning } }: Pick<Knowledge, 'state'>): number {
   return Math.max(tuning.registerMaxMs, longestPause * tuning.heartbeatMs);

@@ -62,7 +62,10 @@ function isForgottenThere({ state, env }: Turn, donor: MemberId, entry: OutboxEn
   return isBelowFloor(ended, donor, entry);
 }
 
-/** True if the view shows that this grant took effect, and so did all earlier ones to that member, which are dropped with it. */
+/**
+ * True if the view shows that this grant took effect, and so did all earlier ones to that member, which are dropped
+ * with it.
+ */
 function isShownAccepted(turn: Turn, estate: Estate, { to, counter }: OutboxEntry): boolean {
   const { view } = turn.env.replica;
   return estate.outbox
@@ -77,8 +80,9 @@ function isShownAccepted(turn: Turn, estate: Estate, { to, counter }: OutboxEntr
 }
 
 /**
- * True if the take-back record of this grant is in force: its writer stopped between publishing it and writing the register.
- * Any member can publish one, so it counts only after a checkpoint, which a contradicting record prevents, has retired the recipient.
+ * True if the take-back record of this grant is in force: its writer stopped between publishing it and writing the
+ * register. Any member can publish one, so it counts only after a checkpoint, which a contradicting record prevents,
+ * has retired the recipient.
  */
 function isShownTakenBack(turn: Turn, estate: Estate, entry: OutboxEntry): boolean {
   if (!isRetired(turn.env.replica, entry.to)) return false;
@@ -92,8 +96,9 @@ function isTakeBackInForce(turn: Turn, { member }: Estate, entry: OutboxEntry): 
 }
 
 /**
- * The changes that complete the published take-backs of grants to a member that a census names. The view assigns that space to the
- * donor, so the heir does not take it. A take-back of a grant that the member is known to have accepted is forged, and is left out.
+ * The changes that complete the published take-backs of grants to a member that a census names. The view assigns that
+ * space to the donor, so the heir does not take it. A take-back of a grant that the member is known to have accepted is
+ * forged, and is left out.
  */
 export function publishedTakeBacks(turn: Turn, estate: Estate, to: MemberId): readonly Change[] {
   const accepted = acceptedBy(turn, to, estate.member);

@@ -18,7 +18,10 @@ import type { ForgetRefusal } from './forgetProblems.ts';
 import { fetchOurs, noteAccepted, noteEnd, type Read } from './ours.ts';
 import { tellForgotten } from './serving.ts';
 
-/** A request is abandoned after this many failed rounds through all reachable guardians. */
+/**
+ * A request that this node forwards to guardians is abandoned after this many failed rounds through all reachable
+ * guardians.
+ */
 const maxFailures = 5;
 
 /** Sends the forwarded requests that are due. */

@@ -9,7 +9,9 @@ import type { ReadOnly, RecoveryCase, Turn } from '../state/index.ts';
 
 type Causes = RefusalArguments['refused'];
 
-/** Why a `forget` failed. Decisions read only `cause`, which is absent if the guardians merely did not answer or agree. */
+/**
+ * Why a `forget` failed. Decisions read only `cause`, which is absent if the guardians merely did not answer or agree.
+ */
 export interface ForgetRefusal {
   readonly cause?: string;
   readonly message: string;

@@ -1,8 +1,9 @@
 /**
- * A container requests an address in the reserve of an unreachable owner. A guardian reclaims that one block without the reclaim delay.
- * If the container is on another node, that node then requests the block from the guardian.
+ * A container requests an address in the reserve of an unreachable owner. A guardian reclaims that one block without
+ * the reclaim delay. If the container is on another node, that node then requests the block from the guardian.
  *
- * Guarantee: only reserve moves, by a write to the owner's register, so the owner has no container there and can start none.
+ * Guarantee: only reserve moves, by a write to the owner's register, so the owner has no container there and can start
+ * none.
  */
 import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
@@ -93,7 +94,10 @@ function votersOf(turn: Turn, owner: MemberId, { members }: GuardianSet): readon
   );
 }
 
-/** Notes the request, and opens a case once it is this guardian's turn. A requester that is a guardian goes first. */
+/**
+ * Records a request to reclaim a block, and starts the reclaim once it is this guardian's turn. A requester that is a
+ * guardian goes first.
+ */
 function want(
   turn: Turn,
   to: MemberId,

@@ -53,7 +53,7 @@ export function onErrand(
   const { now, releaseDurable, anyway = false } = errand;
   const noHeir = anyway ? undefined : whyNoHeir(turn, owner);
   if (noHeir !== undefined) return answer({ outcome: 'failed', message: noHeir });
-  // Drop an invalid order, or the case would keep it in place of a later valid one.
+  // Drop an invalid order, or the running `forget` would keep it in place of a later valid one.
   const order = hasValidOrder(turn, { owner, order: errand.order }) ? errand.order : undefined;
   if (startRecovery(turn, owner, 'forget', { now, order, releaseDurable, anyway }))
     sliceOf(state, 'recovery').recoveries.get(owner)?.operators.add(from);
@@ -107,7 +107,7 @@ export function serve(turn: Turn, recovery: RecoveryCase, read: Read): NextStep 
   return undefined;
 }
 
-/** Reports a failure to the members that still wait for a read when the case closes. */
+/** Reports a failure to the members that still wait for a read when this node stops working on the register. */
 export function tellAskers(turn: Turn, { owner, askers }: RecoveryCase, message: string): void {
   for (const to of askers.keys()) {
     send(turn, to, { type: 'errandDone', owner, result: { outcome: 'failed', message } });

@@ -99,13 +99,18 @@ function callGuardians(turn: Turn, owner: MemberId): void {
   }
 }
 
-/** The guardians of a register that this node stores, and the next ones if the owner died between a reconfiguration and its seeding. */
+/**
+ * The guardians of a register that this node stores, and the next ones if the owner died between a reconfiguration and
+ * its seeding.
+ */
 function setsKept(turn: Turn, owner: MemberId): readonly GuardianSet[] {
   const { set, accepted } = keptNow(turn, owner)?.record ?? {};
   return [set, accepted?.cell.next].filter((each) => each !== undefined);
 }
 
-/** Opens a case to replace unreachable guardians, or ends the pause of the case that is open. */
+/**
+ * Starts replacing the owner's unreachable guardians. If a recovery of its register is already paused, resumes that.
+ */
 function substituteSoon(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
   if (setInUse(turn, owner) === undefined) return;
@@ -165,8 +170,8 @@ function withOwnVotes(turn: Turn, record: SignedRecord): SignedRecord {
 const maxReadDelays = 8;
 
 /**
- * Reads from the register of a silent member which grants it has accepted, once per reclaim delay. After a read has succeeded, the
- * pauses double: the answer changes only if the member runs where this node cannot reach it.
+ * Reads from the register of a silent member which grants it has accepted, once per reclaim delay. After a read has
+ * succeeded, the pauses double: the answer changes only if the member runs where this node cannot reach it.
  */
 function askSilent(turn: Turn, member: MemberId): void {
   if (turn.env.replica.registers.isGone(member)) return;
@@ -178,8 +183,8 @@ function askSilent(turn: Turn, member: MemberId): void {
 }
 
 /**
- * True for a member that was silent, or missed, for the reclaim delay. That is enough to read its register, which takes
- * nothing from it.
+ * True if a member has been silent or unreachable for the reclaim delay. That is reason enough to read its register,
+ * because a read takes no space from it.
  */
 function mayBeDead({ state }: Turn, silenceMs: number): boolean {
   return silenceMs >= state.tuning.reclaimMs;

@@ -64,7 +64,7 @@ function noteHearing(
     recovery.hearing.set(from, { isHeard: said === 'yes', atMs: env.nowMs });
 }
 
-/** Begins the next round of cases whose pause is over, and asks guardians again that have not answered. */
+/** Begins the next round of the recovery cases whose pause is over, and asks guardians again that have not answered. */
 export function recoveriesDue(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
@@ -90,7 +90,9 @@ function isInVain({ proposing: { proposer } }: RecoveryCase): boolean {
   return goal?.kind === 'move' && phase.kind === 'accepting' && tries > patience;
 }
 
-/** Closes a case because this node is no longer a guardian, and redirects its open requests to the new ones. */
+/**
+ * Closes a recovery case because this node is no longer a guardian, and redirects its open requests to the new ones.
+ */
 function handOn(turn: Turn, recovery: RecoveryCase): void {
   const { owner, kind, now, order, releaseDurable, operators } = recovery;
   const { member } = turn.state;
@@ -161,7 +163,7 @@ function isEndRead({ lastRead }: Pick<RecoveryCase, 'lastRead'>): boolean {
   return lastRead?.cell.value.sealed === true;
 }
 
-/** The register was read: take the next step, or close the case. */
+/** Takes the next step of a recovery after the register was read, or ends the recovery. */
 function goOn(turn: Turn, recovery: RecoveryCase, decided: DecidedCell<Estate>): void {
   const { state } = turn;
   if (decided.votes === undefined)

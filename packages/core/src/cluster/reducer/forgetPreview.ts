@@ -1,4 +1,7 @@
-/** Predicts how this node would answer a `forget`, so that a command can refuse before it asks for confirmation. It changes nothing. */
+/**
+ * Predicts how this node would answer a `forget`, so that a command can refuse before it asks for confirmation. It
+ * changes nothing.
+ */
 import type { MemberId } from '../../crypto/types.ts';
 import { notForgotten } from '../../diagnostics/index.ts';
 import { quorumOf } from '../../register/index.ts';

@@ -1,10 +1,10 @@
 /**
- * What an operator must do to bring this node, and the space of dead members, back into service. `status`, `doctor` and the
- * simulated operator all read this. It changes nothing.
+ * What an operator must do to bring this node, and the space of dead members, back into service. `status`, `doctor` and
+ * the simulated operator all read this. It changes nothing.
  *
- * Guarantees: a member is proposed for removal only after three heartbeats without contact, and a force-forget only where a
- * plain `forget` cannot help. No node can tell a dead member from a partitioned one, so the operator must still confirm it:
- * a plan without a quorum, or with a force-forget of unreachable members, starts with that check.
+ * Guarantees: a member is proposed for removal only after three heartbeats without contact, and a force-forget only
+ * where a plain `forget` cannot help. No node can tell a dead member from a partitioned one, so the operator must still
+ * confirm it: a plan without a quorum, or with a force-forget of unreachable members, starts with that check.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -45,7 +45,10 @@ export function remediesOf(state: NodeState, env: Node['env']): readonly Remedy[
   return hasLeft || isCensusRunning(node) ? [] : clusterRemedies(node);
 }
 
-/** Milliseconds until the plan of a blocked node says how to remove its unreachable members. Undefined for any other plan. */
+/**
+ * Milliseconds until the plan of a blocked node says how to remove its unreachable members. Undefined for any other
+ * plan.
+ */
 export function removalInMs(node: Node, plan: readonly Remedy[]): number | undefined {
   const [first, last] = [plan[0], plan.at(-1)];
   if (first?.action !== 'check-others' || last?.action !== 'reconnect') return undefined;
@@ -114,8 +117,9 @@ function step(action: RecoveryAction, members: readonly MemberId[]): readonly Re
 }
 
 /**
- * Members that are neither reachable nor forgotten. Recipients of grants and guardians count even if they own nothing and were
- * revoked or never announced themselves: a member that misses such a guardian answers no census that does not name it.
+ * Returns the members that are neither reachable nor forgotten. Guardians and recipients of grants count even if they
+ * own nothing, were revoked or never announced themselves. A census must name such a guardian, or the members that it
+ * guards do not answer.
  */
 function unreachableMembers(node: Node): readonly MemberId[] {
   const { registers, admissions } = node.env.replica;

@@ -73,7 +73,10 @@ function servesOn(state: NodeState): boolean {
   return [...state.blocks.values()].some(({ phase }) => phase === 'open');
 }
 
-/** A block in these phases does not make the node ready. One that is `opening` may still wait for the check of the host's addresses. */
+/**
+ * A block in these phases does not make the node ready. One that is `opening` may still wait for the check of the
+ * host's addresses.
+ */
 const unready: ReadonlySet<BlockPhase> = new Set([
   'found',
   'opening',
@@ -105,7 +108,9 @@ export function shownHoldings(state: NodeState, nowMs: number): readonly Holding
   return state.booted || isConfirmed(state, nowMs) ? holdings : [];
 }
 
-/** The node's waiting codes. Omitting `env` is deprecated: missing guardians and announcements are then not reported. */
+/**
+ * The node's waiting codes. Omitting `env` is deprecated: missing guardians and announcements are then not reported.
+ */
 export function waitingOf(
   state: NodeState,
   env?: Pick<Env, 'replica' | 'nowMs'>,

@@ -41,7 +41,7 @@ export function waitingForStart(state: NodeState, others: readonly MemberId[] = 
 
 /**
  * True if a connected member has sent nothing for three heartbeats while this start awaits confirmation. Members send
- * `hello` at once, so it must have gone to a clone.
+ * `hello` at once, so this member's `hello` must have gone to a clone.
  */
 export function isPassedOver(state: NodeState): boolean {
   const { booted, isInDoubt, needsConfirmation, heartbeatAtMs, tuning } = state;

@@ -93,7 +93,9 @@ function registersWakeMs(state: State, nowMs: number): number {
   return atMs;
 }
 
-/** The time of the next tick, in monotonic milliseconds: the earliest deadline or, after a failed persist, its retry. */
+/**
+ * The time of the next tick, in monotonic milliseconds: the earliest deadline or, after a failed persist, its retry.
+ */
 export function nextWakeMs(state: State, env: Env): number {
   if (state.retryAtMs !== undefined) return state.retryAtMs;
   const least = env.nowMs + 1;

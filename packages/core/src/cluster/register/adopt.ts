@@ -81,12 +81,14 @@ export function adoptDecided(turn: Turn, decided: DecidedCell<Estate>): void {
   register.decided.push({ applied, entries });
 }
 
-/** Adopts a decided value from a read. Its writer may be this node, an heir, a guardian or another start of this node. */
+/**
+ * Adopts a decided value from a read. Its writer may be this node, an heir, a guardian or another start of this node.
+ */
 export function adoptRead(turn: Turn, decided: DecidedCell<Estate>): void {
   const { register } = sliceOf(turn.state, 'register');
   const isFirst = !register.isRead;
   register.isRead = true;
-  // Only other guardians can end the doubt after a suspension; reading this node's own disk proves nothing.
+  // Only other guardians can confirm that this node was not forgotten while it was suspended. Its own disk cannot.
   if (register.doubt === 'read' && !isKeptAlone(turn.state)) register.doubt = undefined;
   if (isFirst) checkNonce(turn, decided.cell.value);
   const isKnown = !isFirst && isSame(register.value, decided);

@@ -117,7 +117,9 @@ function ours(view: OwnershipView, estate: Estate): Estate {
   return { ...estate, holdings: normalise(current) };
 }
 
-/** The parts of a holding that the member still owns: a write that this node never stored may have granted some of it. */
+/**
+ * The parts of a holding that the member still owns: a write that this node never stored may have granted some of it.
+ */
 function remainderOf(view: OwnershipView, member: MemberId, holding: Holding): readonly Holding[] {
   const { pool, prefix, record } = holding;
   if (view.status(record) !== 'active' || view.lookup(pool, prefix) !== undefined) return [holding];

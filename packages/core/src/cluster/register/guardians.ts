@@ -1,8 +1,9 @@
 /**
- * When this node moves its register to other guardians. The set follows from the cluster's size and zones, without configuration.
+ * When this node moves its register to other guardians. The set follows from the cluster's size and zones, without
+ * configuration.
  *
- * Guarantees: a change is tried only while all of the next guardians are connected; a guardian that lost its state is seeded
- * again in a new epoch; a failed attempt leaves the current guardians in place.
+ * Guarantees: a change is tried only while all of the next guardians are connected; a guardian that lost its state is
+ * seeded again in a new epoch; a failed attempt leaves the current guardians in place.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
@@ -62,8 +63,8 @@ export function ensureGuardians(turn: Turn): void {
 }
 
 /**
- * True while a joining node lacks the checkpoint that a peer reports. It knows only other joining nodes then. As its guardians they
- * would have to confirm that checkpoint, which they lack too.
+ * True while a joining node lacks the checkpoint that a peer reports. It knows only other joining nodes then. As its
+ * guardians they would have to confirm that checkpoint, which they lack too.
  */
 function awaitsCheckpoint(turn: Turn): boolean {
   const { state } = turn;
@@ -88,8 +89,9 @@ function wantedChange(
 }
 
 /**
- * The guardians that this node should have. The `lost` ones are left out, unless that leaves a set too small to survive a rollback.
- * If the members of a draw do not connect in time, connected members replace them: many members, or a whole zone, may be dead.
+ * The guardians that this node should have. The `lost` ones are left out, unless that leaves a set too small to survive
+ * a rollback. If the members of a draw do not connect in time, connected members replace them: many members, or a whole
+ * zone, may be dead.
  */
 function nextGuardians(
   turn: Turn,
@@ -111,7 +113,10 @@ function nextGuardians(
   return isEnough ? connected : draw(false);
 }
 
-/** True if the set is large enough and all its guardians are alive and voting. A large cluster then needs no new draw. */
+/**
+ * True if the set is large enough and all its guardians are alive and voting. A large cluster then needs no new choice
+ * of guardians.
+ */
 function areInOffice(turn: Turn, set: GuardianSet): boolean {
   const { members } = turn.env.replica;
   const { relieved } = turn.state.register;
@@ -120,7 +125,9 @@ function areInOffice(turn: Turn, set: GuardianSet): boolean {
   return set.members.length >= smallSet && set.members.every(isThere) && !hasAbstaining(turn, set);
 }
 
-/** True for a set that is smaller than the cluster allows, or that has more than two guardians in one of three zones. */
+/**
+ * True for a set that is smaller than the cluster allows, or that has more than two guardians in one of three zones.
+ */
 function mayImprove({ state, env }: Turn, { members }: GuardianSet): boolean {
   const { replica } = env;
   const isSmall = members.length < largeSet;
@@ -139,7 +146,7 @@ function mayImprove({ state, env }: Turn, { members }: GuardianSet): boolean {
   return false;
 }
 
-/** Gives the drawn guardians `comeMs` to connect, and schedules a new draw to replace those that do not. */
+/** Gives the newly chosen guardians `comeMs` to connect, and schedules a new draw to replace those that do not. */
 function lookSoon({ state, env }: Turn, members: readonly Guardian[], isUrgent: boolean): void {
   const { register } = sliceOf(state, 'register');
   const isLarge = isLargeCluster(state);

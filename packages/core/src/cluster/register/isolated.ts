@@ -24,7 +24,10 @@ function isConfirmed({ booted, register }: NodeState): boolean {
   return booted && register.doubt === undefined;
 }
 
-/** Raises the alarm after `afterMs` without a quorum. Skips a node in doubt, which has closed its blocks already. */
+/**
+ * Raises the alarm after `afterMs` without a quorum. Skips a node that is quarantined for uncertain ownership, which
+ * has closed its blocks already.
+ */
 export function onIsolated(turn: Turn, afterMs: number): void {
   if (turn.state.isInDoubt || turn.state.hasLeft) return;
   // Only a booted node must be made to reread its register. A starting node reads it anyway.
@@ -41,10 +44,11 @@ export function isolationDue(turn: Turn): void {
 }
 
 /**
- * The agent or its machine was suspended for so long that other members may have forgotten this node and may use its blocks. Example:
- * a virtual machine is paused for two days, and its agent continues without the checks of a start.
+ * The agent or its machine was suspended for so long that other members may have forgotten this node and may use its
+ * blocks. Example: a virtual machine is paused for two days, and its agent continues without the checks of a start.
  *
- * Guarantee: the open blocks are unconfirmed until the register has been read again, so plugins allocate nothing from them.
+ * Guarantee: the open blocks are unconfirmed until the register has been read again, so plugins allocate nothing from
+ * them.
  */
 export function stoodStill(turn: Turn): void {
   const { register } = sliceOf(turn.state, 'register');
@@ -53,7 +57,7 @@ export function stoodStill(turn: Turn): void {
   if (register.doubt !== undefined && register.proposing !== undefined) readOwn(turn);
 }
 
-/** Ends the doubt after a suspension if this node is the only member, since no other could have forgotten it. */
+/** Confirms the register after a suspension if this node is the only member, since no other could have forgotten it. */
 export function doubtDue(turn: Turn): void {
   const { register } = sliceOf(turn.state, 'register');
   if (register.doubt === undefined) return;

@@ -1,8 +1,9 @@
 /**
- * Which guardians count as lost. This affects only timing: a reconfiguration is safe at any time, and takes space from no member.
+ * Which guardians count as lost. This affects only timing: a reconfiguration is safe at any time, and takes space from
+ * no member.
  *
- * Guarantees: a node without a quorum finds no guardian unreachable, so a minority starts no reconfiguration; a member whose link
- * flaps causes only a few in each reclaim delay.
+ * Guarantees: a node without a quorum finds no guardian unreachable, so a minority starts no reconfiguration; a member
+ * whose link flaps causes only a few in each reclaim delay.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
@@ -20,13 +21,19 @@ export function isLongMissed(turn: Turn, member: MemberId): boolean {
   return missedMs(turn, member) >= turn.state.tuning.reclaimMs;
 }
 
-/** True for a member that has departed, is revoked, or was unreachable for the reclaim delay: it is replaced even by a smaller set. */
+/**
+ * True for a member that has departed, is revoked, or was unreachable for the reclaim delay: it is replaced even by a
+ * smaller set.
+ */
 export function isLongLost(turn: Turn, member: MemberId): boolean {
   const { registers, admissions } = turn.env.replica;
   return registers.isGone(member) || !admissions.isAdmitted(member) || isLongMissed(turn, member);
 }
 
-/** The unreachable guardians of this node. None until a quorum has been connected for a while: after a partition they return one by one. */
+/**
+ * The unreachable guardians of this node. None until a quorum has been connected for a while: after a partition they
+ * return one by one.
+ */
 export function unreachableGuardians(turn: Turn, set: GuardianSet): readonly MemberId[] {
   const { state, env } = turn;
   const members = set.members.map(({ member }) => member);
@@ -57,7 +64,10 @@ export function noteReplaced(
   }
 }
 
-/** Leaves out members that were replaced repeatedly, for one reclaim delay, unless fewer than `least` candidates would remain. */
+/**
+ * Leaves out members that were replaced repeatedly, for one reclaim delay, unless fewer than `least` candidates would
+ * remain.
+ */
 export function notFlapping<G extends Guardian>(
   { state, env }: Turn,
   candidates: readonly G[],

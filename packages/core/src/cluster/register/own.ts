@@ -110,8 +110,8 @@ export function mayWriteOwn({ register }: NodeState): boolean {
 }
 
 /**
- * Proposes changes on top of the known value. `applied` are the intents to carry out once the changes are decided and
- * stored.
+ * Proposes changes on top of the known value. `applied` are the queued writes to carry out once the changes are decided
+ * and stored.
  */
 export function proposeOwn(
   turn: Turn,

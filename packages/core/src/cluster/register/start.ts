@@ -107,7 +107,9 @@ export function boot(turn: Turn, durable: Durable): void {
   openAll(turn, durable);
 }
 
-/** True if this node believes that it stores its register alone, but the replicated set proves that it has guardians. */
+/**
+ * True if this node believes that it stores its register alone, but the replicated set proves that it has guardians.
+ */
 function isKeptByOthers({ state, env }: Turn): boolean {
   return (
     state.register.self !== undefined && env.replica.registers.latest(state.member) !== undefined

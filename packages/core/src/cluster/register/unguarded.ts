@@ -1,7 +1,7 @@
 /**
- * A node that stores its register alone although the cluster has three members or more. It accepts no space while guardians are
- * within reach, because they protect that space against the loss of its disk. With too few reachable members it continues like one of
- * two members, and warns.
+ * A node that stores its register alone although the cluster has three members or more. It accepts no space while
+ * guardians are within reach, because they protect that space against the loss of its disk. With too few reachable
+ * members it continues like one of two members, and warns.
  *
  * Safety does not depend on the waiting time: a register has one history whether its owner or its guardians store it.
  */
@@ -16,7 +16,9 @@ import {
 import { isLargeCluster } from '../state/index.ts';
 import { guardedFrom } from './wanted.ts';
 
-/** A node stops waiting for a member as its first guardian after it has failed to reach it for this long. Milliseconds. */
+/**
+ * A node stops waiting for a member as its first guardian after it has failed to reach it for this long. Milliseconds.
+ */
 const patienceMs = 3_000;
 
 /** True if this node stores its register alone although it knows three members or more. */
@@ -25,7 +27,10 @@ export function lacksGuardians(known: Knowledge): boolean {
   return kept < guardedFrom && livingMembers(known).length >= guardedFrom;
 }
 
-/** How much longer this node waits for guardians before it accepts space, in milliseconds. It is infinite while enough members are connected. */
+/**
+ * How much longer this node waits for guardians before it accepts space, in milliseconds. It is infinite while enough
+ * members are connected.
+ */
 export function guardiansWaitMs(node: Knowledge & Moment): number {
   if (!lacksGuardians(node)) return 0;
   const members = livingMembers(node);

@@ -24,8 +24,8 @@ import { isLongLost, isLongMissed, isUnreachable, notFlapping } from './lost.ts'
 export const guardedFrom = 3;
 
 /**
- * How long an owner waits for a drawn member to connect, in milliseconds. A joining node draws from all members: if it took the
- * first ones that connect, one sponsor would store every register.
+ * How long an owner waits for a drawn member to connect, in milliseconds. A joining node draws from all members: if it
+ * took the first ones that connect, one sponsor would store every register.
  */
 export const comeMs = 2_000;
 
@@ -37,7 +37,10 @@ interface Draw {
   readonly isConnectedOnly?: boolean;
 }
 
-/** The guardians that an owner should have now. Current ones stay while they run, because each change costs a reconfiguration. */
+/**
+ * The guardians that an owner should have now. Current ones stay while they run, because each change costs a
+ * reconfiguration.
+ */
 export function wantedGuardians(
   turn: Turn,
   owner: MemberId,
@@ -103,7 +106,10 @@ export function isUnguarded(owner: MemberId, inOffice: readonly Guardian[]): boo
 /** Caches the seeds of `seatsOf`: a node draws guardians at every heartbeat, and a signature is expensive. */
 const seeds = new WeakMap<Signer, (text: string) => string>();
 
-/** The seed for drawing an owner's guardians. It is this node's secret, so an attacker cannot craft a member id that will be drawn. */
+/**
+ * The seed for drawing an owner's guardians. It is this node's secret, so an attacker cannot craft a member id that
+ * will be drawn.
+ */
 function seatsOf({ state, env }: Turn, owner: MemberId): string {
   const signed = once(seeds, env.signer, (signer) =>
     memoized(16, (text) => toHex(signer.sign(utf8(text)))),
@@ -111,7 +117,10 @@ function seatsOf({ state, env }: Turn, owner: MemberId): string {
   return signed(`hedgerow/guardian-seats/1\n${state.network}\n${owner}`);
 }
 
-/** True if all `members` are connected. In a large cluster it dials the others, unless `areCalled` says that this was done. */
+/**
+ * True if all `members` are connected. In a large cluster it dials the others, unless `areCalled` says that this was
+ * done.
+ */
 export function areConnected(turn: Turn, members: readonly Guardian[], areCalled = false): boolean {
   const { state, env } = turn;
   const absent = members.filter(({ member }) => !isReachable(state, member));
@@ -181,7 +190,8 @@ function notRelieved(
   return others.length >= least ? others : candidates;
 }
 
-// The next guardians of an owner that cannot choose them itself, because it is silent or has departed. One of its guardians proposes them.
+// The next guardians of an owner that cannot choose them itself, because it is silent or has departed. One of its
+// guardians proposes them.
 
 /**
  * Returns the owner's set of guardians with other members in place of unreachable guardians. It shrinks only from six
@@ -209,8 +219,9 @@ export function substitution(
 }
 
 /**
- * Members that could become guardians, in random order: one that never confirms must not be chosen every time. Overloaded members count
- * only if fewer than `needed` others are connected: the registers of many dead members can overload every running one.
+ * Members that could become guardians, in random order: one that never confirms must not be chosen every time.
+ * Overloaded members count only if fewer than `needed` others are connected: the registers of many dead members can
+ * overload every running one.
  */
 function substitutes(
   turn: Turn,

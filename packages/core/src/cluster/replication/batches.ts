@@ -1,14 +1,17 @@
 /**
  * Paces the gossip that one node forwards. The agent's transport and the simulator both send through this class.
  *
- * A quiet node forwards each update at once. A node under load collects updates, and sends each peer one message per interval.
- * Guarantees: an update waits for at most one interval; each peer gets updates in the order in which they were added; no batch
- * exceeds its bounds, unless it is a single update.
+ * A quiet node forwards each update at once. A node under load collects updates, and sends each peer one message per
+ * interval. Guarantees: an update waits for at most one interval; each peer gets updates in the order in which they
+ * were added; no batch exceeds its bounds, unless it is a single update.
  */
 
 /** The timing and size limits of gossip batches. The protocol allows up to 512 updates and 512 KiB in one message. */
 export const gossipPace = {
-  /** A node that has forwarded this many messages within `windowMs` is under load. Raising it costs messages in a mass join. */
+  /**
+   * A node that has forwarded this many messages within `windowMs` is under load. Raising it costs messages in a mass
+   * join.
+   */
   atOnce: 16,
   windowMs: 1_000,
   /** The interval between batches under load. Raising it saves messages, but delays each update longer at every hop. */

@@ -8,12 +8,13 @@ import { inCompanySinceMs, isReachable, meet } from '../members/index.ts';
 import { isLargeCluster, type NodeState, send, sliceOf, type Turn } from '../state/index.ts';
 
 /**
- * A peer loses its turn if it sends no further part within this time. A large cluster also pauses this long between
- * peers. Milliseconds.
+ * A peer loses its turn to sync if it sends no further part within this time. A large cluster also pauses this long
+ * between peers. Milliseconds.
  */
 const answerMs = 1_000;
 /**
- * The longest turn of one peer while others wait. A Byzantine peer could otherwise trickle parts forever. Milliseconds.
+ * The longest time for which this node syncs with one peer while others wait. A Byzantine peer could otherwise trickle
+ * parts forever. Milliseconds.
  */
 const turnMs = 10_000;
 

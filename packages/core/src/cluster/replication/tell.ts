@@ -3,8 +3,8 @@ import type { Update } from '../../replica/types.ts';
 import { connectedPeers, inCompanySinceMs } from '../members/index.ts';
 import { isLargeCluster, type NodeState, send, sliceOf, type Turn } from '../state/index.ts';
 
-// A node gossips each entry together with those that it published while it had no peers, such as a new member's announcement.
-// Otherwise no peer could accept the later entry without first requesting the start of the log.
+// A node gossips each entry together with those that it published while it had no peers, such as a new member's
+// announcement. Otherwise no peer could accept the later entry without first requesting the start of the log.
 
 /**
  * How long unsent entries wait after the first connection. A node usually publishes again soon, and can then gossip
@@ -48,11 +48,14 @@ function tell({ state, env, effects }: Turn, update: Update): void {
 /** The time without new entries that counts as quiet. Gossip reaches every member within it. Milliseconds. */
 const quietMs = 1_000;
 /**
- * Both the longest wait for a quiet moment and the shortest pause between two notifications of the peers. Milliseconds.
+ * After a sync brought new entries, this node waits at most this long for gossip to pause before it notifies its peers.
+ * It is also the shortest time between two such notifications.
  */
 const patienceMs = 10_000;
 
-/** New entries arrived. Those from a sync schedule a notification of the peers; gossip only postpones a scheduled one. */
+/**
+ * New entries arrived. Those from a sync schedule a notification of the peers; gossip only postpones a scheduled one.
+ */
 export function noteNews({ state, env }: Turn, by: 'gossip' | 'comparing'): void {
   if (!isLargeCluster(state) || state.isNew) return;
   const { tellOn } = state;

@@ -1,6 +1,6 @@
 /**
- * A container waits for one address whose block is not open here. The node opens the block from its reserve, or requests it from its
- * owner. If the owner does not answer, it also asks the owner's guardians.
+ * A container waits for one address whose block is not open here. The node opens the block from its reserve, or
+ * requests it from its owner. If the owner does not answer, it also asks the owner's guardians.
  *
  * Guarantee: while the container waits, the request has an obstacle that says why.
  */

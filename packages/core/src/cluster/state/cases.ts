@@ -11,7 +11,7 @@ import type { CensusAnswer, CensusOf, Piece } from '../contract/index.ts';
 /** A proposer for one register, with its retry timer. */
 export interface Proposing {
   proposer: ProposerState<Estate, Change>;
-  /** When guardians that have not answered are asked again; undefined while no goal is in work. */
+  /** When guardians that have not answered are asked again; undefined while the proposer is idle. */
   timeoutAtMs: number | undefined;
   pauseMs: number;
   /** Guardians that never received their epoch's initial value, although the reconfiguration is proven. */
@@ -115,7 +115,7 @@ export interface Census {
   inherits: ReadonlyMap<MemberId, number> | undefined;
 }
 
-/** A census of `from` that this node answers. */
+/** A census of the heir `from` that this node answers. */
 export interface Counting {
   readonly from: MemberId;
   readonly of: CensusOf;

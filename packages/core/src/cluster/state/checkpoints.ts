@@ -97,8 +97,8 @@ export interface Checkpoints {
 }
 
 /**
- * True while this node has not taken a checkpoint that independent members have voted for. Its members and its view are then out of date, so
- * it must draw no conclusion from their silence.
+ * True while this node has not taken a checkpoint that independent members have voted for. Its members and its view are
+ * then out of date, so it must draw no conclusion from their silence.
  */
 export function isSetOutdated(state: {
   readonly checkpoints?: { readonly offered?: Pick<Offered, 'independent'> | undefined };
@@ -106,7 +106,10 @@ export function isSetOutdated(state: {
   return (state.checkpoints?.offered?.independent ?? 0) > 1;
 }
 
-/** True while this node has not taken an offered checkpoint. Even one without independent voters may be genuine: one sponsor may have admitted them all. */
+/**
+ * True while this node has not taken an offered checkpoint. Even one without independent voters may be genuine: one
+ * sponsor may have admitted them all.
+ */
 export function mayBeOutdated(state: Parameters<typeof isSetOutdated>[0]): boolean {
   return state.checkpoints?.offered !== undefined;
 }

@@ -1,4 +1,7 @@
-/** The state of the handovers that this node takes part in. None of it is stored. Maps are keyed by `blockKey`; times are monotonic milliseconds. */
+/**
+ * The state of the handovers that this node takes part in. None of it is stored. Maps are keyed by `blockKey`; times
+ * are monotonic milliseconds.
+ */
 import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { HandoverTarget } from '../../estate/types.ts';

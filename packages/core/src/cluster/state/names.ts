@@ -24,7 +24,7 @@ export interface VmLookup {
   readonly question: VmQuestion;
   readonly sinceMs: number;
   askAtMs: number;
-  /** How often the question has been sent. */
+  /** How many times this node has asked its peers about the VM. */
   rounds: number;
   answers: ReadonlyMap<MemberId, readonly VmAddress[]>;
   /** The result of the lookup, once it has ended. */
@@ -33,7 +33,7 @@ export interface VmLookup {
 
 /** The table of sticky names, with its timers. Maps of addresses are keyed by `blockKey`. */
 export interface Names {
-  /** The latest binding of every address that has had a name. */
+  /** The latest binding to a sticky name, for every address that has had one. */
   readonly bindings: Map<string, NameBinding>;
   /** The unexpired bindings, one for each name. Each change replaces the map instead of mutating it. */
   kept: ReadonlyMap<string, NameBinding>;
@@ -58,9 +58,9 @@ export interface Names {
   pools: PoolsByName | undefined;
   /** When `bindings` are next compared with this node's addresses, and `kept` is computed again. */
   dueAtMs: number;
-  /** When the hash of the table is next sent to a peer. */
+  /** When the hash of the table of sticky names is next sent to a peer. */
   compareAtMs: number;
-  /** When each peer last got the whole table. */
+  /** When each peer last got the whole table of sticky names. */
   readonly sentAtMs: Map<MemberId, number>;
 }
 
@@ -71,7 +71,10 @@ interface HasNames {
   };
 }
 
-/** True for a block whose one address is kept for a name. It is not free space, and moves only on a request for that very block. */
+/**
+ * True for a block whose one address is kept for a name. It is not free space, and moves only on a request for that
+ * very block.
+ */
 export function isKept({ names }: HasNames, pool: string, prefix: Cidr): boolean {
   return names?.kept.has(`${pool} ${prefix}`) === true;
 }

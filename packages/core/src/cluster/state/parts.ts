@@ -66,9 +66,12 @@ export interface OwnRegister {
   proposing: Proposing | undefined;
   /** True once this start has read the decided value. */
   isRead: boolean;
-  /** Set while this node cannot know whether it was forgotten: see `register/isolated.ts`. `read`: its register is being read because of that. */
+  /**
+   * Set while this node cannot know whether it was forgotten: see `register/isolated.ts`. `read`: its register is being
+   * read because of that.
+   */
   doubt: 'new' | 'read' | undefined;
-  /** The intents in the proposal that the guardians are voting on. */
+  /** The queued writes in the proposal that the guardians are voting on. */
   writing: readonly Applied[] | undefined;
   /** The writes that the guardians have decided and this node has not stored yet. */
   decided: Decided[];
@@ -281,14 +284,14 @@ export interface Search {
    * because that survey was inconclusive.
    */
   isRepeated: boolean;
-  /** No survey begins before this time. */
+  /** The earliest time of the next poll of the pool's owners for spare blocks. */
   nextAtMs: number;
   survey?: Survey | undefined;
-  /** The conclusion of the last survey. */
+  /** Why the last poll of the pool's owners found no spare block. */
   shortage?: Shortage | undefined;
   /** The start time of the last survey that found no free addresses except those kept for sticky names. */
   onlyKeptAtMs?: number;
-  /** An owner in reach did not answer a survey in time. */
+  /** True if a reachable owner did not answer a poll for spare blocks in time. */
   hasSilent: boolean;
   /** Donors that offered a block and did not grant it, with the reason. Their offers come last. */
   readonly slow: Map<MemberId, string>;

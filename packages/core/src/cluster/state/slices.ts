@@ -1,9 +1,9 @@
 /**
  * The state of a node has one slice for each module. Every module reads all slices, and writes only its own.
  *
- * Guarantee: a write to the state compiles only through `sliceOf`, and `tests/tidy` checks that a module names only its own slice
- * there. To change another slice, call a function of its module: `quarantine`, not `state.quarantined = true`. TypeScript allows
- * assigning the state to a type that is not read-only, so review must catch that.
+ * Guarantee: a write to the state compiles only through `sliceOf`, and `tests/tidy` checks that a module names only its
+ * own slice there. To change another slice, call a function of its module: `quarantine`, not `state.quarantined =
+ * true`. TypeScript allows assigning the state to a type that is not read-only, so review must catch that.
  */
 
 import type { Cidr, Prefix } from '../../address/types.ts';

@@ -38,7 +38,10 @@ export interface State extends Fixed, ReadOnly<Joined<Slices>> {
   readonly startZone: string;
 }
 
-/** Shows the private fields of a state that a caller hands back. Every `NodeState` comes from `createNode`, so it has them. */
+/**
+ * Shows the private fields of a state that a caller hands back. Every `NodeState` comes from `createNode`, so it has
+ * them.
+ */
 export function stateOf(state: NodeState): State {
   return state as State;
 }
@@ -250,7 +253,10 @@ export function backlogOf({ backlogs }: State, pool: string, nowMs: number): num
   return backlog !== undefined && nowMs - backlog.atMs < backlogMs ? backlog.blocks : 1;
 }
 
-/** This node's watermarks for a pool: its own options, else the pool's properties, else the defaults, which are lower in a small pool. */
+/**
+ * This node's watermarks for a pool: its own options, else the pool's properties, else the defaults, which are lower in
+ * a small pool.
+ */
 export function watermarksOf(
   { said, tuning, small }: Pick<NodeState, 'said' | 'tuning' | 'small'>,
   pool: Pool,
@@ -272,8 +278,8 @@ export function isLargeCluster({ stayConnectedTo }: Pick<NodeState, 'stayConnect
 }
 
 /**
- * True while it is certain what this node owns. Then it may open blocks of its reserve, also where its run directory was
- * wiped: no container has an address of those.
+ * True while it is certain what this node owns. Then it may open blocks of its reserve, also where its run directory
+ * was wiped: no container has an address of those.
  */
 export function mayOpen({ booted, isInDoubt }: NodeState): boolean {
   return booted && !isInDoubt;
@@ -297,7 +303,10 @@ export function fencedIn(state: Pick<NodeState, 'fences'>, pool: string): readon
   return state.fences?.get(pool)?.fenced ?? [];
 }
 
-/** The addresses of a pool that this node does not allocate although the pool allows them: fenced, or used by other machines. */
+/**
+ * The addresses of a pool that this node does not allocate although the pool allows them: fenced, or used by other
+ * machines.
+ */
 export function unusableIn(
   state: Pick<NodeState, 'fences' | 'withheld'>,
   pool: string,

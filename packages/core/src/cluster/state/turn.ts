@@ -79,7 +79,9 @@ export function send(turn: Turn, to: string, message: Message): void {
 
 const stamped = ['hello', 'syncHash', 'syncVector', 'syncSlice', 'syncIds'] as const;
 
-/** True for the messages that mean something only between peers with the same checkpoint. `send` adds its id to them. */
+/**
+ * True for the messages that mean something only between peers with the same checkpoint. `send` adds its id to them.
+ */
 export function carriesCheckpointId(
   message: Message,
 ): message is Extract<Message, { type: (typeof stamped)[number] }> {

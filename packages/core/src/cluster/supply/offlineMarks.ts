@@ -87,7 +87,10 @@ export function release(turn: Turn, block: Piece): void {
   else intend(turn, { kind: 'change', change: { kind: 'release', pool, block: prefix } });
 }
 
-/** An offline block leaves the run directory after an accepted loss, or if an earlier start had closed it. It opens again, empty. */
+/**
+ * An offline block leaves the run directory after an accepted loss, or if an earlier start had closed it. It opens
+ * again, empty.
+ */
 function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piece[]): void {
   const { state } = turn;
   if (withdrawn.size === 0 || !mayOpen(state) || state.quarantined) return;

@@ -1,8 +1,9 @@
 /**
  * Allocation from offline blocks by a start that cannot confirm what it owns.
  *
- * Guarantee: plugins may use only marked blocks in this way, only while no quorum is reachable, and only until half the hold-down has
- * passed since the last confirmation, by the wall clock. A start without a confirmation never extends that time.
+ * Guarantee: plugins may use only marked blocks in this way, only while no quorum is reachable, and only until half the
+ * hold-down has passed since the last confirmation, by the wall clock. A start without a confirmation never extends
+ * that time.
  */
 import { estateFor, openUnconfirmed } from '../blocks/index.ts';
 import type { Env, Piece } from '../contract/index.ts';
@@ -17,7 +18,10 @@ import {
 } from '../state/index.ts';
 import { isOpenIn } from './offlineMarks.ts';
 
-/** A start first tries its guardians for this long: a forgotten node or a clone that can reach them allocates nothing. Milliseconds. */
+/**
+ * A start first tries its guardians for this long: a forgotten node or a clone that can reach them allocates nothing.
+ * Milliseconds.
+ */
 const patienceMs = 5_000;
 
 /** The end of offline allocation by the wall clock, or why there is none. */

@@ -1,16 +1,16 @@
 /**
  * Decides what a node does to have enough addresses of a pool. It changes nothing: `ensureSpace` executes the plan.
  *
- * The node opens a block of its reserve if it is short of addresses, if the pace of ADDs calls for one, or if it lacks offline blocks.
- * What it asks of other members follows from the first of these cases that applies:
+ * The node opens a block of its reserve if it is short of addresses, if the pace of ADDs calls for one, or if it lacks
+ * offline blocks. What it asks of other members follows from the first of these cases that applies:
  *
- *  1. It is quarantined: it asks for nothing, and continues with its own reserve.
- *  2. It is not short, or its reserve has a suitable block: there is no urgent request.
- *  3. A migration fence is open, and the node has a block: it requests an unfenced block by name.
- *  4. A request would take blocks that others need, or bring unsuitable ones: it relies on the survey in `search.ts`.
- *  5. Any block would do: it requests space urgently.
- *  6. The waiting ADD excludes addresses: it may request a block by name, and it requests space urgently unless it already has
- *     half of the pool in reserve.
+ * 1. It is quarantined: it asks for nothing, and continues with its own reserve.
+ * 2. It is not short, or its reserve has a suitable block: there is no urgent request.
+ * 3. A migration fence is open, and the node has a block: it requests an unfenced block by name.
+ * 4. A request would take blocks that others need, or bring unsuitable ones: it relies on the survey in `search.ts`.
+ * 5. Any block would do: it requests space urgently.
+ * 6. The waiting ADD excludes addresses: it may request a block by name, and it requests space urgently unless it
+ *    already has half of the pool in reserve.
  *
  * In cases 2 to 6, a node without an urgent request still refills a low reserve.
  */
@@ -26,7 +26,7 @@ import { lowMark } from './pace.ts';
 import { isSearching } from './search.ts';
 import { batchOf, blocksWith, hasPlenty, isConfined, maxBlocksAtOnce, pickFor } from './wishes.ts';
 
-/** What a plan is based on. */
+/** The inputs from which `planSupply` decides whether to open blocks or request space. */
 export interface Supply {
   readonly state: State;
   readonly pool: Pool;

@@ -1,10 +1,11 @@
 /**
  * The search for an address while a container waits and this node has none for it, open or in reserve.
  *
- * The node surveys the owners of the blocks that the container could use, and requests one of the blocks that they offer. If none
- * offers any, their answers say why (`shortageOf`).
+ * The node surveys the owners of the blocks that the container could use, and requests one of the blocks that they
+ * offer. If none offers any, their answers say why (`shortageOf`).
  *
- * Guarantee: an open block changes owner this way only for a container that waits, so blocks do not circulate in a full pool.
+ * Guarantee: an open block changes owner this way only for a container that waits, so blocks do not circulate in a full
+ * pool.
  */
 import { formatPrefix, mergePrefixes, prefixOf } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
@@ -75,7 +76,7 @@ export function beginSearch({ state, env }: Turn, pool: Pool, excluded: readonly
   });
 }
 
-/** True while a search in this pool runs and all owners in reach answer it. */
+/** True while a search for a free address in this pool runs and all owners in reach answer it. */
 export function isSearching({ searches }: State, pool: string): boolean {
   const all = [...searches.values()].filter((search) => search.pool === pool);
   return all.length > 0 && !all.some(({ hasSilent }) => hasSilent);
@@ -95,7 +96,9 @@ export function hasOnlyKept(
   return atMs !== undefined && atMs >= sinceMs;
 }
 
-/** True while this node has requested an offered block of the pool from a donor that has not failed it in this search. */
+/**
+ * True while this node has requested an offered block of the pool from a donor that has not failed it in this search.
+ */
 export function isOfferPending({ searches, sought }: State, name: string): boolean {
   const own = [...searches.values()].filter(({ pool }) => pool === name);
   return [...sought.values()].some(
@@ -257,7 +260,7 @@ function request(
   return coming > 0;
 }
 
-/** An owner answered a survey. */
+/** Records an owner's answer about the blocks that it can spare. */
 export function onStock(
   turn: Turn,
   from: MemberId,
@@ -303,12 +306,16 @@ export function onOfferRefused(
   searchesDue(turn);
 }
 
-// Why a survey found no block.
+// Explains why a poll of a pool's owners (a "survey") found no spare block.
 //
-// Guarantee: a pool is called full only if every owner answered that it has no free address, and each owns exactly what the view says.
-// The answers are not given at one instant, so without that comparison a block could move from one owner to another unseen.
+// Guarantee: a pool is called full only if every owner answered that it has no free address, and each owns exactly what
+// the view says. The answers are not given at one instant, so without that comparison a block could move from one owner
+// to another unseen.
 
-/** The conclusion of a survey that has ended. Undefined if a block may still come, or if an owner in reach did not answer. */
+/**
+ * Returns why a finished poll of the pool's owners found no spare block. Undefined if a block may still come, or if an
+ * owner in reach did not answer.
+ */
 function shortageOf(
   turn: Turn,
   pool: Pool,

@@ -1,8 +1,9 @@
 /**
- * Small pools: those that cannot give every member its usual spare addresses. A node keeps few spares of such a pool, and asks
- * for more than other nodes' surplus only while a container waits. Having no block of it is normal.
+ * Small pools: those that cannot give every member its usual spare addresses. A node keeps few spares of such a pool,
+ * and asks for more than other nodes' surplus only while a container waits. Having no block of it is normal.
  *
- * Example: 51 addresses and 12 members. At the default of 16 free addresses each, three members would open the whole pool.
+ * Example: 51 addresses and 12 members. At the default of 16 free addresses each, three members would open the whole
+ * pool.
  */
 import type { Pool } from '../../pool/types.ts';
 import { countInZones } from '../../pool/zones.ts';
@@ -29,8 +30,9 @@ export function smallPoolsDue({ state, env }: Turn): void {
 }
 
 /**
- * Decides whether this node is ready without a block of the pool. It is if the pool is small or has no reserve left, because a block
- * then comes only for a waiting container, and Kubernetes starts none on a node that is not ready. A joining node first asks once.
+ * Decides whether this node is ready without a block of the pool. It is if the pool is small or has no reserve left,
+ * because a block then comes only for a waiting container, and Kubernetes starts none on a node that is not ready. A
+ * joining node first asks once.
  */
 export function onDemandDue({ state, env }: Turn, pool: Pool): void {
   const { onDemand } = sliceOf(state, 'supply');

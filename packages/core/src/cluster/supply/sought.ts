@@ -23,7 +23,9 @@ import {
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { helps, isConfined } from './wishes.ts';
 
-/** A request for a specific block expires after this time, since a waiting ADD repeats it once a second. Milliseconds. */
+/**
+ * A request for a specific block expires after this time, since a waiting ADD repeats it once a second. Milliseconds.
+ */
 const soughtMs = 2_000;
 
 /**
@@ -88,8 +90,9 @@ const maxDraws = 32;
 const maxSpread = 256;
 
 /**
- * Requests one block with unfenced addresses outside `excluded`. Blocks inside this node's own range are requested ahead of need.
- * Others are requested only for a waiting ADD, or two nodes would take an empty block from each other without end.
+ * Requests one block with unfenced addresses outside `excluded`. Blocks inside this node's own range are requested
+ * ahead of need. Others are requested only for a waiting ADD, or two nodes would take an empty block from each other
+ * without end.
  */
 export function seekUnfenced(
   turn: Turn,

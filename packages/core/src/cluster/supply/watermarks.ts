@@ -50,7 +50,10 @@ import { zonesDue } from './zones.ts';
 /** A plugin's request that arrives this soon after a block opened is assumed to predate that block. */
 const freshMs = 1_000;
 
-/** Executes the plan for one pool, unless the node cannot open a block or is already opening one. */
+/**
+ * Opens blocks and requests space as `planSupply` decides for one pool, unless the node cannot open a block or is
+ * already opening one.
+ */
 function ensureSpace(turn: Turn, pool: Pool): void {
   const { state, env } = turn;
   if (!mayOpen(state) || state.isLeaving) return;
@@ -88,7 +91,7 @@ export function ensureAll(turn: Turn): void {
   zonesDue(turn);
 }
 
-/** A plugin found nothing free and waits. */
+/** Handles a plugin's request for a block, made because its ADD found no free address. */
 export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>): void {
   const { state, env } = turn;
   const pool = state.pools.get(input.pool);

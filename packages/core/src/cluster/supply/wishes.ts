@@ -69,7 +69,10 @@ export function hasPlenty(estate: Estate, pool: Pool): boolean {
   return reserveBlocks(estate.holdings, pool.name, pool.blockLength) >= blocks / 2;
 }
 
-/** True if the exclusions leave less than half of the pool's usable blocks. An ordinary request then helps only by chance. */
+/**
+ * True if the exclusions leave less than half of the pool's usable blocks. An ordinary request then helps only by
+ * chance.
+ */
 export function isConfined(pool: Pool, excluded: readonly Prefix[]): boolean {
   if (excluded.length === 0) return false;
   const left = usableBlocks(bookPool(pool), excluded).reduce(

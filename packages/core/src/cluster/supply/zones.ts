@@ -1,5 +1,6 @@
 /**
- * A node outside a pool's zones closes its blocks as they become empty, and grants its reserve to members of those zones.
+ * A node outside a pool's zones closes its blocks as they become empty, and grants its reserve to members of those
+ * zones.
  *
  * Guarantee: the space moves by ordinary grants, so a wrong or outdated zone cannot duplicate an address.
  */
@@ -27,7 +28,9 @@ import {
 } from '../state/index.ts';
 import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
 
-/** The pause after a probe or a batch of grants. It also slows two nodes that disagree about the zones. Milliseconds. */
+/**
+ * The pause after a probe or a batch of grants. It also slows two nodes that disagree about the zones. Milliseconds.
+ */
 const pauseMs = 500;
 /** The most grants to one recipient in one register write. */
 const maxBatch = 16;

@@ -1,4 +1,7 @@
-/** Pending writes: queued, proposed to guardians, or being stored. Any module may queue one, and only `commit` writes it. */
+/**
+ * Pending writes: queued, proposed to guardians, or being stored. Any module may queue one, and only `commit` writes
+ * it.
+ */
 
 import { overlaps, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
@@ -15,7 +18,7 @@ import {
   type Turn,
 } from '../state/index.ts';
 
-/** Queues an intent; `flush` at the end of the step starts the write. */
+/** Queues a pending write; `flush` at the end of the step starts the write. */
 export function intend(turn: Turn, intent: Intent): void {
   const { queue } = sliceOf(turn.state, 'writes');
   const at = intent.kind === 'republish' ? queue.findIndex(({ kind }) => kind === intent.kind) : -1;
@@ -24,7 +27,7 @@ export function intend(turn: Turn, intent: Intent): void {
   else queue[at] = { kind: 'republish', ids: [...new Set([...other.ids, ...intent.ids])] };
 }
 
-/** Takes intents out of the queue: they go into a write now. */
+/** Removes pending writes from the queue, as they are about to be proposed or stored. */
 export function takeOut({ state }: Turn, intents: readonly Intent[]): void {
   const taken = new Set(intents);
   sliceOf(state, 'writes').queue = state.queue.filter((each) => !taken.has(each));
@@ -35,12 +38,12 @@ export function putBack({ state }: Turn, intents: readonly Intent[]): void {
   sliceOf(state, 'writes').queue = [...intents, ...state.queue];
 }
 
-/** Discards all queued intents. */
+/** Discards all queued writes. */
 export function dropQueue({ state }: Turn): void {
   sliceOf(state, 'writes').queue = [];
 }
 
-/** True if a matching intent is queued, proposed, or being stored. */
+/** True if a matching write is queued, proposed, or being stored. */
 export function isOnItsWay(state: NodeState, matches: (intent: Intent) => boolean): boolean {
   const { decided, writing } = state.register;
   const isIdle = state.queue.length === 0 && decided.length === 0 && writing === undefined;
