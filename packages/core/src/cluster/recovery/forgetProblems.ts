@@ -35,8 +35,8 @@ const objections: ReadonlySet<string> = new Set<keyof Causes>([
 ]);
 
 /**
- * True if a `forget` was refused because the member runs, or because of which node ordered it or received the order. A
- * force-forget is no remedy for that.
+ * True if a force-forget would not help with this refusal of a `forget`. The member still runs or has durable
+ * addresses, the order is not an operator's, or the asked node is starting or quarantined.
  */
 export function isObjection({ cause }: ForgetRefusal): boolean {
   return cause !== undefined && objections.has(cause);
