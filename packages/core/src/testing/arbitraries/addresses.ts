@@ -64,7 +64,7 @@ export function pool({ blocks = 64 }: PoolOptions = {}): fc.Arbitrary<Pool> {
   });
 }
 
-/** One to three pools that go together: names differ, and no address is in two. */
+/** One to three compatible pools: their names differ, and they do not overlap. */
 export function pools(options: PoolOptions = {}): fc.Arbitrary<readonly Pool[]> {
   return fc.uniqueArray(pool(options), {
     minLength: 1,

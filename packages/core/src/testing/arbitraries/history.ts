@@ -58,7 +58,7 @@ export function history(options: HistoryOptions = {}): fc.Arbitrary<History> {
 interface Step {
   readonly parents: readonly number[];
   readonly place: number;
-  /** Bits that the prefix is longer than that of the first parent; -1: shorter. */
+  /** How many bits longer the record's prefix is than that of its first predecessor. -1 makes it one bit shorter. */
   readonly deeper: number;
   readonly owner: MemberId;
   readonly kind: 'grant' | 'coalesce';
@@ -96,7 +96,9 @@ function written(
   return signRecord(fakeSigner(each.isForged ? 'eve' : first.owner), body);
 }
 
-/** A part of `whole`, or of what is around it in the pool. */
+/**
+ * Selects a prefix inside `whole` or, if `deeper` is negative, its enclosing prefix. The result stays within the pool.
+ */
 function partOf(pool: Prefix, whole: Prefix, { deeper, place }: Step): Prefix {
   const wider = deeper < 0 ? (supernet(whole) ?? whole) : whole;
   const around = covers(pool, wider) ? wider : pool;

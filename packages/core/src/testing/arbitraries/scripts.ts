@@ -14,9 +14,9 @@ import { allFaultEvents } from '../events/index.ts';
 
 /** Which actions are drawn. */
 export interface ActionOptions {
-  /** The last moment at which something is done, milliseconds of virtual time. Default ten minutes. */
+  /** The latest time of an action, in virtual milliseconds. Default: ten minutes. */
   readonly lastsMs?: number;
-  /** What may happen. Default: all of `allFaultEvents` but for special faults, see `isSpecial`. */
+  /** The events to draw from. Default: `allFaultEvents` without the faults that a run must request (`isSpecial`). */
   readonly faultEvents?: readonly FaultEvent[];
 }
 
@@ -31,7 +31,7 @@ export interface ScriptOptions extends ActionOptions {
 const tenMinutes = 600_000;
 const ordinary = allFaultEvents.filter(({ name }) => !isSpecial(name));
 
-/** One thing that is done to a cluster, with numbers that fast-check makes smaller. */
+/** Draws one scheduled event, with arguments that fast-check can shrink. */
 export function action(options: ActionOptions = {}): fc.Arbitrary<Action> {
   const { lastsMs = tenMinutes, faultEvents = ordinary } = options;
   const each = faultEvents.map((event) =>

@@ -1,6 +1,6 @@
 /**
- * What becomes of a message. The fate of the n-th message from one node to another is a function of the
- * seed and of these three numbers, so taking other events out of a run does not change it.
+ * Decides which messages suffer network faults. The decision depends only on the seed, the sender, the receiver and the
+ * message's number between them, so removing other events from a run does not change it.
  */
 import type { Fates, Faults, NetFault, NetFaultKind } from '../contract/index.ts';
 import { mixed } from './random.ts';

@@ -1,8 +1,9 @@
 /**
- * Every fault by name, with its unit and the highest rate it may have. Nothing goes wrong in a simulated
- * cluster that is not in this table.
+ * Every fault by name, with its unit and the highest rate it may have. Nothing goes wrong in a simulated cluster that
+ * is not in this table.
  *
- * `share`: of messages, of writes, or of crashes. `hourly`: times a node and hour.
+ * The unit `share` is a fraction of messages, writes or crashes. The unit `hourly` counts occurrences per node and
+ * hour.
  */
 import type { Chance, FaultName, FaultShape, Faults } from '../contract/index.ts';
 

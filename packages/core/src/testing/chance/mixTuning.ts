@@ -6,7 +6,7 @@ import { Random } from './random.ts';
 
 const sizes = [17, 18, 20, 20, 21, 22, 24] as const;
 
-/** Pools, founders and tuning of a seed. */
+/** Draws a cluster's pools, number of founders and tuning from a seed. */
 export function mixTuning(seed: number): Pick<ClusterOptions, 'pools' | 'founders' | 'tuning'> {
   const random = new Random(seed, 3);
   const length = sizes[random.below(sizes.length)] as number;

@@ -1,4 +1,7 @@
-/** S1 for members that were forgotten while they ran: they stop allocating once they can know of it. */
+/**
+ * Checks that a member that was forgotten while it ran stops allocating once it can know of its removal. This is part
+ * of invariant S1: no address is live on two nodes.
+ */
 import { estateOf, type NodeState } from '../../cluster/state/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 

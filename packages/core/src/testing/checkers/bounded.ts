@@ -7,7 +7,7 @@ import { entriesAfterCut, isRetired } from '../../replica/checkpoints.ts';
 import type { Replica } from '../../replica/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 
-/** A member is listed in this many checkpoints after its end. */
+/** The number of checkpoints that still list a member after it has left or was forgotten. */
 const listedGenerations = 4;
 
 /** The most entries per member in a checkpoint: admissions, an announcement, a feature level and register proofs. */
@@ -16,7 +16,9 @@ const entriesPerMember = 12;
 /** Upper bounds of encoded sizes, in bytes. */
 const [entryBytes, pieceBytes, memberBytes, tombstoneBytes] = [2_048, 256, 512, 12];
 
-/** Checks each new checkpoint, and at the end what lies beyond the last one. */
+/**
+ * Checks the size of each new checkpoint and, at the end of the run, how many entries nodes store after the last one.
+ */
 export function bounded(): Checker {
   const endedIn = new Map<string, number>();
   let latest = 0;
@@ -104,7 +106,7 @@ function uncut(node: Machine): string | undefined {
   const entries = state?.tuning.checkpointEntries;
   if (entries === undefined || replica === undefined || !canDecide(cluster, replica))
     return undefined;
-  // Members send a retired node only their checkpoint, and take none of its entries.
+  // Exempt a retired node: members send it only their checkpoint, and accept none of its entries.
   if (isRetired(replica, node.member)) return undefined;
   const members = replica.present.size;
   const most = Math.max(entries + members, 4 * members);
@@ -112,7 +114,7 @@ function uncut(node: Machine): string | undefined {
   if (held >= most && awaitsDeadVoters(node))
     return void cluster.excuse('L11', 'a base with votes waits for dead voters');
   if (held >= most) return `has ${held} entries after its checkpoint; the next was due at ${most}`;
-  // Each stored update has at least one entry.
+  // Each stored update has at least one entry, so the limit on entries also applies to updates.
   const stored = disk.updates.length;
   return stored > most ? `stores ${stored} updates for ${held} entries` : undefined;
 }
@@ -142,9 +144,9 @@ function isVoting({ state, member, cluster }: Machine): boolean {
 }
 
 /**
- * True if members have voted for a proposed checkpoint, too many of whose voters are dead, quarantined or Byzantine,
- * and not forgotten. Those may have completed its quorum, so no other proposal can replace it, however many members
- * have joined since.
+ * True if a proposed checkpoint has votes, but too many of its voters are dead, quarantined or Byzantine without being
+ * forgotten. Those voters may have completed its quorum, so no other proposal can replace it, however many members have
+ * joined since.
  */
 function awaitsDeadVoters({ cluster, replica }: Machine): boolean {
   const mayVote = (member: string): boolean => cluster.nodesOf(member).some(isVoting);

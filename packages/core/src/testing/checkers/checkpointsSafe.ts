@@ -1,4 +1,6 @@
-/** S15 to S18: what a checkpoint may not change. */
+/**
+ * Checks that checkpoints preserve ownership and membership, never fork, and cannot be forged (invariants S15 to S18).
+ */
 
 import { equalBytes } from '../../crypto/index.ts';
 import { setText } from '../../register/quorum.ts';
@@ -7,7 +9,10 @@ import type { Replica } from '../../replica/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { poolsOf } from './convergence.ts';
 
-/** A checkpoint or a restart replaces these objects, so the old ones keep what the node knew just before. */
+/**
+ * What a node has derived from the replicated set. A checkpoint or a restart replaces these objects, so the old ones
+ * still show what the node knew just before.
+ */
 type Knowledge = Pick<Replica, 'view' | 'registers' | 'admissions' | 'pools'>;
 
 /** What each node knows, and what it knew before its latest checkpoint or restart. */
@@ -27,7 +32,7 @@ class Knowledges {
   }
 }
 
-/** S15: compares what a node knows before and after it switches to a checkpoint. */
+/** Checks that switching to a checkpoint does not change a node's view, members, guardians or pools (S15). */
 export function checkpointKeeps(): Checker {
   const known = new Knowledges();
   return {
@@ -98,7 +103,10 @@ function isEnded({ admissions, registers }: Knowledge, member: string): boolean 
   return registers.isGone(member) || admissions.isRevoked(member);
 }
 
-/** S17. Two quorums share two voters, so a fork needs two members that lie or forget their votes. */
+/**
+ * Checks that honest nodes never take two checkpoints of one generation (S17). Any two quorums share two voters, so a
+ * fork needs two members that are Byzantine or lose their votes.
+ */
 export function oneCheckpoint(): Checker {
   const first = new Map<number, { readonly id: string; readonly name: string }>();
   return {

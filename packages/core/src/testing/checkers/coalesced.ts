@@ -5,7 +5,7 @@ import { coalesceLevel } from '../../membership/levels.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { hasNoQuorum } from '../truth/index.ts';
 
-/** An owner coalesces at its next heartbeat, and may need a second round. */
+/** The heartbeats that an owner gets to coalesce its space. It starts at the next one, and may need a second round. */
 const graceBeats = 3;
 
 /** Counts the pieces of each owner in its view, at the end. */
@@ -15,7 +15,7 @@ export function coalesced(): Checker {
     invariant: 'L10',
     says: 'an owner has at most twice as many pieces as prefixes',
     register({ member, cluster }, before, after) {
-      // The owner's own coalescing does not extend its time.
+      // A change of holdings restarts the owner's time limit for coalescing, unless the change is itself a coalescing.
       const isOwn = after.unpublished?.some(({ body }) => body.kind === 'coalesce') === true;
       if (before?.holdings !== after.holdings && !isOwn) changedAtMs.set(member, cluster.nowMs);
       return undefined;
@@ -47,7 +47,10 @@ function asksToCoalesce(input: Input): boolean {
   return ask.body.step?.changes.some(({ kind }) => kind === 'coalesce') === true;
 }
 
-/** True for an honest owner in service, without a hold-down, whose guardians have a quorum and have announced the level. */
+/**
+ * True if this owner must coalesce its space: it is honest, in service and without a hold-down, and its guardians have
+ * a quorum and the required feature level.
+ */
 function isBound({ state, replica, cluster, member }: Machine): boolean {
   if (!state?.booted || state.quarantined || state.isLeaving || cluster.liars.has(member))
     return false;

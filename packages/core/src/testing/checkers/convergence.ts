@@ -50,7 +50,8 @@ function undelivered(cluster: World): string | undefined {
         !cluster.liars.has(each.to) &&
         !isQuarantined(cluster, each.to) &&
         !isLost(cluster, each.to) &&
-        // Only a census ends a grant to a retired member. L5 checks that the advice leads to one.
+        // Exempt a grant to a retired member, which only a census can end. The check of the recovery steps (L5) covers
+        // it.
         !isRetiredIn(cluster, each.to) &&
         !isBehindDoubleGrant(cluster, outbox, each),
     );
@@ -97,7 +98,7 @@ function isUntold(cluster: World, member: string, pool: string, prefix: string):
         ({ to, record: { body } }) =>
           to === member && body.pool === pool && covers(prefixOf(body.prefix), prefixOf(prefix)),
       ) ||
-      // Or the member has added a pool, and not published it yet.
+      // A pool that the member has added but not yet published is also unknown to other nodes.
       (owner === member && unpublished.some(({ body }) => body.kind === 'pool')),
   );
 }

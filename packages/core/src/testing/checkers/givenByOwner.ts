@@ -14,7 +14,7 @@ import { undeliverableGrants } from './ownerCounts.ts';
 
 type Estate = Parameters<typeof changedHoldings>[1];
 
-/** What the checker remembers. */
+/** The owner of each block, and the grants that the checker has seen. */
 interface Known {
   readonly owners: Map<number, string>;
   readonly given: ReadonlyMap<string, SignedRecord>;

@@ -13,7 +13,7 @@ import type { Replica } from '../../replica/types.ts';
 import { must } from '../../result.ts';
 import type { Checker } from '../contract/index.ts';
 
-/** Looks at each address when a container gets it, and at the pools of each node in the end. */
+/** Checks each address when a container gets it, and each node's pools at the end of the run. */
 export function grownSafely(): Checker {
   return {
     invariant: 'S13',

@@ -2,9 +2,12 @@
 import type { Checker, Machine, World } from '../contract/index.ts';
 import { hasNoQuorum, isFenced, isRemoved, isStopped } from '../truth/index.ts';
 
-/** The limit for a dead owner, whose guardians must first notice its silence and then dial each other. */
+/**
+ * The most heartbeats until a dead guardian is replaced. It allows for a dead owner, whose guardians must first notice
+ * its silence and then dial each other.
+ */
 const mostHeartbeats = 12;
-/** Added for reconnections and retries, whose pauses do not follow the heartbeat. Milliseconds. */
+/** Extra milliseconds for reconnections and retries, whose delays do not depend on the heartbeat interval. */
 const slackMs = 120_000;
 
 /**

@@ -1,11 +1,11 @@
-/** S22: the second pod of a VM has the guest's address. */
+/** S22: the second pod of a migrating VM gets the address that the VM already has. */
 import { isReachable, livingMembers } from '../../cluster/members/index.ts';
 import { isFollowing } from '../../cluster/names/index.ts';
 import type { VmLookup } from '../../cluster/state/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { isVm } from './handedOver.ts';
 
-/** Longer than an ADD lasts. Milliseconds. */
+/** An upper bound on the duration of an ADD, in milliseconds. */
 const addMs = 6_000;
 /** A connected member has at least this long to answer. Milliseconds. */
 const patienceMs = 1_000;
@@ -22,13 +22,16 @@ interface Pod {
 interface Search {
   readonly node: Machine;
   readonly sinceMs: number;
-  /** It has been one of three or more members throughout, and has received no message. */
+  /** True if the cluster had at least three members throughout the search, and the node received no message. */
   isCutOff: boolean;
   /** Set at the end of the search: the members whose answer the node should have waited for. */
   expected?: readonly string[];
 }
 
-/** Compares each new pod of a VM with its running ones. It excuses only the limits that the page on names states. */
+/**
+ * Compares each new pod of a VM with its running ones. It excuses only the limits that the documentation of sticky
+ * names states.
+ */
 export function guestAddress(): Checker {
   let pods: readonly Pod[] = [];
   const searches = new Map<VmLookup, Search>();
@@ -84,7 +87,9 @@ function needsContact({ state, replica }: Machine, { sinceMs }: VmLookup): boole
   return !hasContact && livingMembers({ state, env: { replica } }).length > 2;
 }
 
-/** None in a large cluster, where a node does not ask every member. */
+/**
+ * The connected members that a node must ask where a VM runs. Empty in a large cluster, where it does not ask them all.
+ */
 function connectedMembers({ state, replica }: Machine): readonly string[] {
   if (state === undefined || replica === undefined || state.stayConnectedTo) return [];
   return livingMembers({ state, env: { replica } }).filter((each) => isReachable(state, each));

@@ -3,12 +3,17 @@ import type { Estate } from '../../estate/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 import { hasNoQuorum, wasGivenUp } from '../truth/index.ts';
 
-/** True for the sticky name of a VM's pod. S1 and S4 leave its second pod to this checker. */
+/**
+ * True for the sticky name of a VM's pod. The general checkers of live addresses leave a VM's second pod to this one.
+ */
 export function isVm(name: string | undefined): boolean {
   return name?.startsWith('virt-launcher-') === true;
 }
 
-/** True for a VM's second pod. Its guest has the address already, so the pool's restrictions on new allocations do not apply. */
+/**
+ * True for a VM's second pod. The VM has the address already, so the pool's restrictions on new allocations do not
+ * apply.
+ */
 export function isSecondPod({ state, cluster }: Machine, address: number, name?: string): boolean {
   if (!isVm(name)) return false;
   const block = cluster.space.prefixOf(address >> 8);
@@ -21,7 +26,10 @@ interface Pod {
   readonly address: number;
 }
 
-/** After every step, the address of each VM's pod is committed by its node or promised to it. S1 finds any other workload that gets it. */
+/**
+ * Checks after every step that the address of each VM's pod is in an open block of its node, or is being handed over to
+ * that node. `liveOnce` detects any other container that gets the address.
+ */
 export function handedOver(): Checker {
   let pods: readonly Pod[] = [];
   const judge = (): string | undefined => pods.map(whyUnprotected).find(Boolean);
@@ -42,7 +50,7 @@ export function handedOver(): Checker {
     settled(cluster) {
       for (const node of cluster.nodes) {
         const problem = leftOver(node, pods);
-        // Ending a handover takes a write.
+        // Exempt a node without a quorum, because ending a handover needs a register write.
         if (problem !== undefined && !hasNoQuorum(cluster, node.member)) return problem;
       }
       return undefined;

@@ -1,4 +1,7 @@
-/** S4: every live address lies in a block that its node's member has committed, durably. S19 judges how a VM's pod gets one. */
+/**
+ * S4: every live address lies in a block that its node's member has committed, durably. `handedOver.ts` checks the
+ * addresses of VMs' pods.
+ */
 import type { Checker, Machine } from '../contract/index.ts';
 import { changedHoldings, wasGivenUp } from '../truth/index.ts';
 import { isVm } from './handedOver.ts';

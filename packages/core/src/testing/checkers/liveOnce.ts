@@ -10,9 +10,9 @@ interface Use {
   readonly node: Machine;
   readonly name: string | undefined;
   readonly block: number;
-  /** Its member was already forgotten when it got the address. */
+  /** True if the node's member was already forgotten when the container got the address. */
   readonly isLate: boolean;
-  /** Another copy of its machine gave up the block. */
+  /** True if a clone of the container's machine has closed the address's block. */
   isClosedByCopy: boolean;
 }
 
@@ -24,7 +24,7 @@ interface Use {
 export function liveOnce(): Checker {
   const live = new Map<number, readonly Use[]>();
   const taken = new TakenBlocks();
-  /** The blocks that a copy gave up since the machine itself last wrote its register. */
+  /** For each machine, the blocks that a clone has closed since the machine itself last wrote its register. */
   const closedByCopy = new Map<Machine, ReadonlySet<number>>();
 
   function noteCopies({ cluster, member }: Machine, before: Estate, after: Estate): void {
@@ -90,12 +90,16 @@ function limitOf(use: Use, other: Use, taken: TakenBlocks): string | undefined {
   return limitOfForgotten(other, taken) ?? limitOfForgotten(use, taken);
 }
 
-/** Covers only a block that was taken from this node, and only once its hold-down has ended. */
+/**
+ * The documented limit that excuses a duplicate address on a forgotten node, if any. It applies only to a block that
+ * was taken from that node, and only after its hold-down.
+ */
 function limitOfForgotten({ node, block, isLate }: Use, taken: TakenBlocks): string | undefined {
   const { cluster, member } = node;
   if (!isLate && !wasGivenUp(cluster, member)) return undefined;
   const own = taken.of(block).filter((each) => each.member === member);
-  // Force-forgotten machines can return with a grant among themselves.
+  // The census may have taken the block from another member, because force-forgotten machines that return can complete
+  // a grant among themselves.
   const among = isNamedInCensus(cluster, member) ? taken.of(block) : [];
   const loss = own[0] ?? among.findLast(({ by }) => by === 'census');
   const end = loss && taken.endOf(cluster, loss);
@@ -109,7 +113,8 @@ function limitOfForgotten({ node, block, isLate }: Use, taken: TakenBlocks): str
 function isGrantedTwice(node: Machine, block: number): boolean {
   const { cluster, replica } = node;
   if (!cluster.tainted.has(block)) return false;
-  // `equivocate` taints the whole holding, and lists the part that it granted. A program's own fault may only taint.
+  // The fault `equivocate` marks a whole holding as `tainted`, and lists the blocks that it granted in `keptBack`. A
+  // custom fault may list none, and then every tainted block counts.
   const granted = [...cluster.keptBack];
   if (granted.length > 0 && !granted.some((key) => key.endsWith(` ${block}`))) return false;
   const { pool = '' } = holdingOf(node, block) ?? {};

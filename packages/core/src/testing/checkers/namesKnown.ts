@@ -3,7 +3,9 @@ import { bindingsOf, isFollowing } from '../../cluster/names/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { knownPool } from './poolRules.ts';
 
-/** Compares the tables with each other and with the running containers, at the end of the run. */
+/**
+ * Compares the nodes' tables of sticky names with each other and with the running containers, at the end of the run.
+ */
 export function namesKnown(): Checker {
   return {
     invariant: 'L9',

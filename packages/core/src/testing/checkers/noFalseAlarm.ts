@@ -62,7 +62,7 @@ function isCheckpointAlarmRight(node: Machine, cause: string | undefined): boole
   return node.cluster.liars.size > 0 || concernsGivenUp(node, undefined);
 }
 
-/** An alarm is right if one of the faults that can cause it struck before. */
+/** Checks that each alarm was preceded by a fault that can cause it. */
 export function noFalseAlarm(): Checker {
   return {
     invariant: 'S2',

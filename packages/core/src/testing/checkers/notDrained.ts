@@ -4,10 +4,16 @@ import { isOutside } from './outsideZone.ts';
 
 /** Grants that are decided within this time count as one batch. Milliseconds. */
 const batchMs = 10_000;
-/** A donor without a quorum decides its proposed and its queued grants late, so this many batches can follow an unaccepted grant. */
+/**
+ * The most batches of grants that may follow an unaccepted grant. Several are allowed, because a donor that lacked a
+ * quorum decides its proposed and queued grants late.
+ */
 const mostBatches = 3;
 
-/** Counts the batches behind each unaccepted grant after faults have stopped. Grants that answer no request do not count. */
+/**
+ * Counts how many batches of grants a donor sends after an unaccepted one, once faults have stopped. Grants that answer
+ * no request do not count.
+ */
 export function notDrained(): Checker {
   const behind = new Map<string, { readonly batches: number; readonly atMs: number }>();
   return {

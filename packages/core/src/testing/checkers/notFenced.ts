@@ -17,7 +17,7 @@ export function notFenced(): Checker {
         return void cluster.excuse('S10', "a VM's second pod");
       if (wasGivenUp(cluster, machine.member))
         return void cluster.excuse('S10', 'a forgotten node does not learn of the fence');
-      // A stated limit: the end of a migration does not check a machine that is no member.
+      // Ignore the machines of departed members. It is a documented limit that ending a migration does not check them.
       const ended = cluster.nodes.filter(
         ({ state }) => state?.fences?.get(old.pool.name)?.state === 'ended',
       );
@@ -32,7 +32,10 @@ export function notFenced(): Checker {
   };
 }
 
-/** After healing the operator has finished the migration, if one is left who can. Only dead members may still hold addresses. */
+/**
+ * Reports addresses that are still fenced at the end of a run. By then any remaining operator has finished the
+ * migration, so only dead members may still have held addresses.
+ */
 function stillFenced(cluster: World): string | undefined {
   const old = OldAllocator.of(cluster);
   const able = cluster.nodes.filter(

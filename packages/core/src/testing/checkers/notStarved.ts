@@ -13,7 +13,7 @@ import { isOutside } from './outsideZone.ts';
 
 /** After the last fault, connections and registers get this long to recover. Milliseconds. */
 export const calmMs = 120_000;
-/** The plugin's wait, less the time between two of its tries. */
+/** The milliseconds within which a block must arrive: the plugin's wait, minus the interval between its attempts. */
 export const patienceMs = 4_500;
 /** Block requests at most this far apart belong to one wait. */
 export const gapMs = 1_100;
@@ -25,7 +25,10 @@ interface Wait {
   readonly available: readonly string[];
 }
 
-/** Applies once the faults have ended. An address in cooldown, in a partly used block or in an offline block is not available. */
+/**
+ * Checks, once the faults have ended, that a waiting container gets an address if one is available. An address in
+ * cooldown, in a partly used block or in an offline block is not available.
+ */
 export function notStarved(): Checker {
   const waits = new Map<Machine, Map<string, Wait>>();
   const judged = new WeakSet<object>();

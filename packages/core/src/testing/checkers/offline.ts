@@ -39,7 +39,7 @@ export function offlineKept(): Checker {
 
 /** S11: offline blocks expire after half the hold-down, measured in virtual time and not by the node's wall clock. */
 export function offlineBounded(): Checker {
-  /** By member, because a clone has the original's confirmation. */
+  /** When the offline blocks expire. The key is the member, because a clone shares the original's confirmation. */
   const untilMs = new Map<string, number>();
   const unconfirmed = new Set<Machine>();
   return {
@@ -51,7 +51,8 @@ export function offlineBounded(): Checker {
       if (state?.booted !== true || !areBlocksConfirmed(state)) return undefined;
       unconfirmed.delete(node);
       if (state.offline === undefined) return undefined;
-      // A confirmation by a clock that is ahead is a known limit: correcting the clock sets it back.
+      // Allow extra time if the wall clock is ahead at the confirmation. Correcting that clock later extends the use of
+      // the blocks, which is a documented limit.
       const endMs = cluster.nowMs + Math.max(0, wallErrorMs) + state.tuning.forgetRestMs / 2;
       untilMs.set(member, Math.max(endMs, untilMs.get(member) ?? 0));
       return undefined;
@@ -95,11 +96,13 @@ export function offlineServed(): Checker {
   };
 }
 
-/** True if the disk has a valid confirmation, and nothing has happened that stops a node. */
+/**
+ * True if the node may open its offline blocks: its disk has a valid confirmation, and nothing else forbids allocation.
+ */
 function isEntitled(node: Machine, state: NodeState): boolean {
   const { blocks = [], confirmedAtMs, seenAtMs = 0, start } = node.disk.offline ?? {};
   if (state.booted || state.quarantined || state.isLeaving || state.register.doubt) return false;
-  // `--forget-after` has passed without a quorum.
+  // A node stops allocating once it has been without a quorum for `--forget-after`.
   if (isIsolated(state)) return false;
   if (state.offline?.count === 0 || blocks.length === 0 || confirmedAtMs === undefined)
     return false;

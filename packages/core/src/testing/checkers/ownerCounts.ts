@@ -135,7 +135,7 @@ class OwnerCounts {
   }
 
   private verdict(cluster: World): string | undefined {
-    // The founders' estates come one by one; from the first write on, everything is owned.
+    // Skip the check during setup, when the founders' estates are added one by one and some blocks have no owner yet.
     if (cluster.steps === 0) return undefined;
     for (const body of [
       ...this.dropped.splice(0).map((record) => record.body),
@@ -190,7 +190,7 @@ function holdersOf(cluster: World, block: number): string {
   return holders.join(', ') || 'nobody';
 }
 
-/** See `OwnerCounts`. */
+/** Checks that each block has exactly one owner or one deliverable grant: see `OwnerCounts`. */
 export function ownedOnce(): Checker {
   const counts = new OwnerCounts();
   return {

@@ -65,7 +65,7 @@ function idleOf({ state, replica, cluster }: Machine, lastedMs: number): number 
   const guardians = state.register.proposing?.proposer.set.members.length ?? 0;
   const beats = Math.ceil(lastedMs / (state.tuning.heartbeatMs * 0.9));
   most += guardians * (beats + 2 * mostQuietWrites);
-  // A hold-down report follows each heartbeat, also of a hold-down that has ended by now.
+  // An heir sends a hold-down report with each heartbeat. Allow for those even if its hold-down has ended by now.
   const isHeir = Object.keys(state.register.value.estate.in).some((from) =>
     replica?.registers.isGone(from),
   );
@@ -143,7 +143,7 @@ function ofWaits({ state, member, cluster }: Machine, lastedMs: number): number 
   return most;
 }
 
-/** Durable writes of one node in one minute of virtual time: far above what honest work leads to. */
+/** The most durable writes allowed per node and virtual minute. Normal operation stays far below it. */
 const mostWrites = 600;
 
 /** Counts writes by node and minute. */

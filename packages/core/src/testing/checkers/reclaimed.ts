@@ -1,4 +1,4 @@
-/** L3: a dead member's reserve comes back; after `forget`, all of it. */
+/** L3: a dead member's reserve is reclaimed. After `forget`, all its space is. */
 import type { OutboxEntry } from '../../estate/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 import {

@@ -1,4 +1,6 @@
-/** L8 for requested addresses: the block of a free one arrives on any node within the plugin's wait. */
+/**
+ * Checks that the block of a free, requested address reaches any node within the plugin's wait (part of invariant L8).
+ */
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
@@ -13,7 +15,10 @@ import { givesWhatIsThere, hasNoGuardians } from '../truth/index.ts';
 import { calmMs, gapMs, isHealthy, patienceMs } from './notStarved.ts';
 import { isOutside } from './outsideZone.ts';
 
-/** Applies once the faults have ended. A block that is in use, in cooldown, in hold-down or offline is not available. */
+/**
+ * Checks, once the faults have ended, that the block of a requested address arrives if it is available. A block that is
+ * in use, in cooldown, in hold-down or offline is not available.
+ */
 export function requestServed(): Checker {
   const waits = new Map<string, { readonly sinceMs: number; readonly lastMs: number }>();
   return {
@@ -47,7 +52,7 @@ function mayReceive(node: Machine, pool: Pool, block: Cidr): boolean {
   return !isRestricted && !isOutside(node, pool.name) && !cluster.isTainted(pool.name, block);
 }
 
-/** Where the block is, if it could move from there. */
+/** Describes which node has the block, for a violation message. Undefined if the block could not move to `node`. */
 function whereFree(node: Machine, pool: Pool, block: Cidr): string | undefined {
   const { cluster } = node;
   const useIn = (estate: Estate): string | undefined =>

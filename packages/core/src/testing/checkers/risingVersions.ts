@@ -9,7 +9,10 @@ interface Accepted {
   readonly by: string;
 }
 
-/** Checks that each accepted grant of a block has a higher version than the last: stricter than S2, and cheaper. */
+/**
+ * Checks that each accepted grant of a block has a higher version than the last. That is stricter and cheaper than
+ * looking for two grants of the same version (S2).
+ */
 export function risingVersions(): Checker {
   const highest = new Map<number, Accepted>();
   return {

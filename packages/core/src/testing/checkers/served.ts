@@ -38,7 +38,10 @@ export function served(): Checker {
   };
 }
 
-/** True for a starting node without guardians whose other members are all off. It waits for an operator, which L5 checks. */
+/**
+ * True for a starting node without guardians whose other members are all off. It waits for an operator, which the check
+ * of the recovery steps (L5) covers.
+ */
 function isLastUnconfirmed(cluster: World, state: NodeState): boolean {
   if (!awaitsConfirmation(state)) return false;
   if (cluster.nodes.some(({ member, isUp }) => isUp && member !== state.member)) return false;

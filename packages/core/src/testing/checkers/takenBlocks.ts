@@ -11,9 +11,9 @@ interface Taken {
   readonly block: number;
   readonly by: 'forget' | 'census';
   readonly atMs: number;
-  /** `clockGainMs` of each node at that time. */
+  /** How many milliseconds clock faults had added to each node's clock when the block was taken. */
   readonly gains: readonly number[];
-  /** The members that have had it in hold-down. */
+  /** The members that have had the block in hold-down. */
   readonly heirs: Set<string>;
   isWaived: boolean;
 }
@@ -21,7 +21,7 @@ interface Taken {
 /** Tracks the blocks taken from members during one run, and checks their hold-downs. */
 export class TakenBlocks {
   private all: Taken[] = [];
-  /** Those that no heir has released yet. */
+  /** The taken blocks whose hold-down no heir has ended yet. */
   private readonly held = new Set<Taken>();
   /** The members for which an operator gave `--now`. */
   private readonly waived = { forget: new Set<string>(), census: new Set<string>() };
@@ -60,7 +60,8 @@ export class TakenBlocks {
     );
     const leftMs = atMs + Math.min(...lengths) - nowMs;
     if (leftMs <= 0) return 'after the hold-down';
-    // A second heir learns the remainder through any chain of guardians, each of which counts by its own clock.
+    // Fast clocks shorten a hold-down. With several heirs, count the clocks of all nodes, because the remaining time
+    // may have passed through any chain of guardians.
     const gainedMs = nodes
       .filter(({ member }) => heirs.size > 1 || heirs.has(member))
       .reduce(
@@ -89,7 +90,7 @@ export class TakenBlocks {
       this.add(cluster, member, block, 'forget', isNow);
   }
 
-  /** A census gave a sealed register back to its owner. */
+  /** Handles a census that returns a sealed register to its owner. */
   private revived({ member }: Machine): void {
     this.all = this.all.filter((each) => each.member !== member);
     for (const each of this.held) if (each.member === member) this.held.delete(each);
@@ -97,7 +98,7 @@ export class TakenBlocks {
 
   private inherited({ cluster }: Machine, from: readonly string[], holding: Holding): void {
     const waived = from.filter((each) => holding.use !== 'resting' && this.waived.census.has(each));
-    // The same write can accept an ordinary grant.
+    // Skip a holding that was not inherited: the same write can also accept an ordinary grant.
     if (holding.use !== 'resting' && waived.length === 0) return;
     for (const block of cluster.givenUp.blocksOf([holding])) {
       for (const each of this.of(block)) each.isWaived ||= waived.includes(each.member);
@@ -107,7 +108,10 @@ export class TakenBlocks {
     }
   }
 
-  /** The `forget` whose hold-down a census of these members continues: the block has not been released since. */
+  /**
+   * Finds the earlier `forget` of one of these members that still has the block in hold-down. A census continues that
+   * hold-down.
+   */
   private sealOf(block: number, from: readonly string[]): Taken | undefined {
     return this.of(block)
       .filter((each) => each.by === 'forget' && this.held.has(each))
@@ -120,7 +124,8 @@ export class TakenBlocks {
       if (taken.block < from || taken.block >= to || cluster.givenUp.has(member, taken.block))
         continue;
       if (holding.use === 'resting') taken.heirs.add(member);
-      // Only a handover commits a block that was not reserve first. S19 judges that.
+      // A hold-down ends when the block becomes reserve. Only a handover opens it directly, which `handedOver.ts`
+      // checks.
       if (holding.use !== 'reserve') continue;
       this.held.delete(taken);
       const isUnknown = cluster.tainted.has(taken.block) || cluster.liars.has(member);

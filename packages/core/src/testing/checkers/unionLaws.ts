@@ -41,7 +41,7 @@ export function unionLaws(): Checker {
 function brokenLaw(node: Machine, other: Machine): string | undefined {
   const { cluster } = node;
   if (node.replica === undefined || other.replica === undefined) return undefined;
-  // Sets upon different checkpoints begin at different places, so their union is not defined.
+  // The logs of sets with different checkpoints begin at different positions, so their union is not defined.
   if (node.replica.checkpoint?.id !== other.replica.checkpoint?.id) return undefined;
   const one = updatesOf(cluster, node.replica);
   const two = updatesOf(cluster, other.replica);

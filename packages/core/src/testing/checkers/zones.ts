@@ -11,8 +11,9 @@ import { isOutside } from './outsideZone.ts';
 import { knownPool } from './poolRules.ts';
 
 /**
- * S20. Writes and requests that began before the node knew the zones may finish. A block with an address that is live
- * without an allocation may be opened in any zone.
+ * Checks that no node allocates, opens or requests space of a pool that excludes its zone (S20). Writes and requests
+ * that began before the node knew the zones may finish. A block with an address that is live without an allocation may
+ * be opened in any zone.
  */
 export function withinZone(): Checker {
   const begun = new WeakSet<object>();

@@ -18,11 +18,14 @@ export interface Neglect {
 
 /** The point at which an agent is killed next. */
 export interface Armed {
-  /** Before a write is durable (`tornWrite`: halfway through), after it is durable, or during the effects that follow. */
+  /**
+   * When the agent is killed: before a write is durable (`tornWrite`: halfway through), after it is durable, or during
+   * the effects that follow.
+   */
   readonly point: 'beforePersist' | 'tornWrite' | 'afterPersist' | 'afterSend';
-  /** How many writes, or effects after a write, complete first. */
+  /** How many writes, or effects after a write, complete before the crash. */
   skip: number;
-  /** Virtual milliseconds until it starts again. */
+  /** Virtual milliseconds until the agent starts again. */
   readonly downMs: number;
   /** Whether writes that were not flushed are lost. */
   readonly losesUnflushed: boolean;
@@ -36,7 +39,7 @@ export interface Armed {
 
 /** A cache that survives an agent's restart, because rereading the whole disk at each start would be too slow. */
 export interface Memory {
-  /** Restarts that found less on the disk than the process before had seen. */
+  /** The number of restarts at which the disk lacked updates that the previous process had seen. */
   readonly losses: number;
   /** Discards the cache, because the disk was rolled back or replaced. */
   forget(): void;
@@ -46,7 +49,7 @@ export interface Memory {
 export interface Container {
   /** Unique in the cluster. A restarted container gets a new id. */
   readonly id: string;
-  /** One of each pool, numbered as by `Space`. */
+  /** The container's addresses, one from each pool, as the numbers that `Space` assigns. */
   readonly addresses: readonly number[];
   /** Its sticky name, if it has one. */
   readonly name?: string;
@@ -61,13 +64,16 @@ export interface Containers {
   readonly running: readonly Container[];
   /** The ids of the last few containers that stopped or failed. */
   readonly stopped: readonly string[];
-  /** ADDs that ended without an address. */
+  /** The number of ADDs that ended without an address. */
   readonly failures: number;
   /** The run directory was deleted, so the addresses of running containers are not recorded. */
   isWiped: boolean;
   /** The container with this id, if it runs. */
   find(id: string): Container | undefined;
-  /** ADD for a new container. Where no address is free it waits up to 5 s of virtual time for a block, then fails. `name`: its sticky name; one that begins with `virt-launcher-` is a VM's. */
+  /**
+   * ADD for a new container. Where no address is free it waits up to 5 s of virtual time for a block, then fails.
+   * `name` is the container's sticky name. A name that begins with `virt-launcher-` marks the pod of a VM.
+   */
   add(name?: string): void;
   /** @internal ADD for a new container that requests this address. The built-in model of the run directory ignores the request. */
   request?(address: number): void;
@@ -83,6 +89,6 @@ export interface Containers {
   retry(pick: number): void;
   /** Reports to the checkers which addresses each running container still holds. */
   lookAtAll(): void;
-  /** The machine went down, and all containers with it. */
+  /** Simulates a reboot of the machine, which ends all its containers. */
   reboot(): void;
 }

@@ -8,13 +8,13 @@ import type { Update } from '../../replica/types.ts';
 
 /** An earlier state of the database. */
 export interface Snapshot {
-  /** The register as it was. */
+  /** The node's own register at the time of the snapshot. */
   readonly register: Versioned;
   /** How many updates were stored. */
   readonly updates: number;
   /** The registers that this node stored as a guardian, by owner and epoch. */
   readonly acceptors: ReadonlyMap<string, AcceptorRecord<Estate>>;
-  /** Boot nonces of starts since the one in the register. */
+  /** The ids of the agent's starts since the start that the register records. */
   readonly attempted: readonly string[];
   /** The block journal. */
   readonly notes: ReadonlyMap<string, string>;
@@ -36,7 +36,7 @@ export interface Disk {
   flushed: number;
   /** The registers that this node stores as a guardian, by owner and epoch. Each change creates a new map. */
   readonly acceptors: ReadonlyMap<string, AcceptorRecord<Estate>>;
-  /** Boot nonces that starts were about to write. */
+  /** The start ids that the agent recorded before it tried to write them to its register. */
   readonly attempted: readonly string[];
   /** The block journal, by entry name. Each change creates a new map. */
   readonly notes: ReadonlyMap<string, string>;

@@ -8,9 +8,9 @@ import type { World } from './world.ts';
 
 /** One numeric argument of an action. */
 export interface Argument {
-  /** Its name in scripts and reports. Empty if the argument has no meaning. */
+  /** The argument's name in scripts and reports. Empty if the argument has no meaning. */
   readonly name: string;
-  /** What it means, in a few words. */
+  /** What the argument means, in a few words. */
   readonly says: string;
   /** The minimum that is drawn, and the value that shrinking aims for. */
   readonly least: number;
@@ -42,7 +42,7 @@ export interface Chance {
   below(below: number): number;
   /** True with this probability, from 0 to 1. */
   chance(share: number): boolean;
-  /** Between two positive numbers, evenly over their orders of magnitude. */
+  /** Draws a number between two positive bounds, so that all orders of magnitude are equally likely. */
   scaled(from: number, to: number): number;
   /** Waiting time of a Poisson process with this mean. */
   wait(mean: number): number;

@@ -93,7 +93,7 @@ export type Faults = Partial<Readonly<Record<FaultName, number>>>;
 export interface FaultShape {
   /** `share`: a fraction of messages, writes or crashes. `hourly`: occurrences per node and hour. */
   readonly unit: 'share' | 'hourly';
-  /** Highest rate, in that unit. */
+  /** The highest rate of the fault, in `unit`. */
   readonly most: number;
   /** What happens, in one line. */
   readonly says: string;

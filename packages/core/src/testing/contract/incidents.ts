@@ -61,11 +61,13 @@ export interface GivenUp {
   hasAll(member: string, piece: Piece): boolean;
   /** Notes that a census took this block from that member. */
   take(member: string, block: number): void;
-  /** True if a census caused this change: the register fences a force-forgotten member, or inherits from one. */
+  /**
+   * True if a census caused this change: the register bars grants with a force-forgotten member, or inherits from one.
+   */
   isCensus(before: Estate | undefined, after: Estate): boolean;
   /**
-   * The grants that leave the outbox in this change and count as their recipient's. Either a census fences the
-   * recipient in this change, or one took all its space before the dead donor's register was settled.
+   * The grants that leave the outbox in this change and count as received. That happens if this change bars the
+   * recipient for a census, or if a census took all the recipient's space before the dead donor's register was settled.
    */
   leftTo(before: Estate | undefined, after: Estate): readonly OutboxEntry[];
   /** Blocks of these pieces. */

@@ -13,7 +13,7 @@ import type { RunDir, RunDirParts } from './runDir.ts';
 
 /** The options of a simulated cluster. All have defaults. */
 export interface ClusterOptions {
-  /** Default: `defaultPools`. */
+  /** The pools in the genesis. Default: `defaultPools`. */
   readonly pools?: readonly Pool[];
   /** Blocks from which authorities may add pools during the run. A pool that lies inside, with the same block size, can grow. Default: none. */
   readonly spare?: Pool;
@@ -33,17 +33,20 @@ export interface ClusterOptions {
   readonly offlineBlocks?: number;
   /** Makes `offlineBlocks` an upper limit, below which each node keeps as many as its containers need. Default: false. */
   readonly fitsOfflineBlocks?: boolean;
-  /** Nodes make checkpoints, and announce this build's feature level unless `featureLevels` is given. Not with `areReplicasShared`. Default: they make none. */
+  /**
+   * Nodes make checkpoints, and announce this build's feature level unless `featureLevels` is given. It cannot be
+   * combined with `areReplicasShared`. Default: they make none.
+   */
   readonly checkpoints?: CheckpointPace;
   /** The initial state of each member. Together, the estates must own every address exactly once. Default: a new cluster. */
   readonly past?: (member: MemberId, genesis: Genesis) => Past;
-  /** Default: all of `allCheckers`. */
+  /** Creates the invariant checkers of a run. Default: `allCheckers`. */
   readonly checkers?: () => readonly Checker[];
   /** The events that occur at random. Default: `allFaultEvents`. */
   readonly faultEvents?: readonly FaultEvent[];
   /** @deprecated Use `faultEvents`. */
   readonly deeds?: readonly FaultEvent[];
-  /** Default: the plain replica. */
+  /** Creates each node's replica. Default: the plain replica, which encodes nothing. */
   readonly replica?: (parts: ReplicaParts) => Replica;
   /**
    * Lets nodes with the same entries share one replica. Use it for thousands of nodes of which few publish at a time, but not with
@@ -57,7 +60,7 @@ export interface ClusterOptions {
   readonly isGossipPaced?: boolean;
   /** The encoding that Byzantine members use, which must match `replica`. Default: that of the plain replica. */
   readonly encoding?: Encoding;
-  /** Default: a model of the run directory. */
+  /** Creates each node's run directory. Default: an in-memory model. */
   readonly runDir?: (parts: RunDirParts) => RunDir;
   /**
    * Adds an operator who follows the recovery steps of `status`, and checks that they restore service (L5). The operator arrives
@@ -66,11 +69,14 @@ export interface ClusterOptions {
   readonly operator?: 'early' | 'late';
   /** Ends the run with containers that use up the pools, stop, and start on other nodes (L8). For pools of a few hundred addresses. */
   readonly fillsPools?: boolean;
-  /** Agents tell the reducer how many containers wait for an address. Default: they do not, as with plugins of 45f18412. */
+  /**
+   * Agents tell the reducer how many containers wait for an address. Default: they do not, as with plugins of release
+   * 0.1.1.
+   */
   readonly countsWaiters?: boolean;
   /**
-   * The feature levels that nodes announce, in turn: with `[1, 1, 0]` every third node stands for an agent of 45f18412. An owner
-   * coalesces its space only if all its guardians have level 1. Default: no node announces one.
+   * The feature levels that nodes announce, in turn: with `[1, 1, 0]` every third node stands for an agent of release
+   * 0.1.1. An owner coalesces its space only if all its guardians have level 1. Default: no node announces one.
    */
   readonly featureLevels?: readonly number[];
   /** Heirs probe addresses before a hold-down ends, as agents do by default. Default: they do not. */
@@ -96,27 +102,27 @@ export interface CheckpointPace {
 /** One transmission: a direct message, a gossiped update, or a number of advertised gossip ids. */
 export type Parcel =
   | {
-      /** To one member. */
+      /** A direct message to one member. */
       readonly message: Message;
     }
   | {
       /** Entries of the replicated set, for all members. */
       readonly update: Update;
-      /** True if it travels in the same message as the update before it. */
+      /** True if this update travels in the same message as the previous one. */
       readonly isBatched?: boolean;
     }
   | {
-      /** The number of ids. */
+      /** The number of gossip ids in the transmission. */
       readonly ids: number;
     };
 
 /** The dependencies of a node's replica. */
 export interface ReplicaParts {
-  /** The id of the cluster that its records belong to. */
+  /** The id of the cluster that the replica's records belong to. */
   readonly network: NetworkId;
   /** Signs as the node's member. */
   readonly signer: Signer;
-  /** The unique id of the database that stores it. */
+  /** The unique id of the database that stores the replica. */
   readonly storeId: string;
   /** Checks signatures. */
   readonly verify: Verify;
@@ -126,7 +132,7 @@ export interface ReplicaParts {
 
 /** The contents of a member's disk before its first start. */
 export interface Past {
-  /** The value of its register, which has no guardians yet. */
+  /** The value of the member's register, which has no guardians yet. */
   readonly estate: Estate;
   /** Stored updates, oldest first. */
   readonly updates: readonly Update[];

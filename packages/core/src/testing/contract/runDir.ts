@@ -15,21 +15,21 @@ export type RunEvent =
   | {
       /** What became of the block. */
       readonly type: 'published' | 'withdrawn';
-      /** Name of its pool. */
+      /** The name of the block's pool. */
       readonly pool: string;
-      /** The block, canonical. */
+      /** The block's prefix, in canonical form. */
       readonly prefix: Cidr;
-      /** The number of the request that it answers, or 0 if there is none. */
+      /** The number of the request that this event answers, or 0 if there is none. */
       readonly request?: number;
     }
   | {
       /** Containers may use addresses of the block that look free. */
       readonly type: 'wiped';
-      /** Name of its pool. */
+      /** The name of the block's pool. */
       readonly pool: string;
-      /** The block, canonical. */
+      /** The block's prefix, in canonical form. */
       readonly prefix: Cidr;
-      /** The number of the request that it answers, or 0 if there is none. */
+      /** The number of the request that this event answers, or 0 if there is none. */
       readonly request?: number;
       /** What was lost: the block, entries in it, or the number that ties it to the block journal. */
       readonly lost: 'block' | 'entries' | 'notes';
@@ -41,17 +41,17 @@ export type RunEvent =
   | {
       /** How many addresses of each block are in use. */
       readonly type: 'usage';
-      /** All blocks that are there. */
+      /** The usage of every block in the run directory. */
       readonly blocks: readonly BlockUsage[];
     }
   | {
       /** The result of closing a block for a handover. */
       readonly type: 'lent';
-      /** Name of its pool. */
+      /** The name of the block's pool. */
       readonly pool: string;
-      /** The block, canonical. */
+      /** The block's prefix, in canonical form. */
       readonly prefix: Cidr;
-      /** The number of the request that it answers, or 0 if there is none. */
+      /** The number of the request that this event answers, or 0 if there is none. */
       readonly request?: number;
       /** The block is closed, and a pod of the migrating VM has its address. */
       readonly isUsedByVm: boolean;
@@ -67,16 +67,18 @@ export interface RunDirParts {
   readonly machine: number;
   /** Wall clock of the machine, milliseconds. */
   readonly wallMs: () => number;
-  /** From 0 to 1. */
+  /** Returns a random number from 0 to 1. */
   readonly random: () => number;
 }
 
 /** The run directory of one machine, as its agent and its containers use it. */
 export interface RunDir {
   /**
-   * Agent: sets the target state of a block. `poll` reports the outcome, but closing takes effect immediately. `isNew`: the block
-   * was in reserve until now. `skipsCooldown`: its address moves with its name. `handover`: why it closes; the built-in model has none.
-   * `request`: the number that answers about this block name from now on.
+   * For the agent: sets the target state of a block. `poll` reports the outcome, but closing takes effect immediately.
+   * - `isNew`: the block was in reserve until now.
+   * - `skipsCooldown`: the block's address moves to another node with its sticky name.
+   * - `handover`: the block closes for a handover. The built-in model does not support that.
+   * - `request`: the number that later events about this block carry.
    */
   aim(
     goal: 'publish' | 'withdraw' | 'close' | 'reopen',
@@ -89,7 +91,10 @@ export interface RunDir {
   ): void;
   /** Agent: moves blocks towards their target states, and returns the changes. */
   poll(nowMs: number): readonly RunEvent[];
-  /** Agent: the free addresses in a pool's blocks right now, outside `excluded`. Without it, surveys are answered from the last poll. */
+  /**
+   * Agent: the free addresses in a pool's blocks right now, outside `excluded`. Without this method, the agent reports
+   * the counts of its last poll to other nodes.
+   */
   stock?(pool: string, excluded: readonly Cidr[], nowMs: number): readonly BlockStock[];
   /** A new agent process opens the same directory and block journal. Returns the blocks that it finds. */
   agentStarted(): readonly BlockUsage[];
@@ -107,7 +112,7 @@ export interface RunDir {
       readonly requested?: number | undefined;
       /** The ADD will not be tried again. */
       readonly isLast: boolean;
-      /** The run directory adds the addresses that the container waits for. */
+      /** An output list, to which the run directory appends the addresses that the container waits for. */
       readonly awaited: SpaceWish[];
       /** The run directory may name the pool that had no address. The container then requests nothing of later pools. */
       lacking?: string;
@@ -117,11 +122,11 @@ export interface RunDir {
   ): readonly number[] | undefined;
   /** @internal Agent: the used and released addresses of pools that follow names. The built-in model knows no names. */
   seenNames?(): readonly SeenName[];
-  /** @internal Agent: sets the addresses that each of those pools keeps for names. */
+  /** @internal Agent: sets the addresses that each pool keeps for names that move between nodes. */
   setNames?(lists: ReadonlyMap<string, NameList>): void;
-  /** @internal Agent: what the ADDs of VMs ask. */
+  /** @internal Agent: the pending questions of ADDs about where their VMs run. */
   vmQuestions?(): readonly VmQuestion[];
-  /** @internal Agent: answers one of them. */
+  /** @internal Agent: answers an ADD's question about where its VM runs. */
   setVmReport?(id: string, report: VmReport): void;
   /** Plugin: releases an attachment's addresses and returns them. */
   del(attachment: string, nowMs: number): readonly number[];
@@ -133,6 +138,6 @@ export interface RunDir {
   wipe(): void;
   /** Deletes all links, but no directories, while containers are running. */
   tidy(): void;
-  /** True while something waits for a later `poll`. */
+  /** True while a change of a block needs another `poll`. */
   readonly isWaiting: boolean;
 }

@@ -24,7 +24,7 @@ export interface Script {
   /** Either random events at given rates, plus any scripted actions, or an exact list. */
   readonly events:
     | {
-        /** Rates by name. */
+        /** The rate of each fault, by its name. */
         readonly faults: Faults;
         /** Additional actions in order of time, created with `action`. Default: none. */
         readonly actions?: readonly Action[];
@@ -35,7 +35,7 @@ export interface Script {
         readonly workload?: Readonly<Record<string, number>>;
       }
     | {
-        /** What is done, in order of time. */
+        /** The scheduled events, in order of time. */
         readonly actions: readonly Action[];
         /** What goes wrong with single messages. */
         readonly net: readonly NetFault[];
@@ -46,11 +46,11 @@ export interface Script {
 
 /** The cluster's counters at the start of the final quiet period. */
 export interface Quiet {
-  /** Messages sent until then. */
+  /** The number of messages sent before the quiet period. */
   readonly sent: number;
-  /** Steps until then. */
+  /** The number of inputs processed before the quiet period. */
   readonly steps: number;
-  /** Virtual time, milliseconds. */
+  /** When the quiet period began, in virtual milliseconds. */
   readonly sinceMs: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Addresses and blocks as small whole numbers, so that checkers count in arrays. Blocks of all pools are
- * numbered through; an address is `block * 256 + offset`.
+ * Addresses and blocks as small whole numbers, so that checkers count in arrays. Blocks of all pools are numbered
+ * consecutively; an address is `block * 256 + offset`.
  */
 import {
   covers,
@@ -15,9 +15,9 @@ import type { Pool } from '../../pool/types.ts';
 
 /** A range of block or address numbers, from `from` (inclusive) to `to` (exclusive). */
 export interface BlockRange {
-  /** The first. */
+  /** The first number in the range. */
   readonly from: number;
-  /** One past the last. */
+  /** One more than the last number in the range. */
   readonly to: number;
 }
 
@@ -53,7 +53,7 @@ export class Space {
   private readonly ranges = new Map<string, BlockRange>();
   private readonly usable = new Map<number, readonly number[]>();
 
-  /** Blocks of at most 256 addresses; the pools' prefixes are canonical. */
+  /** The pools must have canonical prefixes, and blocks of at most 256 addresses. */
   constructor(pools: readonly Pool[], spare?: Pool) {
     this.spare = spare;
     const inSpare = pools.filter((pool) => liesIn(spare, pool));

@@ -31,25 +31,25 @@ import type { Space } from './space.ts';
 
 /** A machine: a disk, a run directory, containers, and an agent that can be killed at any point and started again. */
 export interface Machine {
-  /** Its index in `cluster.nodes`. */
+  /** The machine's index in `cluster.nodes`. */
   readonly index: number;
-  /** `n0`, `n1` and so on, in messages and traces. */
+  /** The machine's name in messages and traces: `n0`, `n1` and so on. */
   readonly name: string;
-  /** Its member id. A clone has the same id. */
+  /** The machine's member id. A clone has the same id. */
   readonly member: string;
-  /** Signs as that member. */
+  /** Signs as the machine's member. */
   readonly signer: Signer;
-  /** What survives a crash. */
+  /** The machine's database, which survives a crash. */
   readonly disk: Disk;
-  /** Its run directory. */
+  /** The machine's run directory. */
   readonly run: RunDir;
-  /** Its container runtime: starts and stops containers. */
+  /** The container runtime, which starts and stops containers. */
   readonly containers: Containers;
   /** @internal The cache that speeds up the agent's restarts. */
   readonly memory: Memory;
-  /** The world that it is in. */
+  /** The simulated cluster that the machine belongs to. */
   readonly cluster: World;
-  /** Alarms that it raised, oldest first. */
+  /** The alarms that the machine's agent has raised, oldest first. */
   readonly alarms: Alarm[];
   /** Counts starts of the agent. */
   readonly life: number;
@@ -59,23 +59,23 @@ export interface Machine {
   readonly state: NodeState | undefined;
   /** The replicated set while the agent runs. */
   readonly replica: Replica | undefined;
-  /** True if its agent may not be restarted. */
+  /** True if the machine's agent may not be restarted. */
   isGone: boolean;
-  /** True if nothing else on the machine may be started either. */
+  /** True if neither the agent nor any container may start on the machine again. */
   isDead: boolean;
-  /** True: an operator told it to leave. */
+  /** True if an operator has told this node to leave. */
   isLeaving: boolean;
-  /** The steps that the operator failed to take on it. */
+  /** The steps that the operator failed to take on this machine. */
   readonly neglect: Neglect;
   /** Why the machine is permanently off, with its disk intact. */
   buriedBy: string | undefined;
-  /** It processes no input before this virtual time, in milliseconds. */
+  /** The agent processes no input before this virtual time, in milliseconds. */
   pausedUntilMs: number;
-  /** Milliseconds that each step takes; 0: none. */
+  /** The virtual milliseconds that each step of a slow agent takes. 0 means no delay. */
   slowMs: number;
-  /** Inputs that are queued because it is suspended or slow. */
+  /** Inputs that are queued because the agent is suspended or slow. */
   readonly late: ReadonlySet<Input>;
-  /** Where the agent is killed next, if it is. */
+  /** The point at which the agent is killed next. Undefined if no crash is scheduled. */
   armed: Armed | undefined;
   /** Share of writes that fail, from 0 to 1. */
   writeErrors: number;
@@ -85,7 +85,7 @@ export interface Machine {
   readonly clockGainMs?: () => number;
   /** How far its wall clock is ahead of virtual time, in milliseconds. Default: 0. */
   wallErrorMs?: number;
-  /** The feature level that it announces at its next start. Default: 0, as an agent of 45f18412. */
+  /** The feature level that the agent announces at its next start. Default: 0, as in release 0.1.1. */
   featureLevel?: number;
   /** The last number of the host's address. */
   host: number;
@@ -104,7 +104,7 @@ export interface Machine {
   pollSoon(withinMs: number): void;
   /** @internal Makes the agent poll its run directory at once. */
   look?: () => void;
-  /** @internal What it announces of itself. */
+  /** @internal Builds the node's announcement. */
   announcement(): Extract<Input, { type: 'announce' }>['body'];
 }
 
@@ -167,7 +167,7 @@ export interface World<Node extends Machine = Machine> extends Incidents, News<M
 export interface Links {
   /** @internal What goes wrong with messages. */
   fates: Fates;
-  /** @internal Where network faults that strike are recorded, if they are. */
+  /** @internal The list that records the injected network faults. Undefined if they are not recorded. */
   struck: NetFault[] | undefined;
   /** Messages sent so far. */
   readonly sent: number;
@@ -268,7 +268,7 @@ export interface Registers<Node> {
 
 /** Makes the replicas of honest nodes, and the updates that Byzantine members forge. */
 export interface Replicas {
-  /** A replica without anything, or with only this encoded checkpoint. */
+  /** Creates a replica that is empty, or has only this encoded checkpoint. */
   empty(signer: Signer, storeId: string, checkpoint?: Uint8Array): Replica;
   /** A replica with everything that a disk has. */
   load(signer: Signer, disk: Disk): Replica;

@@ -45,7 +45,7 @@ const lasts = (least: number, most: number): DrawnArgument =>
 const writes = (most: number): DrawnArgument => arg('writes', 1, most, 'how many are lost');
 
 const fewWrites = (most: number): DrawnArgument => scaled('writes', 1, most, 'how many are lost');
-/** One container, or with probability `share` up to `most`. */
+/** The argument for a number of containers. It is usually 1, and with probability `share` it is drawn up to `most`. */
 const burst = (most: number, share: number): DrawnArgument =>
   arg('count', 1, most, 'how many', (random) =>
     random.chance(share) ? 1 + random.below(most) : 1,

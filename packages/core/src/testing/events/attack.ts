@@ -59,7 +59,7 @@ export function attack(target: Machine, input: Input, mayEnter: boolean = false)
   }
 }
 
-/** What this node has accepted, or is about to, in the registers that it keeps. */
+/** The values that this node has accepted, or is about to accept, in the registers that it guards. */
 function votesOf({ acceptors }: NodeState): ReadonlyMap<string, unknown> {
   const votes = [...acceptors].map(
     ([key, { record, flight }]) => [key, (flight?.record ?? record).accepted] as const,
@@ -104,7 +104,10 @@ function isAccepted(intent: Intent, given: ReadonlySet<SignedRecord>): boolean {
   );
 }
 
-/** Any message shows that its sender is reachable, which may complete the quorum that a due checkpoint was waiting for. */
+/**
+ * True for a pending checkpoint vote. Any message may trigger one: it shows that its sender is reachable, which may
+ * complete the quorum that a due checkpoint was waiting for.
+ */
 function isVoting(intent: Intent): boolean {
   return (
     intent.kind === 'publish' &&
@@ -112,7 +115,7 @@ function isVoting(intent: Intent): boolean {
   );
 }
 
-/** A change that does not apply any more is dropped before it is written. */
+/** False for a pending change that no longer applies to the estate, which the node drops without writing it. */
 function isEffective(state: NodeState, intent: Intent): boolean {
   return intent.kind !== 'change' || applyChange(estateOf(state), intent.change).ok;
 }

@@ -17,7 +17,9 @@ export const churn: FaultEvent = fault('churn', (cluster, args) => {
   return `${died}, and ${newcomer.name} joins`;
 });
 
-/** A node loses all its links several times, and has them for a third of that time in between. */
+/**
+ * A node loses all its connections several times. Between outages it is connected for a third of an outage's length.
+ */
 export const flap: FaultEvent = fault('flap', (cluster, [pick, downMs = 0, times = 0]) => {
   const { links } = cluster;
   const node = nodeAt(cluster, pick);

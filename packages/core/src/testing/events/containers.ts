@@ -113,7 +113,8 @@ export const seek: FaultEvent = fault('seek', (cluster, [pick, other = 0, which 
   if (!node.isUp || there === undefined) return undefined;
   const { family, value } = prefixOf(there.prefix);
   const requested = formatPrefix({ family, value, length: bitsOf(family) });
-  // Earlier releases ask only when the plugin does, which gives up after a second.
+  // A node of an earlier release gets one request: its agent does not repeat it, and its plugin gives up after a
+  // second.
   if (isUpgraded) waitForAddress(node, there.pool, requested);
   else node.take({ type: 'wanted', pool: there.pool, requested });
   return `${node.name} needs ${requested}`;

@@ -8,7 +8,7 @@ import { nodeAt } from './pick.ts';
 /** Messages and inputs that seldom lead to a write: one kill in four waits for a write of one of these. */
 const rare: readonly string[] = ['syncUpdate', 'published', 'wanted', 'gossip'];
 
-/** A kill in a write, from the arguments `killedInWrite`. */
+/** Builds a scheduled crash during a write from an action's arguments, which `killedInWrite` defines. */
 function armedFor(
   point: Armed['point'],
   [, pick = 0, downMs = 0, fate = 0]: readonly number[],
@@ -88,7 +88,10 @@ export const down: FaultEvent = fault('down', (cluster, [pick, downMs = 0]) => {
   return `the agent of ${node.name} is down for ${downMs} ms`;
 });
 
-/** Bit `i` of the first argument kills machine `i` permanently; of the second, reboots it. One machine always survives. */
+/**
+ * Several machines fail at once. The arguments are bit masks: the first selects the machines that fail permanently, and
+ * the second those that reboot. One machine always survives.
+ */
 export const outage: FaultEvent = fault('outage', (cluster, [dying = 0, rebooting = 0]) => {
   const living = cluster.nodes.filter(({ isGone }) => !isGone);
   const among = (bits: number): readonly Machine[] =>

@@ -1,4 +1,4 @@
-/** Disks that refuse, forget, or go back in time. */
+/** Disk faults: refused writes, lost writes and rollbacks. */
 import { firstEstate } from '../../estate/index.ts';
 import type { FaultEvent, Machine } from '../contract/index.ts';
 import { allowGoBack } from '../truth/index.ts';

@@ -171,7 +171,7 @@ export const revive: FaultEvent = fault('revive', (cluster, [pick, , , adds = 0]
     ({ buriedBy }) => buriedBy !== undefined && buriedBy !== 'revoke',
   );
   const node = off[(pick ?? 0) % Math.max(1, off.length)];
-  // A copy that ended is not switched on again: that would be another clone.
+  // Do not restart a stopped clone, because that would amount to another `clone` fault.
   if (node === undefined || cluster.nodesOf(node.member)[0] !== node) return undefined;
   node.buriedBy = undefined;
   node.isGone = false;

@@ -1,4 +1,7 @@
-/** One member lies about checkpoints. Its own agent goes on working honestly: the lies are sent in its name. */
+/**
+ * Faults in which one Byzantine member forges checkpoints. Its own agent keeps working honestly, and the forged
+ * messages are sent in its name.
+ */
 
 import {
   type Base,
@@ -131,7 +134,9 @@ function nextBase({ state, replica }: Machine): Base | undefined {
   return baseAt(replica, wholeCut(replica));
 }
 
-/** Checkpoints tolerate one faulty voter, so the first liar of a run tells all lies. */
+/**
+ * Selects the Byzantine member. It stays the same throughout a run, because checkpoints tolerate only one faulty voter.
+ */
 function liarOf(cluster: World, pick: number | undefined): Machine {
   const [first] = cluster.checkpoints?.liars ?? [];
   return cluster.nodesOf(first ?? '')[0] ?? nodeAt(cluster, pick);
@@ -141,7 +146,7 @@ function nextRound({ replica }: Machine): number {
   return (replica?.proposals?.all()[0]?.round ?? 0) + 1;
 }
 
-/** A member proposes a checkpoint with one false row. */
+/** A member proposes a checkpoint in which one item, such as an owner, is false. */
 export const falseProposal: FaultEvent = fault('falseProposal', (cluster, [pick, , kind = 0]) => {
   const liar = liarOf(cluster, pick);
   const base = nextBase(liar);
@@ -178,10 +183,13 @@ export const voteTwice: FaultEvent = fault('voteTwice', (cluster, [pick, , sides
   return `${liar.name} votes for two bases of checkpoint ${one.generation}`;
 });
 
-/** How long a liar keeps to its offer. Milliseconds. */
+/** How long a Byzantine member keeps offering its false checkpoint, in milliseconds. */
 const offerMs = 60_000;
 
-/** A founder, and a node's own sponsor, can deceive it until it gets guardians: that is a known limit. */
+/**
+ * True if the first machine could make the second accept a false checkpoint. It is a documented limit that a founder or
+ * a node's own sponsor can do so until the node has guardians.
+ */
 function couldDeceive({ member, cluster }: Machine, { state, replica }: Machine): boolean {
   if (state === undefined || replica === undefined) return false;
   const isFounder = cluster.genesis.founders.some((each) => each.member === member);

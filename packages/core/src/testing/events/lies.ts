@@ -48,7 +48,7 @@ function lieOf(cluster: World, liar: Machine, target: Machine, kind: number): Li
 
 interface Lie {
   readonly message: Message;
-  /** The target may legitimately act on the message, as on an honest one, so S8 is not checked. */
+  /** The target may legitimately act on the message, as on an honest one, so its state is allowed to change. */
   readonly works?: true;
 }
 

@@ -28,7 +28,7 @@ function nextGrant(from: Machine, to: Machine, record: SignedRecord): Input {
   return { type: 'message', from: from.member, message };
 }
 
-/** Gossip that says that `from` published this entry next. */
+/** Forges gossip that has this entry at the next position of the log of `from`. */
 function nextGossip(from: Machine, record: SignedRecord, id: string): Input {
   const storeId = `${from.disk.storeId}-lies`;
   const update = from.cluster.replicas.published(from.signer, storeId, id, record);
@@ -66,7 +66,7 @@ const wellSigned = 3;
 /** The kind of forgery that forwards another member's real grant. */
 const relayed = 8;
 
-/** Forged inputs by number, all of them from `liar` to `target`. */
+/** Builds the forged input that `kind` selects, from `liar` to `target`. */
 function forgery(cluster: World, liar: Machine, target: Machine, victim: Machine, kind: number) {
   const stolen = theft(cluster, victim, target.member, kind);
   const mine = theft(cluster, liar, target.member, kind);
@@ -91,7 +91,7 @@ function forgery(cluster: World, liar: Machine, target: Machine, victim: Machine
   return list[kind % forgeries];
 }
 
-/** Records that others did not sign, or that give away what the writer does not own. */
+/** A member sends records with forged signatures, or records that grant space that their writer does not own. */
 export const forge: FaultEvent = fault('forge', (cluster, [pick, which, kind = 0]) => {
   const liar = nodeAt(cluster, pick);
   const target = nodeAt(cluster, which);
@@ -115,7 +115,7 @@ function relay(cluster: World, liar: Machine): string {
   return `${liar.name} will pass on the next grant as its own`;
 }
 
-/** Records and counters out of all bounds. */
+/** A member sends records and counters that exceed the protocol's limits. */
 export const oversize: FaultEvent = fault('oversize', (cluster, [pick, which, kind = 0]) => {
   const liar = nodeAt(cluster, pick);
   const target = nodeAt(cluster, which);
@@ -124,7 +124,7 @@ export const oversize: FaultEvent = fault('oversize', (cluster, [pick, which, ki
   if (honest === undefined) return undefined;
   const many = Array.from({ length: 17 }, (_, at) => String(at).repeat(64).slice(0, 64));
   const single = prefixOf(honest.prefix).family === 4 ? '10.32.0.0/32' : 'fd00::/128';
-  // As a block of the pool it would make a valid grant, which is the fault `equivocate`.
+  // Avoid a prefix that is a block of the pool: it would make a valid grant, which the fault `equivocate` covers.
   const isBlock = cluster.space.all.some(
     ({ prefix, blockLength }) =>
       blockLength === prefixOf(single).length && covers(prefixOf(prefix), prefixOf(single)),

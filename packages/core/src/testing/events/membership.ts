@@ -10,7 +10,7 @@ import { nodeAt } from './pick.ts';
 const mostLiving = 24;
 const mostEver = 96;
 
-/** How long a newcomer waits for an answer before it asks the next member. Milliseconds. */
+/** How long a joining node waits for an answer before it asks the next member. Milliseconds. */
 const patienceMs = 1_000;
 
 /**

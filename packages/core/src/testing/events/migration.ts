@@ -1,4 +1,7 @@
-/** A migration of the first pool from another allocator: imports, undos and ends in any order, beside its containers. */
+/**
+ * Simulates a migration of the first pool from another allocator. Imports, undos and ends occur in any order, while the
+ * old allocator's containers run.
+ */
 import { bitsOf, enclosingPrefix, type Prefix, parseAddress } from '../../address/index.ts';
 import { isStating, positionOf } from '../../cluster/fences/index.ts';
 import { awaited, coversAll, type FenceStep, minus, type Position } from '../../fence/index.ts';
@@ -10,14 +13,14 @@ import { nodeAt } from './pick.ts';
 
 /** A command's poll interval while it waits for confirmation of its step, and the most polls before it fails. */
 const [lookMs, mostLooks] = [250, 32];
-/** Between two rounds of releasing held addresses, and after healing of finishing the migration. Milliseconds. */
+/** The milliseconds between attempts to release held addresses and, once faults have ended, to finish the migration. */
 const roundMs = 30_000;
 
 interface Scene {
   readonly cluster: World;
   readonly old: OldAllocator;
   readonly node: Machine;
-  /** Undefined on a node that never had the old allocator. */
+  /** The old allocator on this node. Undefined if the node never had it. */
   readonly machine: OldMachine | undefined;
   readonly pick: number;
 }
@@ -139,7 +142,10 @@ function begin(scene: Scene): void {
     take(operator, { step: 'begin', range, isPartial: !scene.old.isShared });
 }
 
-/** The operator relies on the command to refuse, and only makes sure that every old machine has joined. */
+/**
+ * Tries to end the migration. The operator checks only that every machine of the old allocator has joined, and relies
+ * on the command to refuse an unsafe end.
+ */
 function end(scene: Scene): void {
   const operator = operatorOf(scene);
   const isKnown = ({ node }: OldMachine): boolean =>
@@ -184,7 +190,7 @@ function heldBy({ cluster, machine }: Scene): readonly Prefix[] {
   });
 }
 
-/** What the agent does when it finds held addresses on no interface. */
+/** Releases the held addresses whose containers have stopped, as the agent does when it finds them on no interface. */
 function releaseEnded(scene: Scene): void {
   const position = positionAt(scene);
   const held = minus(position?.fence?.held.get(position.self) ?? [], heldBy(scene));

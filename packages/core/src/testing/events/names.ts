@@ -40,7 +40,7 @@ export const migrateVm: FaultEvent = fault(
       for (const { containers, pod } of doomed) containers.del(containers.running.indexOf(pod));
     };
     if (before.size > 0) cluster.after(lastsMs, () => stop(fails !== 1));
-    // A pod that started late is not left beside the other one.
+    // If the new pod started late and both pods still run, stop one, so that the migration ends.
     cluster.after(lastsMs + lateMs, () => {
       if (pods().length > 1) stop(false);
     });
@@ -49,5 +49,5 @@ export const migrateVm: FaultEvent = fault(
   },
 );
 
-/** Longer than an ADD waits. Milliseconds. */
+/** An upper bound on how long an ADD waits, in milliseconds. */
 const lateMs = 6_000;

@@ -3,7 +3,10 @@ import type { FaultEvent } from '../contract/index.ts';
 import { fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
-/** The error of the wall clock after the reboot, by the last argument. A clock that is behind by less than the downtime is a known limit. */
+/**
+ * The wall clock's error after the reboot, keyed by the event's last argument. A clock that is behind by less than the
+ * downtime is left out, because that is a documented limit.
+ */
 const clockErrorsMs: Readonly<Record<number, number>> = { 6: -1e12, 7: 86_400_000 };
 
 /** Containers start after each of these times since the agent's start. Milliseconds. */

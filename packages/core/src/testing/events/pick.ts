@@ -12,7 +12,7 @@ export function nodeAt(cluster: World, pick: number | undefined): Machine {
   return cluster.nodes[(pick ?? 0) % cluster.nodes.length] as Machine;
 }
 
-/** A grant that stands in an outbox. */
+/** A grant that is still in its donor's outbox. */
 export interface GrantUnderWay {
   readonly from: Machine;
   readonly to: Machine;
@@ -31,7 +31,7 @@ export function grantsUnderWay(cluster: World): readonly GrantUnderWay[] {
 /** How many nodes fit into a bit mask that is a safe integer. */
 const mostListed = 52;
 
-/** These numbers of nodes, 0 to 51, as one number with a bit for each. Throws for others. */
+/** Encodes node indexes as a bit mask. Throws unless each is between 0 and 51. */
 export function listNodes(numbers: readonly number[]): number {
   const wrong = numbers.find((each) => !Number.isInteger(each) || each < 0 || each >= mostListed);
   if (wrong !== undefined) throw new Error(`${wrong} is not the number of a node: 0 to 51`);
@@ -43,7 +43,7 @@ export function isListed(list: number, index: number): boolean {
   return Math.floor(list / 2 ** index) % 2 === 1;
 }
 
-/** A list as `action` takes it: `[0,2]`. */
+/** Formats a bit mask of nodes as the list that `action` accepts, such as `[0,2]`. */
 export function listText(list: number): string {
   const all = Array.from({ length: mostListed }, (_, index) => index);
   return `[${all.filter((index) => isListed(list, index))}]`;

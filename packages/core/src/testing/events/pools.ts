@@ -16,7 +16,8 @@ import { fault, named } from './define.ts';
 import { nodeAt, rateOf } from './pick.ts';
 
 /**
- * Draws one exclusion: the node whose container it surrounds, and how many bits longer it is than four blocks' prefix.
+ * Draws two numbers for one excluded prefix. The first selects a container whose address it covers. The second is its
+ * size: how often to halve a prefix of four blocks.
  */
 const drawPiece = (random: Chance): readonly number[] => [random.below(1024), random.below(9)];
 
@@ -93,8 +94,8 @@ function around({ prefix, blockLength }: Pool, near: string, longer: number): Pr
 }
 
 /**
- * An authority changes a pool's ranges or its static area, or disables or enables it. One node hears of the change. Another one
- * requests the first address of a new static area, so that its block opens.
+ * An authority changes a pool's ranges or its static area, or disables or enables it. One node receives the change.
+ * Another node requests the first address of a new static area, so that its block opens.
  */
 export const restrict: FaultEvent = fault(
   'restrict',

@@ -25,7 +25,7 @@ const zeros = '0'.repeat(64);
 interface Slander {
   /** A function for messages that need a signature, so that only the one that is sent gets signed. */
   readonly message: Message | (() => Message);
-  /** The target may legitimately act on the message, as on an honest one, so S8 is not checked. */
+  /** The target may legitimately act on the message, as on an honest one, so its state is allowed to change. */
   readonly works?: true;
 }
 
@@ -180,7 +180,7 @@ function slanders(cluster: World, parties: Parties): readonly Slander[] {
   ];
 }
 
-/** A member lies about who lives, who is gone, and what registers say. */
+/** A member sends false messages about which members are alive or departed, and about the content of registers. */
 export const slander: FaultEvent = fault('slander', (cluster, [pick, which, kind = 0]) => {
   const liar = nodeAt(cluster, pick);
   const target = nodeAt(cluster, which);
@@ -191,7 +191,7 @@ export const slander: FaultEvent = fault('slander', (cluster, [pick, which, kind
   const message = typeof said === 'function' ? said() : said;
   const input: Input = { type: 'message', from: liar.member, message };
   if (works) target.take(input);
-  // What the liar itself signed may enter the set, and means nothing there.
+  // An entry that the attacker signed itself may enter the replicated set, but must have no effect there.
   else attack(target, input, message.type === 'syncUpdate');
   const isLost = target.replica?.registers.isOverridden(about.member) === true;
   if (isLost && !cluster.givenUp.members.has(about.member)) {
@@ -259,7 +259,7 @@ function inherited(
   ];
 }
 
-/** The entry, as the first one of a log of the liar. */
+/** Wraps the entry as the first one of a new log of the attacker. */
 function told({ signer, disk, cluster }: Machine, entry: SignedEntry, at: number): Message {
   const storeId = `${disk.storeId}-${entry.type}${at}`;
   const update = cluster.replicas.published(signer, storeId, entryId(entry), entry);

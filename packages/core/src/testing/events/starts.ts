@@ -22,7 +22,10 @@ export const stop: FaultEvent = fault('stop', (cluster, [pick, downMs = 0]) => {
   return `the agent of ${node.name} is stopped for ${downMs} ms`;
 });
 
-/** Only the announced level changes: every simulated node runs this build's code. */
+/**
+ * An agent restarts after an upgrade. Only its announced feature level changes, because every simulated node runs this
+ * build's code.
+ */
 export const upgrade: FaultEvent = fault('upgrade', (cluster, args) => {
   const node = nodeAt(cluster, args[0]);
   if (node.featureLevel === featureLevel || !stop.play(cluster, args)) return undefined;

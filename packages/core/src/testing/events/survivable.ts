@@ -14,7 +14,10 @@ import { nodeAt } from './pick.ts';
 /** The most machines that are alive at one time. */
 const mostLiving = 16;
 
-/** A restart on any state since the first start, even from before it had guardians, if it knew other members by then. */
+/**
+ * A node restarts with any earlier state of its database in which it knew other members, even one from before it had
+ * guardians.
+ */
 const rollback: FaultEvent = fault('rollback', (cluster, [pick, writes = 1]) => {
   const node = nodeAt(cluster, pick);
   const { disk } = node;
@@ -94,7 +97,7 @@ const clone: FaultEvent = fault('clone', (cluster, [pick, lastsMs = 0]) => {
   cluster.after(lastsMs, () => {
     bury(copy, 'clone');
     node.crash('clone', false);
-    // Wait until peers that confused the two have noticed that both have stopped.
+    // Wait until peers that confused the clone with the original have noticed that both have stopped.
     cluster.after(5_000, () => node.start());
   });
   return `${copy.name} is a copy of ${node.name} for ${lastsMs} ms`;

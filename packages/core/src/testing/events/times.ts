@@ -3,7 +3,7 @@ import type { FaultEvent, World } from '../contract/index.ts';
 import { fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
-/** A node needs long for each step, for a while. */
+/** For a while, a node processes each input slowly. */
 export const slow: FaultEvent = fault('slow', (cluster, [pick, slowMs = 0, lastsMs = 0]) => {
   const node = nodeAt(cluster, pick);
   node.slowMs = slowMs;

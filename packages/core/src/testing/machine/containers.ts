@@ -186,7 +186,7 @@ export class SimContainers implements Containers {
   }
 }
 
-/** The same numbers in the same order. */
+/** True if both lists have the same numbers in the same order. */
 export function equalNumbers(one: readonly number[], other: readonly number[]): boolean {
   return one.length === other.length && one.every((each, at) => each === other[at]);
 }

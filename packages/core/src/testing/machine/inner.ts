@@ -12,11 +12,11 @@ export interface Handover extends Memory {
    * A write became durable, and with it all that `replica` contains. `updates`: how many stored updates that covers.
    */
   committed(replica: Replica, updates: number): void;
-  /** The process ended, and nothing that it had stored is lost. */
+  /** Called when the agent's process ends without losing any stored update. */
   ended(replica: Replica): void;
-  /** The process ended, and the disk lost these updates. */
+  /** Called when the agent's process ends and the disk loses these updates. */
   lost(replica: Replica, disk: Disk, updates: readonly Update[]): void;
-  /** The replica of the next process. */
+  /** Returns the replica for the agent's next start. */
   open(disk: Disk): Replica;
 }
 

@@ -16,9 +16,9 @@ export interface ModelBlock {
   isMarked: boolean;
   /** The block was prepared but not yet opened, so no container has an address in it. */
   isAside: boolean;
-  /** It was in reserve until this agent process wanted it. */
+  /** True if the block was in reserve until this agent process decided to open it. */
   isNew: boolean;
-  /** This agent process reported the withdrawal: the next publication is a new one. */
+  /** True if this agent process has reported the block's withdrawal, so that opening it again counts as a new block. */
   withdrawnHere: boolean;
   goal: Goal | undefined;
   used: number;
@@ -81,7 +81,7 @@ function lost(each: ModelBlock, notes: ModelNotes): Step | undefined {
 function withdraw(each: ModelBlock, notes: ModelNotes, nowMs: number): Step {
   if (each.where === 'absent') return absent(each, notes);
   const isOut = notes.get(each.block) === 'removed';
-  // Moved first, as in `close`.
+  // Close the block first, so that a failed journal write cannot keep it open.
   each.where = 'draining';
   if (!notes.set(each.block, isOut ? 'removed' : 'draining')) return 'waiting';
   if (each.used > 0 || nowMs < each.freedMs + restMs) return 'waiting';
@@ -96,7 +96,7 @@ function close(each: ModelBlock, notes: ModelNotes): Step {
     return isNew ? 'closed' : absent(each, notes);
   }
   const next = note === 'draining' || note === 'removed' ? note : 'closed';
-  // Move it first, so that a failed journal write cannot keep it open.
+  // Close the block first, so that a failed journal write cannot keep it open.
   each.where = 'draining';
   return notes.set(each.block, next) ? 'closed' : 'waiting';
 }

@@ -13,7 +13,10 @@ export class ModelNotes {
   private readonly disk: Disk;
   private readonly machine: number;
   private boots = 1;
-  /** The number of the last entry: in the run directory, as this process last wrote it there, and in the database. */
+  /**
+   * Three copies of the last journal entry's number: `inDirectory` is in the run directory, `shown` is what this
+   * process last wrote there, and `number` is in the database.
+   */
   private inDirectory = 0;
   private shown = 0;
   private number = 0;

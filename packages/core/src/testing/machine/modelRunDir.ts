@@ -33,7 +33,7 @@ interface Directory extends ModelBlock {
 /** The model run directory, kept as a table of blocks. */
 export class ModelRunDir implements RunDir {
   private readonly byBlock = new Map<number, Directory>();
-  /** In the order in which blocks were first published. */
+  /** The blocks' directories, in the order in which they were first published. */
   private readonly directories: Directory[] = [];
   private readonly attachments = new Map<string, readonly number[]>();
   private readonly space: Space;
@@ -74,7 +74,7 @@ export class ModelRunDir implements RunDir {
       return;
     }
     if (each.goal === 'withdraw' && goal !== 'withdraw') return;
-    // The agent withdraws what looked empty, and a container may have come since: then the block stays open.
+    // Keep the block open if a container has got an address in it since the agent saw it empty.
     const isOpened = each.goal === 'publish' || each.goal === 'reopen';
     if (goal === 'withdraw' && isOpened && each.where === 'open' && each.used > 0) {
       this.usageChanged = true;
@@ -238,7 +238,10 @@ export class ModelRunDir implements RunDir {
     return this.excluded.some(({ from, to }) => address >= from && address < to);
   }
 
-  /** Each fourth search starts at another block: a block that is about to be withdrawn may get a container any time. */
+  /**
+   * The index of the block at which a search starts. Every fourth search varies it, so that even a block that is about
+   * to be withdrawn can get a container.
+   */
   private searchStart(): number {
     this.searches += 1;
     if (this.searches % 4 !== 0) return 0;

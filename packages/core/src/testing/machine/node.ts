@@ -38,7 +38,10 @@ import { isArmedAfterSend, killsAmong } from './writing.ts';
 /** How often an heir probes addresses before a hold-down ends. */
 const everyMs = 4_000;
 
-/** Probes until this agent ends. While faults last, containers answer three nodes in four; the fourth has no route to them. */
+/**
+ * Probes the addresses in hold-down periodically, until this agent stops. While faults last, running containers answer,
+ * except that every fourth node has no route to them.
+ */
 function probeHoldDowns(node: Machine, clock: Clock): void {
   const { cluster, life } = node;
   const { space } = cluster;
@@ -256,7 +259,7 @@ export class SimNode implements Machine {
     if (this.run.isWaiting) this.pollSoon(1_000);
   }
 
-  /** The agent looks into its run directory before it answers a survey. */
+  /** Adds the run directory's current free addresses to a message that asks about them, as the real agent does. */
   private withStock(input: Input): Input {
     if (input.type !== 'message') return input;
     const { message } = input;
@@ -307,7 +310,7 @@ export class SimNode implements Machine {
     const number = ++this.wakes;
     const atMs = this.clock.worldMs(localMs);
     if (atMs === Number.POSITIVE_INFINITY) return;
-    // Timers have whole milliseconds, and never end at once.
+    // Round up to a whole millisecond in the future, as real timers do.
     this.cluster.at(Math.max(Math.ceil(atMs), Math.floor(this.cluster.nowMs) + 1), () => {
       if (number === this.wakes) this.take({ type: 'tick' });
     });

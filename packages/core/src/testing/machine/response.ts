@@ -73,7 +73,7 @@ export function bury(node: Machine, point: string): void {
   node.buriedBy = point;
 }
 
-/** How long the operator takes to react to the alarm, and to look again. Milliseconds. */
+/** The milliseconds that the operator takes to react to a checkpoint alarm, and between later checks. */
 const reactionMs = 120_000;
 
 /** For each machine whose alarm the operator is handling, the agent's start count at that time. */
@@ -91,7 +91,10 @@ function asksToConfirm({ code, cause }: Alarm): boolean {
   return code === 'checkpoint' && (cause === 'unconfirmed' || cause === 'conflict');
 }
 
-/** While such an alarm stands, the operator confirms the offered checkpoint if honest nodes have taken it too. */
+/**
+ * While an alarm asks for `checkpoint take`, the operator confirms the offered checkpoint if honest nodes have taken it
+ * too.
+ */
 function confirmLater(node: InnerMachine): void {
   const { cluster, life } = node;
   if (attended.get(node) === life) return;

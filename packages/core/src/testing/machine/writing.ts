@@ -74,7 +74,7 @@ export function persistOffline(node: InnerMachine, marks: OfflineMarks, random: 
   });
 }
 
-/** Stores a checkpoint. An armed kill counts this write like any other, and may aim at the cause `checkpoint`. */
+/** Stores a checkpoint. A scheduled crash can strike this write like any other, and can target it as `checkpoint`. */
 export function persistCheckpoint(node: InnerMachine, bytes: Uint8Array, random: Random): void {
   afterLatency(node, 50, random, () => {
     if (failsToWrite(node, random)) {
@@ -110,12 +110,12 @@ export function isArmedAfterSend(node: InnerMachine): boolean {
   return node.armed?.point === 'afterSend' && isAimed(node, node.armed);
 }
 
-/** True when the agent's last write has the cause that the kill waits for. */
+/** True if the agent's last write was caused by the type of input that the scheduled crash targets. */
 function isAimed({ cause }: InnerMachine, { aim }: Armed): boolean {
   return aim === undefined || aim === cause;
 }
 
-/** Kills an agent at an armed point and starts it again later. */
+/** Kills an agent at its scheduled crash point, and starts it again later. */
 function kill(node: InnerMachine, { point, downMs, losesUnflushed, again }: Armed): void {
   node.crash(point, losesUnflushed);
   node.cluster.after(downMs, () => {
@@ -124,7 +124,7 @@ function kill(node: InnerMachine, { point, downMs, losesUnflushed, again }: Arme
   });
 }
 
-/** Kills the agent among the effects that follow a write, when it is armed for that. */
+/** Kills the agent among the effects that follow a write, if a crash is scheduled there. */
 export function killsAmong(node: InnerMachine): boolean {
   const { armed } = node;
   if (armed === undefined || armed.skip-- > 0) return false;

@@ -12,10 +12,10 @@ import { violationError } from './violationError.ts';
 
 /** Draws the script and the cluster of a seed, as `mainMix` of `@hedgerow/node-agent/testing` does. */
 export type Preset = (seed: number) => {
-  /** What happens. */
+  /** The script to run for this seed. */
   readonly script: Omit<Script, 'events'> &
     Record<'events', Extract<Script['events'], Record<'faults', object>>>;
-  /** The cluster that it happens to. */
+  /** The options of the cluster on which the script runs. */
   readonly options: ClusterOptions;
 };
 

@@ -1,4 +1,4 @@
-/** The names that the simulator had in release 623671a, where a fault event was called a deed. */
+/** The names that the simulator had in release 0.1.0, where a fault event was called a deed. */
 import type { Random } from '../chance/index.ts';
 import type { Action, ClusterOptions, FaultEvent, NetFault, Script } from '../contract/index.ts';
 import { allFaultEvents, survivableFaultEvents } from '../events/index.ts';
@@ -22,7 +22,7 @@ export const survivableDeeds: readonly Deed[] = survivableFaultEvents;
 export interface DeedScript extends Omit<Script, 'events'> {
   /** Exactly what happens in the run. */
   readonly events: {
-    /** In order of time. */
+    /** The scheduled events, in order of time. */
     readonly actions: readonly (Omit<Action, 'name' | 'deed'> & {
       /** The name of the fault event. */
       readonly deed: string;

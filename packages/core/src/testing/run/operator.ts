@@ -12,7 +12,7 @@ import { tellForget, tellGiveUp } from '../events/index.ts';
 import { bury, type SimNode } from '../machine/index.ts';
 import { isOff } from '../truth/index.ts';
 
-/** Plans that the operator follows before giving up, beyond one for each machine. */
+/** The operator gives up after following one recovery plan per machine, plus this many. */
 const sparePlans = 8;
 
 /** The time between two checks of the cluster, in milliseconds. */
@@ -21,7 +21,7 @@ const lookMs = 30_000;
 /** The longest wait for a command, in milliseconds. */
 const commandMs = 300_000;
 
-/** Reclaim delays without any advice after which the operator gives up. */
+/** The operator gives up if no node reports recovery steps for this many reclaim delays. */
 const idleDelays = 3;
 
 /** Lets virtual milliseconds pass. False once the run has ended. */
@@ -115,7 +115,7 @@ const actions: Readonly<Record<RecoveryAction, Action>> = {
     runCommand(node, wait, () => tellGiveUp(node, members));
     wait(60_000);
   },
-  // A reboot ends the containers, and has the same effect as the command.
+  // Simulate this step by a reboot, which stops the containers and clears the loss as the real command does.
   'accept-loss': (node) => {
     node.crash('advice', false);
     node.containers.reboot();
@@ -144,7 +144,10 @@ function restartOriginal({ cluster, member }: SimNode, _members: unknown, wait: 
   original?.start();
 }
 
-/** Without a member that knows the cluster, the operator founds a new one, which is no part of this run. */
+/**
+ * Replaces this node with a new member. If no running member knows the cluster, nothing joins: a real operator would
+ * found a new cluster, which is outside this run.
+ */
 function joinThroughOther(node: SimNode): void {
   const { cluster } = node;
   bury(node, 'advice');

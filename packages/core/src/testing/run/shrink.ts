@@ -17,7 +17,7 @@ type Event = { readonly action: Action } | { readonly net: NetFault };
 
 /** A shrunk script and its violation. */
 export interface Shrunk {
-  /** Replays with `simulate` and the options that it was found with. */
+  /** The shrunk script. Replay it with `simulate` and the original options. */
   readonly script: Script;
   /** A violation of the same invariant as in the original script. */
   readonly violation: Violation;
@@ -167,7 +167,7 @@ function sooner(listed: Listed, fails: Fails): Listed {
   return listed;
 }
 
-/** Fewer nodes, no failing writes, and an end soon after the last thing done. */
+/** Tries to simplify a failing script: fewer nodes, no write errors, and an end soon after its last action. */
 function simpler(script: Listed, fails: Fails): Listed {
   let best = script;
   const attempt = (change: Partial<Listed>): boolean => {

@@ -65,7 +65,10 @@ export function simulate(given: Script | DeedScript, options: ClusterOptions = {
   };
 }
 
-/** Few runs need the list, and in long ones it is large: so it is made by running the script once more. */
+/**
+ * Lists all events of a script by running it again. The first run does not record them, because the list can be large
+ * and is rarely needed.
+ */
 function list(script: Script, options: ClusterOptions): Script {
   if (!('faults' in script.events)) return script;
   const played: Played = { actions: [], net: [] };
@@ -161,7 +164,9 @@ function finish(cluster: Cluster, most: number, { operator, fillsPools }: Cluste
 /** The events of a random script: fault rates, and any additional scripted actions. */
 export type ByChance = Extract<Script['events'], { readonly faults: object }>;
 
-/** Actions by chance: a Poisson process for each event, over all nodes; and those that are scripted. */
+/**
+ * Yields the scripted actions, merged with random ones. Each kind of event follows a Poisson process over all nodes.
+ */
 function* randomActions(
   faultEvents: readonly FaultEvent[],
   events: ByChance,
@@ -193,10 +198,10 @@ function hourlyOf(event: FaultEvent, { faults, workload }: ByChance, random: Ran
   return workload === undefined || isFault(event.name) ? own : (workload[event.name] ?? 0);
 }
 
-/** Longer than a container's wait, and than a cooldown. Milliseconds. */
+/** A pause, in milliseconds, that outlasts a container's wait for an address. The next constant outlasts a cooldown. */
 const waitMs = 5_500;
 const cooldownMs = 31_000;
-/** Enough for pools of a few hundred addresses. */
+/** The most rounds of container starts, which is enough to fill pools of a few hundred addresses. */
 const maxWaves = 60;
 
 /**

@@ -39,7 +39,7 @@ export class Shelf {
   /** The number of log entries in the unused copies. */
   private freePlaces = 0;
 
-  /** `make`: a content without entries. */
+  /** `make` creates an empty replica content for each new copy. */
   constructor(make: () => OwnContent) {
     this.make = make;
   }

@@ -1,4 +1,4 @@
-/** What happens when: a binary heap, first by time, then in the order of insertion. */
+/** The event queue is a binary heap of these slots, ordered by time and then by insertion. */
 
 interface Slot<T> {
   readonly atMs: number;

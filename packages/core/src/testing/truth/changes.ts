@@ -2,7 +2,9 @@
 import { lastGeneration } from '../../estate/index.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
 
-/** Holdings of `after` that `before` lacks, and the other way round. Both are sorted; most are shared. */
+/**
+ * The holdings that `after` has gained and lost since `before`. Both estates are sorted, and share most of their objects.
+ */
 export function changedHoldings(
   before: Estate | undefined,
   after: Estate,

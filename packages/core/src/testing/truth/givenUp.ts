@@ -1,9 +1,9 @@
 /**
  * Tracks the space that a census takes from dead members, which moves without a grant.
  *
- * For example, n5 is dead, and so are too many of its guardians. Each member that answers the census fences n5, and its
- * pending grants to n5 count as received. The heir then takes all the space of n5, whose register no longer counts for
- * those blocks.
+ * For example, n5 is dead, and so are too many of its guardians. Each member that answers the census stops exchanging
+ * grants with n5, and its pending grants to n5 count as received. The heir then takes all the space of n5, whose
+ * register no longer counts for those blocks.
  */
 
 import { overlaps, prefixOf } from '../../address/index.ts';
@@ -39,7 +39,8 @@ export class SimGivenUp implements GivenUp {
   isCensus(before: Estate | undefined, after: Estate): boolean {
     if (before === undefined) return false;
     return [...this.members].some((member) => {
-      // A register accepts no grants from a member that it has fenced, so a rising counter must be the inheritance.
+      // A register accepts no grants from a member that it has barred for a census, so a rising counter must be the
+      // inheritance.
       if (!isShut(before, member)) return isShut(after, member);
       return (after.in[member] ?? 0) > (before.in[member] ?? 0);
     });
@@ -53,7 +54,7 @@ export class SimGivenUp implements GivenUp {
     });
   }
 
-  /** True when an authority gave this member's space to others, and at least one running node has heard of it. */
+  /** True when an authority gave this member's space to others, and at least one running node knows of that. */
   private isOverridden(member: string): boolean {
     const { nodes } = this.cluster;
     if (nodes.some(({ replica }) => replica?.registers.isOverridden(member))) return true;

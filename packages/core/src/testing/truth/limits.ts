@@ -57,8 +57,8 @@ export function hearsTooFew(cluster: World): boolean {
 }
 
 /**
- * True for a member that reaches enough others to wait for guardians, but gets none because a failed census fenced it. It accepts no
- * space until a `forget --unsafe`.
+ * True for a member that reaches enough others to wait for guardians, but gets none because a failed census made them
+ * bar it. It accepts no space until a `forget --unsafe`.
  */
 export function hasNoGuardians(cluster: World, member: string): boolean {
   const { unforgotten } = known(cluster);
@@ -155,7 +155,7 @@ export function isBehindDoubleGrant(
 
 const shutOut = 'a member that returned after others had fenced it for a census';
 
-/** True if `member` has fenced `other` for a census. That is permanent, even if the census fails. */
+/** True if `member` has barred grants with `other` for a census. That is permanent, even if the census fails. */
 export function hasShutOut(cluster: World, member: string, other: string): boolean {
   const isSo = cluster.registers.of(member).some((estate) => isShut(estate, other));
   return isSo && counted(cluster, shutOut);

@@ -1,4 +1,7 @@
-/** The allocator that the first pool is migrated from, as it is in truth: where it runs, and which addresses its containers have. */
+/**
+ * The true state of the allocator that the first pool is migrated from: where it runs, and which addresses its
+ * containers have.
+ */
 import { bitsOf, formatPrefix, type Prefix, prefixOf } from '../../address/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { BlockRange, Machine, World } from '../contract/index.ts';
@@ -6,7 +9,7 @@ import type { BlockRange, Machine, World } from '../contract/index.ts';
 /** The old allocator on one machine. */
 export interface OldMachine {
   readonly node: Machine;
-  /** Where it allocates. */
+  /** The prefix from which the old allocator allocates on this machine. */
   readonly range: Prefix;
   isRunning: boolean;
   /** Numbers of the addresses of its containers. */
@@ -24,11 +27,11 @@ export class OldAllocator {
   /** True: one range for all machines, as with whereabouts. False: one each, as with host-local. */
   readonly isShared: boolean;
   readonly machines: readonly OldMachine[];
-  /** A `begin` has succeeded. Before that Hedgerow guarantees nothing. */
+  /** True once the migration's `begin` step has succeeded. Before that, Hedgerow need not avoid the old addresses. */
   isGuarded = false;
   readonly #cluster: World;
 
-  /** It runs on the machines that the cluster has now. Machines that join later never had it. */
+  /** The old allocator runs on the machines that the cluster has now. Machines that join later never had it. */
   constructor(cluster: World, isShared: boolean) {
     this.#cluster = cluster;
     this.pool = cluster.space.all[0] as Pool;

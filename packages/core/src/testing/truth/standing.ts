@@ -1,6 +1,6 @@
 /**
- * Whether a member still counts. All checkers ask here, so that they agree.
- * A checker reads a node's replica only to judge what that node can know.
+ * Tells whether a member is lost, off, forgotten or retired. All checkers use these functions, so that they agree. A
+ * checker reads a node's replica only to judge what that node can know.
  */
 
 import { isGivenUp } from '../../cluster/guarding/index.ts';
@@ -39,7 +39,7 @@ export function isNamedInCensus({ givenUp }: World, member: string): boolean {
   return givenUp.members.has(member);
 }
 
-/** True if some member has fenced this one for a census. That is permanent, even if the census fails. */
+/** True if some member has barred grants with this one for a census. That is permanent, even if the census fails. */
 export function isFenced({ registers }: World, member: string): boolean {
   return registers.all().some((estate) => isShut(estate, member));
 }
@@ -52,7 +52,8 @@ export function isRemoved(world: World, member: string): boolean {
 /** True if the member is off and force-forgotten. Its register then loses any space that another register gains. */
 export function isWrittenOff(world: World, member: string): boolean {
   if (!isNamedInCensus(world, member) || !isOff(world, member)) return false;
-  // A node without a quorum gets its register back before it can write the fence. A refused command changes nothing.
+  // The command may have been refused, so look for its effect. Check the nodes' states as well as the registers,
+  // because a node without a quorum must regain its register before it can record the census there.
   return (
     isFenced(world, member) || world.nodes.some(({ state }) => state && isGivenUp(state, member))
   );

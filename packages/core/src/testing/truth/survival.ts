@@ -33,7 +33,7 @@ export function canLose(cluster: World, victim: Machine): boolean {
   );
   return isKept && left.every(({ disk }) => enlistedAt(cluster, disk).every(isLeft));
 
-  // A quorum of the next guardians must still have their "ready" record, or the register cannot move to them.
+  // True if a quorum of the next guardians is still enlisted. Otherwise the register cannot move to them.
   function isLeft(record: Kept): boolean {
     const { set } = record;
     const alive = set.members.filter((guardian) =>
@@ -113,7 +113,10 @@ export function allowGoBackAgain(cluster: World, victim: Machine, writes: number
   return allowContradiction(cluster, victim, forgotten, false);
 }
 
-/** With fewer members a set of guardians may shrink to three while a copy runs, and three do not survive a double vote. */
+/**
+ * The smallest cluster in which a machine may be cloned. With fewer members, a set of guardians may shrink to three
+ * while the clone runs, and three do not survive a double vote.
+ */
 const fewestWithCopy = 6;
 
 /**

@@ -55,7 +55,7 @@ const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number]
 /** Names of all options of a cluster. */
 export const optionNames: readonly string[] = Object.keys(optionKinds);
 
-/** The most entries of a Map. */
+/** The most blocks in a simulated cluster, which is the most entries that a `Map` can hold. */
 const maxBlocks = 2 ** 24;
 
 const hooks = Object.keys(byHook([]));
@@ -178,7 +178,10 @@ export function mustBe(kind: Kind, name: string, value: unknown, least: number =
 /** The names of a checker's hooks. */
 export type Hook = Exclude<keyof Checker, 'invariant' | 'says'>;
 
-/** The checkers of each hook, in the order given. There are many events, and most checkers look at one kind. */
+/**
+ * Groups the checkers by hook, in the given order. That saves time, because most checkers handle only one kind of
+ * event.
+ */
 export function byHook(checkers: readonly Checker[]): Readonly<Record<Hook, readonly Checker[]>> {
   const wanting = (hook: Hook): readonly Checker[] =>
     checkers.filter((each) => each[hook] !== undefined);

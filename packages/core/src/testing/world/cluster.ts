@@ -133,7 +133,7 @@ export class Cluster implements World<SimNode> {
     node.fitsOfflineBlocks = options.fitsOfflineBlocks ?? false;
     node.offlineBlocks = options.offlineBlocks ?? 0;
     node.probesHoldDowns = options.probesHoldDowns ?? false;
-    // A copy of a machine runs the same version.
+    // A clone announces the same feature level as its original.
     const { featureLevels = options.checkpoints ? [featureLevel] : [] } = options;
     const original = this.nodesOf(signer.member)[0] ?? node;
     node.featureLevel = featureLevels[original.index % featureLevels.length] ?? 0;
@@ -143,7 +143,7 @@ export class Cluster implements World<SimNode> {
     return node;
   }
 
-  /** A checkpoint may retire a member that is gone, and what it signs afterwards admits no node. */
+  /** True if a checkpoint may retire this member. Admissions that it signs after that are invalid. */
   private mayBeRetired(member: string): boolean {
     if (this.options.checkpoints === undefined) return false;
     const isEnded = this.registers.of(member).some(({ sealed }) => sealed === true);

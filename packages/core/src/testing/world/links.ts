@@ -83,7 +83,7 @@ export class SimLinks implements Links {
   private readonly wires = new Wires();
   private readonly options: Options;
   /** @internal */ readonly travel: Travel;
-  /** Who stays connected to whom. */
+  /** Decides which nodes stay connected to each other. */
   private readonly peering: Peering;
   private readonly relay: Relay;
   private readonly waves: Waves | undefined;
@@ -137,7 +137,7 @@ export class SimLinks implements Links {
     this.peering.learned(node, members);
   }
 
-  /** @internal When something arrived last over the connection of two nodes. */
+  /** @internal The arrival time of the last message between two nodes, in either direction. */
   saidMs(one: Machine, other: Machine): number {
     return Math.max(this.wires.of(one, other).lastMs, this.wires.of(other, one).lastMs);
   }

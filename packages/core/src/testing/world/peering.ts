@@ -48,7 +48,7 @@ export class Peering {
     return !this.isWhole || this.places < Number.POSITIVE_INFINITY;
   }
 
-  /** True for a node that stays connected to some others only. */
+  /** True for a node that stays connected to only some members, as in a large cluster. */
   isChoosy(node: Machine): boolean {
     return this.chosen.has(node);
   }

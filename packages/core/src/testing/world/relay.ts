@@ -17,7 +17,7 @@ import type { Machine, Parcel, World } from '../contract/index.ts';
 type Gossip = Extract<Input, { type: 'gossip' }>;
 type Carried = Extract<Parcel, { update: Update }>;
 
-/** Plain updates have no bytes: this is about what a compressed entry takes. */
+/** The assumed size of a compressed entry, because simulated updates are never encoded. */
 const entryBytes = 400;
 
 /** Mesh sizes. A mesh below `fewest` is refilled to `wanted`, and one at `most` accepts no more peers. */
@@ -127,7 +127,7 @@ export class Relay {
     return batches;
   }
 
-  /** One message. It is dropped if the connection ended while it waited. */
+  /** Sends these updates as one message. Drops them if the connection ended while they were queued. */
   private send(from: Machine, to: Machine, updates: readonly Update[]): void {
     const { carrier } = this;
     if (!carrier.peersOf(from).includes(to)) return;

@@ -127,12 +127,12 @@ export class SimReplicas implements Replicas {
   readonly shelf: Shelf | undefined;
   /** The sequence number of the authority's latest entry about pools. */
   private words = 0;
-  /** Who admitted whom. */
+  /** The cluster's admissions and revocations. */
   readonly admissions: SimAdmissions;
   /** Creates the register rules of the node with a given signer. */
   readonly rules: ReturnType<typeof sharedRules>;
 
-  /** `replica`: another kind than the plain replica, with its `encoding`. */
+  /** The option `replica` replaces the plain replica with another kind, and `encoding` must match it. */
   constructor(
     genesis: Genesis,
     { replica, encoding, areReplicasShared, checkpoints }: ReplicaOptions,

@@ -3,9 +3,9 @@ import type { Machine } from '../contract/index.ts';
 
 /** One direction between two machines. */
 export interface Wire {
-  /** Messages that were sent. */
+  /** The number of messages sent in this direction. */
   sent: number;
-  /** When the last of them arrives. Milliseconds. */
+  /** When the last message in this direction arrives, in virtual milliseconds. */
   lastMs: number;
   /** The number of active cuts. Messages pass only while it is 0. */
   cuts: number;
