@@ -1,5 +1,5 @@
 /**
- * Names that release 623671a exported and that have since moved or become internal. Each is re-exported by the entry
+ * Names that release 0.1.0 exported and that have since moved or become internal. Each is re-exported by the entry
  * point that had it. Those of the reducer and the simulator are in `cluster/reducer/deprecated.ts` and
  * `testing/run/deprecated.ts`, so that importing a small entry point does not load either.
  */

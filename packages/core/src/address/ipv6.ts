@@ -40,7 +40,7 @@ function groupEnd(text: string, from: number, to: number): number {
   return end;
 }
 
-/** One to four hexadecimal digits, or undefined. */
+/** Parses `text[from, to)` as one to four hexadecimal digits. Returns undefined for anything else. */
 function readGroup(text: string, from: number, to: number): number | undefined {
   if (to === from || to - from > 4) return undefined;
   let value = 0;
@@ -72,7 +72,10 @@ function withIpv4(
   return join(groups, gap);
 }
 
-/** `gap` is where `::` stands, which is at least one group of zeros, or -1. */
+/**
+ * Combines 16-bit groups into an address. `gap` is the index at which `::` stands for one or more zero groups, or -1 if
+ * the address has no `::`.
+ */
 function join(groups: readonly number[], gap: number): bigint | undefined {
   const zeros = 8 - groups.length;
   if (gap < 0 ? zeros !== 0 : zeros < 1) return undefined;

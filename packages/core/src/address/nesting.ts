@@ -12,7 +12,7 @@ export function contains(prefix: Prefix, address: Address): boolean {
     return (prefix.value ^ address.value) >> BigInt(128 - prefix.length) === 0n;
   }
   const difference = Number(prefix.value) ^ Number(address.value);
-  // Shifting by 32 is shifting by 0 in JavaScript.
+  // Length 0 needs its own case, because JavaScript treats a shift by 32 as a shift by 0.
   return prefix.length === 0 || difference >>> (32 - prefix.length) === 0;
 }
 

@@ -33,7 +33,7 @@ export function parsePrefix(text: string): Result<Prefix, PrefixRefusal> {
   return refuse('host-bits', `${quote(text)} has bits set beyond its first ${length}: ${meant}`);
 }
 
-/** A decimal number of at most three digits without leading zeros, to the end of the text. */
+/** Parses the rest of `text` as a prefix length: at most three decimal digits, without leading zeros. */
 function readLength(text: string, from: number): number | undefined {
   const digits = text.length - from;
   if (digits < 1 || digits > 3) return undefined;

@@ -23,7 +23,7 @@ function collectRest(prefix: Prefix, inner: readonly Prefix[], left: Prefix[]): 
     return;
   }
   if (touching.some((piece) => covers(piece, prefix))) return;
-  // Not covered but touched, so it has more than one address.
+  // The prefix is only partly covered, so it has more than one address and can be halved.
   for (const half of halves(prefix) ?? []) collectRest(half, touching, left);
 }
 

@@ -32,7 +32,7 @@ export function parseSpan(text: string): Result<Span> {
   return ok({ family, first: value, last: last.value.value });
 }
 
-/** The end of a range as a whole address. */
+/** Expands the abbreviated end of a range, such as the `50` in `192.0.2.10-50`, to a whole address. */
 function inFull(from: string, to: string): string {
   const isDotted = from.includes('.');
   if (isDotted && /^\.?\d+$/.test(to)) return from.replace(/\d+$/, to.replace('.', ''));
@@ -115,7 +115,7 @@ export function prefixesOf({ family, first, last }: Span): readonly Prefix[] {
   return prefixes;
 }
 
-/** The items of a typed list, which are separated by spaces, commas or semicolons. */
+/** Splits a list that a user wrote into its items, at spaces, commas and semicolons. */
 export function listItems(text: string): readonly string[] {
   return text.replace(/\s*[-–]\s*/g, '-').split(/[\s,;]+/);
 }

@@ -22,8 +22,8 @@ export function countAllocatable(
 }
 
 /**
- * Counts the addresses of a span that subnets reserve, such as gateways. `isListed` must be the same for the whole
- * span, so that all its blocks reserve the same offsets.
+ * Counts the addresses of a span that subnets reserve, such as gateways. The span must lie wholly inside or wholly
+ * outside the pool's ranges and static area (`isListed`), so that all its blocks reserve the same offsets.
  */
 function countRoles(pool: BookPool, { family, first, last }: Span): bigint {
   if (pool.subnet === 'pool') {

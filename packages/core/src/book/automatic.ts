@@ -32,7 +32,10 @@ export function automaticIn(
   );
 }
 
-/** The addresses for which `isWithheld` is true. The spans may overlap. */
+/**
+ * The addresses that the pool's ranges, static area or disabled state exclude from automatic allocation. The spans may
+ * overlap.
+ */
 export function withheldSpans({
   prefix,
   ranges,

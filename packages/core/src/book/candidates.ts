@@ -20,8 +20,8 @@ export function isResting(freedMs: number, nowMs: number, restMs: number = defau
 }
 
 /**
- * Why an address of this block is not allocated even on request, or undefined. A disabled pool is the caller's to
- * check.
+ * Returns why an address of this block is not allocated even on request, or undefined if it may be. The caller must
+ * check whether the pool is disabled.
  */
 export function reservedReason(
   pool: BookPool,

@@ -60,7 +60,10 @@ function subnetOf(pool: BookPool, block: Prefix): Prefix {
   return pool.subnet === 'pool' ? pool.prefix : block;
 }
 
-/** The pool's router, or the first usable address of the subnet; undefined when that has only one address. */
+/**
+ * Returns the pool's configured gateway, or else the subnet's first usable address. Undefined for a subnet of one
+ * address.
+ */
 function gatewayIn({ gateway }: BookPool, subnet: Prefix): Address | undefined {
   if (typeof gateway === 'object') return gateway;
   const size = sizeNumber(subnet);
@@ -114,7 +117,7 @@ function findRoles(pool: BookPool, subnet: Prefix): ReadonlyMap<bigint, SubnetRo
     if (family === 4 || pool.subnet === 'block') roles.set(lastAddress(subnet).value, last);
   }
   const gateway = gatewayIn(pool, subnet);
-  // An address that is kept only as a precaution is allocated once the operator lists it.
+  // An address that is reserved only as a precaution becomes allocatable once a range or the static area includes it.
   if (gateway !== undefined && !(pool.gateway === 'none' && isListed(pool, gateway)))
     roles.set(gateway.value, 'gateway');
   const router = perhapsRouter(pool);

@@ -114,7 +114,10 @@ function shape() {
 
 type Fields = z.infer<ReturnType<typeof shape>>[1];
 
-/** Each guardian is in many sets, so it is listed once in `stores`, and sets name it by its index. */
+/**
+ * Converts a base to its encoded fields. A guardian is in many guardian sets, so it is listed once in `stores`, and the
+ * sets refer to it by index.
+ */
 function fieldsOf(base: Base): Fields {
   const stores: [MemberId, string][] = [];
   const indexes = new Map<string, number>();

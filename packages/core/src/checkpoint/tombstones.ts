@@ -35,7 +35,7 @@ export class Tombstones {
     return isThere;
   }
 
-  /** True if it has every key of the other set. */
+  /** True if this set contains every key of `other`. */
   includes(other: Tombstones): boolean {
     for (let index = 0; index < other.size; index += 1) {
       const hash = other.#at(index);

@@ -40,6 +40,6 @@ export interface Checkpoint {
   readonly base: Base;
   readonly round: number;
   readonly votes: ReadonlyMap<MemberId, Uint8Array>;
-  /** The form in which it is stored and sent. */
+  /** The encoded checkpoint, as it is stored and sent. */
   readonly bytes: Uint8Array;
 }

@@ -56,7 +56,7 @@ export function checkpointQuorum(voters: number): number {
 
 type Part = readonly [index: number, count: number, bytes: Uint8Array];
 
-/** What a member says of a choice: a part of its cut, that it supports it, or (null) that it votes for it. */
+/** A member's statement about a proposed checkpoint: one part of the encoded cut, its support, or its vote (null). */
 type Said = Part | 'support' | null;
 
 function signingBytes(network: NetworkId, choice: Choice, said: Said): Uint8Array {
@@ -90,7 +90,7 @@ export function signVote(signer: Signer, network: NetworkId, choice: Choice): Si
   return entryOf(signer, network, choice, null);
 }
 
-/** The entries that tell other members from which cut to compute this choice. */
+/** Signs the entries that tell other members from which cut to compute this proposed checkpoint. */
 export function signCut(
   signer: Signer,
   network: NetworkId,
@@ -159,7 +159,7 @@ export class Proposals {
     return this.#all.size;
   }
 
-  /** The highest round first; within a round, the lowest id. */
+  /** Lists all proposals, with the highest round first and, within a round, the lowest id first. */
   all(): readonly Proposal[] {
     return [...this.#all.values()].sort((a, b) => b.round - a.round || (a.id < b.id ? -1 : 1));
   }
@@ -175,8 +175,8 @@ export class Proposals {
   }
 
   /**
-   * Takes an entry whose owner is `voteCarrier`. One that is malformed, forged or of another generation changes
-   * nothing.
+   * Adds an entry that carries a proposal, support or a vote. Ignores it if it is malformed, forged or for another
+   * generation.
    */
   add({ body }: SignedRegister): void {
     const read = once(statements, body.certificate, readStatement);

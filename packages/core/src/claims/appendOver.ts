@@ -9,7 +9,7 @@ interface AppendingFs {
   closeSync(file: number): void;
 }
 
-/** Does nothing if the file is missing, full or a link. Never throws. */
+/** Appends `text` to a file. Does nothing if the file is missing, at its size limit or a link. Never throws. */
 export function appendOver(fs: AppendingFs, path: string, text: string): void {
   try {
     const { O_APPEND, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = fs.constants;

@@ -82,7 +82,7 @@ export class Oracle {
     for (const held of all) expect(isHeld(this.bed.files, this.bed.place, held)).toBe(true);
   }
 
-  /** After DEL of everything and a sweep nothing may be left, and every address can be given again. */
+  /** Runs all DELs and a sweep, then asserts that nothing is left and that every address can be allocated again. */
   repair(): void {
     for (const name of names) this.run(`del ${name}`);
     this.bed.sweep();

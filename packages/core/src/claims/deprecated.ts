@@ -1,4 +1,7 @@
-/** The names and call forms of release 623671a, on today's run directory. Calls in today's form pass through unchanged. */
+/**
+ * The names and call forms of release 0.1.0, implemented on the current run directory. Calls in the current form pass
+ * through unchanged.
+ */
 import { contains } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import { usableCount } from '../book/index.ts';
@@ -69,7 +72,7 @@ export function isFull(
 ): boolean;
 /** True when an open block with `taken` allocated addresses has none left for this network. */
 export function isFull(area: usage.SearchArea, block: Prefix, taken: number): boolean;
-/** The number of arguments tells the forms apart. */
+/** Implements both overloads, which differ in their number of arguments. */
 export function isFull(
   ...args: Parameters<typeof usage.isFull> | [OpenPool, Prefix, readonly Prefix[], number]
 ): boolean {
@@ -89,14 +92,14 @@ export interface ClaimAttachContext
 
 type Attached = Result<readonly entry.HeldAddress[], AttachRefusal>;
 
-/** A claim id has room for this much of the id of its ADD. */
+/** The most digits of an ADD's id that fit into a claim id. */
 const maxAddDigits = 60;
 
 /** Allocates one address for each request, in their order: all or none. */
 export function attach(context: allocation.AttachContext, wishes: readonly PoolWish[]): Attached;
 /** @deprecated Pass an `AttachContext`. This form takes no address in cooldown, and reports `held` as `other-held`. */
 export function attach(context: ClaimAttachContext, wishes: readonly PoolWish[]): Attached;
-/** `newAdd` tells the forms apart. */
+/** Implements both overloads. Only the current form of the context has `newAdd`. */
 export function attach(
   context: allocation.AttachContext | ClaimAttachContext,
   wishes: readonly PoolWish[],

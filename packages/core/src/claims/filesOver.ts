@@ -107,14 +107,14 @@ function kindOf(stat: Stat): FileStat['kind'] {
   return stat.isFile() ? 'file' : 'other';
 }
 
-/** At most `maxBytes`; a longer file is refused with EINVAL rather than cut. */
+/** Reads a file of at most `maxBytes`. A longer file is refused with EINVAL, and not truncated. */
 function readText(
   fs: SyncFs,
   path: string,
   maxBytes: number,
 ): { readonly text: string } | FileErrorCode {
   const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = fs.constants;
-  // Without O_NONBLOCK a pipe that nobody writes to would keep the caller waiting.
+  // Without O_NONBLOCK, opening a pipe that has no writer would block.
   const file = fs.openSync(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
   try {
     const stat = fs.fstatSync(file);
@@ -126,7 +126,7 @@ function readText(
   }
 }
 
-/** Readers see the old text or the new one, never a part. */
+/** Replaces a file atomically: readers see the old content or the new, never a part. */
 function writeText(fs: SyncFs, prepared: string, path: string, text: string): void {
   try {
     // Remove anything at the temporary path, so that the write cannot follow a link.

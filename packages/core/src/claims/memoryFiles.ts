@@ -21,7 +21,10 @@ export interface MemoryFilesOptions {
   readonly before?: (operation: FileOperation) => void;
   /** False: directories always have one link, as on overlayfs and btrfs. Default true. */
   readonly countsLinks?: boolean;
-  /** Entries that fit on the disk; then `ENOSPC`. Default: no limit. */
+  /**
+   * The number of files, links and directories that fit on the disk before writes fail with `ENOSPC`. Default: no
+   * limit.
+   */
   readonly capacity?: number;
 }
 
@@ -29,7 +32,7 @@ export interface MemoryFilesOptions {
 export interface MemoryFiles extends Files {
   /** Paths of everything, sorted; a symlink as `path -> target`. */
   tree(): readonly string[];
-  /** Changes hook or limits of the same disk for one caller. */
+  /** Returns another handle to the same disk, with a different hook or different limits. */
   with(options: Partial<MemoryFilesOptions>): MemoryFiles;
 }
 

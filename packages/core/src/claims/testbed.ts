@@ -40,7 +40,7 @@ interface AddOptions {
   readonly pools?: readonly string[];
   /** Default: the same namespace path for every container. */
   readonly netns?: string;
-  /** Called when nothing is free; true to look again. Default: gives up. */
+  /** Called when no address is free. Returns true to search again. By default the ADD does not wait. */
   readonly wait?: (pool: string) => boolean;
   /** See `AttachContext.takesResting`. */
   readonly takesResting?: boolean;

@@ -45,7 +45,7 @@ export interface AlarmArguments {
   revoked: { revoked: None };
   isolated: { 'no-quorum': { readonly afterMs: number } };
   checkpoint: {
-    /** `members`: those that must be upgraded first. */
+    /** A checkpoint is overdue. `members` lists those that must be upgraded before it can be made. */
     overdue: {
       readonly members: readonly string[];
       readonly voters: number;

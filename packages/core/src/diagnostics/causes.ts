@@ -11,7 +11,7 @@ interface Conditions<Entry> {
   readonly waiting: readonly Entry[];
 }
 
-/** What the rules may ask about the other conditions. */
+/** The queries by which a rule finds out which other alarms and waiting codes the node reports. */
 interface Present {
   alarm(code: keyof AlarmArguments): boolean;
   waiting(code: keyof WaitingArguments): boolean;
@@ -19,7 +19,7 @@ interface Present {
   areUnreachable(members: unknown): boolean;
 }
 
-/** A node that is no longer a member waits for these forever. */
+/** The waiting codes that never clear on a node that is no longer a member. */
 const afterRemoval: ReadonlySet<string> = new Set<keyof WaitingArguments>([
   'start',
   'quorum',
@@ -82,7 +82,9 @@ export function causesAndEffects<Entry extends Reported>({
   };
 }
 
-/** A hidden entry in one short sentence. It says so if containers get no addresses. */
+/**
+ * One short sentence for a waiting entry that `status` hides behind its cause. It says if containers get no addresses.
+ */
 export function effectText({
   code,
   args = {},

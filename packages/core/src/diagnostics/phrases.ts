@@ -4,13 +4,13 @@ import { durationText } from '../pool/index.ts';
 /** The most members that one message names. */
 const maxNamed = 8;
 
-/** "a, b", or "a, b, ... and 3 more". */
+/** Joins member names for a message: "a, b", or "a, b, ... and 3 more". */
 export function names(members: readonly string[]): string {
   const more = members.length - maxNamed;
   return members.slice(0, maxNamed).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
-/** "1 block", "2 blocks". */
+/** Formats a count with its noun: "1 block", "2 blocks". */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

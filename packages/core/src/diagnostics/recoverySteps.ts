@@ -9,7 +9,7 @@ export interface Remedy {
   readonly members: readonly string[];
 }
 
-/** Later releases may add actions. */
+/** The kinds of action in a recovery plan. Later releases may add more. */
 export type RecoveryAction =
   | 'repair-connection'
   | 'check-others'
@@ -28,7 +28,7 @@ export type RecoveryAction =
 export interface RecoveryStep extends Remedy {
   /** What to do, and under which condition. */
   readonly summary: string;
-  /** To run on this node, in order. The operator supplies the words in capitals. */
+  /** The commands to run on this node, in order. The operator replaces the words in capitals. */
   readonly commands: readonly string[];
   /** What can go wrong. Absent if the step is harmless. */
   readonly risk?: string;

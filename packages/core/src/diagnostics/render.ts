@@ -9,7 +9,9 @@ import type { Advice, Catalogue, Condition, Diagnostic, Reported, Wording } from
 import { cooldownAdvice, type WaitingArguments, waits } from './waiting.ts';
 import { type WarningArguments, warnings } from './warnings.ts';
 
-/** Accepts only a cause of the given code, and only the arguments of that cause. */
+/**
+ * A function that renders a diagnostic. Its type accepts only a cause of the given code, and that cause's arguments.
+ */
 type Render<Codes, More = unknown> = <
   Code extends keyof Codes & string,
   Cause extends keyof Codes[Code] & string,
@@ -19,7 +21,10 @@ type Render<Codes, More = unknown> = <
   args: Codes[Code][Cause],
 ) => Diagnostic<Code> & More;
 
-/** `lifted`: arguments that are also top-level fields of the result, where a cause has them. */
+/**
+ * Creates the render function of a catalogue. The arguments named in `lifted` also become top-level fields of the
+ * result.
+ */
 function renderer<Codes, More>(
   catalogue: Catalogue<Codes>,
   lifted: readonly (keyof More & string)[] = [],
@@ -125,7 +130,7 @@ export function riskOf(
   kind: 'alarm' | 'waiting',
   { code, cause, args }: Reported,
 ): string | undefined {
-  // No message suggests forgetting a connected member.
+  // There is no risk to print, because no message suggests forgetting a connected member.
   if (args?.['isConnected'] === true) return undefined;
   const entry = entryOf(kind, code);
   return entry && riskIn(entry, cause);

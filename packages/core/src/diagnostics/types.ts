@@ -24,7 +24,7 @@ export interface Advice {
  */
 export type Catalogue<Codes, Text = string> = {
   readonly [Code in keyof Codes]: Advice & {
-    /** The causes whose own text names the command of `risk`. Default: all. */
+    /** The causes whose message suggests the destructive command that `risk` warns about. Default: all causes. */
     readonly riskyCauses?: readonly (keyof Codes[Code])[];
     /** A harmless command that shows more. `status` prints it when there are no recovery steps. */
     readonly next?: string;

@@ -26,7 +26,7 @@ type Request = Shortage & {
   /** The donor whose answer is outstanding. */
   readonly asking?: string;
   readonly donors: 'reachable' | 'unreachable' | 'none';
-  /** The bound on trading partners, once this node has reached it. */
+  /** The most members with which one node may exchange grants. Set only once this node has reached that limit. */
   readonly partnerLimit?: number;
   readonly answers: readonly (Peer & Detail & { readonly freeBlocks?: number })[];
 };
@@ -82,7 +82,7 @@ export interface WaitingArguments {
   };
   'hold-down': {
     contact: { readonly pool: string };
-    /** `addresses`: the first of `count`. */
+    /** `count` addresses still answer probes, and `addresses` lists the first few. */
     answers: {
       readonly pool: string;
       readonly addresses: readonly string[];

@@ -111,7 +111,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     messages: {
       network: (args) => ({
         message: conflicting(args),
-        // Ranges already say which addresses containers may have.
+        // Suggest `exclude=` only for a pool without ranges, because ranges already limit the addresses of containers.
         remedy: `Choose another prefix for one of them; or, if containers are meant to be on that network itself (macvlan), run: hedgerow pool set ${args.pool} routes=none gateway=ROUTER${args.hasRanges ? '' : ' exclude=CIDR'}`,
       }),
       docker: (args) => ({

@@ -15,7 +15,7 @@ export type Statements = ReadonlyMap<MemberId, Statement>;
 /** The facts about members that a fence depends on. */
 export interface Standings {
   readonly isOperator: (member: MemberId) => boolean;
-  /** Forgotten, left or revoked. */
+  /** True for a member that was forgotten, has left or was revoked. */
   readonly hasDeparted: (member: MemberId) => boolean;
 }
 
@@ -28,17 +28,19 @@ export interface Fence {
   readonly isOpenToAll: boolean;
   /** What the old allocator may allocate. Empty unless the state is `open`. */
   readonly range: readonly Prefix[];
-  /** The part of `range` that an operator, or this node itself, vouches for. */
+  /**
+   * The part of `range` that an operator or this node has ordered fenced. It stays fenced even if the pool is in use.
+   */
   readonly ordered: readonly Prefix[];
   /** The part of `range` in which this node may allocate. */
   readonly own: readonly Prefix[];
-  /** Ranges that other nodes have as their own. */
+  /** The ranges in which only one other node may allocate, because only its old allocator used them. */
   readonly othersOwn: readonly Prefix[];
   /** The fenced addresses of containers that have no claim, by member. Members without any are omitted. */
   readonly held: ReadonlyMap<MemberId, readonly Prefix[]>;
   /** Everything that this node does not allocate, merged. */
   readonly fenced: readonly Prefix[];
-  /** The `tagOf` each departed member whose `held` addresses an operator has unfenced. */
+  /** The short ids (`tagOf`) of departed members whose held addresses an operator has removed from the fence. */
   readonly dropped: readonly string[];
   readonly statements: Statements;
 }

@@ -7,7 +7,7 @@ import type { RegisterBook } from '../register/types.ts';
 import { type Fence, fenceOf, type Standings } from './fence.ts';
 import { readStatement, type Statement } from './statement.ts';
 
-/** By the name of the pool. Pools that no member has stated anything about are left out. */
+/** The fence of each pool, by pool name. Pools without fence statements are omitted. */
 export type FencesByPool = ReadonlyMap<string, Fence>;
 
 /** The fences of a replicated set that has no fence statements. */
@@ -15,7 +15,9 @@ export const noFences: FencesByPool = new Map();
 
 interface Stated {
   readonly latest: Map<MemberId, { readonly statement: Statement; readonly id: string }>;
-  /** Writers of any statement with `isInUse`: a later statement does not take it back. */
+  /**
+   * The members that ever stated that they had allocations in the pool (`isInUse`). Later statements do not undo that.
+   */
   readonly users: Set<MemberId>;
 }
 
@@ -41,7 +43,7 @@ export class Fences {
     };
   }
 
-  /** Takes an entry of which `isStatement` is true. One that is malformed or forged changes nothing. */
+  /** Adds an entry that carries a fence statement. Ignores it if it is malformed or forged. */
   add(entry: SignedRegister): void {
     const read = readStatement(entry, this.#verify);
     if (read === undefined) return;
@@ -55,13 +57,16 @@ export class Fences {
     const id = sha256Hex(entry.body.certificate);
     const known = stated.latest.get(writer);
     const ahead = statement.sequence - (known?.statement.sequence ?? 0);
-    // Two with one sequence come from a restored disk: the lower id wins everywhere.
+    // After a rollback, two statements can have the same sequence. Every node then picks the one with the lower id.
     if (ahead > 0 || (ahead === 0 && id < (known?.id ?? '')))
       stated.latest.set(writer, { statement, id });
     this.recheck();
   }
 
-  /** The members that have made a statement. Static, because the type of an instance must not grow. */
+  /**
+   * The members that have made a statement. This method is static, because a new instance method would change a
+   * released type.
+   */
   static writersOf(fences: Fences): readonly MemberId[] {
     return [...fences.#pools.values()].flatMap(({ latest }) => [...latest.keys()]);
   }

@@ -24,8 +24,8 @@ export interface FencedPool extends Pool {
 }
 
 /**
- * A plugin parses every prefix at each ADD. Past this number, those outside this node's blocks are published in less
- * detail.
+ * The most fenced prefixes that are published exactly, because a plugin parses all of them at each ADD. Beyond that,
+ * those outside this node's blocks are merged into larger ones.
  */
 const maxExact = 128;
 

@@ -38,7 +38,10 @@ export interface Statement {
   readonly own: readonly Prefix[];
   /** Single addresses that are live on this node without a claim. */
   readonly held: readonly Prefix[];
-  /** Tags of members that this node has granted space to and that had not confirmed. Others may not know of them yet. */
+  /**
+   * The short ids of members that this node has granted space to, and that had not confirmed the fence. Other nodes may
+   * not know these members yet.
+   */
   readonly recipients: readonly string[];
   /** How often this node has returned to its old allocator. */
   readonly returns: number;
@@ -66,7 +69,10 @@ const maxReturns = 1000;
 const carrier = 'migration-fence';
 const signingTag = utf8('hedgerow/fence-statement/1\n');
 
-/** The end of a member id: short enough for a thousand in one statement, and too long to make a matching key for. */
+/**
+ * A member's short id: the end of its member id. A thousand fit into one statement, yet an attacker cannot generate a
+ * key that matches one.
+ */
 export function tagOf(member: MemberId): string {
   return member.slice(-10);
 }

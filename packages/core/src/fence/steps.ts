@@ -33,7 +33,10 @@ export type FenceStep =
   | {
       readonly step: 'begin';
       readonly range: readonly Prefix[];
-      /** Other nodes have ranges that this one does not know: fence the whole pool, unless `range` is fenced already. */
+      /**
+       * True if the old allocator has ranges on other nodes that this node does not know. The whole pool is then
+       * fenced, unless `range` is fenced already.
+       */
       readonly isPartial?: boolean;
       readonly isImport?: boolean;
     }
@@ -54,13 +57,13 @@ export interface Position extends Standings {
   readonly pool: string;
   /** Undefined for a pool that has not been added yet. */
   readonly prefix: Prefix | undefined;
-  /** Undefined where no member has stated anything. */
+  /** The pool's current fence. Undefined if no member has published a fence statement for it. */
   readonly fence: Fence | undefined;
   /** This node has allocations in the pool. */
   readonly hasAllocations: boolean;
   /** The members that have not departed, this one included. */
   readonly members: () => readonly MemberId[];
-  /** Every member that this node has heard of, also those that never started or have departed. */
+  /** Every member that this node knows of, also those that never started or have departed. */
   readonly everyMember: () => readonly MemberId[];
   /** The members that this node has granted space to. */
   readonly recipients: readonly MemberId[];
@@ -82,9 +85,9 @@ const maxPatientSequence = 1000;
 const maxRecipients = 400;
 
 /**
- * The members that a step which fences a range still waits for: those that have not confirmed, the recipients that
- * others name, and for an undo the operators that do not know of it yet. A recipient that this node has not heard of
- * appears as the end of its id.
+ * The members that must still confirm a step that fences a range. These are the members that have not confirmed, the
+ * grant recipients that other statements list and, for an undo, the operators that do not know of it yet. A recipient
+ * that this node does not know appears as its short id.
  */
 export function awaited(position: Position, isUndo: boolean): readonly MemberId[] {
   const { fence, self, members, everyMember, isOperator, hasDeparted } = withFence(position);
@@ -212,11 +215,11 @@ function report(
   const held = [...base.held, ...minus(distinct(step.held), base.held)];
   if (step.step !== 'imported' || fence.state === 'ended') return ok({ ...base, held });
   const own = mergePrefixes([...base.own, ...step.own]);
-  // From here on this node relies on the range, whatever another member states about the pool later.
+  // Mark the whole range as `ordered`: this node now relies on its fence, whatever other members state later.
   return ok({ ...base, held, own, ordered: base.range, stage: 'imported' });
 }
 
-/** Without repeats. Neighbours are not merged: a held prefix is always one address. */
+/** Removes duplicate addresses. It does not merge neighbours, because each held prefix must be a single address. */
 function distinct(addresses: readonly Prefix[]): readonly Prefix[] {
   return [...new Map(addresses.map((each) => [each.value, each])).values()];
 }
@@ -368,7 +371,7 @@ function firstStatement(pool: string): Statement {
   };
 }
 
-/** Equal for two statements that differ in nothing but their sequence. */
+/** Serializes a statement for comparison, without its sequence number. */
 function textOf(statement: Statement): string {
   const fields = Object.entries({ ...statement, sequence: 0 }).sort(([a], [b]) => (a < b ? -1 : 1));
   return JSON.stringify(fields, (_, value) => (typeof value === 'bigint' ? `${value}` : value));

@@ -28,7 +28,7 @@ export interface Standing {
   readonly role: Role;
   /** The admission's random salt (see `AdmissionBody`). For a founder, the nonce of the genesis. */
   readonly salt: string;
-  /** Who admitted it; undefined for a founder. */
+  /** The key that admitted this member. Undefined for a founder. */
   readonly by: MemberId | undefined;
   /** The host addresses at which its sponsor saw it. */
   readonly nodeAddresses: readonly string[];
@@ -38,7 +38,7 @@ export interface Standing {
 export class Admissions {
   readonly #founders: ReadonlySet<MemberId>;
   readonly #authorities: Authorities;
-  /** By member. */
+  /** Each writer's latest admission, keyed by the admitted member. */
   readonly #admissions: Map<MemberId, Words<SignedAdmission>>;
   readonly #revocations = new Map<MemberId, Words<SignedRevocation>>();
   readonly #writers = new Set<MemberId>();
@@ -131,7 +131,10 @@ export class Admissions {
     return [...named].filter((member) => this.isAdmitted(member)).sort();
   }
 
-  /** The effective admissions and revocations by this writer. Another must sign them again before it is removed. */
+  /**
+   * The effective admissions and revocations by this writer. Another writer must sign them again before this one is
+   * removed.
+   */
   signedBy(writer: MemberId): readonly OfMember[] {
     const admissions = this.members().map((member) => this.#decisive(member));
     const revocations = [...this.#revocations.keys()].map((member) => this.#revocation(member));

@@ -1,22 +1,22 @@
 /**
- * Who the authorities are: those of the genesis, or those that a majority of the authorities before them voted for.
- * A function of the set of votes: the order in which they came does not matter.
+ * Derives the current authorities: those of the genesis, or the successors that a majority of the previous authorities
+ * voted for. The result does not depend on the order in which votes arrive.
  */
 
 import type { MemberId } from '../crypto/types.ts';
 import type { SignedAuthorities } from '../entries/types.ts';
 
-/** One proposed list, and who voted for it. */
+/** A proposed list of authorities, with the votes for it. */
 interface Proposal {
   readonly sequence: number;
   readonly name: string;
   readonly authorities: readonly MemberId[];
   readonly votes: Map<MemberId, SignedAuthorities>;
-  /** True once a majority of a proven list before it voted for it. */
+  /** True once this list has the votes of a majority of a preceding list that is itself proven. */
   isProven: boolean;
 }
 
-/** A list that was in force, with the votes that put it there. */
+/** A list of authorities that was in force, with the votes that elected it. */
 interface Term {
   readonly authorities: readonly MemberId[];
   readonly votes: readonly SignedAuthorities[];
@@ -51,7 +51,7 @@ export class Authorities {
     return this.#ever;
   }
 
-  /** The number of the current list: the next one has one more. */
+  /** The sequence number of the current list of authorities. It rises by one with each new list. */
   get sequence(): number {
     return this.#terms.length;
   }
@@ -137,7 +137,7 @@ export class Authorities {
   }
 }
 
-/** True when more than half of them voted. */
+/** True if more than half of `voters` have a vote in `votes`. */
 function isElected(voters: readonly MemberId[], votes: Proposal['votes']): boolean {
   return voters.filter((voter) => votes.has(voter)).length * 2 > voters.length;
 }

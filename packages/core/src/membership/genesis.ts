@@ -151,7 +151,7 @@ export function genesisRecords(genesis: Genesis): readonly RecordBody[] {
   );
 }
 
-/** What a founder holds from the start; nothing for everybody else. */
+/** The holdings that the genesis assigns to a member. Empty unless it is a founder. */
 export function genesisHoldings(genesis: Genesis, member: MemberId): readonly Holding[] {
   return genesisRecords(genesis)
     .filter((body) => body.owner === member)

@@ -17,12 +17,12 @@ import { poolProperties } from '../pool/table.ts';
 import type { Pool, Properties, PropertyName } from '../pool/types.ts';
 
 /**
- * The level of this build. 0 is the release 45f18412. 1 adds migration fences, further pool properties and growing
- * pools; 2 adds checkpoints; 3 adds handovers and the zones of pools.
+ * The level of this build. 0 is release 0.1.1. 1 adds migration fences, further pool properties and growing pools; 2
+ * adds checkpoints; 3 adds handovers and the zones of pools.
  */
 export const featureLevel = 3;
 
-/** The level that can read a register with a promised address. */
+/** The feature level needed to read a register that records a handover. */
 export const handoverLevel = 3;
 
 /** The level that can read durable addresses in a register and in an announcement. */
@@ -40,7 +40,10 @@ export const growthLevel = 1;
 /** The level at which a guardian can read the change `coalesce`. The record itself is readable at level 0. */
 export const coalesceLevel = 1;
 
-/** The levels of the fields that are fixed when a pool is added. Each property has its level in its row of the table. */
+/**
+ * The feature level needed for each field that is fixed when a pool is added. The levels of the other fields are in the
+ * table of pool properties.
+ */
 const fixedFields: Readonly<Record<Exclude<keyof Pool, PropertyName>, number>> = {
   name: 0,
   prefix: 0,
@@ -122,7 +125,7 @@ export class Levels {
     return this.#checked.get(member) ?? 0;
   }
 
-  /** Takes any entry. An announcement that is malformed or forged changes nothing. */
+  /** Updates the feature levels from any entry of the set. Ignores a level announcement that is malformed or forged. */
   add(entry: SignedEntry): void {
     this.#needed = Math.max(this.#needed, levelOfEntry(entry));
     if (entry.type !== 'register' || !isLevel(entry)) return;

@@ -55,7 +55,10 @@ export class Pools {
   #wanted: readonly SignedAddition[] = [];
   /** The authorities for which the pools were last computed. Undefined if an entry has arrived since. */
   #spoken: readonly MemberId[] | undefined;
-  /** Additions plus all-time authorities at the last computation. Both only grow, so their sum reveals any change. */
+  /**
+   * The number of pool additions plus the number of past and current authorities, when the pools were last computed.
+   * Both only grow, so their sum reveals any change.
+   */
   #seen = 0;
 
   /** `first` are the pools of the genesis. `authorities` and `view` are live objects, read again on each query. */
@@ -86,8 +89,8 @@ export class Pools {
   }
 
   /**
-   * What a current pool would be with these properties. Static, because the type of an instance is released and must
-   * not grow.
+   * What a current pool would be with these properties. This method is static, because a new instance method would
+   * change a released type.
    */
   static preview(pools: Pools, pool: Pool, properties: Properties): Pool {
     pools.#look();

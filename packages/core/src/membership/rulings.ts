@@ -57,7 +57,7 @@ export class Rulings {
     const ruling = this.#all.get(name) ?? { name, body, signers: new Set() };
     this.#all.set(name, ruling);
     ruling.signers.add(writer);
-    // Any member can publish many of these, so one that no authority signed must not cause a recomputation.
+    // Any member can publish many resolutions, so one that no authority signed must not cause a recomputation.
     if (this.#isSigned(ruling)) this.#spoken = undefined;
   }
 

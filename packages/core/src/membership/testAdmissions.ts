@@ -1,4 +1,4 @@
-/** Admissions, revocations and votes for tests, and a slow second opinion on what follows from them. */
+/** Admissions, revocations and votes for tests, and a slow reference implementation of the membership rules. */
 import { fakeSigner } from '../crypto/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import {
@@ -78,7 +78,7 @@ export function roleByTheRules(
   return direct(member) ?? (said(member, sponsors) === undefined ? undefined : 'member');
 }
 
-/** The role that says most. */
+/** The most privileged of these roles. */
 function most(roles: readonly (Role | undefined)[]): Role | undefined {
   return (['operator', 'sponsor', 'member'] as const).find((role) => roles.includes(role));
 }

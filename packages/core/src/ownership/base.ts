@@ -12,7 +12,7 @@ interface Entry {
 
 /** The version that a base has at each address. */
 export class BaseVersions {
-  /** Disjoint and in address order. */
+  /** The base's prefixes with their versions, by pool. Each list is disjoint and in address order. */
   readonly #pools = new Map<string, Entry[]>();
 
   constructor(records: readonly BaseRecord[]) {

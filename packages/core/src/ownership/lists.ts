@@ -1,6 +1,6 @@
 // A multimap that groups waiting records by what they wait for.
 
-/** Lists by key; each is taken as a whole. */
+/** A map from keys to lists. Reading a list removes it. */
 export class Lists<K, T> {
   private readonly lists = new Map<K, T[]>();
 

@@ -16,9 +16,11 @@ import {
 } from './partition.ts';
 
 export class Placement {
-  /** Where the owner, the record or the dispute changed. */
+  /** The prefixes whose owner, record or dispute flag changed. */
   readonly changed: Prefix[] = [];
-  /** True when the parent was not the undisputed owner everywhere: the record may equivocate. */
+  /**
+   * True if the predecessor was not the undisputed owner of the whole region, so the record may grant addresses twice.
+   */
   suspicious = false;
   private readonly partition: Partition;
   private readonly record: RecordState;

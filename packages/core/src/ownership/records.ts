@@ -277,7 +277,8 @@ export class Records {
    */
   private authorOf(record: SignedRecord): MemberId | undefined {
     const addition = additionIn(record);
-    // Growth needs an authority. Otherwise the keystone's owner could sign one, and take addresses that the pool has.
+    // A request to grow a pool must come from an authority. Otherwise the keystone's owner could sign one, and take
+    // addresses that the pool has.
     if (addition?.body.grows !== undefined && this.authorities?.has(addition.writer) !== true)
       return undefined;
     if (!needsCertificate(record.body.kind)) return record.writer;
@@ -323,7 +324,9 @@ export class Records {
   }
 }
 
-/** The work that a record's verdict means: none while it is pending. */
+/**
+ * Judges a record, and returns its verdict as an item for the work list. Returns no item while the record is pending.
+ */
 function judged(state: RecordState): Work[] {
   const verdict = verdictOf(state);
   return verdict === 'pending' ? [] : [[state, verdict]];

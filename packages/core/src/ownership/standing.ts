@@ -29,7 +29,8 @@ export class Standing {
         this.heirs.set(parent, list);
       }
     }
-    // They may conflict with records upheld earlier or, if a Byzantine member signed them, with each other.
+    // The newly upheld records may conflict with records upheld earlier or, if a Byzantine member signed them, with
+    // each other.
     if (!fresh.some((each) => this.isTaken(each, claimsOf(each)))) return true;
     this.drop(fresh);
     return false;

@@ -5,7 +5,7 @@ import type { RecordBody, SignedRecord } from '../entries/types.ts';
 import { createView } from './index.ts';
 import type { Ownership, OwnershipView } from './types.ts';
 
-/** Whose records these are. */
+/** The cluster id of all test records. */
 export const network: string = `sha256:${'0'.repeat(64)}`;
 /** The one pool, unless another is named. */
 export const pool = 'default';
@@ -29,7 +29,7 @@ export function follow(
   return { network, pool, prefix, version, owner, predecessors: ids, kind, ...change };
 }
 
-/** Signed by this one, whether it may or not. */
+/** Signs a record as `writer`, whether or not that member is entitled to. */
 export function by(writer: string, body: RecordBody): SignedRecord {
   return signRecord(fakeSigner(writer), body);
 }
@@ -39,14 +39,14 @@ export function viewOf(...roots: readonly RecordBody[]): OwnershipView {
   return createView({ network, roots });
 }
 
-/** Pieces in short texts, `10.0.0.0/17 @1 ann` say. */
+/** Formats pieces as short strings, such as `10.0.0.0/17 @1 ann`. */
 export function picture(pieces: Iterable<Ownership>): readonly string[] {
   return Array.from(pieces, ({ prefix, version, owner, disputed }) => {
     return `${prefix} @${version} ${owner}${disputed ? ' disputed' : ''}`;
   });
 }
 
-/** The whole pool. */
+/** The root record by which ann owns the whole pool. */
 export const all: RecordBody = root('10.0.0.0/16', 'ann');
-/** Half of it, given to another. */
+/** The record by which ann grants the upper half of the pool to bob. */
 export const upper: RecordBody = follow([all], '10.0.128.0/17', 'bob');

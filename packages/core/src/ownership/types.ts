@@ -12,15 +12,15 @@ import type {
 
 /** Where a record stands in the view. */
 export type RecordStatus =
-  /** It determines the owner of those of its addresses that no later record covers. */
+  /** The record determines the owner of those of its addresses that no later record covers. */
   | 'active'
-  /** It waits for a predecessor, for the previous owner's signature, or for a valid certificate. */
+  /** The record waits for a predecessor, for the previous owner's signature, or for a valid certificate. */
   | 'pending'
   /** Invalid: its version is wrong, or its predecessors do not cover it, have different owners or are void. */
   | 'void'
   /** Overruled: it or an ancestor conflicts with a record that a dispute resolution upholds. */
   | 'fallen'
-  /** It was active, and later records now cover all its addresses. */
+  /** The record was active, and later records now cover all its addresses. */
   | 'dominated';
 
 /** Who owns a prefix now: one maximal CIDR piece of the partition of a pool. */
@@ -30,17 +30,17 @@ export interface Ownership {
   readonly version: number;
   readonly owner: MemberId;
   readonly record: RecordId;
-  /** Two active records consume one predecessor here; see `disputes()`. */
+  /** True if two active records grant these addresses from the same predecessor: see `disputes()`. */
   readonly disputed: boolean;
 }
 
 /** Proof of equivocation: two records that give away the same addresses out of one predecessor. */
 export interface Dispute {
   readonly pool: string;
-  /** The addresses both claim. */
+  /** The addresses that both records grant. */
   readonly prefix: Cidr;
   readonly records: readonly [RecordId, RecordId];
-  /** Who signed both. */
+  /** The member that signed both records. */
   readonly signer: MemberId;
 }
 
@@ -67,7 +67,9 @@ export interface BaseRecord {
 export interface ViewBase {
   readonly records: readonly BaseRecord[];
   readonly added: readonly Added[];
-  /** Records that a dispute resolution voided. A member that was off may still hold space by one. */
+  /**
+   * The records that a dispute resolution overruled. A member that was offline may still hold space under one of them.
+   */
   readonly fallen: readonly RecordId[];
 }
 
@@ -139,9 +141,9 @@ export interface OwnershipView {
   ): readonly Cidr[] | undefined;
   /** The sorted names of the pools that have root records. */
   readonly pools: readonly string[];
-  /** Records that added pools, in the order in which they came into force here. It only grows. */
+  /** The records that added pools, in the order in which they became active in this view. The list only grows. */
   readonly added: readonly Added[];
-  /** True if it starts from a checkpoint. Not stable. */
+  /** True if the view starts from a checkpoint. Not stable. */
   readonly hasBase?: boolean;
   /**
    * True if the last checkpoint has this version, or a higher one, at any of these addresses. Such a record is part of

@@ -36,7 +36,7 @@ export class DocPlace implements Place {
   readonly id: RecordId;
   readonly clock: number;
   readonly bytes: number;
-  /** The number of the stored update that has its bytes, or `inDoc`. */
+  /** The number of the stored update that contains this entry's bytes, or `inDoc`. */
   stored: number = inDoc;
   readonly #source: Source;
 
@@ -81,7 +81,7 @@ class Unreadable extends Error {}
  */
 const mostRecent = 4;
 
-/** Structs that follow each other in one log. */
+/** A run of consecutive Yjs items in one log. */
 interface Run {
   readonly client: number;
   readonly clock: number;
@@ -116,7 +116,7 @@ export class Bodies implements Shelf {
     return bytes;
   }
 
-  /** The bytes at an accepted place. */
+  /** The encoded entry at an accepted log position. */
   get(place: DocPlace): Uint8Array {
     const key = keyOf(place);
     const value =
@@ -137,7 +137,7 @@ export class Bodies implements Shelf {
   ): void {
     const structs = this.#readAgain === undefined ? undefined : decodeUpdate(update);
     if (!structs?.ok) return;
-    // After a compaction, the store uses numbers again.
+    // Drop any cached update with this number, because the store reuses numbers after a compaction.
     this.#recent.delete(stored);
     /** The consecutive structs of one log that were just removed from the map. */
     let run = { client: 0, clock: 0, length: 0 };

@@ -4,7 +4,7 @@ import { concat } from '../crypto/index.ts';
 
 const empty = new Uint8Array(0);
 
-/** Reads from the front. Look at `problem` after a group of reads. */
+/** Reads values from a byte array in order. It never throws, so check `problem` after a group of reads. */
 export class ByteReader {
   problem: string | undefined;
   readonly #bytes: Uint8Array;

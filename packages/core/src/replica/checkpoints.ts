@@ -1,4 +1,6 @@
-/** Checkpoint operations on a replica. They are functions, because the types of replicas are released and must not grow. */
+/**
+ * Checkpoint operations on a replica. They are functions, because new methods would change the released replica types.
+ */
 
 import { type Base, type Checkpoint, decidedBy } from '../checkpoint/index.ts';
 import type { MemberId, Verify } from '../crypto/index.ts';

@@ -19,7 +19,7 @@ export interface Taken {
   readonly places: readonly Place[];
   readonly added: readonly SignedEntry[];
   readonly change: ViewChange;
-  /** How many were left out, and why. */
+  /** The number of rejected positions, by reason. */
   readonly left: Readonly<Record<LeftOut, number>>;
 }
 
@@ -84,7 +84,10 @@ export class OwnContent implements Content {
     return { places: fresh, added, change, left };
   }
 
-  /** Takes over a position that another content has accepted. False if it does not follow in its log here. */
+  /**
+   * Copies an already accepted log position into `content`. Returns false if it is not the next position of its log
+   * there.
+   */
   static keep(content: OwnContent, place: Place): boolean {
     if (content.log.offer(place) !== 'new') return false;
     const { client, publisher, clock, id, entry } = place;

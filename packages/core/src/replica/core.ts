@@ -141,7 +141,7 @@ export class ReplicaCore {
   /** See `Replica.proof`. */
   proof(): readonly Place[] {
     const { client } = this.#packer;
-    // After the cut, the checkpoint proves the membership.
+    // If a checkpoint has replaced the start of this log, that checkpoint proves the membership instead.
     return Log.floorOf(this.log, client) > 0 ? [] : headOf(this.log.of(client), client);
   }
 

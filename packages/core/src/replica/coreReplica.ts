@@ -244,10 +244,10 @@ export abstract class CoreReplica implements Replica {
     return first;
   }
 
-  /** Frees what it holds of positions that a checkpoint has replaced. */
+  /** Frees the entry bytes of the log positions that a checkpoint has replaced. */
   protected dropBodies?(places: readonly Place[]): void;
 
-  /** Bytes that an accepted place adds to an update, at most. */
+  /** The most bytes that an accepted log position adds to an update. */
   protected abstract sizeOf(place: Place): number;
   /** Encodes accepted positions as an update for peers. They must be in the order of `Log.missing`. */
   protected abstract write(places: readonly Place[]): Update;

@@ -27,11 +27,11 @@ const storeShape = /^[!-~]{1,64}$/;
 /** An encoded entry with its publisher. */
 export interface Envelope {
   readonly publisher: MemberId;
-  /** Random, made together with the publisher's database; 1 to 64 printable characters. */
+  /** The random id of the publisher's database: 1 to 64 printable characters. */
   readonly storeId: string;
   /** The publisher's signature over `envelopeSigningBytes`. */
   readonly signature: Uint8Array;
-  /** `encodeEntry(entry)` */
+  /** The entry, as `encodeEntry` encodes it. */
   readonly payload: Uint8Array;
 }
 
@@ -69,7 +69,7 @@ function envelopeSigningBytes(
   return concat(signingTag, encode([network, client, clock, key, sha256Bytes(payload)]));
 }
 
-/** Puts an encoded entry into an envelope for one place. Returns the value that belongs under its key. */
+/** Puts an encoded entry into an envelope for one log position. Returns the value that belongs under its key. */
 export function sealEnvelope(
   network: NetworkId,
   signer: Signer,
@@ -107,7 +107,7 @@ export function readEnvelope(value: Uint8Array): Envelope | undefined {
   return { publisher: sharedText(publisher), storeId, signature, payload };
 }
 
-/** True when the envelope's publisher owns this client id and signed this place. */
+/** True when the envelope's publisher owns this client id and signed this log position. */
 export function verifyEnvelope(
   network: NetworkId,
   place: { readonly client: number; readonly clock: number; readonly key: string },

@@ -1,4 +1,4 @@
-// A small network for tests of replicas: three founders' worth of records, good, void and contradictory.
+// A small cluster for tests of replicas, with valid, void and conflicting records.
 import { fakeSigner, fakeVerify, type Signer } from '../crypto/index.ts';
 import type { NetworkId } from '../crypto/types.ts';
 import {
@@ -17,10 +17,10 @@ import { certificateOf, proofOf, setOf } from '../register/fixtures.ts';
 import { encodeCertificate } from '../register/index.ts';
 import { createLedger, type Ledger } from './ledger.ts';
 
-/** The network of all fixtures. */
+/** The cluster id of all fixtures. */
 export const network: NetworkId = `sha256:${'7e'.repeat(32)}`;
 
-/** Who owns all of 10.0.0.0/8 from the start. */
+/** The founder, which owns all of 10.0.0.0/8 from the start. */
 const founder: Signer = fakeSigner('founder');
 
 const root: RecordBody = {
@@ -33,10 +33,10 @@ const root: RecordBody = {
   kind: 'genesis',
 };
 
-/** Admits in the fixtures' network, and is no member. */
+/** The authority that admits members in the fixtures. It is not a member itself. */
 export const authority: Signer = fakeSigner('authority');
 
-/** They need no proof of their admission. */
+/** The members that may publish without a proof of admission. */
 const publishers = [
   'a',
   'b',
@@ -80,7 +80,7 @@ export function grant(
   });
 }
 
-/** A member's word about itself. */
+/** A member's signed announcement. */
 export function announcement(member: string, sequence: number, name: string = member): SignedEntry {
   const body: MemberBody = {
     network,
@@ -95,10 +95,10 @@ export function announcement(member: string, sequence: number, name: string = me
   return signMember(fakeSigner(member), body);
 }
 
-/** Whose grants are reclaimed. */
+/** The silent member whose space the fixtures reclaim. */
 const silent = 'silent';
 
-/** Epochs of the register of `silent`; in the second it lied to somebody. */
+/** The guardian sets of the member `silent`, by epoch. The second epoch has two conflicting sets. */
 const epochs = [
   [setOf(1, silent)],
   [setOf(2, 'a', 'b', silent), setOf(2, 'c', 'd', silent)],
@@ -117,7 +117,10 @@ export function proof(n: number, publisher: string = 'publisher'): SignedEntry {
   return proofOf(network, certificateOf(shown), publisher);
 }
 
-/** What the guardians of `silent` gave to an heir of `grant(n, 'silent')`; for some `n` before proof is there. */
+/**
+ * The record by which the guardians of `silent` reclaim `grant(n, 'silent')` for an heir. For some `n`, it precedes the
+ * proof of those guardians.
+ */
 export function reclaim(n: number, heir: string = 'heir'): SignedEntry {
   const { body } = grant(n, silent) as SignedRecord;
   const record = signRecord(fakeSigner(heir), {
@@ -133,7 +136,10 @@ export function reclaim(n: number, heir: string = 'heir'): SignedEntry {
   return { ...record, certificate: encodeCertificate(certificateOf(shown)) };
 }
 
-/** The founder admits a member as sponsor, it admits another one, and the authority takes it out again. */
+/**
+ * One of three membership entries, selected by `n`: the founder admits a sponsor, the sponsor admits a member, or the
+ * authority revokes the sponsor.
+ */
 export function membership(n: number): SignedEntry {
   const body = { network, member: `member-${n % 5}`, sequence: 1 + (n >> 4) };
   const admission = { ...body, role: 'sponsor', salt: '5a'.repeat(16) } as const;
@@ -149,7 +155,7 @@ export function sample(n: number): SignedEntry {
   return entry;
 }
 
-/** Signing again and again is what takes long in tests. */
+/** Caches the sample entries, because repeated signing would dominate the time of tests. */
 const samples = new Map<number, SignedEntry>();
 
 function freshSample(n: number): SignedEntry {

@@ -45,7 +45,10 @@ export function canFold({ log }: Pick<Content, 'log'>, cut: Cut): boolean {
   return true;
 }
 
-/** The next base, for a cut of which `canFold` is true. Undefined if addresses are disputed before the cut. */
+/**
+ * Computes the next checkpoint's base at a cut, which must pass `canFold`. Undefined if addresses are disputed before
+ * the cut.
+ */
 export function fold(content: Pick<Content, 'set' | 'log'>, cut: Cut): Base | undefined {
   const previous = content.set.ledger.checkpoint;
   const set = EntrySet.startingFrom(content.set, previous);
@@ -124,7 +127,8 @@ function toRetire(
     if (generation - since >= retentionGenerations) due.add(member);
   const holders = new Set(view.pools.flatMap((pool) => [...view.shares(pool).keys()]));
   for (const owner of holders) due.delete(owner);
-  // A member that has left goes on voting as a guardian until it is replaced, and no node listens to a retired one.
+  // Do not retire the guardians of a register in use. A member that has left still votes until it is replaced, but
+  // nodes ignore a retired member.
   for (const owner of owners.filter((each) => !ended.has(each) || holders.has(each)))
     for (const { member } of registers.latest(owner)?.members ?? []) due.delete(member);
   for (const { member } of admissions.roots.founders) due.delete(member);

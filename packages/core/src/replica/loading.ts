@@ -23,7 +23,7 @@ export interface StoredStruct extends Struct {
 /** Stored structs that are not in the log yet. If two have the same position, the first wins. */
 export class Loading {
   readonly #log: Pick<Log, 'next'>;
-  /** By client and clock. */
+  /** The waiting structs, keyed by their log's client id and then by clock. */
   readonly #waiting = new Map<number, Map<number, StoredStruct>>();
 
   constructor(log: Pick<Log, 'next'>) {

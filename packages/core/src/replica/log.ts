@@ -19,7 +19,7 @@ interface Run {
 /** The result of `Log.offer`. `gap`: earlier positions are missing. `taken`: the position has another entry. */
 export type Offer = 'new' | 'known' | 'gap' | 'taken';
 
-/** Hex digits of `Log.mark`. */
+/** The length of the checksum that `Log.mark` returns, in hex digits. */
 export const logMarkLength = 16;
 
 /** The logs of all publishers. */
@@ -34,7 +34,7 @@ export class Log {
   /** Cache of `vector()`, cleared when a position is added. */
   #vector: ReadonlyMap<number, number> | undefined;
 
-  /** An independent log with the same places. O(publishers): the places themselves are shared. */
+  /** Creates an independent copy in O(publishers) time. The copy shares the position objects with the original. */
   static copy(other: Log): Log {
     const log = new Log();
     for (const [client, run] of other.#runs) log.#runs.set(client, { ...run });
@@ -56,8 +56,8 @@ export class Log {
   }
 
   /**
-   * How many positions it holds. Static like the next two, because the type of an instance is released and must not
-   * grow.
+   * The number of positions in all logs. This method and the next two are static, because new instance methods would
+   * change a released type.
    */
   static sizeOf(log: Log): number {
     return log.#size;
@@ -124,13 +124,13 @@ export class Log {
     return fresh.size === 0 ? 0 : (this.#counts.get(publisher) ?? 0) + fresh.size;
   }
 
-  /** The place at this clock; undefined for one that is missing. */
+  /** The position of a log at this clock, or undefined if it is missing. */
   at(client: number, clock: number): Place | undefined {
     const run = this.#runs.get(client);
     return run !== undefined && clock < run.length ? run.places[clock - run.floor] : undefined;
   }
 
-  /** The places that it holds of one publisher, in order, before the clock `end`. */
+  /** Yields the stored positions of one log in order, up to but excluding the clock `end`. */
   *of(client: number, end: number = Number.POSITIVE_INFINITY): Generator<Place> {
     const { places = [], length = 0, floor = 0 } = this.#runs.get(client) ?? {};
     for (let clock = floor; clock < Math.min(length, end); clock += 1)
@@ -151,7 +151,10 @@ export class Log {
     return this.#vector;
   }
 
-  /** Places at or after a vector: publishers from high to low as Yjs writes them, clocks in order. */
+  /**
+   * Yields the positions that a peer with this vector lacks. They are in Yjs order: by descending client id, then by
+   * clock.
+   */
   *missing(vector: ReadonlyMap<number, number>): Generator<Place> {
     const behind: [number, Run][] = [];
     for (const each of this.#runs)
@@ -164,7 +167,7 @@ export class Log {
     }
   }
 
-  /** How many places are at or after a vector. */
+  /** The number of positions that a peer with this vector lacks. */
   countMissing(vector: ReadonlyMap<number, number>): number {
     let count = 0;
     for (const [client, { length, floor }] of this.#runs) {
@@ -173,7 +176,7 @@ export class Log {
     return count;
   }
 
-  /** True when the vector names a place that is missing here. */
+  /** True if a peer with this vector has a position that these logs lack. */
   lacks(vector: ReadonlyMap<number, number>): boolean {
     for (const [client, next] of vector) if (next > this.next(client)) return true;
     return false;

@@ -1,6 +1,6 @@
 /**
- * Reads who was a member out of the replicated set of the release 623671a. The updates come from a node's own database,
- * so their signatures were checked before they were stored. Nothing here uses today's codecs, which may change.
+ * Reads the members from a replicated set that release 0.1.0 stored. The updates come from a node's own database, so
+ * their signatures were checked before they were stored. Nothing here uses today's codecs, which may change.
  */
 import { decode } from 'cborg';
 import { ContentBinary, decodeUpdate, Item } from 'yjs';

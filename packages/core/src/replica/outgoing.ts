@@ -9,7 +9,7 @@ import type { Place, Update } from './types.ts';
 export interface Packer {
   /** The client id of this replica's own log. */
   readonly client: number;
-  /** The member that we publish as. */
+  /** The member in whose name this replica publishes. */
   readonly publisher: MemberId;
   /** Validates an entry and returns its id. Throws if peers would reject the entry, which is a bug. */
   idOf(entry: SignedEntry): RecordId;
@@ -22,7 +22,7 @@ export interface Packer {
   pack(clock: number, entries: ReadonlyMap<RecordId, SignedEntry>): Prepared;
 }
 
-/** An update of our own and what it holds. */
+/** An update that this replica has prepared, with its log positions. */
 interface Prepared {
   readonly update: Update;
   readonly places: readonly Place[];

@@ -5,7 +5,7 @@ import { memberEntryId } from '../entries/names.ts';
 import type { MemberBody, RecordId, SignedEntry } from '../entries/types.ts';
 import type { Ledger } from './ledger.ts';
 
-/** See the fields of `Replica` with these names. */
+/** The lists behind `Replica.members`, `Replica.present` and `Replica.zones`. */
 interface Lists {
   readonly members: Map<MemberId, MemberBody>;
   readonly present: Map<MemberId, MemberBody>;

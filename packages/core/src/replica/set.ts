@@ -65,7 +65,7 @@ export class EntrySet {
     const ledger = other.ledger.restart?.(checkpoint);
     if (ledger === undefined) throw new Error('checkpoints need a ledger from createLedger');
     const set = new EntrySet(ledger, other.#digest);
-    // These entries are in no log.
+    // The entries of a base belong to no log, so they get a placeholder position.
     for (const [id, entry] of checkpoint?.base.entries ?? [])
       set.add({ client: 0, publisher: entry.writer, clock: 0, id, entry }, entry);
     return set;

@@ -1,4 +1,4 @@
-// Both kinds of replica as tests want them, and what tests do with any replica.
+// Test helpers that create both kinds of replica, and publish and exchange entries.
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
 import type { SignedEntry } from '../entries/index.ts';
 import { freshLedger, network, sample } from './fixtures.ts';
@@ -38,7 +38,7 @@ export function publish(replica: Replica, ...entries: readonly SignedEntry[]): U
   return update;
 }
 
-/** Publishes samples one by one, and gives what a shell would have stored. */
+/** Publishes sample entries one by one, and returns the updates that an agent would have stored. */
 export function publishSamples(replica: YjsReplica, from: number, to: number): Uint8Array[] {
   const stored: Uint8Array[] = [];
   for (let n = from; n < to; n += 1) {
@@ -50,19 +50,19 @@ export function publishSamples(replica: YjsReplica, from: number, to: number): U
   return stored;
 }
 
-/** One replica gets from another what its vector lacks. */
+/** Sends `to` the entries of `from` that it lacks according to its vector. */
 export function pull(to: Replica, from: Replica): Received | undefined {
   const update = from.diff(to.vector());
   return update === undefined ? undefined : to.receive(update);
 }
 
-/** What a replica has to show, apart from who published it. */
+/** A replica's state for comparisons, without the publishers of its entries. */
 export function contents(replica: Replica): unknown {
   const { size, members } = replica;
   return { hash: replica.hash(), ids: replica.ids(), size, members, ...ledgerContents(replica) };
 }
 
-/** What a ledger has to show of the fixtures. */
+/** A ledger's state for comparisons, as far as it concerns the fixtures. */
 export function ledgerContents({ view, registers, admissions }: Ledger): object {
   const sets = [1, 2, 3].map((epoch) => registers.setOf('silent', epoch));
   const latest = registers.latest('silent');
@@ -75,7 +75,7 @@ export function samples(first: number, count: number): SignedEntry[] {
   return Array.from({ length: count }, (_, n) => sample(first + n));
 }
 
-/** What anti-entropy does where vectors are equal or not: diffs, then ids, then diffs. */
+/** Runs anti-entropy between two replicas: exchanges diffs, compares entry ids, then exchanges diffs again. */
 export function heal(one: Replica, other: Replica): void {
   pull(one, other);
   pull(other, one);

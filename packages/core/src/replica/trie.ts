@@ -21,9 +21,12 @@ interface Leaf {
 }
 
 interface Branch<V extends Leaf> {
-  /** One for each value of the next hex digit. */
+  /** One child for each value of an id's next hex digit. */
   readonly children: readonly (V | Branch<V> | undefined)[];
-  /** Cached on first use. It is a string with one character per byte, which takes a quarter of an array's memory. */
+  /**
+   * The branch's hash, cached on first use. It is a string with one character per byte, which takes a quarter of an
+   * array's memory.
+   */
   hash: string | undefined;
 }
 

@@ -108,7 +108,7 @@ export interface Replica {
   readonly zones: ReadonlyMap<string, number>;
   /** What the proofs in the set say about registers. */
   readonly registers: RegisterBook;
-  /** Who is a member. */
+  /** The admitted members, their roles and the authorities. */
   readonly admissions: Admissions;
   /** The pools and their current properties. */
   readonly pools: Pools;
@@ -116,7 +116,7 @@ export interface Replica {
   readonly rulings: Rulings;
   /**
    * The members' fence statements for migrations from other allocators. Not stable. Optional, because a replica that a
-   * program implemented for release 45f18412 lacks it.
+   * program implemented for release 0.1.1 lacks it.
    */
   readonly fences?: Fences | undefined;
   /** The feature levels that the members' agents have announced. Not stable; optional for compatibility. */
@@ -195,9 +195,9 @@ export interface Replica {
    * malformed.
    */
   diff(vector: Vector, maxBytes?: number): Update | undefined;
-  /** As `diff`, with whether that peer will lack more once it has the update. */
+  /** Like `diff`, but also tells whether the peer will still lack entries after this update. */
   portion(vector: Vector, maxBytes?: number): Portion | undefined;
-  /** True when a peer with this vector has entries that we lack; false when the vector is malformed. */
+  /** True when a peer with this vector has entries that this replica lacks; false when the vector is malformed. */
   lacks(vector: Vector): boolean;
   /**
    * A hash of the entry ids that begin with these hex digits, or '' if there are none. It locates the difference in the

@@ -85,7 +85,7 @@ function pack(
 export interface YjsReplicaOptions {
   readonly network: NetworkId;
   readonly signer: Signer;
-  /** Random, made together with the database; 1 to 64 printable characters. */
+  /** The random id of this node's database: 1 to 64 printable characters. */
   readonly storeId: string;
   readonly verify: Verify;
   /** An empty ledger, of which the replica takes ownership. */
@@ -286,7 +286,7 @@ export class YjsReplica extends CoreReplica {
   }
 }
 
-/** The structs at these places, in order, with their keys. */
+/** The structs at these log positions, in order, with their keys. */
 function structsAt<S extends Struct>(structs: readonly S[], places: readonly Place[]): S[] {
   const keys = new Map(places.map((place) => [placeName(place), keyOf(place)]));
   return structs.flatMap((struct) => {

@@ -73,7 +73,7 @@ export function freeAside(
   return left ?? forget(files, place, attachment, held.claim);
 }
 
-/** Undoes a claim that holds nothing, and removes the attachment when that was its last. */
+/** Undoes a claim that has no address, and removes the attachment if it has no other claims. */
 export function forget(
   files: Files,
   place: RunPlace,
@@ -116,7 +116,10 @@ function putBackIn(files: Files, directory: string, names: readonly string[]): n
   return count;
 }
 
-/** A block may move at any moment, see `lookOrder`. */
+/**
+ * Renames a claim's link in the directory of its address. Tries both `blocks/` and `draining/`, because the agent may
+ * move the block between them at any moment.
+ */
 function renameEntry(
   files: Files,
   place: RunPlace,
@@ -133,7 +136,7 @@ function renameEntry(
   return error;
 }
 
-/** For each taken address, the paths that its directory can have. */
+/** Yields, for each allocated address, the paths that its directory can have. */
 function* takenAddresses(files: Files, place: RunPlace): Generator<readonly string[], void> {
   for (const pool of namesIn(files, poolsPath(place))) {
     for (const name of areas.flatMap((area) => namesIn(files, areaPath(place, pool, area)))) {

@@ -43,32 +43,37 @@ function attachmentOf(id: string): Attachment {
 
 type Located = Omit<HeldAddress, 'claim'>;
 
-/** The address of a binding, with its pool and block. */
+/** The address of a durable allocation, with its pool and block. */
 export function placeOfBinding({ pool, block: cidr, offset }: DurableBinding): Located {
   const block = prefixOf(cidr);
   const value = block.value + BigInt(`0x${offset}`);
   return { pool, block, address: { family: block.family, value } };
 }
 
-/** The address of a binding, as text. */
+/** The address of a durable allocation, as a string. */
 export function addressOf(binding: DurableBinding): string {
   return formatAddress(placeOfBinding(binding).address);
 }
 
-/** The inverse of `placeOfBinding`. */
+/**
+ * Builds the register's form of a durable allocation from its key and address. It is the inverse of `placeOfBinding`.
+ */
 export function bindingAt(key: string, { pool, block, address }: Located): DurableBinding {
   const offset = (address.value - block.value).toString(16);
   return { pool, block: formatPrefix(block), key, offset };
 }
 
-/** The binding and the label that the run directory has for an allocation. */
+/** Reads the address and the display name of a durable allocation from its claim in the run directory. */
 export function readClaim({ files, place }: Where, id: string): [DurableBinding, string] | [] {
   const held = listAttachment(files, place, attachmentOf(id))?.claims.find((one) => one.held)?.held;
   const label = podOf(files, place, attachmentOf(id));
   return held && label ? [bindingAt(id.replace(/\..*/, ''), held), label] : [];
 }
 
-/** The id of the ADD in a restored claim. It is the same at each attempt, so an interrupted one can be repeated. */
+/**
+ * The ADD id with which the agent restores a durable allocation's claim. It is the same at each attempt, so that an
+ * interrupted attempt can be repeated.
+ */
 function addOf(binding: DurableBinding): string {
   return (
     binding.key.replace(/./g, (char) => char.charCodeAt(0).toString(16)) +
@@ -131,7 +136,7 @@ export function secureClaim(
   const attachment = attachmentOf(durableId(binding));
   const holder = holderAt(files, place, at);
   const isOwn = holder !== undefined && ownerText(holder.attachment) === ownerText(attachment);
-  // A restored disk may have lacked the name when the block opened.
+  // Add the display name if it is missing: after a rollback, the database may have lacked it when the block opened.
   if (isOwn && label !== undefined && podOf(files, place, attachment) === undefined)
     namePod(files, place, attachment, addOf(binding), label);
   if (holder !== undefined) return isOwn;
@@ -146,7 +151,10 @@ export function secureClaim(
   return kind === 'held' || kind === 'withdrawn';
 }
 
-/** Releases an allocation's claims, except that of `kept`. `former` finds a claim whose record was removed. */
+/**
+ * Releases the claims of a durable allocation, except the one for the address in `kept`. `former` is the allocation's
+ * previous address, which is released even if its claim record was deleted.
+ */
 export function dropClaims(
   { files, place }: Where,
   id: string,

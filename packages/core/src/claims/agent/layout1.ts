@@ -1,9 +1,10 @@
 /**
- * Turns a run directory of layout 1, which the release 623671a wrote, into today's while containers run. Claims stay where they
- * are; what layout 1 lacked is added beside them.
+ * Turns a run directory of layout 1, which release 0.1.0 wrote, into the current layout while containers run. Claims
+ * stay where they are; what layout 1 lacked is added beside them.
  *
- * The plugin of 623671a allocates until the pool files are replaced, and today's from the moment that `agent.json` is, which is
- * the last step. Every step may be repeated, so a conversion that was killed is completed by the next.
+ * The plugin of 0.1.0 allocates until the pool files are replaced, and the current plugin allocates once `agent.json`
+ * is replaced, which is the last step. Every step may be repeated, so a conversion that was killed is completed by the
+ * next.
  */
 import type { Pool } from '../../pool/types.ts';
 import { unlessThere } from '../layout/access.ts';
@@ -17,7 +18,7 @@ import { type AgentFile, writeAgentFile } from '../messages/agentFile.ts';
 import type { FileError, Files } from '../types.ts';
 import { publishPool } from './publish.ts';
 
-/** A pool, and the cooldown that its file of layout 1 names. Milliseconds. */
+/** A pool with its cooldown in milliseconds, as read from a run directory of layout 1. */
 export interface PoolOfLayout1 {
   readonly pool: Pool;
   readonly restMs: number;
@@ -37,7 +38,7 @@ export function convertLayout1(
       error ??= markBlock(files, place, pool.name, block);
   }
   error ??= markAnswered(files, place) ?? completeRecords(files, place);
-  // A block journal count above that of the new database makes the agent trust the blocks that it finds.
+  // Record one more block journal entry than the new database has. The agent then trusts the blocks that it finds.
   error ??= unlessThere(files.symlink('1', notesPath(place)));
   return error ?? writeAgentFile(files, place.root, agent);
 }

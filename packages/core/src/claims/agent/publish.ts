@@ -65,7 +65,7 @@ function publishKept(files: Files, place: RunPlace, { name, prefix, stickyMs }: 
     return undefined;
   }
   const error = files.mkdir(path);
-  // The sweep repeats this for ADDs that are under way now.
+  // Bind the addresses of running containers to their names. The sweep repeats this for ADDs that are still running.
   if (error === undefined)
     Array.from(keepRunning(files, place, { name, prefix: prefixOf(prefix) }));
   return unlessThere(error);
@@ -90,13 +90,13 @@ export function publishBlock(
   return error ?? files.mkdir(blockPath(place, pool, 'blocks', block));
 }
 
-/** Stops new addresses in a block; it keeps those it has. `ENOENT` when it is not open. */
+/** Closes a block to new allocations; existing ones stay. Returns `ENOENT` if the block is not open. */
 export function drainBlock(files: Files, place: RunPlace, pool: string, block: Prefix): FileError {
   const to = blockPath(place, pool, 'draining', block);
   return files.rename(blockPath(place, pool, 'blocks', block), to);
 }
 
-/** Lets a drained block take new addresses again. `ENOENT` when it is not draining. */
+/** Reopens a closed block for new allocations. Returns `ENOENT` if the block is not in `draining/`. */
 export function undrainBlock(
   files: Files,
   place: RunPlace,
@@ -110,7 +110,7 @@ export function undrainBlock(
 /** The progress of a block that is being closed. */
 export type Drained =
   | { readonly kind: 'empty' | 'absent' }
-  /** Addresses that are still taken. */
+  /** The block still has `taken` allocated addresses. */
   | { readonly kind: 'busy'; readonly taken: number }
   /** The block is empty, but a released address is still in cooldown. */
   | { readonly kind: 'resting'; readonly leftMs: number }
@@ -138,7 +138,10 @@ export function drainedState(
   return leftMs > 0 ? { kind: 'resting', leftMs } : { kind: 'empty' };
 }
 
-/** The last step of a withdrawal. `ENOTEMPTY` while an address is taken: nothing happened then. */
+/**
+ * Removes a closed block, which completes its withdrawal. While an address is allocated, returns `ENOTEMPTY` and
+ * changes nothing.
+ */
 export function removeDrained(
   files: Files,
   place: RunPlace,

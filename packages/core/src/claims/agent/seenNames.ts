@@ -26,9 +26,9 @@ export interface SeenName {
   readonly key: string;
   /** When the container got the address. */
   readonly sinceMs: number;
-  /** Absent while the container uses it. */
+  /** When the address was released. Absent while the container uses it. */
   readonly releasedAtMs?: number;
-  /** Set while the pod of a VM uses it. */
+  /** Identifies the VM whose pod uses the address. Absent if no VM's pod does. */
   readonly launcher?: { readonly vm: string; readonly network: string; readonly ifname: string };
 }
 

@@ -17,7 +17,7 @@ import { type AttachRefusal, refuseFor } from './refused.ts';
 /** A claimed address. */
 export interface Chosen {
   readonly held: HeldAddress;
-  /** True for a second container of a running name, whose address is not kept. */
+  /** True if another container with the same sticky name is running. This address is then not kept for the name. */
   readonly isSecond: boolean;
 }
 
@@ -46,7 +46,8 @@ export function choose(context: WishContext, first: PoolWish): Result<Chosen, At
   const own = claimOwn(context, chain);
   if (typeof own === 'object') return chosen(own, false);
   if (chain.length === 1) return chosen(claimAny(context, first), own === 'second');
-  // `claimAny` takes a free address before a kept one, so only a chain needs a round in which it takes no kept one.
+  // Try the free addresses of all pools before any that is kept for another name. A single pool needs no extra round,
+  // because `claimAny` already prefers free addresses.
   const freeOnly = chain.map((each) => ({ ...each, isFreeOnly: true }));
   const enabled = chain.filter(({ pool }) => pool.isDisabled !== true);
   return chosen(claimFirst(context, [...freeOnly, ...enabled]), own === 'second');

@@ -26,7 +26,9 @@ export interface ClaimContext {
   readonly attachment: Attachment;
   /** `CNI_NETNS`, kept in the record. */
   readonly netns: string;
-  /** The identity of that namespace, so that leak collection can recognize it without having seen it before. */
+  /**
+   * The identity of the namespace at `netns`, so that leak collection can recognize it without having seen it before.
+   */
   readonly sight?: NamespaceSight;
   /** Returns a new, unique claim id for this ADD: see `claimId`. */
   readonly newClaim: () => string;
@@ -86,7 +88,7 @@ function prepare(
     : { kind: 'failed', error, doing: 'prepare a claim' };
 }
 
-/** A DEL may remove the attachment's empty directory at any time: then it is made again. */
+/** Writes a claim's record. Creates the attachment's directory again if a concurrent DEL has removed it. */
 function writeRecord(context: ClaimContext, claim: string, record: ClaimRecord): FileError {
   const { files, place, attachment } = context;
   let error: FileError;

@@ -45,7 +45,10 @@ export interface WishContext extends ClaimContext {
   readonly isVm?: boolean;
   /** False if the agent's list of names may be out of date. Default: true. */
   readonly isAgentRunning?: () => boolean;
-  /** True once `waitForSpace` has returned false only because its caller sleeps between whole ADDs. The ADD then tries nothing else. */
+  /**
+   * True if `waitForSpace` returned false only because the caller will sleep and then repeat the whole ADD. This
+   * attempt must then not fall back to another address.
+   */
   readonly isPausing?: () => boolean;
 }
 
@@ -58,7 +61,10 @@ interface Resting {
 
 const noneRests: Shortage = { resting: 0, leftMs: 0 };
 
-/** A free address of one pool; after the wait, one in its cooldown, and last one that is kept for another name. */
+/**
+ * Claims any free address of one pool. If waiting yields none, claims an address in cooldown or, as a last resort, one
+ * that is kept for another name.
+ */
 export function claimAny(
   context: WishContext,
   first: PoolWish,
@@ -71,7 +77,8 @@ export function claimAny(
     const closed = restrictedRefusal(pool, false);
     if (closed !== undefined) return closed;
     const cooling = found.filter(({ isKept }) => !isKept);
-    // Where addresses follow names, the agent decides when a kept one is due, and takes the oldest of all nodes.
+    // Do not count kept addresses if they follow names between nodes. The agent then decides when to reuse one, and
+    // picks the oldest in the cluster.
     const kept = names === undefined ? found.length - cooling.length : 0;
     const soon = { resting: cooling.length, leftMs: cooling[0]?.leftMs ?? 0 };
     const shortage = kept > 0 ? { ...soon, kept } : soon;
@@ -81,7 +88,7 @@ export function claimAny(
     if (last.length > 0 && context.takesResting !== false && !context.isPausing?.()) {
       const rested = claimResting(context, pool, last);
       if (rested !== undefined) return rested;
-      // Concurrent ADDs claimed all of them first.
+      // Concurrent ADDs claimed all remaining candidates first, so wait for space again.
       if (context.waitForSpace(wish, noneRests)) continue;
     }
     const message = `no free address in pool ${pool.name} on this node`;

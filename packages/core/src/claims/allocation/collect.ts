@@ -17,7 +17,7 @@ export const collectAfterMs = 60_000;
 
 /** What a GC did. */
 export interface Collected {
-  /** Claims undone. */
+  /** The number of claims that were undone. */
   readonly freed: number;
   /** The number of unlisted claims that were kept because they are too recent. */
   readonly young: number;

@@ -94,7 +94,7 @@ export function readAgent(
 
 const maxBytes = 65_536;
 
-/** The layout that `agent.json` names; undefined where there is no such file, or it names none. */
+/** Reads the layout version from `agent.json`. Undefined if the file is missing or states no version. */
 export function layoutIn(files: Files, root: string): number | undefined {
   const read = files.readText(agentPath(root), maxBytes);
   if (typeof read === 'string') return undefined;

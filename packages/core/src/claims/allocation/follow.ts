@@ -39,8 +39,8 @@ interface Own {
 }
 
 /**
- * Claims the address that the name had last in any of these pools. Undefined: it has none that this network may use. `second`: a
- * running container of the name has it.
+ * Claims the address that the sticky name last had in any of these pools. Returns undefined if the name has no address
+ * that this network may use, and `second` if a running container of the same name uses it.
  */
 export function claimOwn(
   context: WishContext,
@@ -102,7 +102,7 @@ function latestOwn(context: WishContext, chain: readonly PoolWish[]): Own | unde
   for (const wish of chain) {
     const own = ownIn(context, wish);
     if (!own) continue;
-    // A guest keeps its address while its node is unreachable or forgotten, even if the pool would no longer allocate it.
+    // A VM keeps its address while its node is unreachable or forgotten, even if the pool would no longer allocate it.
     const mayRun = context.isVm === true && own.line.untilMs === 0 && own.line.state !== 'released';
     if (own.runs === undefined && !mayRun && !(isAllowed(own) && (own.follows || own.isOpen)))
       continue;

@@ -1,8 +1,9 @@
 /**
- * The rule for the pod of a VM. A migrating guest keeps its addresses, and the end of its first pod releases them.
+ * Decides which addresses the pod of a VM may get. A migrating VM keeps its addresses, and the end of its first pod
+ * releases them.
  *
- * Guarantee: the pod gets a new address only if a running agent has asked its peers, and the VM has no running pod whose address this
- * one should take over. Otherwise it gets that address, or a refusal.
+ * Guarantee: the pod gets a new address only if a running agent has asked its peers, and the VM has no running pod
+ * whose address this one should take over. Otherwise it gets that address, or a refusal.
  */
 import { formatAddress, prefixOf } from '../../address/index.ts';
 import type { Address } from '../../address/types.ts';
@@ -85,7 +86,10 @@ function isSameInterface({ attachment }: WishContext, { network, ifname }: VmAdd
   return network === attachment.network && ifname === attachment.ifname;
 }
 
-/** The name's addresses in skipped pools. The lists also have those of unreachable nodes. */
+/**
+ * The sticky name's addresses in pools that do not serve this node. They come from the agent's lists of names, which
+ * also cover unreachable nodes.
+ */
 function listed(context: WishContext, { skipped }: Guest): readonly Used[] {
   const { files, place, attachment, nameKey = '' } = context;
   return skipped.flatMap((pool) => {
@@ -96,7 +100,10 @@ function listed(context: WishContext, { skipped }: Guest): readonly Used[] {
   });
 }
 
-/** The addresses of this interface in the VM's other pods. If they lack it, those of any interface that it may have been renamed from. */
+/**
+ * The addresses that this interface has in the VM's other pods. If it has none there, it may have been renamed, so this
+ * returns their addresses with the same interface name or from one of `pools`.
+ */
 function toTakeOver(
   context: WishContext,
   all: readonly Used[],

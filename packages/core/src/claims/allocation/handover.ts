@@ -30,7 +30,10 @@ export const handoverRefusals = [
 /** One of `handoverRefusals`. */
 export type HandoverRefusal = (typeof handoverRefusals)[number];
 
-/** `lend`: close the block if a pod of `vm` has its address. `borrow`: create it, closed to all but a pod of `vm`. */
+/**
+ * A node's part in a handover. With `lend`, it closes the block if a pod of `vm` has the address. With `borrow`, it
+ * creates the block, closed to all containers but a pod of `vm`.
+ */
 export interface HandoverRole {
   readonly role: 'lend' | 'borrow';
   readonly vm: string;
@@ -68,7 +71,7 @@ function link(at: At, path: string, vm: string): FileError {
   return unlessThere(at.files.symlink(vm, path));
 }
 
-/** Where the plugin says which VM waits for an address, beside its request for the block. An older agent ignores it. */
+/** The path of the link in which the plugin names the VM that waits for an address. Older agents ignore this link. */
 function wishPath(at: At): string {
   return `${offerPath(at)}.wanted`;
 }
@@ -81,12 +84,12 @@ export function takeHandoverWish(at: At): string | undefined {
   return vm !== undefined && vm.length <= maxVmChars ? vm : undefined;
 }
 
-/** The agent lets a VM claim a borrowed address, or with undefined ends that. */
+/** For the agent: lets this VM claim an address during a handover. If `vm` is undefined, withdraws that offer. */
 export function offerTo(at: At, vm: string | undefined): FileError {
   return vm === undefined ? at.files.unlink(offerPath(at)) : link(at, offerPath(at), vm);
 }
 
-/** The VM for which this address is borrowed. */
+/** The VM that may claim this address during a handover, if any. */
 export function offeredTo(at: At): string | undefined {
   return targetOf(at.files, offerPath(at));
 }
@@ -95,8 +98,9 @@ export function offeredTo(at: At): string | undefined {
 type PodContext = ClaimContext & { readonly isVm?: boolean; readonly pod?: string };
 
 /**
- * For the ADD of a VM whose address is in use on another node: claims it if it is borrowed for this VM, and otherwise asks for that.
- * The guest has the address already, so it does not matter whether the pool would still allocate it. Undefined: the ADD must wait.
+ * Claims a VM's address that is in use on another node, if the agent has offered it to this VM in a handover. Otherwise
+ * requests the handover and returns undefined, and the ADD must wait. The pool's restrictions do not apply, because the
+ * VM already has the address.
  */
 export function claimBorrowed(
   context: PodContext,
@@ -111,7 +115,7 @@ export function claimBorrowed(
   const closed = { ...context, area: 'draining' } as const;
   const outcome = claimOne(closed, pool.name, blockOf(pool, address), [address], () => false);
   if (outcome.kind !== 'held') return refusalOf(outcome);
-  // The block may have left meanwhile, and have come back for another VM.
+  // Check the offer again: the block may have left this node meanwhile, and returned for another VM.
   if (offeredTo(at) === vm) return ok(outcome.held);
   const error = undoClaim(files, place, attachment, outcome.held.claim, { rest: false });
   return error && ioRefused(error, 'undo a claim');
@@ -129,7 +133,10 @@ const advice: Readonly<Record<HandoverRefusal, string>> = {
     'a live migration needs both agents and their quorums: check `hedgerow status` on both nodes',
 };
 
-/** What to do about a handover that did not begin. Without a reason, an agent did not answer or is too old to. */
+/**
+ * The advice for a handover that did not begin. `refusal` is undefined if an agent did not answer, or is too old to
+ * support handovers.
+ */
 export function handoverAdvice(refusal: string | undefined): string {
   const known = handoverRefusals.find((each) => each === refusal);
   return known

@@ -50,7 +50,7 @@ export function keepFor(
   files.symlink(text, keptPath(place, pool, key));
 }
 
-/** The address that a container of this name had last, unless another one had it since. */
+/** The address that the sticky name `key` last had, unless a container with another name has had it since. */
 export function keptFor(
   files: Files,
   place: RunPlace,
@@ -62,7 +62,9 @@ export function keptFor(
   return keyOf(files, place, pool.name, address) === key ? address : undefined;
 }
 
-/** Milliseconds for which a freed address is still kept for another name than `key`; 0: for none. `wallMs`: wall clock. */
+/**
+ * How many more milliseconds a released address is kept for a name other than `key`, or 0. `wallMs` is the wall clock.
+ */
 export function keptLeft(
   files: Files,
   place: RunPlace,
@@ -93,12 +95,14 @@ export function isNewer(files: Files, path: string, { seenAtMs }: NameLookup): b
   return typeof stat !== 'string' && stat.mtimeMs > seenAtMs;
 }
 
-/** Milliseconds for which the name of this line still has its address. */
+/** How many more milliseconds the address in this line of the agent's list is kept for its name. */
 export function leftOf({ untilMs }: NameLine, { stickyMs = 0 }: OpenPool, wallMs: number): number {
   return untilMs === 0 ? stickyMs : Math.max(0, untilMs - wallMs);
 }
 
-/** Like `keptLeft`, but for the names of all nodes. */
+/**
+ * How many more milliseconds an address is kept for another name. Unlike `keptLeft`, it covers the names of all nodes.
+ */
 export function followedLeft(
   { files, place, wallMs, nameKey }: NameContext,
   pool: OpenPool,

@@ -12,9 +12,9 @@ import { keepFor, keptFor, keyOf, nameKey } from './kept.ts';
 const longestGenerated = 63;
 
 /**
- * True for `namespace/pod` of a Deployment, a DaemonSet or a Job. Kubernetes generates the suffix, so the next pod has another name
- * and no address is kept for it. Controllers end the prefix with a hyphen, which only the cut removes. Source: `SimpleNameGenerator`
- * of k8s.io/apiserver.
+ * True for `namespace/pod` of a Deployment, a DaemonSet or a Job. Kubernetes generates the suffix, so the next pod has
+ * another name and no address is kept for it. Controllers end the prefix with a hyphen, which is missing only if the
+ * prefix was truncated. Source: `SimpleNameGenerator` of k8s.io/apiserver.
  */
 function hasGeneratedName(pod: string): boolean {
   const slash = pod.indexOf('/');
@@ -40,14 +40,14 @@ export function lastingName(pod: string): string | undefined {
   return /\/virt-launcher-.{1,42}-$/.test(prefix) ? prefix : undefined;
 }
 
-/** Swarm appends the id of a task to its service and slot (`web.1`), and never uses that id again. */
+/** Removes the task id that Swarm appends to a service and slot (`web.1`), because Swarm never uses that id again. */
 export function withoutTaskId(container: string): string {
   return container.replace(/\.[\da-z]{25}$/, '');
 }
 
 /**
- * Gives running containers their names in a pool that has become sticky, in small steps. Of two containers with one name, the first
- * that is found gets it. Safe to repeat: it replaces no link in `kept/`.
+ * Binds the addresses of running containers to their names in a pool that has become sticky, in small steps. Of two
+ * containers with one name, the first that is found gets it. Safe to repeat: it replaces no link in `kept/`.
  */
 export function* keepRunning(
   files: Files,
@@ -67,7 +67,7 @@ export function* keepRunning(
 }
 
 /**
- * Derives the sticky key from the display name, as the plugin and the Docker driver do. Release 43d9bbca stored no key.
+ * Derives the sticky key from the display name, as the plugin and the Docker driver do. Release 0.1.2 stored no key.
  */
 function derivedKey(owner: Attachment, pod: string | undefined): string {
   if (pod === undefined || owner.ifname === onlyInterface) return '';

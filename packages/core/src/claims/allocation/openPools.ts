@@ -42,7 +42,10 @@ export function openPoolNames(files: Files, place: RunPlace): readonly string[] 
   return known.filter((pool) => files.lstat(poolFilePath(place, pool)) !== 'ENOENT');
 }
 
-/** Before the agent was ready on this boot a pool may simply not be there yet. */
+/**
+ * The refusal for a pool that the run directory lacks. If the agent has not been ready on this boot, it may still
+ * publish the pool.
+ */
 function unknownPool(
   files: Files,
   place: RunPlace,

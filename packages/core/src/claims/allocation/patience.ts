@@ -14,7 +14,10 @@ import { newBlockMs, type PoolWish } from '../messages/wanted.ts';
 import type { Shortage } from './refused.ts';
 import { isLasting, shortageFor } from './whyNoSpace.ts';
 
-/** The wait for a free address of another node, before a fallback or a kept address is used. Milliseconds, as are the next two. */
+/**
+ * How long an ADD waits for a free address from another node, before it uses a fallback pool or an address that is kept
+ * for another name. This and the next two limits are in milliseconds.
+ */
 const otherNodeMs = 2_000;
 /** Replaces `otherNodeMs` while the agent is down or cannot open blocks. */
 const withoutAgentMs = 250;
@@ -26,13 +29,13 @@ interface Step {
   readonly atMs: number;
   readonly wallMs: number;
   readonly wakesBefore: number;
-  /** What the agent has found on other nodes, once that has ended the wait. */
+  /** Why no other node has a block, as the agent reported it. Set only if that report ended the wait. */
   shortage?: string | undefined;
 }
 
 /** How to sleep before the next search. */
 export interface Pause<T> {
-  /** Undefined: nothing will wake the caller, so it must poll. */
+  /** The ticket to sleep on. If it is undefined, nothing will wake the caller, which must poll. */
   readonly ticket: T | undefined;
   /** Milliseconds until the request for a block must be repeated. */
   readonly dueInMs: number;
@@ -40,7 +43,7 @@ export interface Pause<T> {
   readonly leftMs: number;
 }
 
-/** The waits of one ADD. Its time counts from the construction. */
+/** Decides how long one ADD waits for addresses. The time limit starts when this object is created. */
 export class Patience<T extends Ticket> {
   /** Requests blocks from the agent. The caller must call its `end()` after the ADD. */
   readonly asker: Asker<T>;
@@ -107,7 +110,7 @@ export class Patience<T extends Ticket> {
   }
 
   #limitMs(agent: AgentFile | undefined, wish: PoolWish, lack: Shortage): number {
-    // Half of the time is left for finding another address.
+    // Wait at most half of the limit for the name's own address, which leaves time to find another address.
     if (lack.isInUse) return Math.min(releaseMs, this.waitMs / 2);
     if (lack.resting === 0 && !lack.kept && !wish.isFreeOnly) return this.waitMs;
     const isUp = isRunning(this.#host, agent);

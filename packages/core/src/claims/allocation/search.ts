@@ -24,7 +24,10 @@ import type { FileErrorCode, Files } from '../types.ts';
 const blindCandidates = 8;
 /** How often a search follows a cursor that other ADDs have moved, before it lists blocks. */
 const blindTries = 3;
-/** Blocks that begin within this many addresses of the cursor's are tried before all are listed: a node may have thousands of small ones. */
+/**
+ * An ADD tries the blocks that begin within this many addresses of the cursor's block before it lists all blocks.
+ * Listing can be slow, because a node may have thousands of small blocks.
+ */
 const nearAddresses = 32n;
 
 /** Some addresses of one block, in the order in which to try them. */
@@ -42,7 +45,7 @@ export function* search(area: SearchArea): Generator<Batch, FileErrorCode | unde
     const taken = takenIn(area, block);
     // Guess only if the link count shows that the block has room. Otherwise too many guesses would fail.
     if (typeof taken === 'number') yield blindBatch(area, block, cursor);
-    // In a burst, other ADDs move on while this one waits for the CPU.
+    // Read the cursor again: in a burst, other ADDs advance it while this one waits for the CPU.
     const latest = readCursor(files, place, pool);
     if (!latest || latest.value === cursor.value) break;
     cursor = latest;
@@ -57,12 +60,15 @@ export function* search(area: SearchArea): Generator<Batch, FileErrorCode | unde
   return undefined;
 }
 
-/** How many addresses of an open block are taken; `unknown` where the file system does not count. Undefined: it has no free one. */
+/**
+ * The number of allocated addresses in an open block, or `unknown` if the file system does not count subdirectories.
+ * Undefined if the block is full or not open.
+ */
 function takenIn(area: SearchArea, block: Prefix): number | 'unknown' | undefined {
   const { files, place, pool } = area;
   if (!contains(pool.prefix, block)) return undefined;
   const stat = files.lstat(blockPath(place, pool.name, 'blocks', block));
-  // A symbolic link would lead elsewhere.
+  // Accept only a directory, because a symbolic link could lead out of the run directory.
   if (typeof stat === 'string' || stat.kind !== 'directory') return undefined;
   if (stat.nlink < 2) return 'unknown';
   return isFull(area, block, stat.nlink - 2) ? undefined : stat.nlink - 2;
@@ -75,7 +81,10 @@ function blindBatch({ pool, excluded }: SearchArea, block: Prefix, cursor?: Addr
   return { block, candidates: first };
 }
 
-/** The addresses that a listing of the block shows free. An empty block needs no listing at first. */
+/**
+ * Yields the block's free addresses in batches, from a listing of its directory. The first batch of an empty block
+ * needs no listing.
+ */
 function* searchBlock(area: SearchArea, block: Prefix, cursor?: Address): Generator<Batch, void> {
   const { files, place, pool, excluded } = area;
   const count = takenIn(area, block);

@@ -1,4 +1,7 @@
-/** The free addresses in a pool's blocks, counted exactly: what the agent tells another node whose container waits. */
+/**
+ * Counts the free addresses in a pool's blocks exactly. The agent reports them to another node on which a container
+ * waits for an address.
+ */
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
 import { blockOf, candidates, usableCount } from '../../book/index.ts';

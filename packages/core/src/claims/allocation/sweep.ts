@@ -40,9 +40,9 @@ import { keepRunning } from './lastingNames.ts';
 
 /** What a sweep removed. */
 export interface Swept {
-  /** Addresses that were taken without a record. */
+  /** The number of addresses that were released because they had no claim record. */
   readonly entries: number;
-  /** Empty directories of addresses, preparations and attachments. */
+  /** The number of leftover directories removed: those of addresses, unfinished claims and attachments. */
   readonly leftovers: number;
 }
 

@@ -23,7 +23,7 @@ type Places = Pick<ClaimRecord, 'pool' | 'block' | 'candidates'> & Partial<Claim
 export interface UndoOptions {
   /** False skips the cooldown, for an address that no container received. Default: true. */
   readonly rest?: boolean;
-  /** What the record said, for an ADD that undoes its own claim: the record itself may be gone. */
+  /** The content of the claim's record. An ADD that undoes its own claim passes it, because the record may be gone. */
   readonly record?: Places;
   /** True for an ADD that knows that its own claim got no address: then there is nothing to look for. */
   readonly unplaced?: boolean;
@@ -72,7 +72,7 @@ function freeCandidates(
 ): FileError {
   const held = findHeld(files, place, claim, record);
   if (held !== undefined) return removeEntry(files, place, held, owner);
-  // An earlier undo, or one while the ADD renamed, may have left an empty directory behind.
+  // An earlier undo, or one that raced with the ADD's rename, may have left an empty address directory behind.
   for (const address of record.candidates) {
     const error = removeEmpty(files, place, record.pool, record.block, address);
     if (error !== undefined) return error;

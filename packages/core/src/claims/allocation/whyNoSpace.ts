@@ -95,8 +95,8 @@ export function noSpaceNotes(
 }
 
 /**
- * Why no other node has a block for this wish, if the agent began to ask them after `sinceMs` by the wall clock. An earlier answer
- * does not count: a container may have stopped since.
+ * Why no other node has a block for this request, if the agent began to ask them after `sinceMs` by the wall clock. An
+ * earlier answer does not count: a container may have stopped since.
  */
 export function shortageFor(
   host: Host,

@@ -18,7 +18,7 @@ export function whyTaken(files: Files, place: RunPlace, pool: OpenPool, address:
   return `${describe(pool, address)} is in use ${by}`;
 }
 
-/** The attachment of this node that has the address, as `calledText` has it. */
+/** Describes, for a message, the attachment on this node that has the address. */
 export function takenBy(
   files: Files,
   place: RunPlace,

@@ -4,7 +4,7 @@ import { parseRequested } from '../../book/requested.ts';
 import { ok, type Refusal, type Result, refuse } from '../../result.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 
-/** For each address, its pool and then the fallbacks. */
+/** One list of pools for each address that an ADD allocates: the preferred pool, followed by its fallbacks. */
 type Chains = readonly (readonly OpenPool[])[];
 
 /** The pools and requested addresses that remain once the pools of other zones are skipped. */
@@ -57,7 +57,10 @@ export function chooseInZone(
   return ok({ chains, requested, skipped });
 }
 
-/** The fallbacks of a skipped pool follow the first remaining pool of their family, or else take its place. */
+/**
+ * Removes the pools of other zones. The fallbacks of a removed pool go behind the first remaining pool of their address
+ * family, or replace the removed pool if there is none.
+ */
 function servedChains(all: Chains): Chains {
   const served = (chain: readonly OpenPool[]): OpenPool[] =>
     chain.filter((pool) => !isSkipped(pool));

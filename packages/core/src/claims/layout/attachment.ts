@@ -102,7 +102,10 @@ export function parseOwnerText(text: string): Attachment | undefined {
 /** The placeholder interface of an allocation that has only a name. Many of these may share a network namespace. */
 export const onlyInterface: string = 'lib0';
 
-/** The network of durable allocations. Only the agent claims in it, and the pod link of each claim has the allocation's name. */
+/**
+ * The network of durable allocations. Only the agent claims in it, and it stores each allocation's name as the claim's
+ * display name.
+ */
 export const durableNetwork: string = 'hedgerow.durable';
 
 /** The directory of a network's attachments. */
@@ -130,7 +133,7 @@ export function recordPath(place: RunPlace, attachment: Attachment, claim: strin
   return `${attachmentPath(place, attachment)}/${claim}`;
 }
 
-/** The directory that is renamed onto the address. */
+/** The temporary directory that a claim prepares, and then renames to the address's path to allocate it. */
 export function preparedPath(place: RunPlace, attachment: Attachment, claim: string): string {
   return `${attachmentPath(place, attachment)}/${claim}.new`;
 }

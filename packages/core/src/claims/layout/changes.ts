@@ -13,7 +13,7 @@ interface Claimed {
   readonly pool: string;
 }
 
-/** Only an agent that reads the queue creates it. */
+/** The path of the queue of allocations and releases. The file exists only if an agent that reads it has created it. */
 export function changesPath(place: RunPlace): string {
   return `${place.boot}/changes`;
 }
@@ -23,7 +23,10 @@ export function allocationLine(held: Claimed, attachment: Attachment, name: stri
   return `${addressName(held.address)} ${held.claim} ${held.pool} ${ownerText(attachment)} ${JSON.stringify(name)}`;
 }
 
-/** Call it before the address becomes free, so that the line precedes that of the next holder. */
+/**
+ * Queues a release for the allocation log. Call it before the address becomes free, so that this line precedes the next
+ * allocation of the address.
+ */
 export function queueRelease(files: Files, place: RunPlace, held: Claimed): void {
   files.appendTimed?.(changesPath(place), `${addressName(held.address)} ${held.claim}`);
 }

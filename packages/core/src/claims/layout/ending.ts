@@ -13,7 +13,9 @@ import { type Attachment, attachmentPath } from './attachment.ts';
 import { isAbsent, isOccupied } from './entry.ts';
 import { isClaimId, type RunPlace } from './paths.ts';
 
-/** Answered: its addresses stay until a DEL. Undone: it can never be answered. */
+/**
+ * The outcome of an ADD. If it is `answered`, its addresses stay until a DEL. If it is `undone`, it can never succeed.
+ */
 export type Ending = 'answered' | 'undone';
 
 const suffix = '.end';
@@ -71,7 +73,10 @@ export function beAnswered(
   return files.symlink(`answered:${key}`, endingPath(place, attachment, anyAdd));
 }
 
-/** Undefined until an ADD of the attachment is answered. `key`: empty without a name, and undefined after an ADD of an earlier release. */
+/**
+ * Reads the sticky name's key from the attachment's successful ADD, or returns undefined if there was none. `key` is
+ * empty for a container without a name, and undefined if an earlier release ran the ADD.
+ */
 export function answeredAs(
   files: Files,
   place: RunPlace,

@@ -27,7 +27,7 @@ export interface HeldAddress {
   readonly address: Address;
 }
 
-/** The candidate that the claim holds, or undefined. */
+/** Finds which of the addresses in its record a claim has allocated. Undefined if it has none. */
 export function findHeld(
   files: Files,
   place: RunPlace,
@@ -43,7 +43,7 @@ export function findHeld(
   return undefined;
 }
 
-/** True when the entry is there now. */
+/** True if the claim's link still exists in the directory of its address. */
 export function isHeld(files: Files, place: RunPlace, held: HeldAddress): boolean {
   return findHeld(files, place, held.claim, { ...held, candidates: [held.address] }) !== undefined;
 }
@@ -69,7 +69,7 @@ export function removeEntry(
   return removeEmpty(files, place, held.pool, held.block, held.address);
 }
 
-/** Removes the directory of an address if nobody holds it. */
+/** Removes the directory of an address, unless a claim has that address. */
 export function removeEmpty(
   files: Files,
   place: RunPlace,

@@ -25,7 +25,7 @@ import {
 } from './paths.ts';
 import { type ClaimRecord, parseRecord } from './record.ts';
 
-/** A claim of an attachment. `held` is missing where an ADD did not get to its end, or is under way. */
+/** A claim of an attachment. `held` is absent if its ADD was interrupted or is still running. */
 export interface ListedClaim {
   readonly claim: string;
   readonly record: ClaimRecord | undefined;
@@ -35,7 +35,7 @@ export interface ListedClaim {
 /** An attachment with its claims. */
 export interface ListedAttachment {
   readonly attachment: Attachment;
-  /** When a claim of it was last made or undone: wall clock, milliseconds since the epoch. */
+  /** When a claim of this attachment was last made or undone: wall clock, milliseconds since the epoch. */
   readonly changedMs: number;
   readonly claims: readonly ListedClaim[];
 }
@@ -139,7 +139,7 @@ export function ownerOf(files: Files, place: RunPlace, entry: ListedEntry): Atta
 /** True if the entry's claim record is missing, because a process was killed or the record was deleted. */
 export function hasNoRecord(files: Files, place: RunPlace, entry: ListedEntry): boolean {
   const owner = entry.claim === '' ? undefined : ownerOf(files, place, entry);
-  // The register is the record of a durable address.
+  // A durable allocation needs no claim record, because the register records it.
   if (owner?.network === durableNetwork) return false;
   return owner !== undefined && isAbsent(files.lstat(recordPath(place, owner, entry.claim)));
 }

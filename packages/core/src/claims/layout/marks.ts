@@ -38,7 +38,7 @@ export function isMarked(files: Files, place: RunPlace, pool: string, block: Pre
   return typeof stat !== 'string' && stat.kind === 'symlink';
 }
 
-/** Names of all blocks of a pool that have their mark. */
+/** The names of all blocks of a pool that have their marker. */
 export function markedBlocks(
   files: Files,
   place: RunPlace,
@@ -65,7 +65,7 @@ export function unmarkedText(block: Prefix): string {
   return `${text} ${formatPrefix(block)} are in use`;
 }
 
-/** Where a block is now. */
+/** Tells whether a block is open, closed (`draining`) or absent from the run directory. */
 export function blockState(
   files: Files,
   place: RunPlace,

@@ -1,12 +1,12 @@
 /**
  * Every path of the run directory, and how its names are written and read.
  *
- * Names are checked before they become part of a path: nothing made here leaves its directory.
- * A name that is not exactly what we would have written is not ours, and is `undefined`.
+ * Names are checked before they become part of a path: nothing made here leaves its directory. The parsers return
+ * undefined for any name that this module would not have written.
  *
- * IPv4 addresses stand as they are. IPv6 addresses stand in their RFC 5952 text with `-` for each `:`
- * and a `0` before a leading one (`fd00::40` is `fd00--40`, `::1` is `0--1`), as in UNC names: no colon,
- * which separates container id and interface, and no leading hyphen, which a shell takes for an option.
+ * IPv4 addresses are written unchanged. IPv6 addresses are written in their RFC 5952 text with `-` for each `:` and a
+ * `0` before a leading one (`fd00::40` is `fd00--40`, `::1` is `0--1`), as in UNC names: no colon, which separates
+ * container id and interface, and no leading hyphen, which a shell takes for an option.
  */
 
 import { readAddress } from '../../address/address.ts';
@@ -26,14 +26,14 @@ export interface RunPlace {
   readonly boot: string;
 }
 
-/** Blocks in `blocks` are open for new addresses, those in `draining` keep theirs and take none. */
+/** The directory that a block is in: `blocks` while it is open, and `draining` once it is closed to new allocations. */
 export type Area = 'blocks' | 'draining';
 
 const bootIdShape = /^[0-9a-f][0-9a-f-]{7,63}$/;
 const poolShape = /^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$/;
 const claimShape = /^[0-9a-f]{16,64}$/;
 
-/** The place for a boot id (`/proc/sys/kernel/random/boot_id`), or undefined when that is no boot id. */
+/** The run directory's paths for one boot. Undefined if `bootId` (`/proc/sys/kernel/random/boot_id`) is malformed. */
 export function runPlace(root: string, bootId: string): RunPlace | undefined {
   return bootIdShape.test(bootId) ? { root, boot: `${root}/${bootId}` } : undefined;
 }
@@ -114,12 +114,12 @@ export function cursorPath(place: RunPlace, pool: string): string {
   return `${place.boot}/pools/${pool}/cursor`;
 }
 
-/** Blocks of a pool that are open, or those that are draining. */
+/** The directory of a pool's open blocks, or that of its closed ones, depending on `area`. */
 export function areaPath(place: RunPlace, pool: string, area: Area): string {
   return `${place.boot}/pools/${pool}/${area}`;
 }
 
-/** Directory of a block; its entries are the taken addresses. */
+/** The directory of a block, which has one subdirectory per allocated address. */
 export function blockPath(place: RunPlace, pool: string, area: Area, block: Prefix): string {
   return `${place.boot}/pools/${pool}/${area}/${blockName(block)}`;
 }
@@ -139,7 +139,7 @@ export function notesPath(place: RunPlace): string {
   return `${place.boot}/notes`;
 }
 
-/** Directory of a taken address. Its one entry is named by the claim. */
+/** The directory of an allocated address. It contains one link, named after the claim. */
 export function addressPath(
   place: RunPlace,
   pool: string,
@@ -160,7 +160,10 @@ export function attachmentsPath(place: RunPlace): string {
   return `${place.boot}/attachments`;
 }
 
-/** Links between addresses and the names that they are kept for, of a pool that keeps any: see `kept.ts`. */
+/**
+ * The path of a sticky pool's `kept/` directory, or of one link in it. The links bind addresses to names: see
+ * `kept.ts`.
+ */
 export function keptPath(place: RunPlace, pool: string, name: string = ''): string {
   const path = `${place.boot}/pools/${pool}/kept`;
   return name === '' ? path : `${path}/${name}`;

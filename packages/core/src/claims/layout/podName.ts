@@ -31,7 +31,7 @@ export function calledText(attachment: Attachment, pod: string | undefined): str
   return `${pod} (${attachment.network === durableNetwork ? 'a durable name' : text})`;
 }
 
-/** The name of an attachment's container, if its runtime told one. */
+/** The display name of an attachment's container, if its runtime passed one. */
 export function podOf(files: Files, place: RunPlace, attachment: Attachment): string | undefined {
   const path = attachmentPath(place, attachment);
   for (const name of namesIn(files, path)) {

@@ -1,8 +1,9 @@
 /**
  * `pool.json`: what a plugin must know of a pool. Written by the agent, read by every ADD.
  *
- * A plugin of release 45f18412 ignores `range`, `static` and `disabled`, and obeys `exclude`. So `exclude` begins with prefixes that
- * cover whatever these three keep from automatic allocation, and `withheld` tells later plugins how many to skip.
+ * A plugin of release 0.1.1 ignores `range`, `static` and `disabled`, and obeys `exclude`. So `exclude` begins with
+ * prefixes that cover whatever these three keep from automatic allocation, and `withheld` tells later plugins how many
+ * to skip.
  */
 
 import {
@@ -73,7 +74,10 @@ export function formatPoolFile(pool: Pool, restMs: number): string {
   );
 }
 
-/** Past this number, prefixes for old plugins are published in less detail, and cover more than they must. */
+/**
+ * The most exclusions that represent a pool's restrictions to old plugins. Beyond that they are merged into larger
+ * prefixes, which exclude more than necessary.
+ */
 const maxWithheld = 128;
 
 function textOf(file: PoolFile): string {
@@ -114,7 +118,10 @@ function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
   return limits === undefined ? bad('range') : ok({ ...pool, ...router, ...excluded, ...limits });
 }
 
-/** The pool for the file of a node in this zone. Outside the pool's zones it is disabled, which older plugins obey. */
+/**
+ * The pool as a node in `nodeZone` writes it to `pool.json`. If the pool does not serve that zone, it is marked as
+ * disabled, which older plugins obey too.
+ */
 export function poolInZone<P extends Pool>(pool: P, nodeZone: string): P {
   if (pool.zone === undefined) return pool;
   // The fields that a node does not need are left out, to stay within `maxPoolFileBytes`.
@@ -190,7 +197,7 @@ function bad(field: string): { readonly ok: false; readonly error: FileRefusal }
   );
 }
 
-/** Parses the JSON object of a file of ours and checks its layout version. */
+/** Parses the JSON object of a file in the run directory, and checks its layout version. */
 export function parseLayoutFile(
   what: string,
   text: string,

@@ -15,11 +15,13 @@ export const maxCandidates = 16;
 /** Longest path of a network namespace that a record keeps; a longer one is left out. */
 const maxNetnsChars = 1024;
 
-/** What an ADD writes down before it takes an address, so that a later one can undo what it left. */
+/**
+ * The record that an ADD writes before it claims an address, so that another process can undo the claim after a crash.
+ */
 export interface ClaimRecord {
   readonly pool: string;
   readonly block: Prefix;
-  /** In the order in which they are tried. */
+  /** The addresses that the claim may allocate, in the order in which it tries them. */
   readonly candidates: readonly Address[];
   /** `CNI_NETNS` of the ADD, or '': tells later whether the container is still there. */
   readonly netns: string;
@@ -59,7 +61,7 @@ export function sightOf(files: Files, netns: string): NamespaceSight | undefined
 
 const seenShape = /^(\d+:\d+):(\d+) (\/.*)$/s;
 
-/** The record of a symlink's target, or undefined when it is not one. */
+/** Parses a symlink's target as a claim record. Undefined if it is malformed. */
 export function parseRecord(target: string): ClaimRecord | undefined {
   const [pool = '', blockText = '', names = ''] = target.split(' ', 3);
   const block = parseBlockName(blockText);

@@ -7,7 +7,10 @@ const always = 4;
 
 const forEachPool = 3;
 
-/** As long as a typical claim record, because some file systems store short link targets without using space. */
+/**
+ * The target of the trial's links. It is as long as a typical claim record, because some file systems store short
+ * targets without using space.
+ */
 const target: string = 'x'.repeat(200);
 
 /** Creates as many files as an ADD does, and removes them. Returns the errno on failure. Safe to run concurrently. */
@@ -21,7 +24,8 @@ export function tryWriting(files: Files, place: RunPlace, pools: number = 1): Fi
   // Clearing first detects a read-only file system even if a killed caller left its files here.
   let error = realError(clear()) ?? realError(files.mkdir(path));
   for (const link of links) error ??= realError(files.symlink(target, link));
-  // These may be separate mounts. Removing a missing directory changes nothing, but fails on a read-only mount.
+  // These directories may be separate mounts. Removing a missing directory changes nothing, but fails on a read-only
+  // mount.
   for (const part of [attachmentsPath(place), poolsPath(place)])
     error ??= realError(files.rmdir(`${part}/_trial`));
   clear();

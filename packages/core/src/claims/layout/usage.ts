@@ -25,7 +25,7 @@ import type { OpenPool } from './poolFile.ts';
 export interface PublishedBlock {
   readonly block: Prefix;
   readonly area: Area;
-  /** Taken addresses. */
+  /** The number of allocated addresses. */
   readonly used: number;
   /** False if entries may have been deleted, so that `used` may be too low. See `marks.ts`. */
   readonly isMarked: boolean;
@@ -45,7 +45,7 @@ export function blockUsage(
     for (const name of names) {
       const block = parseBlockName(name);
       const used = block && usedIn(files, `${areaPath(place, pool, area)}/${name}`);
-      // A block that moved while we looked is seen in its later place.
+      // If a block moves during the scan and is listed twice, its later location wins.
       if (block !== undefined && used !== undefined) found.set(name, { block, area, used });
     }
   }

@@ -34,18 +34,19 @@ export interface AgentFile {
   readonly ready: boolean;
   /** True once the agent was ready on this boot. */
   readonly wasReady: boolean;
-  /** Why it is not ready, or what it waits for, in words. */
+  /** Messages that say why the agent is not ready, or what it waits for. */
   readonly reasons: readonly string[];
   /** The hold-down in milliseconds. The plugin stops allocating once the blocks are unconfirmed for half of it. */
   readonly forgetRestMs: number;
   /**
-   * Set while offline blocks serve unconfirmed. `confirmedSeconds` and `forgetRestMs` then encode when they expire, so that plugins of
-   * every version stop in time.
+   * True while the node allocates from offline blocks without confirmation by a quorum. `confirmedSeconds` and
+   * `forgetRestMs` then encode when those blocks expire, so that plugins of every version stop in time.
    */
   readonly isOffline?: boolean;
   /**
-   * Set if `forgetRestMs` encodes when the node will have had no quorum for its `--forget-after`: `ahead`, or `passed` once the agent
-   * has stopped allocation for that reason.
+   * Set if `forgetRestMs` encodes a deadline: the time at which the node will have been without a quorum for
+   * `--forget-after`. The value is `ahead` at first, and `passed` once the agent has stopped allocation for that
+   * reason.
    */
   readonly quorumDeadline?: 'ahead' | 'passed';
   /** True if the agent wakes waiting ADDs through their tickets. */
@@ -79,7 +80,10 @@ interface PoolShortage {
 
 /** The size limit for reading `agent.json`. The writer shortens the reasons to stay far below it. */
 const maxAgentFileBytes = 65_536;
-/** The first reasons are enough to show what is wrong. Hundreds of unreachable members would produce hundreds. */
+/**
+ * The most reasons that the file lists. A few show what is wrong, while hundreds of unreachable members would produce
+ * hundreds.
+ */
 const maxReasons = 8;
 const maxReasonChars = 300;
 /** The length limit for the reasons of all pools together. Each may list many donors. */
@@ -115,7 +119,7 @@ function shortPools(pools: AgentFile['pools']): AgentFile['pools'] {
   return short;
 }
 
-/** Replaces the link with the times. */
+/** Replaces the heartbeat symlink, whose target repeats the times in `agent.json`. */
 function writeTimes(
   files: Files,
   root: string,
@@ -228,15 +232,15 @@ function numberOf(value: unknown): number {
 const seeStatus = 'Run `hedgerow status` on the node for more';
 
 /**
- * Shortens a reason to `max` characters, which must be 100 or more: the cause, which comes first, and a command to run next. It cuts
- * between sentences where it can, so that no command loses its condition or its risk.
+ * Shortens a reason to `max` characters, which must be 100 or more. It keeps the cause, which comes first, and a
+ * command to run next. It cuts between sentences where it can, so that no command loses its condition or its risk.
  */
 export function shorten(text: string, max: number): string {
   if (text.length <= max) return text;
   const room = max - seeStatus.length - 2;
   const end = text.lastIndexOf('. ', room);
   if (end > 0) return `${text.slice(0, end)}. ${seeStatus}`;
-  // The first sentence is a long list, such as the answers of donors.
+  // Even the first sentence is too long, as when it lists the answers of many donors, so truncate that list.
   const firstEnd = text.indexOf('. ');
   const rest = firstEnd < 0 ? '' : text.slice(firstEnd + 2);
   const next = rest.includes('`') && rest.length <= max / 2 ? rest : seeStatus;

@@ -52,7 +52,7 @@ export function checkHeard(
   return refuseHost('silent', message, [reason, ...agent.reasons].join('; '));
 }
 
-/** No agent was up on this boot. */
+/** The refusal for a machine on which no agent has been ready since it booted. */
 export function notUp(): ReturnType<typeof refuseHost> {
   const message = 'the agent has not run since this machine booted';
   const advice = 'start it with `hedgerow agent`, or wait until it is up';

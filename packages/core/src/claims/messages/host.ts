@@ -34,7 +34,7 @@ export interface Host {
 export type HostRefusal = Refusal<
   'unsafe-run-directory' | 'other-layout' | 'io' | 'not-started' | 'silent' | 'unknown-pool'
 > & {
-  /** What it means and what to do. */
+  /** What the refusal means, and what the operator should do. */
   readonly advice: string;
 };
 

@@ -1,9 +1,10 @@
 /**
- * `names`: the addresses that a pool keeps for names on any node, as the agent last knew. Only a sticky pool of single-address blocks
- * has this file. It says which address to try and which to leave; the rename still decides who gets one.
+ * `names`: the addresses that a pool keeps for names on any node, as the agent last knew. Only a sticky pool of
+ * single-address blocks has this file. It says which address to try and which to leave; the claim's rename still
+ * decides which container gets it.
  *
- * The first line is the time of the agent's last look at `kept/`. Each further line is `<address> <key> <untilMs> <state> <node>`, and
- * while the owner refuses a handover, the reason.
+ * The first line is the time of the agent's last look at `kept/`. Each further line is `<address> <key> <untilMs>
+ * <state> <node>`, and while the owner refuses a handover, the reason.
  */
 import { bitsOf } from '../../address/index.ts';
 import type { Address } from '../../address/types.ts';
@@ -22,7 +23,7 @@ const states = ['used', 'released', 'unreachable', 'hold-down'] as const;
 /** An address that is kept for a name. */
 export interface NameLine {
   readonly address: Address;
-  /** See `nameKey`. */
+  /** The hash of the sticky name: see `nameKey`. */
   readonly key: string;
   /** When the name loses the address, by the wall clock. 0 while a container may use it. */
   readonly untilMs: number;
@@ -30,7 +31,7 @@ export interface NameLine {
   readonly state: (typeof states)[number];
   /** The node that owns the address. */
   readonly node: string;
-  /** A `HandoverRefusal`. A later agent may write others. */
+  /** Why the owner refuses a handover: a `HandoverRefusal`, or another value from a later agent. */
   readonly refusal?: string;
 }
 
@@ -77,7 +78,10 @@ export function writeNames(
     : files.writeText(path, text);
 }
 
-/** Undefined without the file, which an agent of an earlier version does not write. Reads nothing for other pools. */
+/**
+ * Reads the agent's list of sticky names. Undefined if the pool's addresses do not follow names, or if the file is
+ * missing, as with an older agent.
+ */
 export function readNames(files: Files, place: RunPlace, pool: OpenPool): NameLookup | undefined {
   if (!followsNames(pool)) return undefined;
   const read = files.readText(namesPath(place, pool.name), maxNamesBytes);
@@ -91,7 +95,7 @@ export function readNames(files: Files, place: RunPlace, pool: OpenPool): NameLo
     seenAtMs: Number.parseInt(text.slice(0, 20), 10) || 0,
     ofAddress: (address) => lineAt(text.indexOf(`\n${addressName(address)} `)),
     ofKey(key) {
-      // A key of digits alone may also match a time.
+      // Check each match, because a key that has only digits can also match the time field of another line.
       for (let at = text.indexOf(` ${key} `); at >= 0; at = text.indexOf(` ${key} `, at + 1)) {
         const line = lineAt(at);
         if (line?.key === key) return line;

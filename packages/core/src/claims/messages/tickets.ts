@@ -50,7 +50,7 @@ interface TicketHost<T extends Ticket> {
 
 /** How to sleep after asking for a block. */
 interface Asked<T> {
-  /** Undefined: nothing will wake the caller, so it must poll. */
+  /** The ticket to sleep on. If it is undefined, nothing will wake the caller, which must poll. */
   readonly ticket: T | undefined;
   /** Milliseconds until the request for a block must be repeated. */
   readonly dueInMs: number;

@@ -48,7 +48,7 @@ export function askAboutVm(files: Files, place: RunPlace, { id, key, vm }: VmQue
   files.symlink(`${key} ${vm}`, `${directoryOf(place)}/${id}`);
 }
 
-/** Undefined until the agent has answered. */
+/** Reads the agent's report on where a VM runs. Undefined until the agent has answered. */
 export function readVmReport(files: Files, place: RunPlace, id: string): VmReport | undefined {
   const read = files.readText(`${directoryOf(place)}/${id}.json`, maxReportBytes);
   try {

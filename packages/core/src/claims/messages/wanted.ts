@@ -25,7 +25,7 @@ export interface SpaceWish {
   readonly excluded?: readonly Cidr[];
   /** A specific address, as a /32 or /128 prefix. */
   readonly requested?: Cidr;
-  /** The container has other pools to try, so the agent takes no kept address from its name. */
+  /** True if the container has other pools to try, so the agent must not reuse an address that is kept for a name. */
   readonly isFreeOnly?: boolean;
 }
 
@@ -154,12 +154,18 @@ export interface PoolWish {
   readonly excluded: readonly Prefix[];
   /** Allocate exactly this address, or fail. The caller must have checked that the network may use it. */
   readonly requested?: Address;
-  /** @deprecated Use a sticky pool and `stickyName`. This address if it is free on this node, even in its cooldown. */
+  /**
+   * @deprecated Use a sticky pool and `stickyName`. Allocates this address if it is free on this node, even in its
+   * cooldown.
+   */
   readonly preferred?: Address;
   /** Requests for the pools to try, in order, if this one has no free address. */
   readonly fallbacks?: readonly PoolWish[];
   /** Set by `attach` while it has other pools to try: an address that is kept for a name will not do. */
   readonly isFreeOnly?: boolean;
-  /** @internal `requested` follows the container's name from a reachable node, without a handover. The agent will wake the ADD. */
+  /**
+   * @internal True if `requested` is the container's sticky address, and is moving here from a reachable node without a
+   * handover. The agent will wake the ADD.
+   */
   readonly isMoving?: boolean;
 }
