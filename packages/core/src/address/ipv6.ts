@@ -58,7 +58,7 @@ function hexDigit(code: number): number {
   return lower >= 97 && lower <= 102 ? lower - 87 : -1;
 }
 
-/** The last 32 bits may be written as a dotted quad. */
+/** Parses the end of an IPv6 address whose last 32 bits are written as a dotted quad. */
 function withIpv4(
   text: string,
   from: number,
@@ -90,8 +90,9 @@ function join(groups: readonly number[], gap: number): bigint | undefined {
 }
 
 /**
- * RFC 5952: lower case, no leading zeros, `::` for the longest run of at least two zero groups (the first
- * of equals), and a dotted quad at the end of IPv4-mapped addresses (`::ffff:0:0/96`, its section 5).
+ * Formats an IPv6 address as RFC 5952 requires: lower case, no leading zeros, `::` for the longest run of at least two
+ * zero groups (the first of equals), and a dotted quad at the end of IPv4-mapped addresses (`::ffff:0:0/96`, its
+ * section 5).
  */
 export function writeIpv6(value: bigint): string {
   if (value >> 32n === 0xffffn) return `::ffff:${writeIpv4(Number(value & LOW_32))}`;

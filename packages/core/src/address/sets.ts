@@ -61,7 +61,10 @@ export function noMoreThan(prefixes: readonly Prefix[], most: number): readonly 
   });
 }
 
-/** Replaces the longest prefixes by those that enclose them, until the list is small enough or is `whole`. */
+/**
+ * Shortens a list of prefixes by widening the longest ones and merging them. Stops when `isSmall` accepts the list, or
+ * when only `whole` is left.
+ */
 export function coarsen(
   whole: Prefix,
   prefixes: readonly Prefix[],

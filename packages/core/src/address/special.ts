@@ -16,7 +16,10 @@ export interface SpecialRange {
     | 'IPv4-mapped';
 }
 
-/** From the IANA special-purpose address registries (RFC 6890) and RFC 5771, RFC 4291. */
+/**
+ * The ranges that are never allocated, from the IANA special-purpose address registries (RFC 6890) and RFC 5771, RFC
+ * 4291.
+ */
 const specialRanges: readonly SpecialRange[] = [
   { range: '0.0.0.0/8', meaning: 'unspecified' },
   { range: '127.0.0.0/8', meaning: 'loopback' },

@@ -164,7 +164,7 @@ export class Proposals {
     return [...this.#all.values()].sort((a, b) => b.round - a.round || (a.id < b.id ? -1 : 1));
   }
 
-  /** What a member voted for in its highest round. */
+  /** The proposed checkpoint that a member voted for in its highest round. */
   latestOf(member: MemberId): Proposal | undefined {
     return this.#latest.get(member);
   }

@@ -18,7 +18,7 @@ interface Stat {
   isFile(): boolean;
 }
 
-/** What is used of `node:fs`. */
+/** The functions of `node:fs` that this module uses. */
 interface SyncFs {
   readonly constants: {
     readonly O_RDONLY: number;
@@ -58,8 +58,8 @@ const known: ReadonlySet<string> = new Set<FileErrorCode>([
 ]);
 
 /**
- * Directories are made 0755 and files 0644, less the umask. `pid`: that of this process, part of the name of a file that is
- * being written. `wallMs`: wall clock, milliseconds since the epoch.
+ * Implements `Files` on `fs`. Directories get mode 0755 and files 0644, less the umask. `pid` makes the names of
+ * temporary files unique to this process. `wallMs` returns milliseconds since the epoch.
  */
 export function filesOver(fs: SyncFs, pid: number, wallMs: () => number): Files {
   const nowSeconds = (): number => wallMs() / 1000;

@@ -42,12 +42,12 @@ interface AddOptions {
   readonly netns?: string;
   /** Called when no address is free. Returns true to search again. By default the ADD does not wait. */
   readonly wait?: (pool: string) => boolean;
-  /** See `AttachContext.takesResting`. */
+  /** If false, the ADD fails instead of allocating an address in cooldown. */
   readonly takesResting?: boolean;
-  /** See `AttachContext.repeat`. */
+  /** Whether a repeated ADD is refused, or gets the same addresses. */
   readonly repeat?: 'refuse' | 'answer';
   readonly pod?: string;
-  /** See `AttachContext.stickyName`. */
+  /** The name for which sticky pools keep the container's addresses. */
   readonly stickyName?: string;
   readonly isVm?: boolean;
   readonly guest?: Guest;

@@ -5,7 +5,10 @@ type Network = { readonly network: string };
 type Named = { readonly name: string };
 type Remedied = { readonly remedy: string };
 
-/** `name` is that of a member in `packet-path`, and that of a runtime in `runtime`. Sizes are in bytes. */
+/**
+ * The arguments of each finding about containers. `name` is that of a member in `packet-path`, and that of a runtime in
+ * `runtime`. Sizes are in bytes.
+ */
 export interface ContainerFindingArguments {
   'packet-path': {
     attach: Network & Remedied & { readonly detail: string };
@@ -28,7 +31,7 @@ export interface ContainerFindingArguments {
 const runbook = 'docs/runbooks/host-setup.md';
 const steps = ['Apply the remedy that `hedgerow doctor` prints, and run it again.'];
 
-/** These entries are part of `findings`. */
+/** The findings about containers, which the catalogue `findings` includes. */
 export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = {
   'packet-path': {
     title: 'Test packets from a container network do not arrive',

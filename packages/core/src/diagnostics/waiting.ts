@@ -173,7 +173,7 @@ function request(args: Request): string {
     return `${facts}. This node has reached its limit of ${partnerLimit} trading partners and asks no new one: run \`hedgerow leave\`, then join again`;
   }
   if (donors === 'unreachable') return `${facts}. Check the network with \`hedgerow doctor\``;
-  // Only donors that have nothing left suggest that the pool is too small.
+  // Suggest that the pool is too small only if every donor that answered has no free block.
   const isUsedUp = answers.length > 0 && answers.every(({ freeBlocks = 0 }) => freeBlocks === 0);
   if (donors === 'reachable' && !isUsedUp)
     return `${facts}. If this lasts, check the pool's free addresses with \`hedgerow pool ls\``;

@@ -55,7 +55,7 @@ export type FenceStep =
 export interface Position extends Standings {
   readonly self: MemberId;
   readonly pool: string;
-  /** Undefined for a pool that has not been added yet. */
+  /** The pool's prefix. Undefined if the pool has not been added yet. */
   readonly prefix: Prefix | undefined;
   /** The pool's current fence. Undefined if no member has published a fence statement for it. */
   readonly fence: Fence | undefined;
@@ -283,7 +283,7 @@ function withFence(position: Position): Known {
   return { ...position, fence: position.fence ?? fenceOf(position.self, nothing, position) };
 }
 
-/** The last statement of this node under the next sequence, brought up to date with the fence. */
+/** Copies this node's last fence statement with the next sequence number, and updates it to match the current fence. */
 function restated(known: Known): Statement {
   const { fence, self, pool, isOperator } = known;
   const last = fence.statements.get(self) ?? firstStatement(pool);

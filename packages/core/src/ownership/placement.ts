@@ -57,7 +57,8 @@ export class Placement {
       if (this.relabels(node)) this.relabel(node, prefix);
       return;
     }
-    // Nothing below can change. Without this shortcut, a Byzantine member could make every node walk the whole tree.
+    // Skip a subtree that is all disputed and outranks this record, because it cannot change. Without this shortcut, a
+    // Byzantine member could make every node walk the whole tree.
     if (node.disputed && beats(node.weakest as RecordState, this.record)) {
       this.suspicious = true;
       return;

@@ -81,7 +81,7 @@ export class Partitions {
   }
 }
 
-/** One empty partition for each pool named by a root, in order of names. */
+/** Creates an empty ownership tree for each pool that has a root record, ordered by pool name. */
 function partitionsOf(roots: readonly RecordBody[]): ReadonlyMap<string, Partition> {
   const bases = new Map<string, Prefix>();
   for (const { pool, prefix } of roots) {

@@ -33,7 +33,7 @@ export class Records {
   /** The ids of void records. Nothing else is kept of them. */
   private readonly voids = new Set<RecordId>();
   private readonly waiting = new Lists<RecordId, RecordState>();
-  /** Records whose certificates prove nothing yet, by the register that these are about. */
+  /** The records whose certificates cannot be verified yet, grouped by the register that each certificate names. */
   private readonly uncertified = new Lists<
     MemberId | undefined,
     readonly [RecordState, SignedRecord]
@@ -57,7 +57,7 @@ export class Records {
     this.certified = certified;
   }
 
-  /** Undefined for a record that is unknown or void. */
+  /** Looks up a record's state. Undefined if the record is unknown or void. */
   get(id: RecordId): RecordState | undefined {
     return this.states.get(id);
   }
@@ -109,7 +109,7 @@ export class Records {
     });
   }
 
-  /** See `OwnershipView.isOld`. */
+  /** True if the last checkpoint has this version, or a higher one, at any of these addresses. */
   isOld({ pool, prefix, version }: Pick<RecordBody, 'pool' | 'prefix' | 'version'>): boolean {
     return this.base?.hasReached(pool, prefixOf(prefix), version) === true;
   }

@@ -23,7 +23,7 @@ export type RecordStatus =
   /** The record was active, and later records now cover all its addresses. */
   | 'dominated';
 
-/** Who owns a prefix now: one maximal CIDR piece of the partition of a pool. */
+/** The current owner of one piece of a pool. */
 export interface Ownership {
   readonly pool: string;
   readonly prefix: Cidr;
@@ -129,7 +129,7 @@ export interface OwnershipView {
   uphold(stands: readonly RecordId[]): void;
   /** The candidates for a dispute resolution: all records by which members may hold space from a dispute's signer. */
   contenders(distrusted: ReadonlySet<MemberId>): readonly Contender[];
-  /** Those of these records that can be upheld in addition to the current ones. In a conflict, the earlier one wins. */
+  /** Selects the records that can be upheld in addition to the current ones. In a conflict, the earlier one wins. */
   compatible(records: readonly RecordId[]): readonly RecordId[];
   /**
    * The parts of a holding that its owner loses if the records in `stands` are upheld. Undefined if one of them

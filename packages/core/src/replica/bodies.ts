@@ -96,7 +96,7 @@ export class Bodies implements Shelf {
   /** Cache of recently read updates by their number, least recently used first. */
   readonly #recent = new Map<number, ReadonlyMap<string, Uint8Array>>();
 
-  /** Without `readAgain` everything stays in memory. */
+  /** `readAgain` reads evicted entries from disk. Without it, all entries stay in memory. */
   constructor(doc: Doc, readAgain: ReadAgain | undefined) {
     this.#doc = doc;
     this.#root = doc.getMap(rootName);

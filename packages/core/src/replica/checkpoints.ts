@@ -68,8 +68,8 @@ export function strandedBy(replica: Replica, checkpoint: Checkpoint): readonly R
 }
 
 /**
- * True if a base cuts every log at or after the replica's own checkpoint and keeps its tombstones, as each of its
- * successors does.
+ * True if a base could be a successor of the replica's checkpoint: it cuts no log earlier, and keeps all retired
+ * members.
  */
 export function continues(
   { checkpoint }: Replica,

@@ -76,7 +76,7 @@ export class ReplicaCore {
     return new ReplicaCore(this.#packer, new OwnContent(stored));
   }
 
-  /** Continues from a checkpoint: see `adoptCheckpoint`. */
+  /** Makes a replica's state continue from a checkpoint: see `adoptCheckpoint`. */
   static adopt(
     core: ReplicaCore,
     checkpoint: Checkpoint,
@@ -113,7 +113,7 @@ export class ReplicaCore {
     return this.#placed(this.set.some([...ids].filter((id) => !this.#again.has(id))));
   }
 
-  /** See `Replica.doubt`. */
+  /** Notes that a peer still lacks these entries, so that they may be republished once more: see `Replica.doubt`. */
   doubt(ids: Iterable<RecordId>, places: number): void {
     for (const id of ids) {
       if ((this.#again.get(id) ?? places) >= places || this.#doubted.has(id)) continue;
@@ -133,19 +133,22 @@ export class ReplicaCore {
     throw new Error('a member that is no founder publishes the proof of its admission first');
   }
 
-  /** See `Replica.isFromPast`. */
+  /** True once a peer has shown entries of this node's own log that this node lacked, which proves a rollback. */
   get isFromPast(): boolean {
     return this.#isFromPast;
   }
 
-  /** See `Replica.proof`. */
+  /** The positions at the start of this node's log that prove its admission. */
   proof(): readonly Place[] {
     const { client } = this.#packer;
     // If a checkpoint has replaced the start of this log, that checkpoint proves the membership instead.
     return Log.floorOf(this.log, client) > 0 ? [] : headOf(this.log.of(client), client);
   }
 
-  /** See `Content.take`. `own`: this node prepared the positions. `isTold`: they come from a peer, not from disk. */
+  /**
+   * Accepts each position that is next in its log: see `Content.take`. `own`: this node prepared the positions.
+   * `isTold`: they come from a peer, not from disk.
+   */
   accept(places: readonly Place[], own: boolean, isTold: boolean): Accepted {
     const { keep } = this.#packer;
     const { left, ...taken } = this.#content.take(places, keep, (place, offer) => {

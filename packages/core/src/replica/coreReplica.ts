@@ -36,7 +36,7 @@ export abstract class CoreReplica implements Replica {
     throw new Error('checkpoints need a plain or a Yjs replica');
   }
 
-  /** @internal See `adoptCheckpoint`. */
+  /** @internal Makes a replica continue from a checkpoint: see `adoptCheckpoint`. */
   static adopt(replica: Replica, checkpoint: Checkpoint): readonly SignedEntry[] {
     const { dropped, lost } = ReplicaCore.adopt(CoreReplica.coreOf(replica), checkpoint);
     (replica as CoreReplica).dropBodies?.(dropped);
@@ -252,7 +252,7 @@ export abstract class CoreReplica implements Replica {
   /** Encodes accepted positions as an update for peers. They must be in the order of `Log.missing`. */
   protected abstract write(places: readonly Place[]): Update;
   protected abstract writeVector(next: ReadonlyMap<number, number>): Vector;
-  /** Undefined when the vector is malformed or of another kind of replica. */
+  /** Decodes a peer's vector. Undefined if it is malformed or comes from another kind of replica. */
   protected abstract readVector(vector: Vector): ReadonlyMap<number, number> | undefined;
 }
 

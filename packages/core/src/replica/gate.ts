@@ -80,7 +80,9 @@ export function checkSigned(
   return ok(id);
 }
 
-/** Validates one struct. A peer may omit the key, which can be computed from the entry and its position. */
+/**
+ * Validates one Yjs item of an update. A peer may omit the key, which can be computed from the entry and its position.
+ */
 function openStruct(struct: Struct, rules: GateRules, checked: Checked): Result<Place, Refused> {
   const { client, clock, value } = struct;
   const name = struct.key === '' ? `at ${client}/${clock}` : idOfKey(struct.key);

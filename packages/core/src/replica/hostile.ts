@@ -22,13 +22,16 @@ export interface Encoding {
   vector(next: ReadonlyMap<number, number>): Vector;
 }
 
-/** For plain replicas. */
+/** Encodes forged updates and vectors for plain replicas. */
 export const plainEncoding: Encoding = {
   update: (published) => ({ places: placesOf(published) }),
   vector: (next) => ({ next }),
 };
 
-/** For Yjs replicas. The envelopes have valid signatures, so that only their content can fail validation. */
+/**
+ * Encodes forged updates and vectors for Yjs replicas. The envelopes have valid signatures, so that only their content
+ * can fail validation.
+ */
 export const yjsEncoding: Encoding = {
   update(published) {
     const { network, signer, storeId } = published;

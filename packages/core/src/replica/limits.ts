@@ -3,22 +3,22 @@
 import { maxEntryBytes } from '../entries/index.ts';
 import type { Volume } from './types.ts';
 
-/** Bytes of one update, 1 MiB. */
+/** The size limit of one update: 1 MiB. */
 export const maxUpdateBytes = 1_048_576;
 
-/** Entries in one update, of all publishers. */
+/** The most entries in one update, from all publishers together. */
 export const maxUpdateEntries = 4096;
 
-/** Bytes of an entry in its envelope: signature, publisher and store id come on top of the entry. */
+/** The size limit of an entry with its envelope, which adds a signature, the publisher and the store id. */
 export const maxValueBytes: number = maxEntryBytes + 512;
 
-/** Bytes of a key: an entry id, a client and a clock. */
+/** The size limit of an entry's key, which consists of an entry id, a client id and a clock. */
 export const maxKeyBytes = 96;
 
-/** Last clock of one publisher. At ten entries a second it lasts seven years. */
+/** The highest clock in one log. At ten entries a second, reaching it takes seven years. */
 export const maxClock = 0x7fff_ffff;
 
-/** Publishers in one vector. */
+/** The most logs that one vector may list. */
 export const maxVectorClients = 100_000;
 
 /**
@@ -50,5 +50,5 @@ export function isHalfFull({ entries, bytes }: Volume): boolean {
 /** Bytes of one vector: at most 8 for a client id, 5 for a clock. */
 export const maxVectorBytes: number = 13 * maxVectorClients + 8;
 
-/** What `diff` puts into one update unless told otherwise: small enough to be one message of a stream. */
+/** The default size limit of an update from `diff`. It is small enough for one message of a stream. */
 export const defaultDiffBytes = 262_144;

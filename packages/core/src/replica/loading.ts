@@ -15,7 +15,7 @@ export interface Source {
   release(update: Uint8Array): void;
 }
 
-/** A struct, and the number of the stored update that has it. */
+/** One Yjs item, and the number of the stored update that has it. */
 export interface StoredStruct extends Struct {
   readonly stored: number;
 }

@@ -111,7 +111,7 @@ export class Log {
     });
   }
 
-  /** See `Replica.published`. */
+  /** The entries and bytes that count against a member's publishing limit. */
   published(publisher: MemberId): Volume {
     return this.#volumes.get(publisher) ?? { entries: 0, bytes: 0 };
   }

@@ -63,7 +63,7 @@ export interface PlainSnapshot {
   readonly stored: Stored;
 }
 
-/** See `createPlainReplica`. */
+/** The replica for simulations, which encodes nothing. Create one with `createPlainReplica`. */
 export class PlainReplica extends CoreReplica {
   readonly #check: EntryCheck;
 

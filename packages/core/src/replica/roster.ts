@@ -17,7 +17,7 @@ export class Roster {
   readonly #ledger: Ledger;
   /** The latest announcement of every key, admitted or not. */
   readonly #announced: Map<MemberId, MemberBody>;
-  /** Undefined when the lists must be rebuilt. */
+  /** The cached lists of members. Undefined when they must be rebuilt. */
   #lists: Lists | undefined;
   #changes = 0;
 
@@ -34,7 +34,7 @@ export class Roster {
     return this.#lists;
   }
 
-  /** See `Replica.memberChanges`. */
+  /** A counter that rises whenever the list of members may have changed. */
   static changesOf(roster: Roster): number {
     return roster.#changes;
   }

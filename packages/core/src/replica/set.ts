@@ -114,7 +114,7 @@ export class EntrySet {
     return change;
   }
 
-  /** See `Replica.recordsBy`. */
+  /** The entry ids of the ownership records that a member signed, in order of arrival. */
   static recordsBy(set: EntrySet, writer: MemberId): readonly RecordId[] {
     const ids: RecordId[] = [];
     for (let each = set.#written.get(writer); each !== undefined; each = each.before)
@@ -130,7 +130,7 @@ export class EntrySet {
     return this.#hash;
   }
 
-  /** See `trieSliceHash`. */
+  /** A hash of the entry ids that begin with `prefix`, or '' if there are none. */
   sliceHash(prefix: string): string {
     return trieSliceHash(this.#trie, prefix, this.#digest);
   }

@@ -181,7 +181,9 @@ export interface Replica {
    * instead.
    */
   proof(): Update | undefined;
-  /** Hash of the set of entry ids, hex, kept incrementally: equal sets, equal hash, whoever published. */
+  /**
+   * The hash of the set of entry ids, in hex. Equal sets have equal hashes, regardless of which members published them.
+   */
   hash(): string;
   /**
    * A fingerprint of both the entries and the filled log positions, 64 hex digits. Replicas compare it to see whether

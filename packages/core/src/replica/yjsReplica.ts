@@ -27,7 +27,7 @@ import type { Packer } from './outgoing.ts';
 import type { Place, Portion, Received, Sender, Update, Vector } from './types.ts';
 import { decodeUpdate, decodeVector, encodeUpdate, encodeVector, type Struct } from './wire.ts';
 
-// How the Yjs replica publishes: each entry in an envelope that we sign, at the next clock of our client.
+// The Yjs replica publishes each entry in an envelope that this node signs, at the next position of its own log.
 
 /** Upper bound of a struct's encoded bytes besides key and value, including the header of its publisher's part. */
 const structOverhead = 48;
@@ -109,7 +109,7 @@ export function createYjsReplica(options: YjsReplicaOptions): YjsReplica {
   return new YjsReplica(options);
 }
 
-/** See `createYjsReplica`. */
+/** The replica that real agents use, which encodes updates for Yjs. Create one with `createYjsReplica`. */
 export class YjsReplica extends CoreReplica {
   readonly doc: Doc;
   readonly #bodies: Bodies;

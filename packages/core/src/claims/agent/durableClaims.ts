@@ -81,7 +81,9 @@ function addOf(binding: DurableBinding): string {
   );
 }
 
-/** Shows a restored claim in lists and in the allocation log. */
+/**
+ * Finishes restoring the claim of a durable allocation: stores its display name, marks it as successful, and logs it.
+ */
 function completeClaim(
   { files, place }: Where,
   binding: DurableBinding,

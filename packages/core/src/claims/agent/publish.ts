@@ -31,8 +31,8 @@ import { restLeft } from '../layout/resting.ts';
 import type { FileError, FileErrorCode, Files } from '../types.ts';
 
 /**
- * Creates the directories of this boot; the root must exist. Creates the marker that the records are complete only in a
- * new run directory, so that a restart cannot hide that records were deleted.
+ * Creates the directories of this boot; the root must exist. Only a new run directory gets the marker that no claim
+ * records are missing, so that a restart cannot hide their deletion.
  */
 export function openPlace(files: Files, place: RunPlace): FileError {
   const isNew = files.lstat(poolsPath(place)) === 'ENOENT';

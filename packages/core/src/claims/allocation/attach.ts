@@ -55,7 +55,8 @@ export function attach(
   wishes: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> {
   const once = () => tryOnce(context, wishes);
-  // Three attempts: the second may undo a concurrent ADD, and still collide with that ADD's `answered` link.
+  // Try three times. The second attempt may undo a concurrent ADD, and still collide with the link that marks that ADD
+  // as answered.
   return once() ?? once() ?? once() ?? cancelled();
 }
 
@@ -120,7 +121,7 @@ function claimAll(
   }
   const missing = missingAddress(required.value, held);
   if (missing !== undefined) return giveBack(context, held, missing);
-  // If a block has lost its marker, another container's entry for our address may have been deleted.
+  // If a block has lost its marker, another container's entry for the claimed address may have been deleted.
   const lost = held.find(({ pool, block }) => !isMarked(context.files, context.place, pool, block));
   if (lost !== undefined) {
     return giveBack(context, held, refuse('tidied', unmarkedText(lost.block)));

@@ -32,7 +32,10 @@ export interface ClaimContext {
   readonly sight?: NamespaceSight;
   /** Returns a new, unique claim id for this ADD: see `claimId`. */
   readonly newClaim: () => string;
-  /** Where the block is. Default: `blocks`. Only a handover claims in `draining`. */
+  /**
+   * The directory that contains the block. Default: `blocks`. Only a handover claims in a closed block, under
+   * `draining`.
+   */
   readonly area?: Area;
 }
 

@@ -132,7 +132,8 @@ function searchOnce(
 }
 
 /**
- * `check` is true for an address in cooldown or kept for another name, and caches its result. `all` lists those found.
+ * Creates a test for addresses that should not be reused yet. `check` is true for an address in cooldown or kept for
+ * another name, and caches its result. `all` lists those found.
  */
 function restChecker(
   context: WishContext,

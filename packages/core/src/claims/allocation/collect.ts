@@ -59,7 +59,7 @@ export function collectGarbage(
 interface Collectable {
   readonly attachment: Attachment;
   readonly claim: string;
-  /** mtime of the attachment's directory. */
+  /** The modification time of the attachment's directory. */
   readonly changedMs: number;
   readonly wallMs: number;
 }

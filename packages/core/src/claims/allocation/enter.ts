@@ -22,7 +22,8 @@ export function findPlace(host: Host, root: string): Result<RunPlace | 'absent',
   if (stat === 'ENOENT' || stat === 'ENOTDIR') return ok('absent');
   if (typeof stat === 'string') return ioProblem(`inspect ${root}`, stat);
   if (stat.kind !== 'directory') return noDirectory(root, stat.kind);
-  // The plugin reads its user id from /proc, which is slow, and root usually owns the directory.
+  // Look up this process's user id only if root does not own the directory. The plugin reads it from /proc, which is
+  // slow.
   const uid = stat.uid === 0 ? 0 : host.uid();
   if (stat.uid !== uid)
     return open(root, uid, `it belongs to user ${stat.uid}, not to user ${uid}`);

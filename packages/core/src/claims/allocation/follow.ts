@@ -27,7 +27,7 @@ import { isNewer, keptFor, keyOf, leftOf } from './kept.ts';
 import { type AttachRefusal, type Refused, refusalOf } from './refused.ts';
 import { obstacleText, takenBy } from './whyNot.ts';
 
-/** The address that a name has in one pool. */
+/** The address that a sticky name has in one pool. */
 interface Own {
   readonly wish: PoolWish;
   readonly line: NameLine;
@@ -65,7 +65,7 @@ export function claimOwn(
   }
 }
 
-/** The address that `claimOwn` would claim or wait for. */
+/** Looks up the sticky name's own address in these pools, without claiming it or waiting for it. */
 export function ownAddress(context: WishContext, chain: readonly PoolWish[]): Address | undefined {
   return latestOwn(context, chain)?.line.address;
 }

@@ -39,7 +39,7 @@ const doubts = {
   },
 };
 
-/** The addresses that the ADD must return, or why it may allocate nothing. Claims nothing. */
+/** Returns the addresses that a VM's new pod must take over, or refuses the ADD. It claims nothing. */
 export function requiredAddresses(
   context: WishContext,
   guest: Guest | undefined,
@@ -65,7 +65,10 @@ export function requiredAddresses(
   return refused(`cannot tell whether this VM already runs on another node: ${why}`, advice);
 }
 
-/** Refuses if the name has lost a required address while the ADD waited. */
+/**
+ * Refuses the ADD of a VM's pod if it did not get all the addresses that the VM requires. The VM's sticky name can lose
+ * one while the ADD waits.
+ */
 export function missingAddress(
   required: readonly Address[],
   held: readonly { readonly address: Address }[],

@@ -39,7 +39,9 @@ export interface HandoverRole {
   readonly vm: string;
 }
 
-/** Long enough for the names of a network, a namespace, a pod and an interface. */
+/**
+ * The length limit for the id of a VM's interface. It fits the names of a network, a namespace, a pod and an interface.
+ */
 export const maxVmChars = 512;
 
 /** An address of a pool in a run directory. */

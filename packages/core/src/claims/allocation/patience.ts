@@ -19,7 +19,7 @@ import { isLasting, shortageFor } from './whyNoSpace.ts';
  * for another name. This and the next two limits are in milliseconds.
  */
 const otherNodeMs = 2_000;
-/** Replaces `otherNodeMs` while the agent is down or cannot open blocks. */
+/** How long an ADD waits for another node's address while the agent is down or cannot open blocks. */
 const withoutAgentMs = 250;
 /** The wait for a name's container on another node to end. Its node reports a release within about a second. */
 const releaseMs = 3_000;
@@ -96,7 +96,7 @@ export class Patience<T extends Ticket> {
     return isOver ? undefined : { ...asked, leftMs };
   }
 
-  /** A sleep has ended. Returns how long the ADD has waited, in milliseconds. */
+  /** Call it after each sleep. Returns how long the ADD has waited, in milliseconds. */
   woke(): number {
     this.#wakes += 1;
     this.#wokeMs = this.#nowMs();

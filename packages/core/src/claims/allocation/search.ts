@@ -22,7 +22,10 @@ import type { FileErrorCode, Files } from '../types.ts';
 
 /** How many addresses after the cursor are tried without listing the block. They are usually free. */
 const blindCandidates = 8;
-/** How often a search follows a cursor that other ADDs have moved, before it lists blocks. */
+/**
+ * How many times a search restarts at the last allocated address, which concurrent ADDs keep advancing, before it lists
+ * blocks.
+ */
 const blindTries = 3;
 /**
  * An ADD tries the blocks that begin within this many addresses of the cursor's block before it lists all blocks.
@@ -43,7 +46,8 @@ export function* search(area: SearchArea): Generator<Batch, FileErrorCode | unde
   for (let tries = 0; cursor && tries < blindTries; tries++) {
     const block = blockOf(pool, cursor);
     const taken = takenIn(area, block);
-    // Guess only if the link count shows that the block has room. Otherwise too many guesses would fail.
+    // Try addresses without listing the block only if the link count shows that the block has room. Otherwise too many
+    // tries would fail.
     if (typeof taken === 'number') yield blindBatch(area, block, cursor);
     // Read the cursor again: in a burst, other ADDs advance it while this one waits for the CPU.
     const latest = readCursor(files, place, pool);

@@ -17,7 +17,7 @@ import type { RunPlace } from '../layout/paths.ts';
 import { type ClaimRecord, parseRecord } from '../layout/record.ts';
 import type { FileError, Files } from '../types.ts';
 
-/** Where a claim may hold an address. */
+/** The pool, the block and the candidate addresses of a claim. */
 type Places = Pick<ClaimRecord, 'pool' | 'block' | 'candidates'> & Partial<ClaimRecord>;
 
 export interface UndoOptions {

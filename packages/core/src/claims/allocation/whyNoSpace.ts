@@ -74,8 +74,8 @@ export function noSpaceMessage(
 }
 
 /**
- * The text after `noSpaceMessage`: the pools that were tried before `name`, and why a retry may help. `chains`: each
- * pool request with its fallbacks.
+ * The details that follow the first line of a `no-space` refusal: the pools that were tried before `name`, and why a
+ * retry may help. `chains` lists each requested pool with its fallbacks.
  */
 export function noSpaceNotes(
   chains: readonly (readonly PoolWish[])[],
@@ -118,7 +118,7 @@ export function isLasting(shortage: string | undefined): boolean {
   return shortage === 'full' || shortage === 'stranded';
 }
 
-/** Addresses of a block that no container has: network, gateway, broadcast. */
+/** The most addresses of a block that no container can get: its network, gateway and broadcast addresses. */
 const mostReserved = 3n;
 
 function hasUsable(pool: OpenPool, prefix: Prefix): boolean {

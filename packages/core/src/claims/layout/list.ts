@@ -73,7 +73,7 @@ export function listAttachments(
   return found;
 }
 
-/** One attachment, or undefined when it is not there. */
+/** Reads one attachment with its claims. Undefined if it does not exist. */
 export function listAttachment(
   files: Files,
   place: RunPlace,

@@ -23,7 +23,10 @@ export interface ClaimRecord {
   readonly block: Prefix;
   /** The addresses that the claim may allocate, in the order in which it tries them. */
   readonly candidates: readonly Address[];
-  /** `CNI_NETNS` of the ADD, or '': tells later whether the container is still there. */
+  /**
+   * The path of the container's network namespace (`CNI_NETNS`), or ''. It shows later whether the container still
+   * exists.
+   */
   readonly netns: string;
   /** The identity of the namespace that the ADD found at `netns`. */
   readonly sight?: NamespaceSight;

@@ -53,7 +53,7 @@ export interface AgentFile {
   readonly wakesWaiters?: boolean;
   /** True if the agent tells the ADD of a VM's pod where that VM runs. */
   readonly findsVms?: boolean;
-  /** By pool name. `reason` says why no block is free, for example which donors refused. */
+  /** The state of each pool, by name. `reason` says why no block is free, for example which donors refused. */
   readonly pools: Readonly<Record<string, PoolNote>>;
 }
 
@@ -68,7 +68,7 @@ interface PoolNote {
   readonly shortage?: PoolShortage;
 }
 
-/** The result of asking the pool's owners. */
+/** Why no block is available, as the agent learned by asking the members that own space in the pool. */
 interface PoolShortage {
   /** `full`, `stranded`, `cooldown` or `unreachable`. */
   readonly kind: string;

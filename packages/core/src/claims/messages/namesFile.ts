@@ -15,7 +15,7 @@ import type { FileError, Files } from '../types.ts';
 /** The most addresses that a cluster keeps for names, in all pools together. */
 export const maxNames = 4096;
 
-/** A line has at most 160 bytes. */
+/** The size limit of the file, at 160 bytes per line. */
 const maxNamesBytes = 160 * (maxNames + 1);
 
 const states = ['used', 'released', 'unreachable', 'hold-down'] as const;

@@ -7,9 +7,9 @@ import { namesIn, targetOf } from '../layout/access.ts';
 import type { RunPlace } from '../layout/paths.ts';
 import type { FileError, Files } from '../types.ts';
 
-/** What an ADD asks. */
+/** An ADD's question to the agent about where a VM runs. */
 export interface VmQuestion {
-  /** Up to 32 hex digits. */
+  /** The question's unique id: up to 32 hex digits. */
   readonly id: string;
   /** The `nameKey` of the pod's interface. */
   readonly key: string;
@@ -25,7 +25,7 @@ export interface VmAddress {
   readonly ifname: string;
 }
 
-/** What the agent has found. */
+/** The agent's answer about where a VM runs. */
 export interface VmReport {
   /** Why the VM may have a pod that is not listed: the agent did not answer, or reached too few members. */
   readonly doubt?: 'no-agent' | 'no-majority';
@@ -35,7 +35,7 @@ export interface VmReport {
 /** The most addresses in one report. */
 export const maxVmAddresses = 64;
 const maxReportBytes = 1024 * maxVmAddresses;
-/** Files of this age were left by a killed ADD. Milliseconds. */
+/** The age in milliseconds at which a question or a report counts as left behind by a killed ADD. */
 const abandonedMs = 60_000;
 
 function directoryOf(place: RunPlace): string {

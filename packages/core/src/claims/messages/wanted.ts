@@ -36,7 +36,10 @@ export interface FoundWish extends SpaceWish {
 
 /** How often a block request is repeated, in case the agent has restarted and lost it. Milliseconds. */
 export const renewWishMs = 1_000;
-/** Replaces `renewWishMs` for blocks so small that other containers may use up a new one at once. */
+/**
+ * The shorter interval for repeating a block request, for blocks so small that other containers may use up a new one at
+ * once.
+ */
 const renewInTinyMs = 100;
 
 /** How often a request for a block of this pool is repeated. Milliseconds. */

@@ -48,7 +48,10 @@ function argsOf({ args, draw }: FaultEvent): fc.Arbitrary<readonly number[]> {
   return fc.tuple(...args.map(({ least, most }) => fc.integer({ min: least, max: most })));
 }
 
-/** A script that lists what happens, for `check({ script, shrink: false })`: fast-check itself makes it shorter. */
+/**
+ * Draws a script with an explicit list of events, for `check({ script, shrink: false })`: fast-check itself makes it
+ * shorter.
+ */
 export function script(options: ScriptOptions = {}): fc.Arbitrary<Script> {
   const { nodes = 4, actions = 60, lastsMs = tenMinutes } = options;
   const events = fc.record(

@@ -85,7 +85,10 @@ function isAccepted({ registers }: World, from: string, to: string, counter: num
   return registers.of(to).some((estate) => (estate.in[from] ?? 0) >= counter);
 }
 
-/** In a settled cluster, a block is closed for a handover only while its target has the pod or cannot answer. */
+/**
+ * Reports a handover that should have ended. In a settled cluster, its block may stay closed only while its target has
+ * the pod or cannot answer.
+ */
 function leftOver(
   { state, cluster, name, isLeaving }: Machine,
   pods: readonly Pod[],

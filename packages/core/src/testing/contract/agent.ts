@@ -51,7 +51,7 @@ export interface Container {
   readonly id: string;
   /** The container's addresses, one from each pool, as the numbers that `Space` assigns. */
   readonly addresses: readonly number[];
-  /** Its sticky name, if it has one. */
+  /** The container's sticky name, if it has one. */
   readonly name?: string;
 }
 

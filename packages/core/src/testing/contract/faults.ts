@@ -112,7 +112,7 @@ export interface NetFault {
   readonly to: number;
   /** How many earlier messages went from this sender to this receiver. */
   readonly n: number;
-  /** What went wrong. */
+  /** The kind of fault that strikes the message. */
   readonly kind: NetFaultKind;
   /** The delay of the message or of its duplicate, in milliseconds. */
   readonly byMs: number;

@@ -5,7 +5,7 @@
 import type { Estate, OutboxEntry } from '../../estate/types.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
 
-/** What happened in one run. */
+/** The incidents of one run that limit its guarantees. */
 export interface Incidents {
   /** The names of the events that have been attempted so far. */
   readonly tried: Set<string>;

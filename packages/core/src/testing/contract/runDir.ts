@@ -13,7 +13,7 @@ import type { Space } from './space.ts';
 /** A change to a block, or to the usage of all blocks, since the last poll. */
 export type RunEvent =
   | {
-      /** What became of the block. */
+      /** Whether the block was published or withdrawn. */
       readonly type: 'published' | 'withdrawn';
       /** The name of the block's pool. */
       readonly pool: string;
@@ -23,7 +23,7 @@ export type RunEvent =
       readonly request?: number;
     }
   | {
-      /** Containers may use addresses of the block that look free. */
+      /** The block was wiped, so containers may still use addresses in it that look free. */
       readonly type: 'wiped';
       /** The name of the block's pool. */
       readonly pool: string;
@@ -130,7 +130,7 @@ export interface RunDir {
   setVmReport?(id: string, report: VmReport): void;
   /** Plugin: releases an attachment's addresses and returns them. */
   del(attachment: string, nowMs: number): readonly number[];
-  /** What an attachment holds. */
+  /** The addresses that an attachment has. */
   held(attachment: string): readonly number[];
   /** Simulates a reboot, which discards the directory and this boot's block journal. */
   reboot(): void;

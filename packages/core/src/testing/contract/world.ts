@@ -165,7 +165,7 @@ export interface World<Node extends Machine = Machine> extends Incidents, News<M
  * one that is on its way when its connection breaks may still arrive.
  */
 export interface Links {
-  /** @internal What goes wrong with messages. */
+  /** @internal Decides which messages suffer network faults. */
   fates: Fates;
   /** @internal The list that records the injected network faults. Undefined if they are not recorded. */
   struck: NetFault[] | undefined;

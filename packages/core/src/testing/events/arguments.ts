@@ -6,11 +6,11 @@ import type { Argument, Chance, EventName } from '../contract/index.ts';
 
 /** An argument with its distribution. */
 export interface DrawnArgument extends Argument {
-  /** Undefined for a trailing argument that only scripts set. */
+  /** Draws a random value. Undefined for a trailing argument that only scripts set. */
   readonly draw: ((random: Chance) => number) | undefined;
 }
 
-/** By default, all values are equally likely. */
+/** Defines an argument of an event. By default, all its values are equally likely. */
 function arg(
   name: string,
   least: number,
@@ -21,7 +21,7 @@ function arg(
   return { name, says, least, most, draw };
 }
 
-/** All orders of magnitude are equally likely. */
+/** Defines an argument for which all orders of magnitude are equally likely. */
 function scaled(name: string, least: number, most: number, says: string): DrawnArgument {
   return arg(name, least, most, says, (random) => Math.round(random.scaled(least, most)));
 }

@@ -80,7 +80,10 @@ function take({ node, old }: Scene, step: FenceStep): void {
   node.take({ type: 'migration', pool: old.pool.name, step });
 }
 
-/** Takes a step that fences a range, as the agent does, and goes on once it is confirmed. A crash of the agent ends the command. */
+/**
+ * Runs a migration step that fences a range, and continues once the other members have confirmed the fence. A crash of
+ * the agent aborts the command.
+ */
 function fence(
   scene: Scene,
   step: Extract<FenceStep, { range: unknown }>,
@@ -197,7 +200,7 @@ function releaseEnded(scene: Scene): void {
   if (held.length > 0) take(scene, { step: 'release', held });
 }
 
-/** After healing the old allocator is removed everywhere, and the operator ends the migration whatever stage it is in. */
+/** Once faults have ended, removes the old allocator from all machines, and ends the migration whatever its stage. */
 function finish(scene: Scene): void {
   for (const machine of scene.old.machines) {
     machine.isRunning = false;

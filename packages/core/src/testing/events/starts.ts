@@ -42,7 +42,7 @@ function restart(
   return fault(name, (cluster, [pick, downMs = 0]) => {
     const node = nodeAt(cluster, pick);
     if (!node.isUp) return undefined;
-    // The node will stop voting, so the registers that it guards must be able to lose it.
+    // The restarted node will stop voting, so skip the fault if a register that it guards would lose its quorum.
     if (!isHarmless && !canLose(cluster, node)) return undefined;
     node.crash(name, false);
     cluster.after(downMs, () => node.start(words));

@@ -23,7 +23,7 @@ export interface Handover extends Memory {
 /** The parts of a machine that the code that executes effects may use. */
 export interface InnerMachine extends Machine {
   readonly memory: Handover;
-  /** What the write in flight was started by, for the coverage table. */
+  /** The type of input that caused the pending write, for the coverage table. */
   readonly cause: string;
   /** The results of the `forget` commands on this node. */
   readonly forgotten: Forgotten[];

@@ -62,7 +62,7 @@ function probeHoldDowns(node: Machine, clock: Clock): void {
   });
 }
 
-/** What a node is made of. */
+/** The components from which a simulated node is built. */
 export type NodeParts = Pick<
   SimNode,
   'signer' | 'disk' | 'run' | 'tuning' | 'zone' | 'memory' | 'rules'
@@ -82,7 +82,7 @@ export class SimNode implements Machine {
   readonly signer: Signer;
   readonly disk: Disk;
   readonly run: RunDir;
-  /** Its clock. */ readonly clock: Clock = new Clock();
+  /** The node's monotonic clock. */ readonly clock: Clock = new Clock();
   readonly containers: Containers;
   /** @internal */ readonly memory: Handover;
   readonly cluster: World<SimNode>;
@@ -108,7 +108,7 @@ export class SimNode implements Machine {
   /** @internal */ probesHoldDowns?: boolean = false;
   /** Overrides of the default tuning, which apply from the next start. */ tuning: Partial<Tuning>;
   host: number;
-  /** The zone that it announces. */ readonly zone: string;
+  /** The zone that the node announces. */ readonly zone: string;
   /** @internal The functions that apply, hash, sign and verify register writes. */
   readonly rules: NodeState['rules'];
   /** @internal */ cause = '';

@@ -43,7 +43,7 @@ function stormSteps({ nodes, lastsMs }: Script): number {
   return 400_000 + nodes * (lastsMs / 1_000) * 40;
 }
 
-/** What was done in a run. */
+/** The record of the events that a run carried out. */
 interface Played {
   readonly actions: Action[];
   readonly net: NetFault[];

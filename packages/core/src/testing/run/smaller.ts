@@ -66,7 +66,7 @@ function smallest(
   }
 }
 
-/** A script that lists what happens. */
+/** A script with an explicit list of events, instead of rates for random ones. */
 export interface Listed extends Omit<Script, 'events'> {
   readonly events: Exclude<Script['events'], { readonly faults: object }>;
 }

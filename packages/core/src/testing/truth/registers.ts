@@ -28,7 +28,7 @@ interface Guarded {
   readonly votes: Map<string, Set<string>>;
   /** Digests of what is decided, by version. */
   readonly digests: Map<number, string>;
-  /** Epochs and ballots that decided something. */
+  /** The epochs and ballots in which a value was decided. */
   readonly ballots: Set<string>;
   latest: Decided | undefined;
   /** The id of the owner's database that stored the register before it had guardians. */

@@ -60,7 +60,7 @@ class Floods {
     else if ((n & 15) === 0) this.recent[(n >> 4) & 63] = { to, input };
   }
 
-  /** See `Links.flood`. */
+  /** Redelivers the recent message that `pick` selects `copies` times, and returns its type for the trace. */
   send(pick: number, copies: number): string {
     const parcel = this.recent[pick % Math.max(1, this.recent.length)];
     if (parcel === undefined) return 'nothing';

@@ -1,7 +1,7 @@
 /** The state of the network: connections, cuts, and message counts. */
 import type { Machine } from '../contract/index.ts';
 
-/** One direction between two machines. */
+/** The state of the network link from one machine to another, in that direction only. */
 export interface Wire {
   /** The number of messages sent in this direction. */
   sent: number;
