@@ -1,4 +1,4 @@
-/** Lets `main` take the smaller port of release 623671a. */
+/** Lets `main` accept the `Port` interface of release 0.1.0, which had fewer methods. */
 import { main as run } from './main.ts';
 import type { Port } from './port.ts';
 
@@ -16,7 +16,10 @@ export function main(port: Port | MinimalPort): number {
   return run(completed(port));
 }
 
-/** Without `append` the plugin records no timings. Without `nowMs` it measures a wait by the time that it has slept. */
+/**
+ * Supplies the methods that an older port lacks. Without `append`, the plugin records no timings. Without `nowMs`, it
+ * measures a wait by the time that it has slept.
+ */
 function completed(port: MinimalPort & Partial<Pick<Port, 'append' | 'nowMs'>>): Port {
   let sleptMs = 0;
   const added: Partial<Port> = {
@@ -28,7 +31,7 @@ function completed(port: MinimalPort & Partial<Pick<Port, 'append' | 'nowMs'>>):
       port.sleepMs(ms);
     },
   };
-  // A copy would lose the methods of a class instance.
+  // Use a proxy, because copying the port would lose its methods if it is a class instance.
   return new Proxy(added as Port, {
     get(target, key) {
       const value: unknown = Reflect.get(Object.hasOwn(target, key) ? target : port, key);

@@ -24,7 +24,7 @@ import { status } from './verbs/status.ts';
 
 interface KnownVerb {
   readonly run: Verb;
-  /** The first version of the specification that has it. */
+  /** The first version of the CNI specification that has this verb. */
   readonly since: CniVersion;
   /** True if the verb does nothing when the plugin runs as the last entry of a chain. */
   readonly isChained?: boolean;
@@ -108,7 +108,7 @@ function runVerb(port: Port, call: Call): CniResult<JsonObject | undefined> {
   return cniError('config', msg, details + sourceOf(port.files, config.value));
 }
 
-/** CNI specification: a configuration without a version is one of 0.1.0. */
+/** Answers VERSION. The CNI specification treats a configuration without a version as CNI 0.1.0. */
 function answerVersion({ cniVersion }: JsonObject): CniResult<JsonObject> {
   const asked = readText(cniVersion, 'cniVersion');
   return asked.ok ? ok(versionAnswer(asked.value ?? '0.1.0')) : asked;

@@ -6,7 +6,7 @@
 import './requireNode.ts';
 
 export { must, type Refusal, RefusalError, type Result } from '@hedgerow/core';
-// Not through agent/index.ts: its declarations need the types of libp2p, which the package does not install.
+// Export directly, because the declarations of agent/index.ts need libp2p's types, which the package does not install.
 export { createAgent } from './agent/createAgent.ts';
 export type { Born } from './agent/setup/born.ts';
 export { type Founded, type InitOptions, initCluster } from './agent/setup/initCluster.ts';

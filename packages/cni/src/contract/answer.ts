@@ -1,4 +1,4 @@
-/** Answers on standard output, shaped for the version that was asked. */
+/** Builds the JSON that the plugin prints, in the format of the CNI version that the runtime requested. */
 import { contains, formatAddress } from '@hedgerow/core/address';
 import { ipEntry } from '@hedgerow/core/book';
 import type { HeldAddress, OpenPool } from '@hedgerow/core/claims';
@@ -14,7 +14,7 @@ import { atLeast, type CniVersion, supportedVersions } from './versions.ts';
 export interface Given {
   readonly held: HeldAddress;
   readonly pool: OpenPool;
-  /** That pool and its alternatives (fallbacks, and pools of other zones), if there are any. */
+  /** The address's pool and its alternatives (fallbacks, and pools of other zones), if there are any. */
   readonly chain?: Chain | undefined;
 }
 
@@ -51,7 +51,7 @@ export function addAnswer(
   };
 }
 
-/** Before 1.1.0 a route had destination and gateway only. */
+/** Formats a route for a CNI version. Before CNI 1.1.0, a route has only a destination and a gateway. */
 function routeFor(version: CniVersion, { fields }: Route): JsonObject {
   if (atLeast(version, '1.1.0')) return fields;
   return fields.gw === undefined ? { dst: fields.dst } : { dst: fields.dst, gw: fields.gw };
@@ -62,9 +62,9 @@ export function versionAnswer(asked: string): JsonObject {
   return { cniVersion: asked, supportedVersions };
 }
 
-/** A runtime shows an error in one Event, after text of its own. */
+/** The length limit of an error's details. They must fit into one Kubernetes Event, after the runtime's own text. */
 const maxDetails = 400;
-/** The codes whose details quote the agent, which may have many reasons. */
+/** The error codes whose details quote the agent's list of reasons, which can be long. */
 const quotingAgent: readonly number[] = [
   errorCode.tryAgain,
   errorCode.notAvailable,

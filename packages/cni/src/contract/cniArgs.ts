@@ -69,7 +69,7 @@ export function readNames(port: Port, config: JsonObject): CniResult<Names> {
   const said = ipam.ok ? readText(ipam.value.stickyName, 'ipam.stickyName') : ipam;
   if (!said.ok) return said;
   const pod = podIn(port.env('CNI_ARGS') ?? '');
-  // A container may have several interfaces on one network.
+  // The sticky name includes the interface, because a container may have several interfaces on one network.
   const name = said.value ?? (pod && lastingName(pod));
   const stickyName = `${name}:${port.env('CNI_IFNAME')}`;
   const vm = pod !== undefined && isLauncher(pod) ? { isVm: true } : {};

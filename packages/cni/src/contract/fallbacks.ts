@@ -22,7 +22,7 @@ import { allPoolNames } from './podPools.ts';
 /** The pools that may supply one address, in the order in which they are tried. */
 export type Chain = readonly OpenPool[];
 
-/** The chosen pools, each followed by its fallbacks. */
+/** Lists the names of the chosen pools, each followed by the names of its fallback pools. */
 export function withFallbackNames(
   chosen: readonly string[],
   { fallbackPools }: IpamConfig,
@@ -31,8 +31,8 @@ export function withFallbackNames(
 }
 
 /**
- * One chain for each chosen pool. `pools`: those of `withFallbackNames`. A fallback of the other family follows the first chosen pool of
- * its own family, so that Podman's single list serves a dual-stack network.
+ * Groups `pools`, in the order of `withFallbackNames`, into one chain for each chosen pool. A fallback of another
+ * address family joins the first chain of its own family, so that Podman's single list serves a dual-stack network.
  */
 export function chainsOf(chosen: readonly string[], pools: readonly OpenPool[]): readonly Chain[] {
   const chains = pools.filter(({ name }) => chosen.includes(name)).map((pool) => [pool]);
@@ -45,7 +45,7 @@ export function chainsOf(chosen: readonly string[], pools: readonly OpenPool[]):
   return chains;
 }
 
-/** `ipam.gateway` for an address of `pool`. One that lies in another pool of the chain is the router of that pool alone. */
+/** Returns `ipam.gateway` for an address of `pool`, or undefined if that gateway lies in another pool of the chain. */
 export function gatewayIn(
   pool: OpenPool,
   chain: Chain,
@@ -54,7 +54,7 @@ export function gatewayIn(
   return typeof gateway === 'object' && otherPoolOf(gateway, pool, chain) ? undefined : gateway;
 }
 
-/** The routes for an address of `pool`: those through the router of another pool of the chain go through `gateway`. */
+/** Returns the routes for an address of `pool`. `gateway` replaces any next hop in another pool of the chain. */
 export function routesIn(
   pool: OpenPool,
   chain: Chain,
@@ -111,7 +111,8 @@ function pluginMisfit(config: JsonObject, [first]: Chain, pool: OpenPool): Misfi
   if (pool.prefix.family !== family)
     return [`it is not an IPv${family} pool`, `name an IPv${family} pool`];
   const isRouter = config.isGateway === true || config.isDefaultGateway === true;
-  // With `forceAddress` the bridge changes its address, which cuts off the containers of the other pool.
+  // A bridge that is the gateway holds one IPv4 subnet. Its option `forceAddress` does not help: the bridge would
+  // change its address, which cuts off the containers of the other pool.
   if (config.type !== 'bridge' || !isRouter || family !== 4) return undefined;
   return [
     'the bridge plugin with isGateway holds only one IPv4 subnet',
@@ -141,7 +142,10 @@ function routingMisfit(config: JsonObject, chain: Chain, pool: OpenPool, ipam: I
   ];
 }
 
-/** The gateways that the network's containers get in a pool; undefined stands for none. With `subnet=block`, that of the first block. */
+/**
+ * Lists the gateways that the network's containers get in a pool. An undefined item means no gateway. With
+ * `subnet=block`, the first block's gateway represents all blocks.
+ */
 function routersOf(
   pool: OpenPool,
   chain: Chain,

@@ -18,12 +18,12 @@ export function parseObject(text: string): JsonObject {
   }
 }
 
-/** A field is not what it must be: code 7. */
+/** Returns the CNI error (code 7) for an invalid field. `must` describes a valid value. */
 export function badField(field: string, must: string): ReturnType<typeof cniError> {
   return cniError('config', `${field} must be ${must}`, 'correct the network configuration');
 }
 
-/** Templates often quote numbers. Returns any other value unchanged. */
+/** Converts a numeric string to a number, because templates often quote numbers. Returns other values unchanged. */
 export function numberOf(value: unknown): unknown {
   return typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
 }

@@ -1,6 +1,6 @@
 /**
- * Standard input and environment as CNI gives them, checked: what every verb needs. The rest of the
- * network configuration is read by those verbs that need it (DEL works with a broken one).
+ * Reads and validates the input that every CNI verb needs, from standard input and the environment. Each verb reads the
+ * rest of the network configuration itself, so that DEL works even if that part is invalid.
  */
 import { ok } from '@hedgerow/core';
 import {
@@ -15,7 +15,7 @@ import type { Port } from '../port.ts';
 import { type CniResult, cniError } from './errors.ts';
 import { badField, isObject, type JsonObject, readObject, readText } from './fields.ts';
 
-/** Standard input of GC lists all attachments of a node; nothing needs more than this. */
+/** The size limit of standard input. The largest input is that of GC, which lists all attachments of a node. */
 const maxInputBytes: number = 4 * 1024 * 1024;
 
 /** Standard input as a JSON object. */

@@ -30,17 +30,15 @@ export interface Route {
 }
 
 export interface IpamConfig {
-  /**
-   * A container gets one address from each, in order, unless its pod or namespace selects others: see `choosePools`.
-   */
+  /** A container gets one address from each of these pools, unless `choosePools` selects others for its pod. */
   readonly pools: readonly string[];
   readonly routes: readonly Route[];
   readonly dns: JsonObject;
-  /** Replaces the gateway of its family, or `none`. */
+  /** An address replaces the gateway of the pools in its address family. With `none`, containers get no gateway. */
   readonly gateway: Address | 'none' | undefined;
   /** The parts of its pools that the network allocates in, each with its own prefix length and gateway. */
   readonly subnets?: readonly Link[] | undefined;
-  /** Added to every answer, and never claimed. */
+  /** Fixed addresses that the plugin adds to every ADD result without allocating them. */
   readonly staticAddresses?: readonly Link[] | undefined;
   /** For a pool, the pools that are tried in turn when it has no free address. */
   readonly fallbackPools?: ReadonlyMap<string, readonly string[]> | undefined;
@@ -51,7 +49,7 @@ export interface IpamConfig {
   readonly requested: readonly string[];
 }
 
-/** For ADD and STATUS: like `readIpam`, and obeys or refuses keys that are misspelled or misplaced. */
+/** Reads `ipam` for ADD and STATUS. Unlike `readIpam`, it first corrects or refuses misspelled and misplaced keys. */
 export function readCheckedIpam(port: Port, config: JsonObject): CniResult<IpamConfig> {
   const routed = withRouting(config, port.env('CNI_IFNAME') ?? '');
   if (!routed.ok) return routed;
@@ -162,7 +160,7 @@ function readExcluded(value: unknown): CniResult<readonly Prefix[]> {
   if (!texts.ok) return texts;
   const parsed = parseExcluded(texts.value ?? []);
   if (!parsed.ok) return cniError('config', 'ipam.exclude is not valid', parsed.error.message);
-  // Merge them, because the search compares each candidate with every exclusion.
+  // Merge the exclusions, because the search for a free address compares each candidate with all of them.
   return ok(mergePrefixes(parsed.value));
 }
 

@@ -83,7 +83,10 @@ export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
   return ok(undefined);
 }
 
-/** Advice for an unknown routing key in `ipam`. None if it is off, a comment, or repeated outside `ipam`. */
+/**
+ * Returns advice for an unknown key of `ipam` that seems to concern routing. Returns undefined if the key is a comment,
+ * is empty or false, or has the same value outside `ipam`.
+ */
 function routingAdvice(key: string, value: unknown, config: JsonObject): string | undefined {
   const isRouting = /^(?!.*(comment|note))(?=[a-z]).*(gateway|gw$|route|masq)/i.test(key);
   if (!isRouting || !value || String(value) === '' || config[key] === value) return undefined;

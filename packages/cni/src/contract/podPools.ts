@@ -23,13 +23,13 @@ export interface PoolChoice {
   readonly pod?: string;
 }
 
-/** Namespaces by a pattern, in which `*` stands for any text, with the pools of their pods. */
+/** A pattern for Kubernetes namespaces, in which `*` matches any text, and the pools that their pods use. */
 interface Group {
   readonly pattern: string;
   readonly pools: readonly string[];
 }
 
-/** True where not every container of the network gets addresses of the same pools. */
+/** True if the configuration lets different containers of the network use different pools. */
 export function hasChoice({ ipam }: JsonObject): boolean {
   const keys = readObject(ipam, 'ipam');
   return keys.ok && (keys.value.poolsByNamespace ?? keys.value.allowedPools) !== undefined;
@@ -101,7 +101,7 @@ function chooseWanted(
   );
 }
 
-/** The annotation, where the runtime hands it over and the pod has it. */
+/** Reads the pod annotation that selects pools, if the pod has one and the runtime passes annotations. */
 function readWanted({ runtimeConfig }: JsonObject): CniResult<string | undefined> {
   const runtime = readObject(runtimeConfig, 'runtimeConfig');
   if (!runtime.ok) return runtime;
@@ -138,7 +138,7 @@ export function readPoolList(value: unknown, field: string): CniResult<readonly 
   return badField(field, poolList);
 }
 
-/** At least one name, all different, each that of a pool. */
+/** True if the list has at least one name, no duplicates, and only valid pool names. */
 export function isPoolList(names: readonly string[]): boolean {
   return names.length > 0 && names.every(isPoolName) && new Set(names).size === names.length;
 }

@@ -1,7 +1,7 @@
 /**
- * Keys that decide where packets go, but have another name or place than the specification's: `via` in a route, `gw` in
- * `ipam`, `gateway` and `routes` beside `ipam`. One with a single meaning is obeyed rather than refused, so that a network
- * in which it repeats the default keeps working. One that conflicts, or that no CNI result can express, is refused.
+ * Normalizes routing keys that have a nonstandard name or place: `via` in a route, `gw` in `ipam`, and `gateway` or
+ * `routes` beside `ipam`. The plugin obeys an unambiguous key, so that a network in which the key repeats the default
+ * keeps working. It refuses a key that conflicts with another, or that a CNI result cannot express.
  */
 import { ok } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
@@ -11,7 +11,7 @@ import { badField, isObject, isSlip, type JsonObject, numberOf, plain } from './
 /** Main plugins that are known to have no `gateway` or `routes` key of their own. */
 const reference = ['bridge', 'ptp', 'macvlan', 'ipvlan', 'vlan', 'host-device', 'tap', 'dummy'];
 
-/** Frequent keys that need no second look. Matching each key against the patterns below would slow every ADD. */
+/** Common valid keys, which skip the patterns below. Matching every key against those would slow each ADD. */
 const usual = {
   beside: new Set(
     'cniVersion name type ipam bridge master mode dns args capabilities runtimeConfig'.split(' '),
@@ -22,13 +22,17 @@ const usual = {
 /** A value, and the field in which it was written. */
 type Found = readonly [field: string, value: unknown];
 
-/** The configuration with all such keys moved to `ipam.gateway` and `ipam.routes`. `ifname`: empty if unknown. */
+/**
+ * Returns the configuration with its nonstandard routing keys moved to `ipam.gateway` and `ipam.routes`. `ifname` is
+ * the container's interface, or '' if that is unknown.
+ */
 export function withRouting(config: JsonObject, ifname: string): CniResult<JsonObject> {
   if (!isObject(config.ipam) || isUsual(config, config.ipam)) return ok(config);
   const ipam: Record<string, unknown> = { ...config.ipam };
   const gateways = take(ipam, 'ipam.', isGatewayKey);
   const lists: Found[] = [['ipam.routes', ipam.routes ?? []]];
-  // Another main plugin may own such a key: there it counts only if it has the shape of ours.
+  // An unknown main plugin may have its own `gateway` or `routes` key. Use such a key only if its value has the format
+  // that this plugin expects.
   const isOurs = reference.includes(String(config.type));
   for (const [key, value] of Object.entries(config)) {
     if (typeof value === 'string' && value !== '' && isGatewayKey(plain(key))) {
@@ -86,7 +90,7 @@ function agreed([first, ...others]: readonly Found[]): CniResult<unknown> {
   return cniError('config', `${first[0]} conflicts with ${other[0]}`, `keep one of ${values}`);
 }
 
-/** The routes of `ipam`, then those beside it. A route that stands in both places counts once. */
+/** Merges the routes inside `ipam` with those at the top level. A route that is in both lists appears once. */
 function mergeRoutes(lists: readonly Found[], ifname: string): CniResult<readonly JsonObject[]> {
   const routes: JsonObject[] = [];
   for (const [name, list] of lists) {

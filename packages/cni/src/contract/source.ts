@@ -1,4 +1,4 @@
-/** Where a wrong configuration comes from. Runtimes pass its content, but not its path. */
+/** Finds the file of an invalid configuration, for error messages. Runtimes pass its content, but not its path. */
 import type { Files } from '@hedgerow/core/claims';
 import { type JsonObject, parseObject } from './fields.ts';
 

@@ -51,7 +51,10 @@ function linkOf(fields: unknown, key: string): Link | undefined {
   return { address: address.value, prefix, gateway };
 }
 
-/** What `subnets` keeps a network from allocating in a pool. Nothing if none of them lies in the pool. */
+/**
+ * Returns the prefixes of a pool that a network with these `subnets` must not allocate. The list is empty if no subnet
+ * overlaps the pool.
+ */
 export function outsideSubnets(pool: Prefix, subnets: readonly Link[] = []): readonly Prefix[] {
   const own = subnets.filter(({ prefix }) => overlaps(prefix, pool));
   if (own.length === 0) return [];
@@ -69,7 +72,7 @@ export function outsideSubnets(pool: Prefix, subnets: readonly Link[] = []): rea
   ];
 }
 
-/** The entry of `ips` for an address on a link. */
+/** Builds the entry of the CNI result's `ips` for an address, with the link's prefix length and gateway. */
 export function linkEntry({ prefix, gateway }: Link, address: Address): JsonObject {
   return {
     address: `${formatAddress(address)}/${prefix.length}`,

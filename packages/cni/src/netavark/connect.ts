@@ -93,7 +93,7 @@ function remove(port: DriverPort, config: PluginConfig, subject: Subject): Resul
   return removed;
 }
 
-/** What `podman inspect` shows. */
+/** Converts a CNI result to the network status that `podman inspect` shows. */
 function statusOf(result: JsonObject, { interfaceName }: Connection): Result<JsonObject> {
   const own = objectsIn(result, 'interfaces').find(
     (each) => textIn(each, 'name') === interfaceName && textIn(each, 'sandbox') !== '',

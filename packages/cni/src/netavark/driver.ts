@@ -1,4 +1,4 @@
-/** One call of the driver: `create`, `setup NETNS`, `teardown NETNS` or `info`, JSON in and out, as netavark has it. */
+/** Runs one call of the netavark plugin protocol: `create`, `setup NETNS`, `teardown NETNS` or `info`. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { isObject, type JsonObject, parseObject } from '../contract/fields.ts';
 import { version } from '../contract/versions.ts';
@@ -8,7 +8,7 @@ import { callPlugin } from './plugins.ts';
 import type { DriverPort } from './port.ts';
 import { objectsIn, readConnection, readNetwork, textIn } from './said.ts';
 
-/** Enough for the longest list of ports that Podman accepts. */
+/** The size limit of standard input. It fits the longest list of ports that Podman accepts. */
 const maxInputBytes = 16 * 1024 * 1024;
 
 /** Returns the exit status: 0, or 1 with `{"error":"text"}` as the answer. */

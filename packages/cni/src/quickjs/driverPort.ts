@@ -9,7 +9,7 @@ const maxWordsBytes = 8192;
 
 export const quickjsDriverPort: DriverPort = {
   ...quickjsPort,
-  // Read them from /proc, because the engine's own arguments date from when the executable was built.
+  // Read the arguments from /proc, because those that QuickJS reports date from when the executable was built.
   words: () =>
     String.fromCharCode(...readBytes('/proc/self/cmdline', maxWordsBytes))
       .split('\0')

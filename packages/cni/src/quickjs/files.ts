@@ -1,7 +1,7 @@
 /**
- * Files over QuickJS's `os`. Its only call for removal, `os.remove`, is remove(3): it takes files and empty
- * directories alike. A slash at the end makes it fail on anything but a directory; that is `rmdir` here.
- * `unlink` is called with names of symlinks only, which the claims protocol makes sure of.
+ * Implements `Files` with QuickJS's `os` module. Its only removal call, `os.remove`, removes both files and empty
+ * directories. `rmdir` therefore appends a slash, which makes the call fail on anything but a directory. `unlink` needs
+ * no such guard, because the allocation code calls it only on symlinks.
  */
 import * as os from 'quickjs:os';
 import * as std from 'quickjs:std';
@@ -24,7 +24,7 @@ const codes: Readonly<Record<number, FileErrorCode>> = {
   40: 'ELOOP',
 };
 
-/** The code of a call's return value: 0 is success, errno comes with either sign. */
+/** Converts a system call's result to an error code. 0 means success, and an errno may have either sign. */
 function codeOf(value: number): FileErrorCode | undefined {
   return value === 0 ? undefined : (codes[Math.abs(value)] ?? 'OTHER');
 }
@@ -49,7 +49,7 @@ export const quickjsFiles: Files = {
   readText(path, maxBytes) {
     const stat = lstat(path);
     if (typeof stat === 'string') return stat;
-    // `std.open` would follow a link, and wait for the writer of a pipe.
+    // Check the file's type first, because `std.open` would follow a symlink, or block on a named pipe.
     const { kind } = stat;
     if (kind === 'symlink') return 'ELOOP';
     if (kind !== 'file' || stat.size > maxBytes) return kind === 'directory' ? 'EISDIR' : 'EINVAL';
@@ -65,7 +65,7 @@ export const quickjsFiles: Files = {
   },
   appendTimed: (path, line) => system.append(path, line, maxNotesBytes, true),
   touch(path) {
-    // `os.utimes` would follow a link.
+    // Check the file's type first, because `os.utimes` would follow a symlink.
     const stat = lstat(path);
     if (typeof stat === 'string') return stat;
     if (stat.kind === 'symlink') return 'ELOOP';

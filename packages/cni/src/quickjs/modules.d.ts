@@ -3,7 +3,7 @@
 
 /** The functions of `scripts/plugin/system.c`. They are added after the modules have loaded. */
 declare const system: {
-  /** What is known of a file, or a positive errno. */
+  /** Returns a file's metadata without following a symlink, or a positive errno. */
   lstat(
     path: string,
   ): (import('@hedgerow/core/claims').FileStat & { readonly size: number }) | number;

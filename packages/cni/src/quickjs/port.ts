@@ -34,7 +34,10 @@ function drainInput(): void {
   }
 }
 
-/** The pipe gets its name only when it is open: the agent removes a ticket that has no reader. */
+/**
+ * Creates a ticket as a named pipe. It opens the pipe under a temporary name first, because the agent removes a ticket
+ * that has no reader.
+ */
 function openTicket(path: string): PortTicket | undefined {
   const prepared = `${path}.new`;
   const fd = system.openFifo(prepared);
@@ -61,7 +64,7 @@ export const quickjsPort: Port = {
     return undefined;
   },
   answer(text) {
-    // Otherwise SIGPIPE would kill the process before it could release the undelivered addresses.
+    // Ignore SIGPIPE, which would kill the process before it could release the undelivered addresses.
     os.signal(os.SIGPIPE, undefined);
     std.out.puts(text);
     std.out.flush();

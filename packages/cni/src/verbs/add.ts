@@ -1,4 +1,4 @@
-/** ADD: one address of each pool, all or none. Refused for an attachment that has its addresses. */
+/** ADD allocates one address from each pool, or none at all. It refuses an attachment that already has addresses. */
 import { ok } from '@hedgerow/core';
 import { contains, enclosingPrefix, type Prefix } from '@hedgerow/core/address';
 import { checkRequested } from '@hedgerow/core/book';
@@ -43,8 +43,8 @@ import { type Waiting, waiter } from './waiter.ts';
 const pauseMs = 2;
 
 /**
- * Gives the agent a moment to tell other nodes of a name, because its container may start there next. Returns at once unless the name
- * is new in a pool whose addresses follow names.
+ * Waits briefly for the agent to tell other nodes of a new sticky name, because the container may start on one of them
+ * next. It waits only in pools whose sticky addresses move between nodes.
  */
 function announce(
   port: Port,
@@ -87,7 +87,7 @@ export const add: Verb = (request) => {
   const wishes = choice.ok ? makeWishes(request, entered.value, choice.value, ipam.value) : choice;
   if (!wishes.ok) return orHeld(port, place, attachment.value, wishes);
   const { chains, skipped } = wishes.value;
-  // An authority may change pools while this waits for a block.
+  // Track the latest version of each pool, because an authority may change pools while the ADD waits for a block.
   const now = new Map(chains.flat().map(({ pool }) => [pool.name, pool]));
   const waiting: Waiting = { port, place, agent, mayExtend: ipam.value.isDefaultWait === true };
   const context: AttachContext = {
@@ -115,7 +115,7 @@ export const add: Verb = (request) => {
   request.ifUnheard(() => takeBack(port.files, place, attachment.value, held.value));
   const given = held.value.flatMap((one, at) => {
     const pool = now.get(one.pool);
-    // A gateway in another zone's pool is replaced like one in a fallback.
+    // Treat the pools of other zones like fallbacks, so that a configured gateway in one of them is replaced.
     const others = skipped.filter(({ prefix }) => prefix.family === one.address.family);
     const hasOthers = ipam.value.fallbackPools !== undefined || others.length > 0;
     const chain = hasOthers ? chains[at]?.map((wish) => wish.pool).concat(others) : undefined;

@@ -44,7 +44,7 @@ export function enter(
 
 const pauseMs = 20;
 
-/** The codes for an agent that was not up on this boot, and for one that is silent for too long. */
+/** The error codes to report if no agent has run on this boot (`never`), or if it has been silent for too long. */
 interface HeardCodes {
   readonly never: keyof typeof errorCode;
   readonly silent: keyof typeof errorCode;

@@ -19,13 +19,16 @@ import {
 import { agentSocketPath, wasJustStarted } from '@hedgerow/core/internal/noSpace';
 import type { Port } from '../port.ts';
 
-/** The agent usually answers within 2 s. Milliseconds, as are the next two. */
+/** How long an ADD waits for the agent's report on a VM, which usually arrives within 2 s. */
 const answerMs = 3_000;
 /** The wait for an agent that is starting, or still listens on its socket. It may be connecting to its peers, or short of CPU. */
 const busyAgentMs = 15_000;
 const longestPauseMs = 100;
 
-/** Undefined if the ADD needs no report. `served` and `skipped` are the network's pools. */
+/**
+ * Asks the agent where the VM of a KubeVirt launcher pod runs. Returns undefined if the ADD does not need to know.
+ * `served` are the network's pools in this node's zone, and `skipped` are its other pools.
+ */
 export function findGuest(
   port: Port,
   { place, attachment, isVm, pod, stickyName }: AttachContext,

@@ -80,7 +80,7 @@ function readValid(config: JsonObject): CniResult<ReadonlySet<string>> {
     for (const [at, one] of list.entries()) {
       if (!isObject(one) || typeof one.containerID !== 'string' || typeof one.ifname !== 'string')
         return badField(`${key}[${at}]`, 'an object with "containerID" and "ifname"');
-      // A name that no attachment can have matches none.
+      // The names need no validation, because an invalid name matches no attachment.
       names.add(`${one.containerID}:${one.ifname}`);
     }
   }

@@ -83,7 +83,7 @@ function checkChoice(
   const pools = readPools(port, place, { ...choice, pools: names }, agent, 'notAvailable');
   if (!pools.ok) return pools;
   const here = chooseInZone(chainsOf(choice.pools, pools.value), []);
-  // A change of zones must not evict running pods.
+  // By default, STATUS succeeds even if no pool serves this zone: a change of zones must not evict running pods.
   if (!here.ok)
     return notReadyWhenFull
       ? cniError('notAvailable', here.error.message, zoneAdvice)

@@ -29,7 +29,10 @@ export interface Waiting {
   readonly agent: AgentFile | undefined;
   /** True if the network sets no `waitMs`, so that the wait may be longer in a burst. */
   readonly mayExtend?: boolean;
-  /** Created at the first wait, so that other ADDs pay nothing for it. The caller must call `patience.asker.end()`. */
+  /**
+   * The state of the wait. It is created at the first wait, so ADDs that never wait do not pay for it. The caller must
+   * call `patience.asker.end()`.
+   */
   patience?: Patience<PortTicket>;
 }
 
@@ -61,8 +64,9 @@ export function waiter(
 }
 
 /**
- * True if many ADDs wait, a name moves here, or blocks have opened during the wait and gone to others, as at the end of a burst. The agent must be alive, and
- * have reported no obstacle.
+ * True if the ADD should wait longer than usual. That holds if many ADDs are waiting, if its sticky address is moving
+ * to this node, or if other ADDs took the blocks that opened meanwhile. The agent must also be running, and must have
+ * reported no obstacle.
  */
 function isBurst(
   { port, place }: Waiting,

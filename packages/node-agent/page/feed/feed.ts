@@ -58,7 +58,7 @@ export class Feed {
     return this.#history.at(timeMs);
   }
 
-  /** Oldest first. */
+  /** The entries of the agent's journal, oldest first. */
   get entries(): readonly JournalEntry[] {
     return this.#entries;
   }
@@ -167,7 +167,7 @@ export function movesIn(before: Snapshot, { set, gone }: Change): readonly Move[
   });
 }
 
-/** Who owned the whole prefix. */
+/** Returns the owner of the piece that contains the whole prefix, if the snapshot has such a piece. */
 function ownerAround(
   { pieces, pools }: Snapshot,
   pool: string,

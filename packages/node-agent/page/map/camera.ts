@@ -1,4 +1,4 @@
-/** Which part of the map is seen, and how large. Pure. */
+/** Pure functions that compute the visible part of the map and its scale. */
 import { bitsOf, type Prefix } from '@hedgerow/core/address';
 import { type Rect, rectOf } from './hilbert.ts';
 import type { Scene } from './scene.ts';
@@ -53,7 +53,7 @@ export function onScreen({ left, top, unit }: Frame, { x, y, k }: Transform, rec
   };
 }
 
-/** True when some of it is on the screen. */
+/** True if any part of the rectangle is on the screen. */
 export function isVisible({ x, y, width, height }: Rect, size: Size): boolean {
   return x < size.width && y < size.height && x + width > 0 && y + height > 0;
 }

@@ -4,7 +4,7 @@
  */
 import { bitsOf, type Prefix } from '@hedgerow/core/address';
 
-/** Left top corner, width and height; the pool itself is 1 wide, and 1 or half as high. */
+/** A rectangle in map units, with its top left corner at x, y. The whole pool is 1 wide, and 1 or 0.5 high. */
 export interface Rect {
   readonly x: number;
   readonly y: number;
@@ -12,7 +12,7 @@ export interface Rect {
   readonly height: number;
 }
 
-/** A part of the curve: it starts at the corner x, y and ends at the far end of `v`. */
+/** A square of the Hilbert curve, with the sides `u` and `v`. The curve enters at x, y and leaves at the end of `v`. */
 interface Turtle {
   readonly x: number;
   readonly y: number;
@@ -90,7 +90,10 @@ function isInside({ x, y, width, height }: Rect, atX: number, atY: number): bool
   return atX >= x && atY >= y && atX < x + width && atY < y + height;
 }
 
-/** The prefix of the same length beside this one: `dx` to the right, `dy` down. Itself at the edge. */
+/**
+ * Returns the prefix of the same length that lies `dx` cells to the right and `dy` cells down. Returns `prefix` itself
+ * if that place is outside the pool.
+ */
 export function neighbour(pool: Prefix, prefix: Prefix, dx: number, dy: number): Prefix {
   const { x, y, width, height } = rectOf(pool, prefix);
   const [toX, toY] = [x + (0.5 + dx) * width, y + (0.5 + dy) * height];

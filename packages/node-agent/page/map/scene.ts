@@ -48,7 +48,7 @@ export interface Scene {
   readonly reportedUse?: ReadonlyMap<MemberId, number>;
 }
 
-/** Undefined when there is no such pool. */
+/** Lays out the named pool. Returns undefined if the snapshot has no such pool. */
 export function sceneOf(snapshot: Snapshot, name: string): Scene | undefined {
   const about = snapshot.pools[name];
   if (about === undefined) return undefined;
@@ -78,7 +78,7 @@ function areasOf(pieces: Snapshot['pieces'], name: string, pool: Prefix): readon
   return areas.sort((a, b) => (a.owner < b.owner ? -1 : a.owner > b.owner ? 1 : 0));
 }
 
-/** What part of the pool each member owns, 0 to 1. Owners of nothing are not in it. */
+/** Returns the fraction of the pool that each member owns, from 0 to 1. Omits members that own nothing. */
 export function sharesOf({ pool, areas }: Scene): ReadonlyMap<MemberId, number> {
   const whole = areaOf(rectOf(pool, pool));
   const shares = new Map<MemberId, number>();

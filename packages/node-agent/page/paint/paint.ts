@@ -7,7 +7,7 @@ import { ink } from './look.ts';
 import { paintNames } from './names.ts';
 import type { Picture, Seen } from './picture.ts';
 
-/** How long before its end a mark begins to fade. */
+/** How long an outline takes to fade out before it expires. */
 const fadeMs = 3000;
 /** The smallest spacing, in pixels, at which the grid is drawn. */
 const minStep = 12;

@@ -42,7 +42,7 @@ export interface Seen {
   readonly at: Rect;
 }
 
-/** An outline. */
+/** An outline that highlights a prefix on the map. */
 export interface Mark {
   readonly rect: Rect;
   /** `pointer`: under the mouse. `cursor`: selected. `fresh`: just transferred to another member. */

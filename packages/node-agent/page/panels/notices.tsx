@@ -114,7 +114,7 @@ interface UnheardProps {
   readonly snapshot: Snapshot;
   readonly silent: readonly MemberId[];
   readonly reasons: readonly string[];
-  /** False where the general steps could fail, or contradict the recovery steps. */
+  /** Whether to show the general advice. It is hidden if it could fail, or would contradict the recovery plan. */
   readonly hasSteps: boolean;
 }
 

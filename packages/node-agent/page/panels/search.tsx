@@ -92,7 +92,7 @@ function Hits({ found, chosen, note, onGo }: HitsProps) {
           id={`found-${at}`}
           aria-selected={at === chosen}
           tabIndex={-1}
-          // Otherwise the field would lose focus, and hide this list before the click.
+          // Prevent the default action, which would blur the search field and hide this list before the click.
           onPointerDown={(event) => event.preventDefault()}
           onClick={() => onGo(each)}
         >

@@ -110,8 +110,8 @@ export class MapView {
   }
 
   /**
-   * The neighbour of `place`. If `place` is not of the size selectable at this zoom, the selectable prefix at its
-   * centre.
+   * Returns the prefix that an arrow key selects: the neighbour of `place`. If `place` is too large or too small to
+   * select at this zoom, returns the selectable prefix at its centre.
    */
   beside(place: Prefix | undefined, dx: number, dy: number): Prefix | undefined {
     const { scene } = this.#shown ?? {};

@@ -41,7 +41,7 @@ export function blocksIn({ blocks }: Scene, place: Prefix): readonly Block[] {
   return blocks.filter(({ prefix }) => covers(place, prefix));
 }
 
-/** `10.244.3.0/26  alder  open, 12 of 64 in use` */
+/** Describes a prefix in one line, such as `10.244.3.0/26 alder open, 12 of 64 in use`. */
 export function describe(scene: Scene, snapshot: Snapshot, place: Prefix): string {
   const owners = ownersAt(scene, place);
   const names = owners.slice(0, 3).map((owner) => nameOf(snapshot, owner));

@@ -57,7 +57,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
     await stopParts(parts, start.error.message);
     return start;
   }
-  // Live addresses are held before any member can request space.
+  // Find and withhold the addresses that are live without a claim, before any member can request space.
   parts.tasks.kernel.start?.();
   await parts.tasks.kernel.look();
   const listening = await parts.transport.start();
@@ -115,7 +115,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.names.look();
   };
   const order: readonly Task[] = [
-    // These must be ready for the reducer's first effect.
+    // The following tasks start first, because the reducer's first effect may need them.
     logAllocations(parts),
     tasks.telling,
     tasks.hints,
@@ -125,7 +125,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.durable,
     tasks.effects,
     { start: boot },
-    // These need a reducer that has started.
+    // The following tasks need a reducer that has started.
     tasks.host,
     announceAddresses(parts),
     tasks.migrationHolds,
@@ -137,14 +137,14 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     sweepProbes(parts),
   ];
   for (const task of order) task.start?.();
-  // The reducer's effects call these, so they stop last.
+  // These tasks stop last, because the reducer's effects call them.
   const last: readonly Task[] = [tasks.telling, tasks.hints, tasks.names, tasks.host, tasks.lan];
   return () => {
     for (const task of [...order.filter((each) => !last.includes(each)), ...last]) task.stop?.();
   };
 }
 
-/** `why`: the reason that plugins report from then on when no address is free. */
+/** Stops all parts of the agent. From then on, plugins report `why` as the reason when no address is free. */
 async function stopParts(parts: Parts, why?: string): Promise<void> {
   const { shell, transport, routes, runDirectory, lateStore, votes, state } = parts;
   // Tell the guardians, so that they accept this member's next start without waiting for this one to time out.

@@ -158,7 +158,7 @@ async function keepTrying(
   }
 }
 
-/** Gives the agent a moment to tell other nodes of a new name. */
+/** Waits briefly for the agent to tell other nodes of a new sticky name. */
 async function untilListed(isListed: () => boolean): Promise<void> {
   const untilMs = performance.now() + listNameMs;
   while (!isListed() && performance.now() < untilMs) await sleep(2);
@@ -192,7 +192,7 @@ function attempt(
       attachment: asked.attachment,
       ...asked.named,
       netns: asked.netns,
-      // A repeated call may get the same answer, because no runtime in between undoes an ADD with a DEL.
+      // A repeated call returns the same addresses. That is safe here, because no runtime undoes the call with a DEL.
       repeat: 'answer',
       newAdd: () => randomBytes(16).toString('hex'),
       wallMs: host.wallMs,
@@ -210,7 +210,7 @@ function attempt(
     wishes.value.map((wish) => withEarlierChoice(wish, earlier)),
   );
   if (!held.ok) {
-    // Another caller or node has taken an earlier choice.
+    // If another caller or node took the address that an earlier attempt chose, try again without requesting it.
     if (earlier.delete(held.error.pool ?? '')) return attempt(ground, asked, patience, earlier);
     const shortage = () => lacking && patience.shortageOf(place, lacking);
     const refusal = () => whyNot(ground, place, held.error, wishes.value, shortage());
@@ -331,12 +331,12 @@ async function whyNot(
 }
 
 /**
- * The addresses that an attempt had chosen when it had to wait for a later pool. The plugin holds them while it sleeps. A program releases
- * them between attempts, and would wait for them again, so the next attempt requests them. By the name of the pool.
+ * The addresses that an attempt had chosen, by pool name, when it had to wait for a later pool. Unlike the plugin, the
+ * library releases them between attempts. The next attempt requests them, to avoid waiting for them again.
  */
 type EarlierChoices = Map<string, Address>;
 
-/** The wish with the earlier choice of its pool or a fallback as the requested address, unless the caller requests one. */
+/** Makes a pool request ask for the address that an earlier attempt chose, unless the caller requested an address. */
 function withEarlierChoice(wish: PoolWish, earlier: EarlierChoices): PoolWish {
   const { fallbacks = [] } = wish;
   const chain = [wish, ...fallbacks];

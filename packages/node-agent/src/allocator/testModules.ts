@@ -1,8 +1,8 @@
-/** What a program would load, for tests of what it must not. */
+/** Lists the modules that an entry point loads, so that tests can rule out unwanted dependencies. */
 import { fileURLToPath } from 'node:url';
 import { build, stop } from 'esbuild';
 
-/** Paths of all modules behind this one, itself among them. */
+/** Returns the paths of `entry` and of all modules that it imports, directly or indirectly. */
 export async function modulesBehind(entry: URL): Promise<readonly string[]> {
   const { metafile } = await build({
     entryPoints: [fileURLToPath(entry)],

@@ -15,8 +15,8 @@ import type { Responses, Routes } from './operations.ts';
 const timeoutMs = 10_000;
 
 /**
- * The paths that an agent of the release 623671a answers in the current format. It would misread other requests, or
- * ignore some of their fields.
+ * The paths that an agent of 0.1.0 answers in the current format. It would misread other requests, or ignore some of
+ * their fields.
  */
 const sharedWith623671a = /^\/v1\/(map|addresses|address|address\/release|gc|leave)$/;
 
@@ -169,12 +169,12 @@ function explain(runDir: string, error: NodeJS.ErrnoException): Result<never> {
 
 // What a command says when the running agent is of an earlier version: the programs were replaced, and it was not restarted.
 
-/** The agent of 623671a is the only one whose status has no version. */
+/** True if the status comes from an agent of 0.1.0 (commit 623671a), the only release that reports no version. */
 function isOf623671a(status: unknown): boolean {
   return typeof status === 'object' && status !== null && !('version' in status);
 }
 
-/** Code: `agent-version`. */
+/** Returns the refusal for a running agent of 0.1.0. Code: `agent-version`. */
 function agentOf623671a(): Result<never> {
   return refuse(
     'agent-version',
@@ -183,7 +183,7 @@ function agentOf623671a(): Result<never> {
   );
 }
 
-/** For an answer that a command could not read. Code: `agent-version`. */
+/** Returns the refusal for an agent of another version whose answer is unreadable. Code: `agent-version`. */
 function agentOfVersion(running: string): Result<never> {
   return refuse(
     'agent-version',
@@ -192,7 +192,7 @@ function agentOfVersion(running: string): Result<never> {
   );
 }
 
-/** For a path that the agent does not serve. Code: `not-found`, the same as the agent's. */
+/** Returns the refusal for a path that an older agent does not serve. It keeps the agent's code, `not-found`. */
 function agentLacks(path: string): Result<never> {
   return refuse(
     'not-found',

@@ -15,7 +15,7 @@ export type Measured = Pick<
 /** The Prometheus metrics of one agent. */
 export interface Metrics {
   readonly contentType: string;
-  /** The exposition format, as of now. */
+  /** Returns the current metrics in Prometheus's text format. */
   text(): Promise<string>;
   stop(): void;
 }
@@ -271,7 +271,7 @@ function countAdds(registry: Registry, agent: Measured): () => Promise<void> {
 
 const name = 'hedgerow_pod_addresses';
 
-/** The one metric that has a sample per pod. prom-client would format all samples in one turn of the event loop. */
+/** Formats the per-pod metric in slices. prom-client would format all its samples in one turn of the event loop. */
 async function podMetric(uses: readonly PodUse[]): Promise<string> {
   const lines = [
     `# HELP ${name} Addresses allocated to a pod on this node`,

@@ -6,10 +6,10 @@ import responses from './responses.json' with { type: 'json' };
 
 const responseOf: Readonly<Record<string, object>> = responses.routes;
 
-/** Every 4xx and 5xx. */
+/** The schema of every response with a 4xx or 5xx status. */
 const errorSchema = z.toJSONSchema(z.object({ code: z.string(), message: z.string() }));
 
-/** The document, as plain data. */
+/** Builds the OpenAPI document as plain data. */
 export function openApi(): Readonly<Record<string, unknown>> {
   const paths: Record<string, Record<string, unknown>> = {};
   for (const operation of operations) {

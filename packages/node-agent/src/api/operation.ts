@@ -20,7 +20,7 @@ interface Handler<Input, Output> {
   readonly id: string;
   readonly summary: string;
   readonly input: z.ZodType<Input>;
-  /** `input` has passed the schema. */
+  /** Handles one request. The server has already validated `input` against the schema. */
   run(agent: AgentHandle, input: Input): Result<Output> | Promise<Result<Output>>;
 }
 

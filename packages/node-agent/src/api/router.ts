@@ -5,8 +5,7 @@ import { type ParsedUrlQuery, parse as parseQuery } from 'node:querystring';
 import type { Duplex } from 'node:stream';
 import type { Refusal } from '@hedgerow/core';
 
-// Reads the body of a POST, up to a limit.
-
+/** The size limit of a request body. */
 const maxBodyBytes = 64 * 1024;
 
 /** A parsed body, or the HTTP status and the reason for its rejection. */
@@ -16,7 +15,7 @@ type Read = { readonly body: unknown } | (Refusal & { readonly status: number })
 export const strictPaths: RegExp = /^\/v1\/(durable|cluster\/)/;
 const notJson = { status: 400, code: 'input', message: 'The body is not valid JSON in UTF-8.' };
 
-// Clients of earlier releases match these codes.
+// The responses to invalid request bodies. Their codes must not change, because older clients match them.
 const rejections = {
   type: { status: 415, code: 'FST_ERR_CTP_INVALID_MEDIA_TYPE', message: 'Unsupported Media Type' },
   size: { status: 413, code: 'FST_ERR_CTP_BODY_TOO_LARGE', message: 'Request body is too large' },
@@ -44,7 +43,7 @@ function hasUnknownType(request: IncomingMessage): boolean {
   return length !== '0' || encoding !== undefined;
 }
 
-/** JSON is parsed, and plain text is a string. Rejects if the client disconnects first. */
+/** Reads a request body: JSON as its value, and plain text as a string. Rejects if the client disconnects first. */
 async function readBody(request: IncomingMessage, path: string): Promise<Read> {
   if (hasUnknownType(request)) return rejections.type;
   const type = mediaType(request);
@@ -85,7 +84,7 @@ export interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly query: ParsedUrlQuery;
-  /** Undefined if the request has none. */
+  /** The parsed request body, or undefined if there is none. */
   readonly body: unknown;
 }
 
@@ -94,7 +93,7 @@ type Responder = (exchange: Exchange) => void | Promise<void>;
 
 /** A table of routes. A GET route also answers HEAD. */
 export class Router {
-  /** By `METHOD /path`. */
+  /** The responder of each route, keyed by `METHOD /path`. */
   readonly routes: Map<string, Responder> = new Map();
   readonly #open = new Set<ServerResponse>();
   #isClosed = false;
@@ -219,7 +218,7 @@ export function addStream(
 ): void {
   router.routes.set(`GET ${path}`, ({ response, query }) => {
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
-    // The router ends the response some time before it closes.
+    // Check before each write, because the router ends the response some time before the `close` event.
     const write = (text: string): void => {
       if (!response.writableEnded) response.write(text);
     };

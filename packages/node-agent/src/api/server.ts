@@ -72,7 +72,7 @@ async function serve(path: string, agent: AgentHandle): Promise<Result<ApiServer
   });
 }
 
-/** The server without a listener. */
+/** Creates the router of the local API, without listening on a socket. */
 export function createApi(agent: AgentHandle): Router {
   const router = new Router();
   router.routes.set('GET /openapi.json', async ({ response }) => {

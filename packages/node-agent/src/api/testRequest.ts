@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Router } from './router.ts';
 
-/** GET by default. */
+/** A test request. Its method is GET by default. */
 interface Asked {
   readonly method?: string;
   readonly url: string;

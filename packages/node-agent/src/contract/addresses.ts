@@ -10,7 +10,7 @@ export interface AddressReport {
   readonly address: string;
   readonly pool: string;
   readonly block: Cidr;
-  /** The CNI network, container and interface that hold it. */
+  /** The CNI network. Together with the container and the interface, it identifies the address's holder. */
   readonly network: string;
   readonly container: string;
   readonly interface: string;
@@ -54,11 +54,11 @@ export interface PodUse {
 export interface PoolCounts {
   readonly pool: string;
   readonly used: number;
-  /** Available for automatic allocation in open blocks, now or after their cooldown. */
+  /** The addresses in open blocks that can be allocated automatically, now or after their cooldown. */
   readonly free: number;
-  /** Available for automatic allocation once their blocks open. */
+  /** The addresses that can be allocated automatically once their blocks open. */
   readonly reserve: number;
-  /** Unallocated, and available only on request. */
+  /** The unallocated addresses that are available only on request. */
   readonly static: number;
   /** This node's share of `PoolTotals.withheld`. */
   readonly withheld: number;
@@ -77,14 +77,14 @@ export interface GcReport {
 /** `hedgerow addr show`: everything this node knows about one address. */
 export interface AddressDetail {
   readonly address: string;
-  /** The pool that contains it; missing when none does. */
+  /** The pool that contains the address. Absent if no pool does. */
   readonly pool?: string;
   readonly block?: Cidr;
-  /** The state of its block on this node. */
+  /** The state of the address's block on this node. */
   readonly blockState?: 'open' | 'draining' | 'absent';
   /** Why the address is not allocated even on request: for example, it is the gateway, or fenced. */
   readonly reserved?: string;
-  /** The attachment that holds it on this node. */
+  /** The attachment that holds the address on this node. */
   readonly holder?: AddressHolder;
   /** The remaining hold-down, in milliseconds, if this node inherited the address from a forgotten member. */
   readonly holdDownLeftMs?: number;
@@ -92,9 +92,9 @@ export interface AddressDetail {
   readonly holdDownExtended?: true;
   /** The remaining cooldown of a released address, in milliseconds. */
   readonly restLeftMs?: number;
-  /** How long it remains kept for its previous sticky name, in milliseconds. Until then, others get it only as a last resort. */
+  /** How much longer the address is kept for its sticky name. Until then, others get it only as a last resort. */
   readonly keptLeftMs?: number;
-  /** The hash of the sticky name that it follows from node to node. */
+  /** The hash of the sticky name that the address follows from node to node. */
   readonly keptFor?: string;
   /** The owner, according to this node's ownership view. */
   readonly owner?: {
@@ -118,11 +118,11 @@ export interface AddressHolder {
   readonly pod?: string;
   /** Present for a durable allocation. `pod` then has its name, as a JSON string if the name needs escapes. */
   readonly durable?: true;
-  /** When it was allocated: ISO 8601, by the wall clock at that time. */
+  /** When the address was allocated, in ISO 8601, by the wall clock at that time. */
   readonly since?: string;
-  /** Path of its network namespace; missing when its record is gone or names none. */
+  /** The path of the holder's network namespace. Absent if none was recorded, or if that information was deleted. */
   readonly netns?: string;
-  /** `present` and `gone` describe the path as this process sees it. */
+  /** Whether the path of the network namespace exists, as this process sees it. */
   readonly netnsState: 'present' | 'gone' | 'unknown';
 }
 
@@ -141,9 +141,9 @@ export interface ReleaseReport {
 export interface DroppedName {
   /** The address, in canonical form. */
   readonly address: string;
-  /** The name of its pool. */
+  /** The name of the address's pool. */
   readonly pool: string;
-  /** No node has reported that its container ended. */
+  /** True if no node has reported that the address's container ended. */
   readonly wasInUse: boolean;
 }
 
@@ -160,9 +160,9 @@ export interface BlockAddress {
   readonly address: string;
   /** `resting`: in cooldown. `reserved`: not allocated even on request, such as the gateway or a fenced address. */
   readonly state: 'used' | 'resting' | 'reserved';
-  /** A human-readable reason why it is reserved. */
+  /** A human-readable reason why the address is reserved. */
   readonly reason?: string;
-  /** The attachment that holds it. */
+  /** The attachment that holds the address. */
   readonly holder?: Omit<AddressReport, 'address' | 'pool' | 'block'>;
 }
 
@@ -195,7 +195,10 @@ export type AttachmentName =
 export interface AddressMethods {
   /** The allocations on this node, in address order. Blocks the event loop while it reads them; see `listAddresses`. */
   addresses(): readonly AddressReport[];
-  /** The same list, read without blocking the event loop. An address that is allocated or released meanwhile may or may not appear. */
+  /**
+   * Like `addresses`, but does not block the event loop. An address that is allocated or released meanwhile may or may
+   * not appear.
+   */
   listAddresses(): Promise<readonly AddressReport[]>;
   /** How many addresses each pod holds, for pods whose names the runtime supplied. */
   podUse(): Promise<readonly PodUse[]>;
@@ -210,7 +213,7 @@ export interface AddressMethods {
    * namespace exists or its state is unknown.
    */
   releaseAddress(address: string, options: { readonly force?: boolean }): Result<ReleaseReport>;
-  /** The same, with positional arguments. */
+  /** Releases an address on this node. This overload takes `force` as a positional argument. */
   releaseAddress(address: string, force?: boolean): Result<ReleaseReport>;
   /**
    * Stops keeping an address for its sticky name, on all nodes. The name's next container gets another address.
@@ -219,7 +222,7 @@ export interface AddressMethods {
   dropName(address: string): Result<DroppedName>;
   /** Releases leaked addresses now. With `dryRun`, only reports what it would release. Rejects with `bad-option`. */
   collectGarbage(options: { readonly dryRun?: boolean }): Promise<GcReport>;
-  /** The same, with positional arguments. */
+  /** Releases leaked addresses now. This overload takes `dryRun` as a positional argument. */
   collectGarbage(dryRun?: boolean): Promise<GcReport>;
   /** Reports what was lost from the run directory while containers may have been running. The affected blocks are closed. */
   aboutLoss(): Promise<LossReport>;
@@ -228,7 +231,7 @@ export interface AddressMethods {
    * container is visible, and with `blind` while a network namespace cannot be inspected, unless `ignoreBlind`. Returns what was lost.
    */
   acceptLoss(options: { readonly ignoreBlind?: boolean }): Promise<Result<LossReport>>;
-  /** The same, with positional arguments. */
+  /** Accepts the loss and reopens the lost blocks. This overload takes `ignoreBlind` as a positional argument. */
   acceptLoss(ignoreBlind?: boolean): Promise<Result<LossReport>>;
   /**
    * Allocates one address from a pool. Repeating the call for an attachment returns the same address. Waits for a new block if no

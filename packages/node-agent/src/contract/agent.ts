@@ -33,11 +33,14 @@ export interface AgentOptions {
   readonly peers?: readonly string[];
   /** The display name of this node. Default: the host name. */
   readonly name?: string;
-  /** Failure domain. */
+  /** This node's failure domain, such as a rack. */
   readonly zone?: string;
   /** Addresses of this host that other nodes use as the next hop for its pods. Default: taken from the interfaces. */
   readonly nodeAddresses?: readonly string[];
-  /** `host-gw`: keep a kernel route for each remote prefix. `vxlan`: the same through a tunnel. `export`: list this node's blocks in `exportTable`. */
+  /**
+   * How the agent routes container traffic. `host-gw` keeps a kernel route for each remote prefix, and `vxlan` does so
+   * through a tunnel. `export` lists this node's blocks in `exportTable`.
+   */
   readonly routes?: 'none' | 'host-gw' | 'vxlan' | 'export';
   /** The UDP port of `vxlan`, the same on all members. Default: 4710. */
   readonly tunnelPort?: number;

@@ -57,7 +57,7 @@ export interface Allocation {
   readonly address: string;
   /** The address with the prefix length that containers see. */
   readonly cidr: string;
-  /** Undefined if the pool has no gateway. */
+  /** The address's gateway, or undefined if the pool has none. */
   readonly gateway: string | undefined;
   readonly pool: string;
 }
@@ -129,7 +129,7 @@ export interface AllocatorOptions {
 
 /** Allocates and releases addresses of one network. Several processes may each have their own. */
 export interface Allocator {
-  /** The run directory that it uses. */
+  /** The run directory that this allocator uses. */
   readonly runDir: string;
   /**
    * Allocates one address from each pool that serves this node's zone. Waits for a new block if no address is free.

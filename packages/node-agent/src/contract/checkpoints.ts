@@ -7,7 +7,7 @@ import type { NamedMember } from './members.ts';
 export interface CheckpointReport {
   /** Counts checkpoints from 1; 0 before the first. */
   readonly generation: number;
-  /** Absent before the first checkpoint. */
+  /** The checkpoint's id. Absent before the first checkpoint. */
   readonly id?: string;
   /** The entries in this node's logs, which the next checkpoint replaces. */
   readonly entries: number;

@@ -20,7 +20,7 @@ export interface ClusterAddressDetail extends AddressDetail {
 /** An allocation on any node. */
 export interface ClusterAddress extends AddressReport {
   readonly node: NamedMember;
-  /** That node does not own the address, according to this node's ownership view. */
+  /** Present if the reporting node does not own the address, according to this node's ownership view. */
   readonly unowned?: true;
 }
 
@@ -37,7 +37,7 @@ export interface PoolTotals {
   readonly pool: string;
   readonly size: string;
   readonly inUse: string;
-  /** Released, and kept for a sticky name. */
+  /** The addresses that were released and are kept for a sticky name. */
   readonly kept: string;
   readonly cooldown: string;
   readonly heldDown: string;
@@ -45,11 +45,11 @@ export interface PoolTotals {
    * Addresses that are fenced, used by a host, in use without an allocation, in a closed block, or in a disabled pool.
    */
   readonly withheld: string;
-  /** Includes the static area. */
+  /** The addresses that can be allocated, including those in the static area. */
   readonly free: string;
-  /** Excluded, outside the ranges, or reserved by the subnet. */
+  /** The addresses that are excluded, outside the ranges, or reserved by the subnet. */
   readonly neverAllocatable: string;
-  /** Owned by the `missing` members. */
+  /** The addresses whose use is unknown, because their owners are listed in `missing`. */
   readonly unknown: string;
   readonly missing: readonly MissingMember[];
 }

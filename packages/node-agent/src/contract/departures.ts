@@ -11,25 +11,25 @@ import type { Status } from './status.ts';
 export interface ForgetReport {
   readonly member: MemberId;
   readonly name: string;
-  /** It left, or was forgotten before. */
+  /** True if the member has already left or been forgotten. */
   readonly isGone: boolean;
-  /** It is running and connected to this node, so it cannot be forgotten now. */
+  /** True if the member is running and connected to this node, so that it cannot be forgotten now. */
   readonly isConnected: boolean;
   /** The time since the last contact, or null if there was none since this agent started. */
   readonly lastHeardMs: number | null;
   /** The time since this revoked member last tried to connect to this node, which shows that it is running. */
   readonly triedMs?: number;
-  /** Why it is not connected, if an agent answers at its address. */
+  /** Why the member is not connected, if an agent answers at its address. */
   readonly answers?: string;
-  /** It was revoked. Members no longer accept its messages, so they cannot tell whether it is running. */
+  /** True if the member was revoked. Others then reject its messages, so they cannot tell whether it is running. */
   readonly isRevoked?: boolean;
-  /** What it owns according to this node. `size` is the number of addresses, capped at 2^53 - 1. */
+  /** What the member owns according to this node. `size` is the number of addresses, capped at 2^53 - 1. */
   readonly owned: readonly {
     readonly pool: string;
     readonly prefix: Cidr;
     readonly size: number;
   }[];
-  /** How many durable addresses it is known to have, if any. */
+  /** How many durable addresses the member is known to have, if any. */
   readonly durable?: number;
   /** This predicts the answer to a `forget`. It is absent if the member is gone, and from agents of earlier releases. */
   readonly preview?: {
@@ -42,12 +42,12 @@ export interface ForgetReport {
     /** This is false if only the member's own disk stores its register. */
     readonly hasGuardians: boolean;
   };
-  /** The hold-down that the heir applies to its blocks. */
+  /** The hold-down that the heir applies to the forgotten member's blocks. */
   readonly restMs: number;
   readonly state: 'none' | 'running' | 'done' | 'refused';
   /** The outcome or, while the operation runs, what it is waiting for. */
   readonly message?: string;
-  /** The member that now owns its space. */
+  /** The member that now owns the forgotten member's space. */
   readonly heir?: { readonly member: MemberId; readonly name: string };
 }
 
@@ -95,7 +95,7 @@ export interface DepartureMethods {
    * - `order` is signed by an authority. It is required unless this node has the operator role.
    */
   forget(member: string, options: ForgetOptions): Result<ForgetReport>;
-  /** The same, with positional arguments. */
+  /** Forgets a permanently stopped member. This overload takes the options as positional arguments. */
   forget(member: string, now?: boolean, unsafe?: Unsafe, order?: Order): Result<ForgetReport>;
   /** Starts handing over all of this node's space and duties. The event `left` reports completion. Codes: `alone`, `quarantined`, `durable`. */
   leave(options?: LeaveOptions): Result<LeaveReport>;

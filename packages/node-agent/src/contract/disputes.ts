@@ -22,7 +22,7 @@ export interface DisputeReport {
 
 /** All disputes. */
 export interface DisputesReport {
-  /** The first 1,000. */
+  /** The first 1,000 disputes. */
   readonly disputes: readonly DisputeReport[];
   readonly total: number;
   /** Members that have not yet yielded the addresses that a dispute resolution assigned to others. */
@@ -32,7 +32,7 @@ export interface DisputesReport {
 /** What an authority signs to resolve all disputes. */
 export interface RulingPlan {
   readonly rulings: readonly RulingBody[];
-  /** The number of disputes that it resolves. */
+  /** The number of disputes that this resolution settles. */
   readonly disputes: number;
   /** Members that must first sign that they hold nothing in the disputed space. They sign as soon as that is true. */
   readonly waitsFor: readonly NamedMember[];

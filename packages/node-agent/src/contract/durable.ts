@@ -2,7 +2,10 @@
 import type { Result } from '@hedgerow/core';
 import type { AddressWish, Allocation } from './allocator.ts';
 
-/** The argument of `Agent.allocateDurable`. `waitMs` also limits the wait for a quorum. Without it, the call waits up to 12 times while the node makes progress. */
+/**
+ * The argument of `Agent.allocateDurable`. `waitMs` also limits the wait for a quorum. Without `waitMs`, the call waits
+ * up to 12 times the default, as long as the node makes progress.
+ */
 export interface DurableRequest extends AddressWish {
   /** Any string of 1 to 256 bytes of UTF-8. Each node has its own names. */
   readonly name: string;
@@ -19,7 +22,7 @@ export interface DurableSelector {
 
 /** An address that a name holds until it is released. */
 export interface DurableAllocation extends Allocation {
-  /** Absent if the disk was restored from before the allocation, until the name is requested again. */
+  /** The holder's name. After a restore of the disk from before the allocation, it is absent until requested again. */
   readonly name?: string;
 }
 

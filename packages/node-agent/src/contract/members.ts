@@ -19,9 +19,9 @@ export interface MemberReport {
   readonly role: Role;
   /** True for a reachable member, and for this node. */
   readonly connected: boolean;
-  /** It left, or was forgotten. */
+  /** True if the member has left or was forgotten. */
   readonly isGone: boolean;
-  /** The sponsor or authority that admitted it. Absent for a founder. */
+  /** The sponsor or authority that admitted the member. Absent for a founder. */
   readonly by?: MemberId;
   readonly byName?: string;
   /** The guardians of its register as far as this node knows, and their quorum. */
@@ -40,7 +40,7 @@ export interface RevocationPlan {
 
 /** The authorities, which control membership. */
 export interface AuthoritiesReport {
-  /** Counts the changes, from 1. */
+  /** The version of the set of authorities. It starts at 1 and increases with each change. */
   readonly sequence: number;
   readonly authorities: readonly {
     readonly key: MemberId;
@@ -96,7 +96,7 @@ export interface MemberMethods {
    * Codes: `not-allowed`, `key-change`, and `lacking` if that would lock members out and `isForced` is not set.
    */
   changeKey(options: { isEnd?: boolean; isForced?: boolean }): Result<KeyChangeReport>;
-  /** The same, with positional arguments. */
+  /** Rotates the pre-shared key. This overload takes the options as positional arguments. */
   changeKey(isEnd?: boolean, isForced?: boolean): Result<KeyChangeReport>;
   /** Publishes encoded entries that an authority signed. Codes: `entry`, `not-authority`, `revoked`, `storage`, `too-old`, `version-unknown`. */
   publishMembership(entries: readonly Uint8Array[]): Result<void>;

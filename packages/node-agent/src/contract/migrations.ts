@@ -11,7 +11,10 @@ export type MigrationStep = { readonly pool: string } & (
       readonly step: 'begin';
       /** What the old allocator may allocate. Default: the whole pool. */
       readonly range?: readonly Cidr[];
-      /** Other nodes have ranges that are unknown here: the whole pool is fenced, unless `range` is fenced already. */
+      /**
+       * Set this if other nodes' old allocators have ranges that this node does not know. The step then fences the
+       * whole pool, unless `range` is fenced already.
+       */
       readonly isPartial?: boolean;
       /** This node is about to import: `end` is refused until it has finished. */
       readonly isImport?: boolean;
@@ -67,7 +70,7 @@ export interface MigrationReport {
   readonly fenced: readonly Cidr[];
   /** The number of fenced addresses, capped at 2^53 - 1. */
   readonly fencedAddresses: number;
-  /** This node first. Departed members are listed only while they hold addresses. */
+  /** The members in the migration, this node first. Departed members are listed only while they hold addresses. */
   readonly members: readonly MigratingMember[];
 }
 
@@ -75,15 +78,15 @@ export interface MigrationReport {
 export interface MigratingMember {
   readonly member: MemberId;
   readonly name: string;
-  /** `returned`: its import was undone. */
+  /** The progress of the member's import. `returned` means that the import was undone. */
   readonly stage: 'none' | 'importing' | 'imported' | 'returned';
-  /** Its plugins obey the fence. Until then it is granted no space of the pool. */
+  /** True once the member's plugins obey the fence. Until then, the member is granted no space of the pool. */
   readonly isConfirmed: boolean;
-  /** It has left, or was forgotten or revoked. */
+  /** True if the member has left, or was forgotten or revoked. */
   readonly isGone: boolean;
   /** Ranges in which only this member allocates until the migration ends. */
   readonly own: readonly Cidr[];
-  /** Addresses of its old containers, fenced until these end. */
+  /** The addresses of the member's old containers. Each stays fenced until its container ends. */
   readonly held: readonly string[];
   /** Those of `held` that the member's host has, such as the gateway on a bridge. Absent if there are none. */
   readonly heldByHost?: readonly string[];

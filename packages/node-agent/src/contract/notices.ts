@@ -2,7 +2,7 @@
 import { membershipCodes } from '@hedgerow/core/internal/diagnostics';
 import type { Status, StatusNotice } from './status.ts';
 
-/** Agents of earlier releases report only the message. */
+/** A warning or advice. Only its message is required, because agents of earlier releases report nothing else. */
 export type Notice = Partial<StatusNotice> & Pick<StatusNotice, 'message'>;
 
 /** The notices about this host, and those about the cluster's membership. */

@@ -21,7 +21,7 @@ export interface PoolReport {
   readonly range?: readonly string[];
   /** Addresses that are allocated only on request. */
   readonly static?: readonly string[];
-  /** No new address is allocated. */
+  /** Present if the pool allocates no new addresses. */
   readonly disabled?: true;
   /** The zones whose nodes use the pool. Absent: all nodes. */
   readonly zone?: readonly string[];
@@ -51,9 +51,9 @@ export interface PoolReport {
 
 /** The addresses of a disabled pool that containers still hold. */
 export interface PoolRemainder {
-  /** Their number, on all members that replied. */
+  /** The number of addresses still in use, on all members that replied. */
   readonly used: number;
-  /** The members that hold some. */
+  /** The members that still have allocations in the pool. */
   readonly nodes: readonly {
     readonly member: MemberId;
     readonly name: string;

@@ -9,7 +9,7 @@ export const defaultTunnelPort = 4710;
 /** The default of `exportTable`. */
 export const defaultExportTable = 104;
 
-/** Least and greatest values. IPv6 needs an MTU of 1280, and tables 253 to 255 are the kernel's. */
+/** The minimum and maximum of each option. IPv6 needs an MTU of 1280, and the kernel reserves tables 253 to 255. */
 export const routingLimits = {
   tunnelPort: [1, 65_535],
   tunnelMtu: [1280, 65_000],

@@ -28,7 +28,7 @@ export interface Status {
   readonly listen: readonly string[];
   /** Whether the agent writes routes to the containers of other nodes. */
   readonly routes: 'none' | 'host-gw' | 'vxlan' | 'export';
-  /** Present with `routes: vxlan`. */
+  /** The state of the tunnel. Present only with `routes: vxlan`. */
   readonly tunnel?: TunnelStatus;
   /** `stopped` is reported only by an embedded agent after it has stopped. */
   readonly state: Phase | 'stopped';
@@ -50,7 +50,7 @@ export interface Status {
   readonly membershipWarnings?: readonly string[];
   /** Migrations from other allocators that still fence addresses. Missing when there are none. */
   readonly migrations?: readonly MigrationReport[];
-  /** Absent unless the agent runs with `offline-blocks`. */
+  /** The state of the offline blocks. Absent unless the agent runs with `offline-blocks`. */
   readonly offline?: OfflineStatus;
   /** Addresses of this node that other machines on a host network use. Absent if there are none. */
   readonly foreign?: readonly ForeignStatus[];
@@ -60,7 +60,7 @@ export interface Status {
   readonly areBlocksExpired?: boolean;
   /** What an operator must do to restore service or reclaim space, in order. Absent if there is nothing to do, and in events. */
   readonly recovery?: readonly RecoveryStatus[];
-  /** Absent in events, and from agents of earlier releases. */
+  /** This node's checkpoint. Absent in events, and from agents of earlier releases. */
   readonly checkpoint?: CheckpointReport;
 }
 
@@ -71,7 +71,7 @@ export interface ForeignStatus {
   readonly mac: string;
   /** The interface of this host on which the machine was seen. */
   readonly device: string;
-  /** When it was last seen, as an ISO 8601 time. Absent for a static entry of the neighbour table. */
+  /** When the machine was last seen, in ISO 8601. Absent for a static entry of the neighbour table. */
   readonly lastSeen?: string;
   /** The pod or container of this node that has the same address. Absent unless there is such a conflict. */
   readonly container?: string;
@@ -85,7 +85,7 @@ export interface RecoveryStatus {
   readonly members: readonly MemberId[];
   /** What to do, and under which condition. */
   readonly summary: string;
-  /** To run on this node, in order. The operator supplies the words in capitals. */
+  /** The commands to run on this node, in order. The operator replaces the words in capitals. */
   readonly commands: readonly string[];
   /** What can go wrong. Absent if the step is harmless. */
   readonly risk?: string;
@@ -95,16 +95,19 @@ export interface RecoveryStatus {
 export interface OfflineStatus {
   /** How many blocks of each pool the node is configured to keep. With `isAuto`, the largest number of any pool. */
   readonly wanted: number;
-  /** True if the number follows this node's containers. */
+  /** True if the agent chooses the number of offline blocks from what this node's containers have needed. */
   readonly isAuto?: boolean;
   /** The offline blocks that the node currently has. */
   readonly blocks: readonly { readonly pool: string; readonly prefix: Cidr }[];
   /**
-   * `standby`: a start could use them until `until`. `in-use`: this start is using them. `expired`: `until` has passed.
-   * `clock-behind`: the clock shows an earlier time than before. `unconfirmed`: the node must first reach its guardians.
+   * Whether the offline blocks are usable. `standby`: a start could use them until `until`. `in-use`: this start is
+   * using them. `expired`: `until` has passed. `clock-behind`: the clock shows an earlier time than before.
+   * `unconfirmed`: the node must first reach its guardians.
    */
   readonly state: 'standby' | 'in-use' | 'expired' | 'clock-behind' | 'unconfirmed';
-  /** An ISO 8601 time. It moves forward while the agent runs with its ownership confirmed. */
+  /**
+   * When the offline blocks expire, in ISO 8601. The time advances while the agent runs with its ownership confirmed.
+   */
   readonly until?: string;
 }
 
@@ -113,7 +116,7 @@ export interface PoolStatus {
   readonly name: string;
   readonly prefix: Cidr;
   readonly blockLength: number;
-  /** Empty while the node is joining and has not confirmed what it owns. */
+  /** The prefixes that this node owns. Empty while the node is joining and has not confirmed what it owns. */
   readonly holdings: readonly HoldingStatus[];
   /** Free addresses in open blocks, and addresses in reserve. Capped at 2^53 - 1. */
   readonly free: { readonly committed: number; readonly reserve: number };
@@ -137,7 +140,9 @@ export interface HoldingStatus {
   readonly size: number;
   /** The number of addresses that are neither reserved nor excluded. Absent unless the block is `committed`. */
   readonly usable?: number;
-  /** True if no new addresses are allocated from it, because they are in doubt or this node is leaving. Otherwise absent. */
+  /**
+   * True if the block allocates no new addresses, because they are in doubt or this node is leaving. Otherwise absent.
+   */
   readonly closed?: boolean;
 }
 
@@ -161,15 +166,18 @@ export interface PeerStatus {
   readonly name: string;
   readonly connected: boolean;
   readonly lastHeardMs: number | null;
-  /** It left or was forgotten, and its agent still runs. */
+  /** True if the member has left or was forgotten, but its agent still runs. */
   readonly gone?: boolean;
-  /** It is not connected, which is normal: in a large cluster a node has only a few direct peers. */
+  /** True if the member is unconnected by design: in a large cluster, a node has only a few direct peers. */
   readonly apart?: boolean;
-  /** An authority revoked it. It keeps its space until it is forgotten. */
+  /** True if an authority revoked the member. It keeps its space until it is forgotten. */
   readonly revoked?: boolean;
-  /** How many durable addresses it is known to have, if any. It is then never forgotten automatically. */
+  /** How many durable addresses the member is known to have. A member that has any is never forgotten automatically. */
   readonly durable?: number;
-  /** With `forgetAfterMs`: the least time until this node forgets it. At 0 it waits for the hourly limit, or for the guardians. */
+  /**
+   * With `forgetAfterMs`, the minimum time until this node forgets the member. At 0, the `forget` is waiting for the
+   * hourly limit or for the guardians.
+   */
   readonly forgetInMs?: number;
 }
 
@@ -193,7 +201,7 @@ export interface StatusNotice {
   readonly args: Readonly<Record<string, unknown>>;
   readonly severity: 'critical' | 'warning' | 'info';
   readonly message: string;
-  /** What to do. Absent if the message says so. */
+  /** What the operator should do. Absent if the message already contains the remedy. */
   readonly remedy?: string;
   /** What can go wrong, if the remedy names a destructive command. */
   readonly risk?: string;
@@ -220,9 +228,9 @@ export interface PoolMap {
   readonly blockLength: number;
   /** The pool's ranges, if it has any. Nodes own the addresses outside them too, so `pieces` and `shares` include those. */
   readonly range?: readonly string[];
-  /** Disjoint, in address order. */
+  /** The pool's prefixes with their owners, in address order. They do not overlap. */
   readonly pieces: readonly MapPiece[];
-  /** Largest first. */
+  /** Each owner's share of the pool, largest first. */
   readonly shares: readonly MapShare[];
 }
 
@@ -250,7 +258,7 @@ export interface Counts {
   readonly registerWrites: number;
   /** Messages between members, including gossip. */
   readonly messages: { readonly sent: number; readonly received: number };
-  /** The size of those messages, without transport overhead. */
+  /** The total size of the messages between members, without transport overhead. */
   readonly bytes: { readonly sent: number; readonly received: number };
 }
 
@@ -268,50 +276,53 @@ export interface NodeReport {
    * - `apart`: not connected, because it is not one of this node's direct peers.
    */
   readonly state: 'here' | 'connected' | 'silent' | 'gone' | 'apart';
-  /** The multiaddrs that it advertises. */
+  /** The multiaddrs that the member advertises. */
   readonly dial: readonly string[];
-  /** The host addresses through which its containers are reached. Agents of earlier releases do not report it. */
+  /** The host addresses through which the member's containers are reached. Absent from agents of earlier releases. */
   readonly nodeAddresses?: readonly string[];
-  /** How many addresses it owns in each pool, according to this node. Capped at 2^53 - 1. */
+  /** How many addresses the member owns in each pool, according to this node. Capped at 2^53 - 1. */
   readonly owned: readonly { readonly pool: string; readonly addresses: number }[];
-  /** The status that it just reported. Absent if it did not reply. */
+  /** The status that the member just reported. Absent if it did not reply. */
   readonly told?: NodeTold;
 }
 
 /** The status that a member reports about itself. */
 export interface NodeTold {
   readonly version: string;
-  /** The uptime of its agent. */
+  /** The uptime of the member's agent. */
   readonly upMs: number;
-  /** How far its clock is ahead of this node's; negative if it is behind. The error is at most half the round-trip time. */
+  /**
+   * How far the member's clock is ahead of this node's; negative if it is behind. The error is at most half the
+   * round-trip time.
+   */
   readonly clockAheadMs: number;
   readonly pools: readonly PoolUse[];
 }
 
-/** `GET /v1/node/routes`. */
+/** How a member routes container traffic: the response of `GET /v1/node/routes`. */
 export interface NodeRoutes {
   /** The member's option `routes`. */
   readonly mode: string;
-  /** The UDP port of its tunnel. */
+  /** The UDP port of the member's tunnel. */
   readonly port?: number;
-  /** Some pool addresses that are live on it, for a probe. */
+  /** Some pool addresses that are live on the member, as targets for a probe. */
   readonly addresses: readonly string[];
 }
 
 /** The VXLAN device of a node. */
 export interface TunnelStatus {
-  /** Its name, which is the same on all members. */
+  /** The name of the tunnel device, which is the same on all members. */
   readonly device: string;
   /** The UDP port. */
   readonly port: number;
-  /** Its pool addresses, at most one per family. */
+  /** The pool addresses of the tunnel device, at most one per family. */
   readonly addresses: readonly string[];
   /** Where the tunnel sends, for each other member that owns space. */
   readonly endpoints?: readonly {
     readonly member: MemberId;
     /** The destination of the outer packets. */
     readonly address: string;
-    /** True if the agent confines these packets to a VPN. */
+    /** True if the agent confines the tunnel's packets to this member to a VPN. */
     readonly inVpn: boolean;
     /** The remote addresses of the agent's connections to the member. */
     readonly connectedAt: readonly string[];
@@ -333,7 +344,7 @@ export interface PoolUse {
   readonly used: number;
   /** The number of free addresses in open blocks, which can be allocated immediately. */
   readonly free: number;
-  /** Its holdings in the pool. Another member reports at most 1,024 across all pools, and omits reserve first. */
+  /** The member's holdings in the pool. Other members report at most 1,024 in all, and omit their reserve first. */
   readonly blocks: readonly BlockUse[];
 }
 
@@ -346,9 +357,9 @@ export interface BlockUse extends Pick<HoldingStatus, 'prefix' | 'use' | 'closed
 /** The block usage that a member last reported, for the live map. */
 export interface UseTold {
   readonly member: MemberId;
-  /** The time since the member reported it. */
+  /** The time since the member sent this report. */
   readonly ageMs: number;
-  /** Empty if the member no longer replies. */
+  /** The member's usage of each pool. Empty if the member no longer replies. */
   readonly pools: readonly PoolUse[];
 }
 

@@ -7,9 +7,9 @@ import type { Role } from '@hedgerow/core/entries';
 /** The options of a join token. */
 export interface TokenWish {
   readonly ttlMs?: number;
-  /** How many members may join with it. Default: 1,024. */
+  /** How many members may join with the token. Default: 1,024. */
   readonly uses?: number;
-  /** Default: `member`. */
+  /** The role of the members that join with the token. Default: `member`. */
   readonly role?: Role;
   /** Restricts the token to this member. */
   readonly member?: MemberId;
@@ -21,15 +21,18 @@ export interface TokenReport {
   readonly role: Role;
   /** ISO 8601, UTC. */
   readonly expiresAt: string;
-  /** `used`: it has reached its limit of uses. `void`: its signer may no longer admit members, or the member that it is for was revoked. */
+  /**
+   * The token's state. `used` means that it has reached its use limit. `void` means that its signer may no longer admit
+   * members, or that the member it names was revoked.
+   */
   readonly state: 'open' | 'expired' | 'used' | 'revoked' | 'void';
-  /** How many members may join with it. Absent means 1,024. */
+  /** How many members may join with the token. Absent means 1,024. */
   readonly uses?: number;
-  /** The only member that may use it. */
+  /** The only member that may use the token. */
   readonly member?: MemberId;
-  /** The members that joined with it through this node. */
+  /** The members that joined with the token through this node. */
   readonly joined: readonly { readonly member: MemberId; readonly name: string }[];
-  /** The sponsors that admitted a member with it. */
+  /** The sponsors that admitted a member with the token. */
   readonly acceptedBy: readonly MemberId[];
 }
 

@@ -11,7 +11,10 @@ import {
 import { appendOver } from '@hedgerow/core/internal/addNotes';
 import { readBootId } from './prepareRoot.ts';
 
-/** Notes an allocation as the plugin does, for a driver that is a process of its own. Does nothing while no agent counts. */
+/**
+ * Records an allocation for the metrics, on behalf of a driver in another process. It does nothing unless the agent
+ * collects metrics.
+ */
 export function noteAdd(runDir: string, note: AddNote): void {
   try {
     const place = runPlace(runDir, readBootId());

@@ -16,12 +16,13 @@ import type { AddressPlace } from './holder.ts';
 import { nodeFiles as files } from './nodeFiles.ts';
 import { claimedNames, claimsStamp } from './runAddresses.ts';
 
-/** The clocks of a file and of a line may differ by this much. */
+/** The tolerated difference between a file's timestamp and the time in the matching log line. */
 const toleranceMs = 50;
 
 /**
- * Finds differences, and returns the steps that log them. Run those after the queue has been drained, because it explains most.
- * `sinceMs`: the time of the previous audit, or of the agent's start.
+ * Compares the allocation log with the run directory, and returns the steps that log the differences. Drain the queue
+ * before running those steps, because it explains most differences. `sinceMs` is the time of the previous audit, or of
+ * the agent's start.
  */
 export function* auditSteps(
   place: RunPlace,
@@ -45,7 +46,7 @@ export function* auditSteps(
       at && address
         ? missingLine(place, { ...at, address }, logged)
         : logged && `${Date.now()} ${key} ${logged}`;
-    // An ADD in progress may complete without another change to its block.
+    // Make the next audit compare again, because an ADD in progress may complete without changing its block.
     if (line || !logged) log.agreedStamp = undefined;
     if (line) differences.push({ key, logged, line });
     yield;
@@ -71,7 +72,7 @@ export function* auditSteps(
   return report();
 }
 
-/** The line of a completed allocation whose claim is not the logged one. */
+/** Returns the log line for the address's completed allocation, unless its claim is the one already `logged`. */
 function missingLine(place: RunPlace, at: AddressPlace, logged?: string): string | undefined {
   const holder = holderAt(files, place, at);
   if (holder === undefined || holder.claim === logged) return undefined;

@@ -52,7 +52,7 @@ function linesOf(path: string): readonly string[] {
   return fs.existsSync(path) ? fs.readFileSync(path, 'utf8').split('\n').filter(Boolean) : [];
 }
 
-/** Its methods throw if the run directory cannot be written. */
+/** Logs the allocations and releases that plugins queue. Its methods throw if the run directory cannot be written. */
 export class AllocationLog {
   /** The logged allocations that have no logged release, by `Change.key`. */
   readonly held: Map<string, Pick<Change, 'claim' | 'line'>> = new Map();
@@ -153,7 +153,7 @@ export class AllocationLog {
     this.#lastMs = atMs;
   }
 
-  /** Appends, and rewrites the file once most of it is obsolete. */
+  /** Appends the newly logged lines to `changes.logged`, and rewrites that file once most of it is obsolete. */
   #save(): void {
     const [path, added] = [`${this.#queue}.logged`, this.#unsaved.splice(0)];
     this.#savedLines += added.length;

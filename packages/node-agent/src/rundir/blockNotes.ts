@@ -56,7 +56,7 @@ interface NotedBlock {
 /** Notes of one boot. */
 export interface BlockNotes {
   get(pool: string, prefix: Cidr): BlockPhase | undefined;
-  /** Durable before it returns; a refusal changed nothing. */
+  /** Stores a block's phase durably. A refusal changes nothing. */
   set(pool: string, prefix: Cidr, phase: BlockPhase): Result<void>;
   /** All blocks that have a note. */
   all(): readonly NotedBlock[];
@@ -186,7 +186,7 @@ function phasesIn(files: Files, place: RunPlace): Map<string, BlockPhase> {
 interface NoteCounter {
   /** Returns the next number, after writing it to the run directory unless that is lost. A string is an error. */
   next(): number | string;
-  /** Call it once the database has the note with that number. */
+  /** Advances the counter. Call it once the database has stored the number that `next` returned. */
   written(): void;
   /** Atomically restores the last number in the run directory, and clears `isLost`. A string is an error. */
   renew(): string | undefined;

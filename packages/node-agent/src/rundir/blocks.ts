@@ -36,13 +36,13 @@ import type { BlockNotes, BlockPhase } from './blockNotes.ts';
 export interface BlockRef {
   readonly pool: string;
   readonly prefix: Cidr;
-  /** The reducer's number for this request. Answers name it. */
+  /** The reducer's number for this request. Events that answer the request carry the same number. */
   readonly request?: number;
-  /** It was in reserve a moment ago: whatever the run directory has lost, no container has an address of it. */
+  /** True if the block has just left the reserve, so no container has an address in it, even after a wipe. */
   readonly isNew?: boolean;
-  /** Its one address moves with its name, so it is withdrawn without a cooldown. */
+  /** True if the block's single address is moving to another node with its sticky name, and so needs no cooldown. */
   readonly skipsCooldown?: boolean;
-  /** It is closed for the handover of a VM's address. */
+  /** Set if the block is closed for the handover of a VM's address. */
   readonly handover?: HandoverRole;
 }
 
@@ -59,7 +59,7 @@ export type BlockOutcome =
 /** What a wipe removed: a published `block`, its marker and so its `entries`, or the sequence number of the `notes`. */
 export type Lost = Extract<Input, { readonly type: 'wiped' }>['lost'];
 
-/** What the steps need. */
+/** The dependencies of the functions that publish, close and withdraw blocks. */
 export interface BlockContext {
   readonly files: Files;
   readonly place: RunPlace;
@@ -73,7 +73,7 @@ export interface BlockContext {
   readonly prepare?: ((block: BlockRef, directory: string) => FileError) | undefined;
 }
 
-/** Opens a block. `withdrawn` when a withdrawal was under way before a crash: it is finished instead. */
+/** Opens a block. If a crash interrupted the block's withdrawal, it finishes that withdrawal instead. */
 export function publishStep(
   context: BlockContext,
   block: BlockRef,
@@ -87,7 +87,7 @@ export function publishStep(
   if (phase === 'draining' || phase === 'closed') return withdrawStep(context, block);
   const state = stateOf(context, block);
   if (typeof state === 'object') return failed('look for the block', state.error);
-  // It was moved without a note, perhaps by hand. It must not reopen, so withdraw it normally.
+  // The block was moved to draining/ without a note, perhaps by hand. It must not reopen, so withdraw it.
   if (state === 'draining') return withdrawStep(context, block);
   if (state === 'open') return noted(context, block, 'open') ?? { kind: 'published' };
   return wipedStep(context, block) ?? openAside(context, block);

@@ -83,7 +83,7 @@ export class DurableAddresses {
     return ok(undefined);
   }
 
-  /** Binds a claim again if it is newer than the database. */
+  /** Restores a durable allocation to the register if its claim is newer than the database, as after a rollback. */
   #recover(id: string): void {
     this.recheck(id);
     const isInterrupted = this.#names.has(id) && !this.#bound.has(id);
@@ -216,7 +216,7 @@ export class DurableAddresses {
     return done.length === stepsPerTurn;
   }
 
-  /** All changes that have gathered since the last write share the next one. */
+  /** Submits all changes that were queued since the last register write, as one write. */
   #write(): void {
     const { state, dispatch } = this.#context;
     const changes: DurableChange[] = [];
@@ -256,7 +256,7 @@ function isSame(one?: DurableBinding, other?: DurableBinding): boolean {
   return one?.block === other?.block && one?.offset === other?.offset;
 }
 
-/** The bindings of those blocks that differ in `others`. */
+/** Returns the durable allocations of each block in `blocks` whose allocations differ in `others`. */
 function changedBindings(
   blocks: ReadonlyMap<string, Holding>,
   others: ReadonlyMap<string, Holding>,

@@ -82,7 +82,7 @@ export function createHeartbeat(
     reasons: [startingReason],
     pools: onDemandIn(own?.pools),
   };
-  // A restart does not make a node that served unready again.
+  // Keep the previous agent's readiness, so that a restart does not mark a working node as not ready.
   let wasReady = own?.wasReady ?? false;
   let limit = limitIn(last);
   let writtenAt = Number.NEGATIVE_INFINITY;
@@ -163,13 +163,16 @@ function textOf(readiness: Readiness): string {
   return JSON.stringify({ ...readiness, leftMs: readiness.leftMs !== undefined });
 }
 
-/** A deadline that is near is renewed more often than the heartbeat would be. */
+/** Returns the interval between writes of agent.json. It is shorter while the deadline for a quorum is near. */
 function dueSeconds({ quorumDeadline, forgetRestMs = 0 }: Limit, everySeconds: number): number {
   if (quorumDeadline !== 'ahead') return everySeconds;
   return Math.min(everySeconds, forgetRestMs / 2000 / beatsInHalfRest);
 }
 
-/** The agent itself stops plugins on time. The deadline is for an agent that has died, and must not pass between two heartbeats. */
+/**
+ * The minimum time that agent.json lets plugins allocate, so that the deadline cannot pass between two writes. A
+ * running agent stops plugins on time by itself, and the deadline matters only if it dies.
+ */
 const leastLeftMs = 4_000;
 
 /** Shortens the limit to the time that the node may allocate without a quorum. Plugins of every version obey the result. */
@@ -202,13 +205,18 @@ function lastOfBoot(files: Files, root: string, bootId: string): AgentFile | und
   return read.value.bootId === bootId ? read.value : undefined;
 }
 
-/** A restart must not make a node unready that has no block of a small pool. */
+/**
+ * Keeps only each pool's `isOnDemand` flag, so that a node without a block of that pool stays ready after a restart.
+ */
 function onDemandIn(pools: AgentFile['pools'] = {}): AgentFile['pools'] {
   const names = Object.keys(pools).filter((name) => pools[name]?.isOnDemand);
   return Object.fromEntries(names.map((name) => [name, { isOnDemand: true }]));
 }
 
-/** A restart confirms no blocks, so the previous agent's limit stays, even if that agent was another member. */
+/**
+ * Returns the previous agent's time limit for plugins. A restart confirms no blocks, so that limit still applies, even
+ * if the previous agent was another member.
+ */
 function limitIn(last: AgentFile | undefined): Limit {
   if (last === undefined) return { confirmedSeconds: 0 };
   const { confirmedSeconds, forgetRestMs, isOffline, quorumDeadline } = last;

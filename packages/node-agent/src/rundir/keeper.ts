@@ -103,7 +103,9 @@ interface Goals extends Pick<BlockKeeper, 'find' | 'poll'> {
 
 function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void): Goals {
   const blocks = new Map<string, Kept>();
-  /** Blocks whose withdrawal was reported by this process: their next publication is a new one. */
+  /**
+   * The blocks that this process reported as withdrawn. Publishing one creates it anew instead of resuming its removal.
+   */
   const withdrawn = new Set<string>();
   const tellUsage = usageTeller((all) => emit({ type: 'usage', blocks: all }));
 
@@ -156,7 +158,7 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
   return { blocks, aim, advance, find, poll };
 }
 
-/** Adds the number of its request to each answer about a block. */
+/** Tags each event about a block with the number of the reducer's request that it answers. */
 function numbering(
   requests: BlockRequests,
   emit: (event: KeeperEvent) => void,
@@ -241,7 +243,7 @@ function problemOf({ pool, prefix, goal, outcome }: Kept): readonly Diagnostic[]
   return [waiting('run-directory', 'block', args)];
 }
 
-/** The count that led to a withdrawal may be a second old: an open block that is in use stays open. */
+/** True if the block has allocations right now, and must stay. The count that led to its withdrawal may be stale. */
 function isInUse(context: BlockContext, kept: Kept | undefined): boolean {
   if (kept?.outcome.kind !== 'wiped' && staysBorrowed(context, kept)) return true;
   if (kept?.outcome.kind !== 'published') return false;

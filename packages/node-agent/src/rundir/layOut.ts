@@ -24,7 +24,7 @@ import type { BlockContext } from './blocks.ts';
 import { prepareRoot } from './prepareRoot.ts';
 import { type WantedWatch, watchWanted } from './wantedWatch.ts';
 
-/** Where, and for which pools. */
+/** The location of the run directory, and the pools to create in it. */
 export interface Layout {
   readonly files: Files;
   readonly root: string;
@@ -34,14 +34,17 @@ export interface Layout {
   readonly restMs: number;
 }
 
-/** Makes all that is missing. Safe to repeat. Refusals: `run-directory`, also for one of another version. */
+/**
+ * Creates the missing directories and pool files, and is safe to repeat. Refuses with `run-directory` if that fails, or
+ * if an incompatible version has used the directory.
+ */
 export function layOut({ files, root, place, pools, restMs }: Layout): Result<true> {
   const prepared = prepareRoot(files, root);
   if (!prepared.ok) return prepared;
   const other = otherLayout(files, place);
   if (other !== undefined) return refuse('run-directory', other);
   let error = openPlace(files, place);
-  // Plugins poll if this fails.
+  // Ignore a failure here: without the directory for tickets, plugins poll instead.
   files.mkdir(ticketsPath(place));
   for (const pool of pools) error ??= publishPool(files, place, pool, restMs);
   error ??= closePools(files, place, pools);

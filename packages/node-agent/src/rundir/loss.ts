@@ -49,7 +49,7 @@ export interface Loss {
   accept(ignoreBlind?: boolean): Promise<Result<LossReport>>;
 }
 
-/** Works both in a running agent and on the directories of a stopped one. */
+/** Creates the operations that report and accept a wipe. They work whether or not the agent is running. */
 export function createLoss(options: LossOptions): Loss {
   const { context, known, onAccepted } = options;
   async function report(): Promise<LossReport> {

@@ -20,7 +20,10 @@ export class BlockRequests {
     return this.#numbers.get(keyOf(block)) ?? 0;
   }
 
-  /** Begins a request, and returns the block to act on. A request without a number answers for the opening that it cancels. */
+  /**
+   * Begins a request, and returns the block to act on. If the request has no number, it inherits the number of the
+   * deferred opening that it cancels.
+   */
   begin(requested: BlockRef): BlockRef {
     const block = this.#overtake(requested);
     if (block.request !== undefined) this.#numbers.set(keyOf(block), block.request);
@@ -41,7 +44,7 @@ export class BlockRequests {
     this.#numbers.delete(keyOf(block));
   }
 
-  /** Cancels a deferred opening. A new block that never opened is still new. */
+  /** Cancels the block's deferred opening. The result keeps that opening's `isNew`, because the block never opened. */
   #overtake(block: BlockRef): BlockRef {
     const { request, isNew } = this.#deferred.get(keyOf(block)) ?? {};
     this.#deferred.delete(keyOf(block));

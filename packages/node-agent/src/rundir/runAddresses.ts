@@ -41,9 +41,9 @@ export interface RunAddresses {
   podUse(): Promise<readonly PodUse[]>;
   /** All claims, read in slices. */
   readonly claims: ClaimList;
-  /** Who holds this address here. */
+  /** Returns the attachment that holds this address on this node. */
   holder(at: AddressPlace): AddressHolder | undefined;
-  /** True if `holder` would find one; cheaper than that. */
+  /** True if the address is allocated on this node. This check is cheaper than `holder`. */
   isAllocated(at: AddressPlace): boolean;
   /** Releases this address. Refusals: see `releaseHeld`. */
   release(at: AddressPlace, isForced: boolean): Result<ReleaseReport>;
@@ -72,7 +72,10 @@ export function createRunAddresses(
   };
 }
 
-/** Asked about each block, and then about each address of an accepted block, as a prefix of full length. The rest is not read. */
+/**
+ * Selects the addresses to list. It is called for each block, and then for each address of an accepted block, as a
+ * full-length prefix. Rejected blocks and addresses are not read.
+ */
 type AddressFilter = (pool: string, prefix: Prefix) => boolean;
 
 interface PoolBlock {

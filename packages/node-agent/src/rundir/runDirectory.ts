@@ -39,7 +39,7 @@ import { Waiters, type WaitersContext } from './waiters.ts';
 /** The run directory's events. Each can be passed to the reducer unchanged. */
 export type RunEvent = KeeperEvent | Extract<Input, { readonly type: 'wanted' }>;
 
-/** Orphans and leaks are rare and harmless: looking for them once a minute is enough. */
+/** The number of polls between cleanups. Leftover files and leaks are rare, so once a minute is enough. */
 const upkeepEveryPolls = 60;
 
 /** What `createRunDirectory` needs. */
@@ -59,7 +59,7 @@ export interface RunDirectoryOptions
   readonly onStoodStill?: () => void;
   /** Called with a message when plugins can no longer use the directory, and with '' when they can again. */
   readonly onTrouble?: (problem: string) => void;
-  /** Default: this machine's. */
+  /** The boot id. The default is this machine's. */
   readonly bootId?: string;
   readonly uptimeSeconds?: () => number;
   readonly wallMs?: () => number;
@@ -69,17 +69,17 @@ export interface RunDirectoryOptions
   readonly collectsLeaks?: boolean;
   /** Awaited at each leak scan, also where leaks are not collected. */
   readonly onScan?: () => Promise<void>;
-  /** Default: this machine's. */
+  /** Inspects network namespaces. The default inspects those of this machine. */
   readonly namespaces?: Namespaces;
   /** Lists the addresses that are live in other namespaces. Default: `addressesSeen`. */
   readonly inUse?: LossOptions['inUse'];
-  /** Monotonic. */
+  /** Reads a monotonic clock. */
   readonly nowMs?: () => number;
   /** The interval between polls. */
   readonly pollMs?: number;
 }
 
-/** The running run directory. */
+/** The agent's handle on the run directory, which it watches until `stop` is called. */
 export interface RunDirectory extends RunAddresses {
   /** Lists all existing blocks, whichever agent opened them, and starts reporting usage. Refusal: `run-directory`. */
   found(): Result<readonly BlockUsage[]>;
@@ -90,7 +90,10 @@ export interface RunDirectory extends RunAddresses {
   publish(block: BlockRef): void;
   /** Opens a closed block again, with its existing allocations. Emits the same events as `publish`. */
   reopen(block: BlockRef): void;
-  /** Registers one of those two for later. The returned function runs it, unless it has been overtaken. */
+  /**
+   * Defers a `publish` or `reopen`. The returned function runs it, unless a later request or an accepted loss has
+   * superseded it.
+   */
   defer: BlockKeeper['defer'];
   /** Closes a block to new allocations. Reports its usage before the next poll, for alarms that count addresses. */
   close(block: BlockRef): void;
@@ -271,7 +274,7 @@ function writingProblems(
 /** What does not work in the run directory, in words. */
 function fileProblems({ files, place }: Where, heartbeat: Heartbeat): readonly Diagnostic[] {
   const problems = writingProblems({ files, place }, heartbeat);
-  // Addresses whose records are gone are never freed: their containers may live.
+  // If the files that name the holders were deleted, their addresses stay allocated: the containers may still run.
   if (areRecordsComplete(files, place)) return problems;
   return [...problems, waiting('run-directory', 'records-lost', {})];
 }

@@ -43,7 +43,7 @@ class MemoryNotes implements NoteStore {
   }
 }
 
-/** Before each test. */
+/** Prepares the run directory. Call it before each test. */
 export function setUp(): void {
   base = mkdtempSync(join(tmpdir(), 'hg-run-'));
   runDir = join(base, 'run');
@@ -53,13 +53,13 @@ export function setUp(): void {
   open = [];
 }
 
-/** After each test. */
+/** Cleans up what the test created. Call it after each test. */
 export function tearDown(): void {
   for (const run of open) run.stop();
   rmSync(base, { recursive: true, force: true });
 }
 
-/** What a test has otherwise. */
+/** The defaults that a test may override. */
 export interface Over {
   readonly files?: Files;
   readonly notes?: NoteStore;
@@ -96,7 +96,7 @@ export function start(over: Over = {}): RunDirectory {
   return result.value;
 }
 
-/** The events so far without their pool, and forgets them. */
+/** Returns the events since the last call, without their pool. */
 export async function told(): Promise<readonly unknown[]> {
   await new Promise((resolve) => setImmediate(resolve));
   return events.splice(0).map((event) => ('prefix' in event ? [event.type, event.prefix] : event));
@@ -118,7 +118,7 @@ export const published: readonly string[] = ['published', '10.0.1.0/26'];
 export const withdrawn: readonly string[] = ['withdrawn', '10.0.1.0/26'];
 export const wiped: readonly string[] = ['wiped', '10.0.1.0/26'];
 
-/** The real files, with a look before each operation at the path that it is for. */
+/** Wraps the real files, and calls `before` with the path ahead of each operation. */
 export function watched(before: (path: string) => void): Files {
   const entries = Object.entries(nodeFiles).map(([name, call]) => [
     name,

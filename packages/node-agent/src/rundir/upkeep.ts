@@ -16,7 +16,7 @@ export interface UpkeepContext {
   readonly place: RunPlace;
   readonly namespaces: Namespaces;
   readonly wallMs: () => number;
-  /** Monotonic. */
+  /** Reads a monotonic clock. */
   readonly nowMs: () => number;
   /** If false, only `collect` looks for leaks. */
   readonly collectsLeaks: boolean;
@@ -35,7 +35,7 @@ const nothing: Swept = { entries: 0, leftovers: 0 };
 
 /** The periodic cleanup of the run directory. */
 export interface Upkeep {
-  /** The collector's list. Other readers share what it remembers. */
+  /** The leak collector's list of claims. Other readers use it too, to share its cache. */
   readonly claims: ClaimList;
   /** The cleanup to run each minute. Does nothing while the previous one is running. */
   look(): Promise<void>;
@@ -47,7 +47,10 @@ export interface Upkeep {
   stop(): void;
 }
 
-/** Starts to repair what a killed agent left, and to sweep. A small run directory is done when this returns. */
+/**
+ * Starts the cleanup, which first repairs what a killed agent left and then sweeps. In a small run directory, both
+ * finish before this function returns.
+ */
 export function createUpkeep(context: UpkeepContext): Upkeep {
   const { files, place, wallMs, collectsLeaks } = context;
   const claims = createClaimList(files, place);
@@ -69,7 +72,8 @@ export function createUpkeep(context: UpkeepContext): Upkeep {
     yield* untilStopped(putBackSteps(files, place));
     yield* sweep();
   }
-  // The collector waits for this: it would take a claim whose entry is still set aside for one without an address.
+  // Leak collection waits for the repair. An interrupted sweep may have moved an address's entry aside, and the
+  // collector would then conclude that the claim has no address.
   const repaired = inTurns(repair());
   return {
     claims,

@@ -12,7 +12,7 @@ import type { BlockUsage } from '@hedgerow/core/cluster';
 import type { BlockContext } from './blocks.ts';
 import { keyOf } from './requests.ts';
 
-/** A block as it lies in the directory. */
+/** A block as it was found in the run directory. */
 export interface Lying extends BlockUsage {
   readonly area: Area;
   readonly isMarked: boolean;

@@ -19,7 +19,7 @@ import { vmWaiting } from './handover.ts';
 export interface WaitersContext {
   readonly files: Files;
   readonly place: RunPlace;
-  /** Monotonic. */
+  /** Reads a monotonic clock. */
   readonly nowMs: () => number;
   /** Reports the use of all blocks to the reducer, which compares it with the next count. */
   readonly tellUsage: () => void;
@@ -30,12 +30,12 @@ export interface WaitersContext {
 /** A ticket that the agent has seen. */
 interface Seen {
   readonly ticket: TicketName | undefined;
-  /** When its lease began. */
+  /** When the ticket's lease began. See `leaseMs`. */
   firstMs: number;
   wokenMs: number;
-  /** When its request for one address was last repeated. */
+  /** When the agent last repeated this ticket's request for a specific address to the reducer. */
   repeatedMs?: number;
-  /** The last kind of shortage for which its waiter was woken. */
+  /** The last kind of shortage for which the agent woke this ticket's ADD. */
   shortage?: string;
 }
 
@@ -73,7 +73,7 @@ export class Waiters {
     for (const [name, wish] of this.#wishes) {
       const queue = queues.get(name) ?? [];
       if (queue.length === 0) this.#wishes.delete(name);
-      // The block of a requested address can only have arrived by opening.
+      // Skip a known request for a specific address: it cannot succeed until a block opens.
       if (wish.requested && fresh.length > 0 && !hasOpened && !freshNames.has(name)) continue;
       const isShort = queue.length > 0 && this.#serve(wish, queue, hasOpened);
       const isCounted = wish.requested === undefined && queue.length > 0;
@@ -97,12 +97,12 @@ export class Waiters {
     return true;
   }
 
-  /** A block has opened or closed. */
+  /** Serves the waiting ADDs again. Call it after a block has opened or closed. */
   afterChange(): void {
     this.look([], true);
   }
 
-  /** `agent.json` has these notes now. Wakes each waiter once for a shortage that concerns it. */
+  /** Takes the pool entries just written to agent.json. Wakes each waiting ADD once for a shortage that concerns it. */
   setNotes(notes: AgentFile['pools']): void {
     this.#notes = notes;
     if (!Object.values(notes).some(({ shortage }) => shortage !== undefined)) return;
@@ -158,7 +158,7 @@ export class Waiters {
   #serve(wish: SpaceWish, queue: readonly Queued[], hasOpened: boolean): boolean {
     const { files, place } = this.#context;
     const nowMs = this.#context.nowMs();
-    // In a long queue, most that were woken still wait for the CPU.
+    // Allow more time in a long queue, where most ADDs that were woken are still waiting for the CPU.
     const againMs = Math.max(wakeAgainMs, 5 * queue.length);
     let free = freeForWish(files, place, wish);
     this.#tellShortage(wish, queue);

@@ -39,7 +39,7 @@ export function watchWanted(
     if (files.rmdir(namesChangedPath(place)) === undefined) onNames?.();
     const wishes = readWanted(files, place);
     if (typeof wishes === 'string' || wishes.length === 0) return;
-    // Remove them first, so that a request which arrives meanwhile is seen as a new one.
+    // Remove the requests before handling them, so that one which arrives meanwhile is seen as new.
     for (const { name } of wishes) clearWanted(files, place, name);
     onWanted(wishes);
   }

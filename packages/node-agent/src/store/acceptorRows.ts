@@ -17,7 +17,7 @@ const unreadable = /[:,[]\d{16}/;
 
 type Rows = Pick<Store, 'loadAcceptors' | 'persistAcceptor' | 'dropAcceptor'>;
 
-/** The acceptors' part of a store. All rows are checked now. */
+/** Creates the store's methods for the registers that this node guards, after verifying all their rows. */
 export function acceptorRows(database: DatabaseSync, path: string): Stored<Rows> {
   const loadAcceptors = (): Stored<readonly AcceptorRecord<Estate>[]> => load(database, path);
   const loaded = loadAcceptors();

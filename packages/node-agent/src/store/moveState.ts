@@ -49,11 +49,14 @@ export function moveState(from: string, to: string): Result<void> {
 /** A member that can never start again. */
 export interface DamagedState {
   readonly member: MemberId;
-  /** Where `setAside` puts its files. */
+  /** The folder to which `setAside` moves the damaged member's files. */
   readonly folder: string;
 }
 
-/** Undefined if the state opens, or is refused for a reason that can pass, such as a lock or a read-only disk. */
+/**
+ * Identifies a member whose database is corrupt or missing. Returns undefined if the state opens, or if the failure may
+ * be temporary, such as a lock or a read-only disk.
+ */
 export function damagedState(directory: string): DamagedState | undefined {
   const state = openState(directory);
   if (state.ok) state.value.store.close();

@@ -4,7 +4,7 @@ import { durably, guarded } from './database.ts';
 import { intact, selectChecked } from './rowSums.ts';
 import type { Store } from './types.ts';
 
-/** The notes' part of a store. */
+/** Creates the store's methods for notes. */
 export function notesOf(
   database: DatabaseSync,
   path: string,

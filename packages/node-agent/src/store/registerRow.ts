@@ -13,7 +13,7 @@ import { guarded, type Stored, storageRefusal } from './database.ts';
 /** One member's row in the table of registers. */
 interface RegisterRow {
   load(): Stored<Versioned>;
-  /** Call it inside a transaction. */
+  /** Writes the register. Call it inside a transaction. */
   write(value: Versioned): void;
 }
 

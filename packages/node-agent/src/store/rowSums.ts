@@ -38,7 +38,7 @@ export function selectChecked(columns: string, table: Table): string {
   return `SELECT ${columns}, iif(sum IS ${rowSums[table]}, NULL, '${table}') AS damaged FROM ${table}`;
 }
 
-/** The row of a `selectChecked`, if there is one. Throws `Damage`. */
+/** Verifies a row from a `selectChecked` query, and returns it. Throws `Damage` if its checksum is wrong. */
 export function intact<Row extends Record<string, SQLOutputValue> | undefined>(row: Row): Row {
   if (row?.['damaged']) throw new Damage(`a row of table ${row['damaged']} has a wrong checksum`);
   return row;

@@ -15,10 +15,10 @@ import { rowSums } from './rowSums.ts';
  */
 const schemaVersion = 9;
 
-/** See rowSums.ts. A column that a migration adds needs a default. */
+/** The checksum column (see rowSums.ts). It has a default, because a schema migration could not add it otherwise. */
 const sum = 'sum INTEGER NOT NULL DEFAULT 0';
 
-/** At most one row. `compacted` is 1 once the updates that the checkpoint covers are removed. */
+/** The table for the latest checkpoint. `compacted` is 1 once the updates that the checkpoint covers are removed. */
 const checkpointTable = `CREATE TABLE checkpoint (
     id INTEGER PRIMARY KEY CHECK (id = 1), bytes BLOB NOT NULL, compacted INTEGER NOT NULL, ${sum}
   ) STRICT;`;
@@ -27,8 +27,8 @@ const checkpointTable = `CREATE TABLE checkpoint (
 export type Migrations = Readonly<Record<number, string>>;
 
 /**
- * A new schema adds its step here, and no step is ever removed: every schema from 6 on was released or lies on the way from
- * one that was. tests/compat opens the database of each release and compares the outcome with a new one.
+ * The schema migrations. Add a step for each new schema, and never remove one: databases of released versions need
+ * every step from schema 6 on. tests/compat migrates each release's database and compares it with a new one.
  */
 const migrations: Migrations = {
   6: (['meta', 'updates', 'notes', 'tokens', 'token_uses'] as const)
@@ -43,13 +43,13 @@ const migrations: Migrations = {
   8: '',
 };
 
-/** The schema of the release 623671a. No migration leads on from it, because its cluster has no authority: it is imported. */
+/** The schema of 0.1.0 (commit 623671a). Its clusters have no authority, so they are imported instead of migrated. */
 export const schemaOf623671a = 2;
 
-/** Set by the first step of that import, so that no agent of any version starts on the database again. */
+/** The schema version that marks an exported database of 0.1.0, so that no agent of any version starts on it again. */
 export const exportedSchema = 623_671;
 
-/** "HEDG". */
+/** SQLite's `application_id` for Hedgerow's databases: "HEDG" in ASCII. */
 const applicationId = 0x48454447;
 
 /** The SQL that creates the tables in an empty database. */
@@ -81,7 +81,10 @@ export const schema: string = `
   ) STRICT, WITHOUT ROWID;
 `;
 
-/** The schema of a database. Refuses one that is not ours. One that is empty, or has our tables under another id, is damaged. */
+/**
+ * Reads a database's schema version, and refuses another program's database. A database counts as damaged if it is
+ * empty, or has Hedgerow's tables under another application id.
+ */
 export function schemaOf(database: DatabaseSync, path: string): Stored<number> {
   const found = guarded(
     path,

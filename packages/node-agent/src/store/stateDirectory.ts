@@ -73,7 +73,7 @@ function causeOf(path: string, error: NodeJS.ErrnoException): NodeJS.ErrnoExcept
   }
 }
 
-/** Refuses a directory that is not ours, that others can look into, or that cannot be written. */
+/** Refuses a directory that another user owns or can access, or that this user cannot write to. */
 export function checkStateDirectory(path: string): Result<void, Refusal<StateDirectoryFault>> {
   let stat: Stats;
   try {

@@ -12,10 +12,10 @@ import type { StoreOptions } from './store.ts';
 export const key: AgentKey = keyFromSeed(new Uint8Array(32).fill(1));
 /** Another member. */
 export const stranger: AgentKey = keyFromSeed(new Uint8Array(32).fill(2));
-/** Where both live. */
+/** The id of the test members' cluster. */
 export const network: string = `sha256:${'ab'.repeat(32)}`;
 
-/** A register after so many writes: one block in use, another on its way to the stranger. */
+/** Returns a register after `counter` writes, with one block in use and another being granted to `stranger`. */
 export function registerAt(counter: number): Versioned {
   const body = {
     network,
@@ -67,7 +67,7 @@ export class TestStores {
   readonly directory: string = mkdtempSync(join(tmpdir(), 'hedgerow-store-'));
   readonly #open: Store[] = [];
 
-  /** Closes it at the end, unless it was closed before. */
+  /** Registers a store to be closed at the end of the test, if it is still open then. */
   keep(store: Store): Store {
     this.#open.push(store);
     return store;

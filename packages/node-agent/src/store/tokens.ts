@@ -5,7 +5,7 @@ import { durably, guarded } from './database.ts';
 import { intact, selectChecked } from './rowSums.ts';
 import type { Store } from './types.ts';
 
-/** The tokens' part of a store. */
+/** Creates the store's methods for join tokens. */
 export function tokensOf(
   database: DatabaseSync,
   path: string,

@@ -17,7 +17,7 @@ export interface StoreIdentity {
 
 /** All that `init` or `join` puts into a new store, in one transaction. */
 export interface NewStore extends StoreIdentity {
-  /** From `newStoreId`. */
+  /** The database's random id, from `newStoreId`. */
   readonly storeId: string;
   readonly register: Versioned;
   readonly updates: readonly Uint8Array[];
@@ -30,7 +30,7 @@ export interface KnownToken {
   /** The signed invitation. */
   readonly invitation: Uint8Array;
   readonly isRevoked: boolean;
-  /** The members that joined with it through this node. */
+  /** The members that joined with the token through this node. */
   readonly members: readonly MemberId[];
 }
 
@@ -74,7 +74,7 @@ export interface Store {
   readUpdate(number: number): Stored<Uint8Array | undefined>;
   /** Stores the register, updates or both in one transaction. Throws if the ballot decreases, which would be a bug. */
   persist(write: Write): Stored<void>;
-  /** Updates that came from others. */
+  /** Stores updates that other members sent. */
   appendUpdates(updates: readonly Uint8Array[]): Stored<void>;
   /** The latest checkpoint, if there is one. */
   loadCheckpoint(): Stored<StoredCheckpoint | undefined>;
@@ -87,7 +87,7 @@ export interface Store {
   compact(whole: readonly Uint8Array[]): Stored<void>;
   /** A note, or undefined. */
   note(name: string): Stored<string | undefined>;
-  /** Notes whose names start with this, by name. */
+  /** Returns the notes whose names start with `prefix`, keyed by name. */
   notes(prefix: string): Stored<ReadonlyMap<string, string>>;
   /** Sets notes, or removes those that are undefined, in one transaction. */
   putNotes(notes: Readonly<Record<string, string | undefined>>): Stored<void>;

@@ -12,7 +12,7 @@ interface UpdateLog {
   load(after?: number, most?: number): Stored<readonly Uint8Array[]>;
   numberOf(update: Uint8Array): number | undefined;
   read(number: number): Stored<Uint8Array | undefined>;
-  /** Call it inside a transaction. */
+  /** Appends an update to the log. Call it inside a transaction. */
   append(update: Uint8Array): void;
   compact(whole: readonly Uint8Array[]): Stored<void>;
 }
@@ -74,5 +74,5 @@ export function checkpointRow(
   };
 }
 
-/** Part of the transaction that replaces the updates. */
+/** Marks the checkpoint as compacted. It runs in the transaction that replaces the updates. */
 const markCompacted = 'UPDATE checkpoint SET compacted = 1, sum = row_sum(bytes, 1)';

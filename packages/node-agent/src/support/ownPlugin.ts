@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** The plugin that came with this program: beside its bundle in a checkout or a package, or from this file in a checkout. */
+/** The path of the plugin that came with this program. The candidates cover a build, a package and the source tree. */
 export const ownPlugin: string | undefined = [
   '../bin/hedgerow-ipam',
   '../cni/hedgerow-ipam',

@@ -2,7 +2,7 @@
 import { type ExecFileException, execFile } from 'node:child_process';
 
 interface ProgramOptions {
-  /** Milliseconds. */
+  /** The program's time limit, in milliseconds. */
   readonly timeout: number;
   readonly env?: NodeJS.ProcessEnv;
   readonly input?: string;
@@ -15,7 +15,7 @@ interface ProgramResult {
   readonly stderr: string;
 }
 
-/** Never rejects, not even for the errors that `execFile` throws, such as ENOMEM. */
+/** Runs a program and resolves to its outcome. It never rejects, even if `execFile` throws, as on ENOMEM. */
 export function runProgram(
   program: string,
   args: readonly string[],
@@ -28,7 +28,7 @@ export function runProgram(
       { maxBuffer: 2 ** 26, ...options },
       (error, stdout, stderr) => resolve({ error, stdout, stderr }),
     );
-    // A program may exit without reading its input.
+    // Ignore write errors, because a program may exit without reading its input.
     child.stdin?.on('error', () => undefined).end(input);
   }).catch((error: ExecFileException) => ({ error, stdout: '', stderr: '' }));
 }

@@ -1,7 +1,7 @@
 // Formats counts, ids, durations and shell words for messages, and makes text safe for a terminal.
 import type { MemberId } from '@hedgerow/core/crypto';
 
-/** `1 block`, `2 blocks`. */
+/** Formats a count with its noun: `1 block`, `2 blocks`. */
 export function plural(count: number, noun: string): string {
   const ending = /[sx]$/.test(noun) ? 'es' : 's';
   return `${count} ${noun}${count === 1 ? '' : ending}`;
@@ -28,7 +28,7 @@ export function shortId(member: MemberId): string {
   return member.slice(0, idLength);
 }
 
-/** Whole units, the largest that fits: `24 h`, `90 min`, `3 s`. */
+/** Formats a duration in the largest whole unit that fits: `24 h`, `90 min`, `3 s`. */
 export function timeText(ms: number): string {
   const seconds = Math.round(ms / 1000);
   if (seconds < 120) return `${seconds} s`;

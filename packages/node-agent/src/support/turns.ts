@@ -56,8 +56,8 @@ export function atOnce<T>(steps: Steps<T>): T {
 const rowsPerStep = 16;
 
 /**
- * Serializes a large report in slices: 10,000 rows take `JSON.stringify` tens of milliseconds. The bytes of `JSON.stringify(value)`. Slices
- * the value if it is a long array, or its fields that are. These must not change meanwhile.
+ * Returns the bytes of `JSON.stringify(value)`, computed in slices because 10,000 rows take tens of milliseconds. It
+ * slices a long array, whether that is the value or one of its fields. Such arrays must not change meanwhile.
  */
 export function jsonInTurns(value: unknown): Promise<Buffer> {
   return inTurns(serialize(value));

@@ -57,7 +57,7 @@ import { withRequest } from './requests.ts';
 /** Operations that change something. */
 const changes: ReadonlySet<string> = new Set(['mkdir', 'rmdir', 'rename', 'unlink', 'symlink']);
 
-/** What a simulated container attaches. */
+/** Returns the attachment of a simulated container. */
 function attachmentOf(container: string): Attachment {
   return { network: 'simulated', containerId: container, ifname: 'eth0' };
 }
@@ -457,7 +457,10 @@ export class ClaimsRunDir implements RunDir {
   }
 }
 
-/** The pool as a plugin reads it from its file. Every other container has the plugin of 45f18412, which does not know `withheld`. */
+/**
+ * Returns the pool as a container's plugin reads it from the pool file. Half of the containers simulate the plugin of
+ * 0.1.1, which ignores the field `withheld`.
+ */
 function readBy(container: string, pool: Pool, files: Files, place: RunPlace): OpenPool {
   if ((pool.range ?? pool.static ?? pool.disabled ?? pool.stickyMs) === undefined)
     return { ...bookPool(pool), restMs };

@@ -1,4 +1,4 @@
-/** Durable allocations on simulated nodes, by the agent's own code: the workload, and the checker of what its callers were told. */
+/** Runs the agent's durable allocations on simulated nodes, and checks the addresses that callers received. */
 import { formatAddress } from '@hedgerow/core/address';
 import {
   type DurableBinding,

@@ -1,4 +1,6 @@
-/** The main mix: what ships is always on, and each other feature and each fault is drawn independently. */
+/**
+ * The simulator's main preset. Default features are always on, and other features and faults are drawn independently.
+ */
 
 import type { Tuning } from '@hedgerow/core/cluster';
 import { featureLevel } from '@hedgerow/core/internal/levels';
@@ -58,10 +60,13 @@ const frequent: Faults = {
   ...{ leave: 0.2, churn: 0.25 },
 };
 
-/** Higher rates per hour. A departure must come early to end in a checkpoint, and `forget` must meet a node that is unreachable. */
+/**
+ * Raised hourly rates for some faults. A departure must happen early for a checkpoint to cover it, and `forget` has an
+ * effect only while a node is unreachable.
+ */
 const highRates: Faults = { leave: 24, churn: 24, forget: 120, wrongForget: 1_200 };
 
-/** Events per node and hour, least and most. Announcements fill the set, so that checkpoints fall due. */
+/** The minimum and maximum events per node and hour. Announcements grow the set, so that checkpoints become due. */
 const workload: Readonly<Record<string, readonly [number, number]>> = {
   add: [5, 60],
   del: [5, 120],
@@ -105,7 +110,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
   const size = has('partialMesh') ? 10 + random.below(3) : 3 + random.below(6);
   const afterMs = Math.round(random.scaled(has('defaultTimers') ? 180_000 : 30_000, 300_000));
   const actions = has('forgetAfter') ? [{ atMs: 0, name: forgetAfter.name, args: [afterMs] }] : [];
-  // A stream of its own keeps the other draws of a seed as they are.
+  // Use a separate random stream, so that this feature does not change the seed's other choices.
   const durable = new Random(seed, 47);
   if (durable.chance(0.35))
     actions.push({
@@ -184,7 +189,7 @@ function replacementOf(random: Random): readonly Action[] {
   return [action(atMs, 'join', { node: 1 - node }), outage];
 }
 
-/** Few faults in most seeds, so that each takes effect, at rates at which it strikes within the run. */
+/** Draws a seed's faults. Most seeds get only a few, at rates high enough for each to take effect within the run. */
 function faultsOf(random: Random): Faults {
   const density = random.scaled(0.03, 0.3);
   const faults: Partial<Record<FaultName, number>> = {};
@@ -200,7 +205,7 @@ function faultsOf(random: Random): Faults {
   return faults;
 }
 
-/** The first pool is a quarter of the spare addresses, so it can grow. */
+/** Draws a seed's pools. The first takes only a quarter of the spare addresses, so that it can grow. */
 function poolsOf(has: (feature: Feature) => boolean, random: Random): ClusterOptions {
   const blockBits = has('singleAddresses') ? 0 : has('smallPool') ? 2 + random.below(2) : 6;
   const bits = has('smallPool') ? 5 + Math.sign(blockBits) : blockBits + 6;
@@ -216,7 +221,7 @@ function poolsOf(has: (feature: Feature) => boolean, random: Random): ClusterOpt
   };
 }
 
-/** With short timers, reclaims and the ends of hold-downs meet the faults. */
+/** Draws a seed's timers. Short ones make reclaims and the ends of hold-downs happen while faults are active. */
 function tuningOf(has: (feature: Feature) => boolean, random: Random): Partial<Tuning> {
   const timers = {
     heartbeatMs: 10_000,

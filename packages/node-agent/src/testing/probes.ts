@@ -9,12 +9,12 @@ import {
   type World,
 } from '@hedgerow/core/testing';
 
-/** The hold-down of such runs, in milliseconds. It ends before the faults do. */
+/** The hold-down in runs that forget a running node. It is short enough to end before the faults do. */
 export const probedHoldDownMs: number = 90_000;
 
 const retryMs = 10_000;
 const apartMs = 400_000;
-/** A partition can name only the first nodes. */
+/** The number of nodes that a partition action can name, counted from the first. */
 const maxNamed = 52;
 
 /** Waits for a node with containers that the cluster can lose, cuts it off from the other agents, and forgets it. */
@@ -38,7 +38,7 @@ function cutOff(cluster: World, pick: number): void {
   if (victim === undefined || working.length < 4)
     return cluster.after(retryMs, () => cutOff(cluster, pick + 1));
   play(cluster, action(0, 'partition', { apart: [victim.index], lastsMs: apartMs }));
-  // Other faults often make an attempt fail.
+  // Try several times, because other faults often make a `forget` fail.
   for (let attempt = 1; attempt <= 12; attempt += 1) {
     cluster.after(attempt * retryMs, () =>
       play(cluster, action(0, 'wrongForget', { node: pick + attempt, other: victim.index })),
@@ -60,9 +60,12 @@ function play(cluster: World, { name, args }: Action): void {
   cluster.say(() => `— ${said}`);
 }
 
-/** S1: a block that has answered every probe of its heir stays in hold-down. */
+/** Checks that a block which answered every probe of its heir stays in hold-down, so no address is duplicated (S1). */
 export function answeredStaysHeld(): Checker {
-  /** By member and block. False after one silent probe, because the release that it allows may be written later. */
+  /**
+   * Whether each block has answered all probes, keyed by member and block. One unanswered probe sets it to false
+   * permanently, because the heir may write the resulting release later.
+   */
   const hasAlwaysAnswered = new Map<string, boolean>();
   return {
     invariant: 'S1',

@@ -65,7 +65,7 @@ function inThisLife(machine: Machine, afterMs: number, act: () => void): void {
   });
 }
 
-/** The actions of a seed of the main mix. They have a random stream of their own. */
+/** Draws the actions that delay the run directory in a seed of the main mix. They use a separate random stream. */
 export function slowLookActions(
   seed: number,
   nodes: number,

@@ -1,4 +1,4 @@
-// The first step of a join: ask the members that a token names, and those that they name, until one lets this node in.
+// Begins a join. It asks the members in the token, and the members that they refer to, until one admits this node.
 import { ok, type Refusal, type Result } from '@hedgerow/core';
 import type { Libp2p } from 'libp2p';
 import type { AgentKey } from '../identity/keys/index.ts';

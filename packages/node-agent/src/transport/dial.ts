@@ -13,7 +13,7 @@ import type { DialFault } from './types.ts';
 /** The node that dials. */
 interface Dialler {
   readonly self: MemberId;
-  /** Multiaddrs on which it listens itself. */
+  /** The multiaddrs on which the dialling node listens. */
   readonly listen: readonly string[];
 }
 

@@ -9,12 +9,12 @@ import { withCause, withoutCause } from './releasedObjections.ts';
 /** How one version puts the reducer's messages on the wire. */
 export interface DirectVersion {
   readonly version: number;
-  /** Undefined for a message that this version cannot express: a peer of that version would cut off its sender. */
+  /** Encodes a message. Returns undefined if this version cannot express it, because the peer would disconnect. */
   encode(message: Message): Uint8Array | undefined;
   decode(bytes: Uint8Array): ReturnType<typeof decodeMessage>;
 }
 
-/** Fixed by the release 45f18412. A new type of message, or a new field in one of these, belongs to a new version. */
+/** The message types of 0.1.1. Do not change them: a new type or field needs a new protocol version. */
 const typesOfVersion9: ReadonlySet<string> = new Set([
   'hello',
   'request',
@@ -40,7 +40,7 @@ const typesOfVersion9: ReadonlySet<string> = new Set([
   'censusAnswer',
 ]);
 
-/** Without the fields that later versions added. */
+/** Returns the message without the fields that protocol versions after 9 added. */
 function inVersion9(message: Message): Message {
   if (message.type !== 'request') return message;
   const { isWaiting: _, ...request } = message;
@@ -77,7 +77,7 @@ function namesCheckpoint(message: Message): boolean {
   return 'checkpoint' in message && message.checkpoint !== undefined;
 }
 
-/** The CBOR strings of promised and durable addresses. They may stand in every estate and change that a message carries. */
+/** The CBOR-encoded names that mark a handover or a durable allocation, in any estate or change of a message. */
 const newStrings = [
   'promisedTo',
   'durableSerial',
@@ -87,8 +87,8 @@ const newStrings = [
 ].map((text) => Buffer.from(String.fromCharCode(0x60 + text.length) + text));
 
 /**
- * Drops a message that mentions a promised or durable address. Without those fields, an older agent would treat the
- * address as free space.
+ * Drops a message that mentions a handover or a durable allocation. Without those fields, an older agent would treat
+ * the address as free space.
  */
 function unlessPromised(bytes: Uint8Array): Uint8Array | undefined {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -100,7 +100,7 @@ function decodeReleased(bytes: Uint8Array): ReturnType<typeof decodeMessage> {
   return decoded.ok ? ok(withCause(decoded.value)) : decoded;
 }
 
-/** Released with 45f18412. */
+/** The direct protocol of release 0.1.1. */
 export const version9: DirectVersion = {
   version: 9,
   encode: (message) =>
@@ -112,7 +112,7 @@ export const version9: DirectVersion = {
   decode: decodeReleased,
 };
 
-/** Fixed by the release 43d9bbca. */
+/** The message types of 0.1.2. Do not change them. */
 const typesOfVersion10: ReadonlySet<string> = new Set([
   ...typesOfVersion9,
   'survey',
@@ -124,7 +124,7 @@ const typesOfVersion10: ReadonlySet<string> = new Set([
   'checkpointPart',
 ]);
 
-/** Released with 43d9bbca. It also adds `request.isWaiting`, the change `coalesce`, and the fields of checkpoints. */
+/** The direct protocol of 0.1.2. It adds `request.isWaiting`, the change `coalesce`, and the fields of checkpoints. */
 export const version10: DirectVersion = {
   version: 10,
   encode: (message) =>
@@ -134,10 +134,10 @@ export const version10: DirectVersion = {
   decode: decodeReleased,
 };
 
-/** Fixed by the release cab37533. */
+/** The message types of 0.2.0. Do not change them. */
 const typesOfVersion11: ReadonlySet<string> = new Set([...typesOfVersion10, 'handover', 'handOut']);
 
-/** Released with 0.2.0. It also lacks the cause of a refused `forget`. */
+/** The direct protocol of 0.2.0. Like earlier versions, it does not carry the cause of a refused `forget`. */
 export const version11: DirectVersion = {
   version: 11,
   encode: (message) =>
@@ -145,7 +145,7 @@ export const version11: DirectVersion = {
   decode: decodeReleased,
 };
 
-/** Has every message. The encoders above must remove a field that this version adds to an older message. */
+/** The current version, with all messages. The older encoders must remove any field that it adds to their messages. */
 const version12: DirectVersion = { version: 12, encode: encodeMessage, decode: decodeMessage };
 
 /** At least one version, the newest first. */

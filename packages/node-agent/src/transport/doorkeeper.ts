@@ -13,7 +13,10 @@ const firstPauseMs = 1000;
 const maxPauseMs = 600_000;
 /** A peer's offences are forgiven if it commits no new one for this long after its block ends. */
 const forgivenMs = 3_600_000;
-/** Identities cost nothing, so the table is bounded. The peer whose last offence is oldest is dropped first. */
+/**
+ * The most offenders to track, because an attacker can create any number of identities. The peer whose last offence is
+ * oldest is dropped first.
+ */
 const maxOffenders = 4096;
 
 interface Offender {
@@ -53,7 +56,7 @@ export class Standing {
   }
 }
 
-/** Connections of one member: both sides may dial at once, and an old one may linger. */
+/** The limit on connections per member. Both sides may dial at once, and an old connection may linger. */
 const maxPerMember = 4;
 
 /** Decides which connections libp2p accepts, by the limits per host and member and the list of blocked peers. */

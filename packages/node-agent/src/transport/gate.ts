@@ -74,7 +74,7 @@ export function forMembers({ registrar, events }: Components, gate: Gate): Regis
       topologies.add(topology);
       return protocol;
     },
-    // One service registers here, and unregisters when it stops.
+    // Only one service uses this registrar, so unregistering can clear everything.
     unregister: () => topologies.clear(),
   };
   return Object.assign(Object.create(registrar), gated);

@@ -16,9 +16,9 @@ import { allowedMs, joinWithLevelProtocol, maxRoundTripMs } from './protocols.ts
 import type { DialFault, JoinAnswer, JoinQuestion } from './types.ts';
 
 const maxQuestionBytes = 2048;
-/** A genesis of 256 KiB, and the entries that prove a membership. */
+/** The size limit of a join answer. It fits a genesis of 256 KiB and the entries that prove a membership. */
 const maxAnswerBytes: number = 512 * 1024;
-/** A large genesis takes several round trips on a new TCP connection. */
+/** The time limit of a join exchange. A large genesis takes several round trips on a new TCP connection. */
 const exchangeTimeoutMs = allowedMs(3);
 
 const bytes = z.instanceof(Uint8Array);
@@ -42,7 +42,7 @@ const answerShape: z.ZodType<JoinAnswer> = z.discriminatedUnion('kind', [
 /** The answer of a member that admits the joining node. */
 export type Welcome = Extract<JoinAnswer, { kind: 'welcome' }>;
 
-/** The member's side of one stream. Never throws. */
+/** Reads a join request from the stream, and sends this member's answer. It never throws. */
 export async function answerJoin(
   stream: Stream,
   answer: (question: JoinQuestion) => JoinAnswer,

@@ -25,11 +25,11 @@ interface NodeOptions {
   readonly advertise: readonly string[];
   readonly limits: Limits;
   readonly onWrongKey: (address: string) => void;
-  /** Who may connect; everybody by default. */
+  /** Decides which peers may connect. By default, all may. */
   readonly gater?: ConnectionGater;
 }
 
-/** Room for a cluster of some hundred members that restarts at once, or sits behind one address. */
+/** The default limits. They allow a few hundred members to restart at once, or to share one IP address. */
 export const defaultLimits: Limits = {
   maxConnections: 512,
   maxVisits: 64,
@@ -39,9 +39,12 @@ export const defaultLimits: Limits = {
   idleMs: 60_000,
 };
 
-/** TCP, the pre-shared key, the choice of the encryption, Noise, and the choice of the multiplexer. */
+/**
+ * The time limit of a handshake. It covers TCP, the pre-shared key, the negotiation of the encryption, Noise, and the
+ * negotiation of the multiplexer.
+ */
 const handshakeMs = allowedMs(7);
-/** One round trip for each protocol version that is offered. */
+/** The time limit for negotiating a protocol, which takes one round trip for each version that is offered. */
 const negotiationTimeoutMs = allowedMs(4);
 
 /** A node with gossip, not started. */
@@ -82,7 +85,7 @@ function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { st
       maxPeerAddrsToDial: maxPlaces,
       // Keep the advertised order: the member knows best which of its addresses others can reach.
       addressSorter: () => 0,
-      // Enough for one address that drops packets, and a slow one after it.
+      // The timeout covers one address that drops packets, followed by a slow handshake at the next.
       dialTimeout: allowedMs(1) + handshakeMs,
       addressDialTimeout: handshakeMs,
       inboundUpgradeTimeout: handshakeMs,

@@ -7,7 +7,10 @@ import { lpStream } from '@libp2p/utils';
 
 /** A queue in front of a stream. */
 export interface Outbox {
-  /** False when the queue is full: the frame is dropped. An urgent frame overtakes the others, and has some room beyond the bound. */
+  /**
+   * Queues a frame, or drops it and returns false if the queue is full. An urgent frame goes ahead of the others, and
+   * may exceed the queue's limit slightly.
+   */
   push(frame: Uint8Array, isUrgent?: boolean): boolean;
   /** The peer's reason if it rejects this node; undefined once the stream has ended without one. */
   readonly refusal: Promise<string | undefined>;
@@ -18,7 +21,7 @@ export interface Outbox {
   close(signal: AbortSignal): Promise<void>;
 }
 
-/** Longest refusal that is read. Bytes. */
+/** The size limit, in bytes, of the reason that a peer sends when it rejects this node. */
 const maxWords = 2048;
 /** The bound for urgent frames, as a multiple of that for others. */
 const urgentRoom = 1.25;

@@ -162,7 +162,7 @@ export async function underKey(
 
 type Cipher = (data: Uint8Array) => Uint8Array;
 
-/** Encrypting and decrypting are the same. */
+/** Creates the stream cipher, which serves for both encryption and decryption. */
 function cipher(key: Uint8Array, start: Uint8Array): Cipher {
   const stream = createCipheriv('chacha20', key, start);
   return (data) => {

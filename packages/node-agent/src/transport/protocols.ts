@@ -47,7 +47,7 @@ function shortOf(network: NetworkId): string {
   return network.slice('sha256:'.length, 'sha256:'.length + shownDigits);
 }
 
-/** The slowest link that the transport supports. Its timeouts are counted in round trips of that link. Milliseconds. */
+/** The round-trip time of the slowest supported link. The transport's timeouts are multiples of it. */
 export const maxRoundTripMs = 2_000;
 
 /** The time to allow for an exchange of so many round trips, with a second for the work at both ends. Milliseconds. */

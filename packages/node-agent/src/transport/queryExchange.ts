@@ -8,7 +8,7 @@ import type { Transport, TransportOptions } from './types.ts';
 
 const [maxQuestionBytes, maxReplyBytes] = [4096, 256 * 1024];
 const streams = { maxInboundStreams: 16, maxOutboundStreams: 16 };
-/** With the three seconds of a dial, this stays below the ten that a command waits. */
+/** The time limit of a query. Together with 3 s for a dial, it stays below the 10 s that a command waits. */
 const timeoutMs = 6000;
 
 /** Answers each member up to 300 times in ten seconds. */

@@ -115,7 +115,7 @@ function pauseAfterMs(fault: DialFault, failures: number, cutOffFrom: number): n
 /** The pause before redialling a lost connection, and the extra pause of the member that dials second. */
 const againPauseMs = 200;
 const secondPauseMs = 1500;
-/** Dials under way at one time. */
+/** The limit on concurrent dials. */
 const maxDials = 8;
 /** How soon an on-demand dial is retried while the limit of on-demand connections is reached. */
 const roomPauseMs = 250;
@@ -193,7 +193,7 @@ export class Redialer {
     this.#plan();
   }
 
-  /** The peer was reached and does not take this node for a member. */
+  /** Records that the peer was reached, but rejected this node as a non-member. */
   refused(member: MemberId, message: string): void {
     const refusal: Refusal<DialFault> = { code: 'not-admitted', message };
     for (const target of this.#targetsOf(member)) this.#failed(target, refusal);
@@ -220,7 +220,7 @@ export class Redialer {
     return this.#members.has(member);
   }
 
-  /** One attempt at these addresses now, as a bootstrap address would be dialled. */
+  /** Dials this address once, now, in the same way as a bootstrap address. */
   attempt(address: string): Promise<Dialled> {
     const target = this.#bootstrap.get(address) ?? newTarget(undefined, [address], 0);
     return this.#dial(target);
@@ -266,7 +266,9 @@ export class Redialer {
     return target.member !== undefined && this.#options.isConnected(target.member);
   }
 
-  /** The member with the lower id goes first; the other waits, and mostly need not dial at all. */
+  /**
+   * Returns this node's delay before it dials. The member with the lower id dials first, so the other rarely has to.
+   */
   #turnMs(member: MemberId): number {
     return this.#options.self < member ? 0 : secondPauseMs;
   }
@@ -280,7 +282,7 @@ export class Redialer {
     const open = targets.filter((target) => !isUnderway(target) && !this.#isConnected(target));
     const nowMs = performance.now();
     const later: number[] = [];
-    // Those who wait longest come first, so that each has its turn.
+    // Dial the targets that have been due longest first, so that none is starved.
     for (const target of open.sort((one, other) => one.dueMs - other.dueMs)) {
       if (target.refusal?.code === 'self') continue;
       if (target.dueMs > nowMs) later.push(target.dueMs);

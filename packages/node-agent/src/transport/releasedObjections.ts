@@ -4,7 +4,10 @@
  */
 import type { Message } from '@hedgerow/core/cluster';
 
-/** Frozen: the first words that the releases 43d9bbca to cab37533 send and look for, by cause. `OWNER` is the member to forget. */
+/**
+ * The opening words by which 0.1.2 to 0.2.0 recognize each cause. Do not change them. `OWNER` stands for the member to
+ * forget.
+ */
 const openings: ReadonlyMap<string, string> = new Map([
   ['still-running', 'OWNER is still running'],
   ['connected', 'OWNER is connected right now'],
@@ -14,14 +17,14 @@ const openings: ReadonlyMap<string, string> = new Map([
   ['quarantined', 'this node is in quarantine'],
 ]);
 
-/** Frozen: where the release 45f18412 has other words. It does not look at those of its peers. */
+/** Patterns for the causes that 0.1.1 words differently. Do not change them. That release parses no refusals itself. */
 const olderPatterns: ReadonlyMap<string, RegExp> = new Map([
   ['still-running', /^[\w, ]+ hears? \w+: it runs/],
   ['connected', /^\w+ is connected again/],
   ['not-operator', /^only an operator or an authority may order/],
 ]);
 
-/** A message of a released agent, with the cause that its text stands for. */
+/** Adds the cause to an older agent's refusal of a `forget`, by recognizing its text. */
 export function withCause(message: Message): Message {
   if (message.type !== 'errandDone' || message.result.outcome !== 'refused') return message;
   const { owner, result } = message;
@@ -33,7 +36,7 @@ export function withCause(message: Message): Message {
   return message;
 }
 
-/** A message for a released agent: without the cause, and with the first words by which that agent recognizes it. */
+/** Prepares a refusal for an older agent: replaces its cause with the opening words that the agent recognizes. */
 export function withoutCause(message: Message): Message {
   if (message.type !== 'errandDone' || message.result.outcome !== 'refused') return message;
   const { cause = '', message: text } = message.result;

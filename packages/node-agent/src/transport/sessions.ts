@@ -19,7 +19,10 @@ import type { Traffic } from './traffic.ts';
 import type { DialFault, Log } from './types.ts';
 import { wentUnanswered } from './watchedMuxer.ts';
 
-/** A peer takes this node for unreachable if these are late. None depends on an earlier message. */
+/**
+ * The messages that go ahead in the send queue, because a peer considers this node unreachable if they are late. None
+ * of them depends on an earlier message.
+ */
 const urgentTypes: ReadonlySet<Message['type']> = new Set([
   'heartbeat',
   'heartbeatReply',
@@ -55,7 +58,7 @@ interface SessionHandlers {
   readonly offended: (peer: MemberId, fault: string) => void;
   /** The reason to give a non-member for rejecting it. */
   readonly whyNot: (peer: MemberId) => string;
-  /** The peer does not take this node for a member, and says why. The connection is closed. */
+  /** Called when a peer rejects this node as a non-member, with the peer's reason. The connection is closed. */
   readonly turnedAway: (by: MemberId, why: string) => void;
 }
 
@@ -86,7 +89,7 @@ type Established = Result<Stream, Refusal<DialFault>>;
 interface Session {
   readonly established: Promise<Established>;
   outbox: Outbox | undefined;
-  /** The version of our own stream, once it is open. */
+  /** The protocol version of this node's outgoing stream, once that is open. */
   spoken?: DirectVersion;
   roundTripMs?: number;
 }
@@ -96,7 +99,7 @@ export class Sessions {
   readonly #options: SessionOptions;
   readonly #handlers: SessionHandlers;
   readonly #sessions = new Map<MemberId, Session>();
-  /** By protocol name, the newest first: the order in which they are offered. */
+  /** The supported versions by protocol name. They are offered in this order, newest first. */
   readonly #versions: ReadonlyMap<string, DirectVersion>;
   #stopped = false;
 
@@ -156,7 +159,7 @@ export class Sessions {
     return this.#sessions.get(peer)?.spoken?.version;
   }
 
-  /** An estimate from the time that the session took to open; 0 without a session. */
+  /** Estimates the round-trip time from how long the session took to open. Returns 0 without a session. */
   roundTripMs(peer: MemberId): number {
     return this.#sessions.get(peer)?.roundTripMs ?? 0;
   }

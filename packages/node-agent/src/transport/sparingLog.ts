@@ -2,7 +2,7 @@
 import { RateLimiter } from '@libp2p/utils';
 import type { Log } from './types.ts';
 
-/** Lines of one kind in a minute. */
+/** The most log lines of one kind per minute. */
 const maxLines = 10;
 const seconds = 60;
 /** The length limit of a line and of each string field: enough for a few addresses. */

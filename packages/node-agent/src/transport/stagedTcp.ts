@@ -11,7 +11,7 @@ export class SlowHandshakeError extends Error {
   override readonly name = 'SlowHandshakeError';
 }
 
-/** For `transports` of libp2p. */
+/** Creates the TCP transport for libp2p's `transports` option. */
 export function stagedTcp(maxConnections: number): ReturnType<typeof tcp> {
   return (components) => {
     const transport = tcp({ maxConnections })(components);

@@ -30,19 +30,19 @@ export interface Peer {
 }
 
 interface Genesis {
-  /** What it gives to whom it lets in. */
+  /** The genesis that this peer sends to the nodes that it admits. */
   readonly genesis?: Uint8Array;
   readonly psk?: Uint8Array;
 }
 
 const closing: (() => Promise<unknown>)[] = [];
 
-/** Also stops these after the test. */
+/** Registers a cleanup function for `closeAll` to run after the test. */
 export function closeLater(close: () => Promise<unknown>): void {
   closing.push(close);
 }
 
-/** After each test. */
+/** Runs the registered cleanups. Call it after each test. */
 export async function closeAll(): Promise<void> {
   await Promise.all(closing.splice(0).map((close) => close()));
 }

@@ -50,7 +50,7 @@ export class Traffic {
     return performance.now() - (this.#lastMs.get(peer) ?? Number.NEGATIVE_INFINITY);
   }
 
-  /** The last connection to a peer is gone. */
+  /** Drops the record of a peer's activity. Call it when the last connection to the peer has closed. */
   ended(peer: MemberId): void {
     this.#lastMs.delete(peer);
   }

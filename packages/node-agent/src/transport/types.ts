@@ -4,7 +4,7 @@ import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { AgentKey } from '../identity/keys/index.ts';
 import type { DirectVersions } from './directVersions.ts';
 
-/** What is to become of a gossiped update: pass it on, drop it, or drop it and blame who sent it. */
+/** What to do with a gossiped update: forward it, drop it, or drop it and penalize the sender. */
 export type Verdict = 'accept' | 'ignore' | 'reject';
 
 /** Severity of a log line. */
@@ -31,7 +31,7 @@ export type DialFault =
 
 /** A join request, from a node that this one does not know as a member. */
 export interface JoinQuestion {
-  /** The id of the cluster that it wants to join. */
+  /** The id of the cluster that the node wants to join. */
   readonly network: NetworkId;
   /** The invitation of a token, and the proof that the joining node has that token. */
   readonly invitation?: Uint8Array;
@@ -64,7 +64,7 @@ export interface PeerAddresses {
 
 /** The state of one address or member that is dialled until it is connected, for `status`. */
 export interface DialState {
-  /** Unknown for an address from a token that nobody has answered at yet. */
+  /** The member at this address. It is undefined for an address from a token until an agent answers there. */
   readonly member: MemberId | undefined;
   readonly addresses: readonly string[];
   readonly connected: boolean;
@@ -81,8 +81,8 @@ interface TransportHandlers {
   /** The session ended. `isSilent`: the peer stopped answering, instead of closing the connection. */
   onDisconnected(peer: MemberId, isSilent: boolean): void;
   /**
-   * Delivers a message. From a non-member it is `hello`, and the last one unless it proves membership or the peer is a
-   * guest.
+   * Delivers a message. A non-member may send only `hello`, and nothing further unless that proves its membership or
+   * makes it a guest.
    */
   onMessage(from: MemberId, message: Message): void;
   /** The reason to send a connected non-member for rejecting it. */
@@ -166,10 +166,10 @@ export interface TransportOptions {
 export interface TransportStats {
   readonly sent: number;
   readonly received: number;
-  /** Of messages and gossip, without what the transport adds. */
+  /** The bytes of messages and gossip sent, without transport overhead. */
   readonly bytesSent: number;
   readonly bytesReceived: number;
-  /** Messages that a slow or absent peer made us drop. */
+  /** The number of messages dropped because their recipient was slow or not connected. */
   readonly dropped: number;
   readonly published: number;
   readonly gossiped: number;

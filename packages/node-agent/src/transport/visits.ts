@@ -91,7 +91,7 @@ export class Visits {
     const { idleMs } = this.#options;
     this.#timers = [
       setInterval(() => this.#closeIdle(), idleMs / 4).unref(),
-      // After a failure, the next run does the work.
+      // Ignore a failure, because the next interval tries again.
       setInterval(() => this.#dropPast().catch(() => {}), 10 * idleMs).unref(),
     ];
   }

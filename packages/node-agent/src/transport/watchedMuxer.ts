@@ -61,7 +61,7 @@ export function wentUnanswered(stream: object): boolean {
   return unanswered.has(stream);
 }
 
-/** For `streamMuxers` of libp2p. */
+/** Creates the multiplexer for libp2p's `streamMuxers` option. */
 export function watchedMuxer(everyMs: number = askEveryMs): () => StreamMuxerFactory {
   // yamux's own keep-alive sends pings, but does nothing when they go unanswered.
   const create = yamux({ enableKeepAlive: false });
@@ -80,7 +80,8 @@ export function watchedMuxer(everyMs: number = askEveryMs): () => StreamMuxerFac
           if (askedMs - heardMs < everyMs / 2) return;
           muxer.ping().catch((error: Error) => connection.abort(error));
           await sleep(everyMs / 2, undefined, { ref: false });
-          // Timers run before sockets are read, so the answer may be waiting for a busy agent. Any data counts as one.
+          // Let the event loop read sockets first: on a busy agent, the answer may be unread. Any data counts as an
+          // answer.
           await immediate();
           if (heardMs >= askedMs) return;
           clearInterval(timer);

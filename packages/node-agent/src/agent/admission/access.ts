@@ -10,8 +10,8 @@ import type { Transport } from '../../transport/index.ts';
 /** How long a peer with another checkpoint has to prove its membership. Milliseconds. */
 const proofMs = 5_000;
 /**
- * A guest that was connected for longer must reconnect once it is a member, because the transport has refused its
- * gossip and notices meanwhile. Milliseconds.
+ * A guest that was connected for longer than this must reconnect once it is a member, because the transport has refused
+ * its gossip and notices meanwhile.
  */
 const briefMs = 2_000;
 
@@ -52,7 +52,7 @@ export class Guests {
     this.#sinceMs.delete(peer);
   }
 
-  /** After a checkpoint: the guests that it has made members, and whose connections must be opened again. */
+  /** Removes the guests that a new checkpoint has made members, and returns those that must reconnect. */
   takeAdmitted(): readonly MemberId[] {
     const { replica, nowMs } = this.#env;
     const admitted = [...this.#sinceMs].filter(([peer]) => replica.admissions.isAdmitted(peer));
@@ -61,7 +61,10 @@ export class Guests {
   }
 }
 
-/** The result is false for a member at its publishing limit, whose updates are then ignored. Logs each such member once. */
+/**
+ * Returns a function that tells whether a member is still below its publishing limit. The caller ignores the updates of
+ * a member that is not. The function logs each such member once.
+ */
 export function createAllowance(
   { replica }: { readonly replica: Pick<Env['replica'], 'published'> },
   log: Pick<Log, 'warn'>,

@@ -16,9 +16,9 @@ interface Known {
 
 /** Other members that have not announced the required feature level. */
 export interface Outdated {
-  /** Connected. An upgraded agent announces its level as soon as it has read its register. */
+  /** Connected members. They need an upgrade, because an agent announces its level once it has read its register. */
   readonly old: readonly MemberId[];
-  /** Not connected, so they may have been upgraded since the last contact. */
+  /** Members that are not connected. They may have been upgraded since the last contact. */
   readonly unknown: readonly MemberId[];
 }
 

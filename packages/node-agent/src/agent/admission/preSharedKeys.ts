@@ -45,7 +45,7 @@ interface Stored {
 /** This node's pre-shared keys, and the members that have confirmed them. */
 export class PreSharedKeys {
   readonly #parts: Parts;
-  /** Undefined before the first change. */
+  /** The latest signed list of keys. It is undefined before the first rotation. */
   #signed: Signed | undefined;
   #renewed: Uint8Array | undefined;
   /** The highest generation of keys received, whether or not its signer may still rotate keys. */
@@ -111,7 +111,7 @@ export class PreSharedKeys {
     return read && own && read.ring.generation < own.ring.generation ? own.told : undefined;
   }
 
-  /** Adds a new key; with `isEnd` the one before is refused from now on. */
+  /** Begins a rotation by adding a new key. With `isEnd`, ends the rotation by dropping the older keys. */
   change(isEnd: boolean): Result<void> {
     const { state } = this.#parts;
     const signer = signerOf(state.key);

@@ -13,19 +13,22 @@ import type { PeerStatus, Status } from '../../contract/status.ts';
  * cannot cause a member to be forgotten.
  */
 export interface Memory {
-  /** Tracked members, by the end of their ids: for how many seconds they have been both absent and unreachable. */
+  /** For how many seconds each tracked member has been both absent and unreachable. The key is the end of its id. */
   readonly gone: Readonly<Record<string, number>>;
   /** Members that were forgotten within the last hour, and how many seconds ago. */
   readonly forgotten: Readonly<Record<string, number>>;
 }
 
-/** `present`: never forget it. `absent`: forget it after `afterMs`. `off`: forget it now. `untracked`: not the caller's concern. */
+/**
+ * What the caller knows about a member's machine. A `present` member is never forgotten, an `absent` one after
+ * `afterMs`, and one that is `off` at once. The policy ignores an `untracked` member.
+ */
 type Evidence = 'present' | 'absent' | 'off' | 'untracked';
 
 /** One observation of the cluster. */
 export interface Observation {
   readonly status: Pick<Status, 'name' | 'peers'>;
-  /** Since the caller's last observation; 0 at its first. */
+  /** The time since the caller's last observation, or 0 at the first. */
   readonly passedMs: number;
   /** How long a member must be absent and unreachable. */
   readonly afterMs: number;
@@ -35,7 +38,7 @@ export interface Observation {
   readonly isConcurrent?: boolean;
 }
 
-/** Store `memory` before ordering `forget`, so that the limit holds across a crash. */
+/** The policy's decision. Store `memory` before ordering `forget`, so that the hourly limit holds across a crash. */
 interface Verdict {
   readonly memory: Memory;
   readonly forget: readonly PeerStatus[];
@@ -48,14 +51,14 @@ const silentMs = 180_000;
 export const hourSeconds = 3_600;
 /** The share of members that may be forgotten in an hour; at least one. */
 const mostPercent = 10;
-/** The upper limit of that share while new members are joining. */
+/** The highest percentage of members that may be forgotten in an hour, while new members are joining. */
 const mostPercentReplaced = 25;
-/** The share that one of several callers orders at once; at least one. */
+/** The percentage of members that each concurrent caller may forget at once. One member is always allowed. */
 const concurrentPercent = 1;
 /** The last this many characters of a member's id are enough to identify it. */
 const keyLength = 10;
 
-/** The members to forget now, longest absent first. One that was ordered before is returned until it is gone. */
+/** Chooses the members to forget now, longest absent first. A chosen member is returned again until it has departed. */
 export function dueToForget(
   memory: Memory,
   seen: Observation,
@@ -97,7 +100,7 @@ function durableProblem({ isDue, peer: { name, durable } }: Judged): readonly st
   ];
 }
 
-/** How many members may count as forgotten within the last hour after this observation, where `booked` did before it. */
+/** Returns the limit on members forgotten within the last hour. `booked` is their number before this observation. */
 function mostBooked(seen: Observation, memberCount: number, booked: number): number {
   const share = (percent: number): number => Math.max(1, Math.floor((memberCount * percent) / 100));
   const hourly = Math.min(share(mostPercent) + (seen.joined ?? 0), share(mostPercentReplaced));
@@ -137,7 +140,7 @@ export function wasTracked(memory: Memory, member: MemberId): boolean {
 interface Judged {
   readonly peer: PeerStatus;
   readonly key: string;
-  /** Seconds of being absent and unreachable. */
+  /** For how many seconds the member has been both absent and unreachable. */
   readonly gone: number;
   readonly isDue: boolean;
 }

@@ -22,29 +22,29 @@ export interface Watch extends Memory {
   readonly members?: ReadonlySet<MemberId>;
   /** For each member that joined within the last hour, how many seconds ago. */
   readonly joined?: readonly number[];
-  /** The last member that was dialed in turn. */
+  /** The member at which the round-robin dialing stopped. */
   readonly dialed?: MemberId;
 }
 
-/** One observation. */
+/** One observation of this node's contact with the other members. */
 export interface Contacts {
-  /** As in the agent's status. */
+  /** The other members, as the agent's status lists them. */
   readonly peers: readonly PeerStatus[];
-  /** Since the last observation; 0 at the first. */
+  /** The time since the last observation, or 0 at the first. */
   readonly passedMs: number;
   readonly afterMs: number;
   /** Members whose `forget` was refused since the last observation. Their time starts again. */
   readonly refused?: readonly MemberId[];
 }
 
-/** Store `watch.forgotten` before ordering `forget`. */
+/** What the agent must do after an observation. It must store `watch.forgotten` before it orders a `forget`. */
 export interface Orders {
   readonly watch: Watch;
-  /** A member is listed until it is gone or the order is refused. */
+  /** The members to forget. Each stays listed until it has departed or its `forget` is refused. */
   readonly forget: readonly MemberId[];
   /** Members without a direct connection. Dial them, so that the next observation shows contact with those that run. */
   readonly dial: readonly MemberId[];
-  /** True while this node has lost at least as many members at once as it still has, itself included. */
+  /** True if this node may be partitioned: it lost contact with at least half of the remaining cluster at once. */
   readonly isCutOff: boolean;
 }
 
@@ -73,7 +73,7 @@ export function unattendedOrders(before: Watch, seen: Contacts): Orders {
   const isCutOff = lostTogether >= members.length + 1 - missing.length;
   const joined = joinsOf(before, members, passedMs);
   const absent = new Set(isCutOff ? [] : missing.map(({ member }) => member));
-  // Autoscaled machines reuse names, and nothing here is looked up by name.
+  // Use ids as names, because `dueToForget` skips members that share a name, and autoscaled machines reuse names.
   const status = { name: '', peers: members.map((peer) => ({ ...peer, name: peer.member })) };
   const verdict = dueToForget(
     memory,
@@ -120,12 +120,12 @@ export function forgetInMs(
   return Math.max(0, Math.round(afterMs - seconds * 1000 - passedMs));
 }
 
-/** Members that became unreachable within this time count as lost at once. */
+/** Returns the time window within which members that become unreachable count as lost at the same moment. */
 function togetherMs(afterMs: number): number {
   return Math.min(afterMs / 2, hourSeconds * 1000);
 }
 
-/** The next of the sorted members, enough to dial all of them twice within `togetherMs`. */
+/** Picks the next members to dial, round robin. It aims to dial each member twice within `togetherMs`. */
 function nextInTurn(
   apart: readonly MemberId[],
   last: MemberId | undefined,

@@ -37,7 +37,7 @@ class Introductions {
   }
 }
 
-/** Entries that are kept. */
+/** The most entries that the journal keeps in memory. */
 const maxEntries = 1000;
 /**
  * The most entries of one code per minute. Bursts are common: a joining node receives the cluster's history, and half
@@ -116,7 +116,7 @@ export class Journal {
   }
 
   #tellRecords({ peers }: Status): void {
-    // This runs after every change of the status, and few changes bring a record.
+    // Return early, because this method runs after every change of the status, and there is rarely a record to log.
     if (this.#untold.length === 0) return;
     const introduced = new Set(this.#before?.peers.map(({ member }) => member));
     const awaited = new Set(peers.map(({ member }) => member).filter((id) => !introduced.has(id)));

@@ -52,7 +52,7 @@ export function showAddress(parts: ViewSources, text: string): Result<AddressDet
   const keptFor = keptAt(parts.shell.state, pool.name, formatPrefix(place.block))?.key;
   const heldMs = holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [place.block]);
   const owner = ownerIn(parts, pool, address);
-  // The hold-down has fields of its own.
+  // Skip the cause `hold-down`, which the report shows in separate fields.
   const cause = causesAt(pool, unavailableHere(parts, pool), address).find(
     (each) => each.cause !== 'hold-down',
   );
@@ -148,7 +148,7 @@ function holdersOf({ runDirectory }: ViewSources, block: Prefix): Holders {
   return new Map(allocated.map(({ address, pool: _, block: __, ...holder }) => [address, holder]));
 }
 
-/** Refusals: `block` when no pool has a block of this prefix. */
+/** Reports the state of a block's addresses on this node. Refuses with `block` if the text is not a block of a pool. */
 export function showBlock(parts: ViewSources, text: string): Result<BlockReport> {
   const parsed = parsePrefix(text);
   if (!parsed.ok) return refuse('block', parsed.error.message);

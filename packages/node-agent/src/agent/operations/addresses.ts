@@ -32,7 +32,7 @@ interface Watchers {
   readonly lan: Pick<Tasks['lan'], 'forget'>;
 }
 
-/** Binds this area's operations to an agent. */
+/** Creates the agent's methods for addresses. */
 export function addressMethods(
   { parts, ending, guard }: Binding,
   watchers: Watchers,
@@ -70,7 +70,7 @@ export function addressMethods(
       const given = await allocate(parts, wish, ending);
       return ending.aborted && !given.ok ? stopped() : given;
     },
-    // This needs only the run directory, so it also works after the agent has stopped.
+    // A release needs only the run directory, so it also works after the agent has stopped.
     release: (held) => release(parts, held),
   };
 }
@@ -87,7 +87,7 @@ function releaseAddress(
   const { address, pool } = located.value;
   if (pool !== undefined) {
     const released = parts.runDirectory.release(placeIn(pool, address), isForced);
-    // Its container may still be running. If so, this look withholds the address again.
+    // The container may still be running. If so, this look at the host finds its address and withholds it.
     if (released.ok) void watchers.kernel.look();
     if (released.ok || released.error.code !== 'free') return released;
     const held = heldOf(parts, address);
@@ -138,7 +138,10 @@ function releaseUnclaimed(
   return ok({ address: text, pool, holder: noHolder });
 }
 
-/** Lets a hold-down end although this address answers. It must be excluded, so that no container gets it afterwards. */
+/**
+ * Makes the hold-down probe skip an address, so that the hold-down can end although a machine answers there. The pool
+ * must exclude the address, so that no container gets it afterwards.
+ */
 function exemptFromProbe(
   parts: Pick<Parts, 'probeExempt'>,
   pool: Pool,
@@ -185,7 +188,7 @@ function releaseForeign(
   return ok({ address, pool, foreignMac: mac, holder: noHolder });
 }
 
-/** Refusals: `address`, `not-kept`. */
+/** Stops keeping an address for its sticky name. Refusals: `address`, `not-kept`. */
 function dropName(
   { pools, shell }: Pick<Parts, 'pools' | 'shell'>,
   text: string,

@@ -9,14 +9,17 @@ import type { Parts } from '../runtime/parts.ts';
 import { namedIn } from '../status/peers.ts';
 import { type Binding, stopped } from './guard.ts';
 
-/** Binds this area's operations to an agent. */
+/** Creates the agent's methods for checkpoints. */
 export function checkpointMethods({ parts, ending }: Binding): CheckpointMethods {
   return {
     takeCheckpoint: (id) => takeCheckpoint(parts, id, ending),
   };
 }
 
-/** The checkpoint is taken once it is stored and no register write is in flight. Milliseconds. */
+/**
+ * How long to wait for the node to adopt a checkpoint, and how often to check. The node adopts it once it is stored and
+ * no register write is in flight.
+ */
 const [patienceMs, lookMs] = [5_000, 50];
 
 /** See `Agent.takeCheckpoint`. */
@@ -63,7 +66,7 @@ function notOffered({ offered }: CheckpointReport): Result<never> {
   return refuse('not-offered', `${why}. Nothing was changed.`);
 }
 
-/** Computed only on request, because it looks at every member. */
+/** Builds the checkpoint report. The agent does that only on request, because it takes a pass over all members. */
 export function checkpointOf({ shell, env }: Pick<Parts, 'shell' | 'env'>): CheckpointReport {
   const { id, waitsFor, offered, ...counts } = checkpointStatus(shell.state, env);
   const named = (members: readonly MemberId[]): readonly NamedMember[] =>

@@ -24,14 +24,17 @@ const [membersPerPage, maxPages] = [16, 500];
 /** Replies that arrive together are decrypted in one turn, so each question waits up to this long for the earlier replies. */
 const staggerMs = 50;
 
-/** Members are listed in the order of their ids. `last` was started last, and those in `open` have more pages. */
+/**
+ * The schema of a paging cursor. Members are listed in the order of their ids. `last` is the latest member whose
+ * listing has begun, and `open` has the members with more pages.
+ */
 const cursors = z.object({
   last: z.string(),
   open: z.array(z.tuple([z.string(), z.int(), z.string().optional()])).max(membersPerPage),
 });
 type Position = [member: string, pages: number, after?: string | undefined];
 
-/** Binds this area's operations to an agent. */
+/** Creates the agent's methods for cluster-wide address reports. */
 export function clusterViewMethods({ parts, ending, guard }: Binding): ClusterViewMethods {
   const totals = createTotals(parts);
   return {
@@ -57,7 +60,7 @@ async function showOnOwner(parts: QueryNeeds, text: string): Promise<Result<Clus
     return ok({ ...known, missing: { ...namedIn(parts.env, owner.member), reason } });
   }
   const { isOwner: __, ...reported } = reply;
-  // Only the owner's causes count: a range that is fenced here may be open there.
+  // Drop this node's reason for withholding the address: a range that is fenced here may be usable on its owner.
   const { reserved: _here, ...placed } = known;
   return ok({ ...placed, ...reported, reportedBy: owner.member });
 }

@@ -51,7 +51,7 @@ const forgetKinds = {
   releaseDurable: 'a number?',
 } as const;
 
-/** Binds this area's operations to an agent. */
+/** Creates the agent's methods for `forget` and `leave`. */
 export function departureMethods({ parts, guard }: Binding, tasks: LeaveCallees): DepartureMethods {
   const guardedForget = guard(forget, { member: 'a text', ...forgetKinds });
   return {
@@ -60,7 +60,7 @@ export function departureMethods({ parts, guard }: Binding, tasks: LeaveCallees)
       const given = flagsOf<ForgetOptions>(flags, forgetKinds);
       if (!given.ok) return given;
       const { now = false, unsafe, order, releaseDurable } = given.value;
-      // Release 623671a took `unsafe.others`.
+      // Callers written for 0.1.0 pass `unsafe.others`. Tell them that signed orders are required now.
       if (unsafe instanceof Object && !Array.isArray(unsafe.orders))
         return refuse('input', ordersNeeded);
       return guardedForget(member, now, unsafe, order, releaseDurable);

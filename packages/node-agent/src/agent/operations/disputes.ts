@@ -17,7 +17,7 @@ import { findMember } from './findMember.ts';
 import type { Binding } from './guard.ts';
 import { checkAuthority } from './members.ts';
 
-/** Binds this area's operations to an agent. */
+/** Creates the agent's methods for disputes. */
 export function disputeMethods({ parts, guard }: Binding): DisputeMethods {
   return {
     disputes: () => listDisputes(parts),

@@ -47,7 +47,7 @@ type Callees = Pick<Tasks, 'durable'>;
 
 type Outcome = Promise<Result<readonly DurableAllocation[]>>;
 
-/** One call. `until` waits for a condition, and resolves with false at the call's time limit. */
+/** The context of one durable operation. `until` waits for a condition, and resolves to false on a timeout. */
 interface Call {
   readonly parts: Needs;
   readonly tasks: Callees;
@@ -79,7 +79,7 @@ const notReady =
 const unconfirmed =
   'The change is not stored yet, and may still take effect. Repeat the request; "hedgerow status" shows what this node waits for.';
 
-/** Binds this area's operations to an agent. */
+/** Creates the agent's methods for durable allocations. */
 export function durableMethods({ parts, ending }: Binding, tasks: Callees): DurableMethods {
   async function run(
     work: (call: Call) => Outcome,
@@ -100,7 +100,7 @@ export function durableMethods({ parts, ending }: Binding, tasks: Callees): Dura
     async allocateDurable(request) {
       const given = checkExactly(request, requestKinds);
       if (!given.ok) return given;
-      // A register write, of a new block or of other calls' addresses, renews the default wait.
+      // Without `waitMs`, retry as long as the node makes progress, which any write of its register shows.
       for (let left = request.waitMs === undefined ? 11 : 0; ; left -= 1) {
         const { blocks } = parts.durable;
         const outcome = await run((call) => allocate(call, request), request);
@@ -227,7 +227,7 @@ async function claimMissing(
         `${labelOf(name)} already has ${addressOf(bound)} in pool ${pool.name}. Release it first; nothing was changed.`,
       );
     if (bound) continue;
-    // A member that has just joined announces its level in a moment.
+    // Wait for all members to announce the required feature level. One that has just joined does so in a moment.
     await until(() => checkLevel(parts, durableLevel, '').ok);
     const allowed = checkRoom(parts, 1);
     if (!allowed.ok) return allowed;
@@ -244,7 +244,7 @@ async function claimMissing(
     if (!address.ok) return refuse(address.error.code, address.error.message);
     claimed.push(bindingAt(key, placeIn(pool, address.value)));
   }
-  // Other calls, or a `leave`, may have come in between.
+  // Check again, because other allocations or a `leave` may have begun while this call waited.
   const allowed = claimed.length === 0 ? ok(undefined) : checkRoom(parts, claimed.length);
   return allowed.ok ? ok(claimed) : allowed;
 }

@@ -19,8 +19,8 @@ interface Known {
 }
 
 /**
- * The ids that `text` may refer to, including members that never announced themselves. If such a member was revoked,
- * only its whole id finds it. The same holds for a retired member.
+ * Lists the member ids that `text` may refer to, including members that never announced themselves. A retired member,
+ * or one that was revoked before it announced itself, is included only if `text` is its whole id.
  */
 function idsOf(
   { members, admissions, registers }: Known['env']['replica'],
@@ -31,8 +31,8 @@ function idsOf(
 }
 
 /**
- * The member with this id, this name, or the only one whose id starts so. A name counts for members that
- * are gone only when no other has it. Codes: `unknown-member`, `ambiguous`, `self`.
+ * Finds a member by its id, its name, or a unique prefix of its id. A name matches a departed member only if no current
+ * member has it. Codes: `unknown-member`, `ambiguous`, `self`.
  */
 export function findMember({ env, state }: Known, text: string): Result<MemberId> {
   const { members, registers } = env.replica;

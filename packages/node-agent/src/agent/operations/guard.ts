@@ -5,7 +5,7 @@ import type { Parts } from '../runtime/parts.ts';
 /** The names and kinds of a method's arguments, in order. */
 export type Kinds = OptionKinds<Readonly<Record<string, unknown>>>;
 
-/** What an area needs to make methods of its operations. */
+/** What the modules in this folder need to turn their operations into methods of `Agent`. */
 export interface Binding {
   readonly parts: Parts;
   /** Aborted when the agent stops. */
@@ -20,7 +20,7 @@ export interface Binding {
   ): (...args: Args) => Answer;
 }
 
-/** The binding for one agent. */
+/** Creates the context that all methods of one agent share. */
 export function createBinding(parts: Parts, ending: AbortSignal): Binding {
   const guard =
     (operation: (parts: Parts, ...args: readonly unknown[]) => unknown, kinds: Kinds) =>

@@ -1,4 +1,4 @@
-/** Assembles the public `Agent` from the methods of each area, and adds those of its life cycle. */
+/** Assembles the public `Agent` from the methods in this folder, and adds the methods for its life cycle. */
 
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';

@@ -22,24 +22,27 @@ type Sources = ViewSources & Pick<Parts, 'durable'>;
 /** The states of an allocatable address. */
 export const states = ['inUse', 'kept', 'cooldown', 'heldDown', 'withheld', 'free'] as const;
 
-/** `disallowed`: in use, although the pool no longer allocates them. */
+/** The number of addresses in each state. `disallowed` counts those in use that the pool no longer allocates. */
 export type Counts = Record<(typeof states)[number] | 'disallowed', bigint>;
 
-/** All zero. */
+/** Returns counts that are all zero. */
 export function noCounts(): Counts {
   return Object.fromEntries([...states, 'disallowed'].map((state) => [state, 0n])) as Counts;
 }
 
-/** An address with causes of several categories counts under the first. */
+/** An address that is unavailable for several reasons counts under the first matching category in this list. */
 const precedence = ['never', 'heldDown', 'withheld', 'static'] as const;
 
-/** Where an address without any cause counts: in an open block, or in the reserve. */
+/** The categories of an address that nothing makes unavailable: it is in an open block, or in the reserve. */
 const supplies = ['open', 'reserve'] as const;
 
 type Supply = (typeof supplies)[number];
 type Tally = Record<(typeof precedence)[number] | Supply, bigint>;
 
-/** The addresses of one pool. `owned` includes the other three, but counts no address under `never`. */
+/**
+ * This node's address counts in one pool. `owned` includes the addresses of the other three tallies, except those that
+ * are never allocatable.
+ */
 type Inventory = { readonly pool: Pool } & Record<'owned' | 'inUse' | 'kept' | 'cooldown', Tally>;
 
 function emptyTally(): Tally {
@@ -65,7 +68,7 @@ export function* localTotals(parts: Sources): Steps<readonly (Counts & { pool: s
   }));
 }
 
-/** The same addresses as the metrics group them. */
+/** Counts this node's addresses in each pool, in the categories that the metrics use. */
 export function* poolCounts(parts: Sources): Steps<readonly PoolCounts[]> {
   const capped = (count: bigint): number => Math.min(Number(count), Number.MAX_SAFE_INTEGER);
   return (yield* inventories(parts)).map(({ pool, owned, inUse, kept }) => {

@@ -24,7 +24,7 @@ import { namedIn } from '../status/peers.ts';
 import { findMember } from './findMember.ts';
 import { type Binding, flagsOf } from './guard.ts';
 
-/** Binds this area's operations to an agent. */
+/** Creates the agent's methods for members, authorities and the pre-shared key. */
 export function memberMethods({ parts, guard }: Binding): MemberMethods {
   return {
     members: () => listMembers(parts),

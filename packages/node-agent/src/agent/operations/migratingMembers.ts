@@ -1,4 +1,4 @@
-/** What a step of a migration needs of the other members, and the refusals that name those in its way. */
+/** Checks that the other members are ready for a migration step, and names those that are not. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { isLargeCluster } from '@hedgerow/core/cluster';
@@ -26,8 +26,8 @@ import { holdStrays, isImporting } from './strays.ts';
 const fenceLevel = 1;
 
 /**
- * Refuses before anything is published where a member could not confirm a fence over `range`. This is a courtesy: safety rests on
- * the confirmations. Codes: `too-old`, `not-operator`.
+ * Refuses a step before anything is published, if some member could not confirm a fence over `range`. The check only
+ * gives an earlier error: safety rests on the confirmations. Codes: `too-old`, `not-operator`.
  */
 export async function checkMembers(
   parts: Parts,
@@ -80,7 +80,7 @@ export function unreachable(
   return members().filter((each) => each !== self && state.peers.get(each)?.connected !== true);
 }
 
-/** `consequence`: what is in force by now, as a sentence. */
+/** Returns the refusal for members that have not confirmed a fence. `consequence` says what has taken effect so far. */
 export function unconfirmed(
   pool: string,
   members: readonly MemberId[],
@@ -113,7 +113,7 @@ export async function checkUnused(
     asked.map(async (member) => {
       const told = await askNode(parts, member);
       if (told === undefined) return [`${member} owns part of it and does not answer`];
-      // In a block that the two ranges share, that member allocates only in its own.
+      // Ignore a block that overlaps the member's own range, because the member allocates only in that part of it.
       const { own = [] } = fence?.statements.get(member) ?? {};
       const isShared = (block: Prefix): boolean => own.some((each) => overlaps(each, block));
       return (told.pools.find((each) => each.pool === pool)?.blocks ?? [])
@@ -155,7 +155,8 @@ async function look(parts: Parts): Promise<Answer> {
     ...pools.map((pool) => holdStrays(parts, pool)),
   ]);
   await parts.tasks.kernel.look();
-  // This node's own watch may have found one first, and its statement may not have reached the operator yet.
+  // Also report pools whose import is unfinished. This node's periodic check may already have found a stray address
+  // there, and the resulting fence statement may not have reached the operator yet.
   const running = pools.filter((pool, at) => found[at] || isImporting(parts, pool));
   return [unseen.slice(0, maxUnseen), running];
 }
@@ -174,7 +175,7 @@ export async function checkEnd(
   const { pool, abandon = false, ignoreBlind = false } = asked;
   const position = positionOf(parts.shell.state, parts.env, pool);
   const { fence } = position;
-  // The step itself explains why it is refused.
+  // Skip this check for a step that is invalid anyway. Taking the step reports the reason.
   if (fence?.state !== 'open' || !afterStep(position, asked).ok) return ok(undefined);
   const members = position.members();
   const answers = await Promise.all(members.map((member) => ask(parts, member)));

@@ -45,7 +45,7 @@ import {
   unreachable,
 } from './migratingMembers.ts';
 
-/** Binds this area's operations to an agent. */
+/** Creates the agent's methods for migrations. */
 export function migrationMethods({ parts, ending }: Binding): MigrationMethods {
   return {
     migrations: () => migrationsOf(parts),
@@ -64,7 +64,7 @@ const lookAgainMs = 20;
 const spreadMs = 3_000;
 /** An agent that has just connected announces its feature level within this time. */
 const announceMs = 3_000;
-/** Members look for stray addresses once more when they learn of the end. */
+/** The time allowed for the members' last search for stray addresses, which follows the end of a migration. */
 const lastLookMs = 1_000;
 
 /** Waits for a condition. False when the time of this call is up or the agent has stopped. */
@@ -104,7 +104,10 @@ async function migrate(
     : ok(report);
 }
 
-/** Gives connected members a moment to confirm the end, so that the report names only those with a problem, and to hold what they find. */
+/**
+ * Waits briefly for connected members to confirm the end of a migration, and to hold any stray addresses. The report
+ * then names only the members that have a problem.
+ */
 async function untilSpread(parts: Parts, pool: string, until: Until): Promise<void> {
   const untilMs = performance.now() + spreadMs;
   const isBehind = ({ member, isConfirmed }: MigratingMember): boolean =>
@@ -176,7 +179,10 @@ async function fence(
   return isChecked ? checkUnused(parts, now(), step.range) : ok(undefined);
 }
 
-/** The fence did not hold: an operator ended the migration meanwhile, or a member turned out to use the pool. */
+/**
+ * Returns the refusal for a fence that did not take effect. Either an operator ended the migration meanwhile, or the
+ * pool is already in use and this node is not an operator.
+ */
 function lifted({ pool, fence }: Position): Result<never> {
   if (fence?.state === 'ended') {
     return refuse(
@@ -204,7 +210,10 @@ const fieldsOf: Readonly<Record<MigrationStep['step'], Kinds>> = {
   end: { force: 'true or false?', abandon: 'true or false?', ignoreBlind: 'true or false?' },
 };
 
-/** `isOperator`: an operator may fence a range of a pool before adding the pool. Codes: `bad-option`, `unknown-pool`. */
+/**
+ * Validates and parses a migration step. An operator (`isOperator`) may also fence a pool that has not been added yet.
+ * Codes: `bad-option`, `unknown-pool`.
+ */
 function readStep(
   step: MigrationStep,
   pools: readonly Pool[],

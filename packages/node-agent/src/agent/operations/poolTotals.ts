@@ -16,7 +16,10 @@ type Known = Map<MemberId, { atMs: number; reply: Replies['totals'] | MissingMem
 
 const [concurrency, largeCluster, patienceMs] = [16, 64, 7000];
 
-/** Concurrent calls share a poll. That of a large cluster continues after the call, so that the next call finds its replies. */
+/**
+ * Returns a function that polls the members for pool totals. Concurrent calls share one poll. In a large cluster the
+ * poll continues after the call returns, so that the next call finds the replies.
+ */
 export function createTotals(parts: Parts): () => Promise<readonly PoolTotals[]> {
   const known: Known = new Map();
   let polling: Promise<void> | undefined;

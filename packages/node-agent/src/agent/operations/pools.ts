@@ -69,7 +69,7 @@ type Needs = Pick<
   'env' | 'genesis' | 'options' | 'pools' | 'runDirectory' | 'shell' | 'state'
 >;
 
-/** Binds this area's operations to an agent. */
+/** Creates the agent's methods for pools. */
 export function poolMethods({ guard }: Binding): PoolMethods {
   return {
     pools: guard(listPools, {}),
@@ -252,7 +252,7 @@ const droppedMeans = {
   exclude: 'no longer excluded',
 } as const;
 
-/** `KEY=` replaces a whole list, and is easily typed for `KEY+=`: names what that drops. */
+/** Warns of the addresses that `KEY=` drops by replacing a whole list, because the user may have meant `KEY+=`. */
 function droppedWarnings(before: Pool, after: Pool, changes: readonly string[]): readonly string[] {
   const replaced = splitSettings(changes)
     .filter(({ sign, value }) => sign === undefined && value !== 'default')
@@ -310,8 +310,8 @@ function isWider(outer: Cidr, inner: Cidr): boolean {
 }
 
 /**
- * Keeps a new pool's exclusions removable although its block size was fitted to the pool. That takes a newer field; if
- * some member cannot read it, the pool gets large blocks instead.
+ * Marks a new pool with fitted blocks so that its exclusions can be removed later. If some member's agent is too old to
+ * read that field, returns the pool with large blocks instead.
  */
 function withExclusionsKept(parts: Needs, pool: Pool): Pool {
   const marked = withLiftableExclusions(pool);

@@ -10,7 +10,7 @@ import { countsOf, statusOf } from '../status/reports.ts';
 import { checkpointOf } from './checkpoints.ts';
 import type { Binding } from './guard.ts';
 
-/** Binds this area's operations to an agent. */
+/** Creates the agent's methods for status reports. */
 export function statusMethods({ parts, ending }: Binding): StatusMethods {
   const { state, env, journal, runDirectory } = parts;
   const { network } = state.store.identity;

@@ -24,7 +24,8 @@ const lastLooks = new WeakMap<Needs, Promise<unknown>>();
 
 /** Finds and holds stray addresses, if this node has imported in the pool's open migration. True if it found any. */
 export function holdStrays(parts: Needs, pool: string): Promise<boolean> {
-  // An overlapping look would skip the addresses that the other has just held, while the node still counts as imported.
+  // Run one search at a time. A concurrent search would skip the addresses that the first has just held, and report
+  // none while the node still counts as imported.
   const next = (): Promise<boolean> => lookForStrays(parts, pool);
   const look = lastLooks.get(parts)?.then(next, next) ?? next();
   lastLooks.set(parts, look);
@@ -34,7 +35,7 @@ export function holdStrays(parts: Needs, pool: string): Promise<boolean> {
 async function lookForStrays(parts: Needs, pool: string): Promise<boolean> {
   const first = await straysIn(parts, pool, oldRangeOf(parts, pool));
   if (first.length === 0) return false;
-  // An undo, an import or the end may come in between.
+  // Check the stage again while waiting, because an undo, an import or the end of the migration can change it.
   const isImported = (): boolean => oldRangeOf(parts, pool).length > 0;
   const againMs = performance.now() + lookAgainMs;
   while (isImported() && performance.now() < againMs) await sleep(tickMs);
@@ -49,7 +50,7 @@ async function lookForStrays(parts: Needs, pool: string): Promise<boolean> {
   return true;
 }
 
-/** The last look, after the migration has ended. `range`: where this node's old allocator allocated. */
+/** Holds stray addresses once more after a migration has ended. `range` is the old allocator's range on this node. */
 export async function holdLastStrays(
   parts: Needs,
   pool: string,

@@ -20,11 +20,11 @@ import { namedIn } from '../status/peers.ts';
 import type { Binding } from './guard.ts';
 import { whyUnheard } from './members.ts';
 
-/** Binds this area's operations to an agent. */
+/** Creates the agent's methods for join tokens. */
 export function tokenMethods({ guard }: Binding): TokenMethods {
   const create = guard(createToken, { wish: 'an object?', prepared: 'an object?' });
   return {
-    // Release 623671a took a lifetime in milliseconds.
+    // Callers written for 0.1.0 pass the token's lifetime in milliseconds instead of options.
     createToken: (wish: TokenWish | number = {}, prepared?: Prepared) =>
       create(typeof wish === 'number' ? { ttlMs: wish } : wish, prepared),
     tokens: guard(listTokens, {}),

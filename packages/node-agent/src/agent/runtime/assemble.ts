@@ -50,7 +50,7 @@ export async function assemble(
   const node = opened.value;
   const { log, env, shell, bootId } = node;
   const currentPools = (): readonly Pool[] => [...env.replica.pools.current.values()];
-  // Do this before plugins can allocate, or a pool on the LAN could allocate this host's own address.
+  // Inspect the host before plugins can allocate, or a pool on the LAN could allocate this host's own address.
   const findings = await openFindings(state, log, bootId);
   const pools = publicationsOf({ ...node, pools: currentPools(), findings }).map(
     ({ file }) => file,
@@ -198,7 +198,10 @@ function openRunDirectory(
   });
 }
 
-/** A withdrawn block returns to the reserve only after a look at this host's containers. Later events wait behind it. */
+/**
+ * Returns a function that passes run directory events to the shell in order. A `withdrawn` event first waits for a look
+ * at this host's containers, because it returns the block to the reserve.
+ */
 function inOrder(shell: Shell, look: Look): (event: Input) => void {
   let last: Promise<unknown> = Promise.resolve();
   return (event) => {

@@ -25,7 +25,7 @@ export class CheckedVotes {
   /** The hashes of verified votes that were used since the start or the last checkpoint. `#before` has the rest. */
   #wanted = new Set<string>();
   #before = new Set<string>();
-  /** Not stored yet. */
+  /** The hashes of verified votes that are not in the database yet. */
   #fresh: string[] = [];
   #notes = 0;
 
@@ -55,7 +55,9 @@ export class CheckedVotes {
     return true;
   };
 
-  /** After a checkpoint: drops the votes that were not asked for since the one before, in memory and in the store. */
+  /**
+   * Drops the votes that were not used since the previous checkpoint, also from the store. Call it after a checkpoint.
+   */
   prune(): void {
     [this.#before, this.#wanted] = [this.#wanted, new Set()];
     const stored = this.#store.notes(noteName);

@@ -91,7 +91,10 @@ const heldShape = z.object({
   held: z.array(z.object({ pool: z.string(), text: z.string(), where: z.string() })),
 });
 
-/** What the last start held on this boot. The first look finds them again, so a damaged note does not stop the agent. */
+/**
+ * Loads the held addresses that the previous start stored on this boot. A damaged note is only logged, because the
+ * first look at the host finds them again.
+ */
 function loadHeld({ store }: State, log: Log, bootId: string): readonly Held[] {
   const text = store.note(heldNote);
   if (text.ok && text.value === undefined) return [];
@@ -115,10 +118,7 @@ export function storeHeld({ store }: State, log: Log, bootId: string, all: reado
   if (!stored.ok) log.warn({}, `cannot store the held addresses: ${stored.error.message}`);
 }
 
-/**
- * The held addresses outside any migration. An import must be able to claim the others, and the fence protects them
- * until then.
- */
+/** Returns the held addresses, except those that an import must still be able to claim. The fence protects those. */
 export function heldInForce({ replica, signer }: Env, held: readonly Held[]): readonly Held[] {
   const fences = held.length === 0 ? undefined : replica.fences?.of(signer.member);
   return held.filter(
@@ -135,7 +135,7 @@ export interface Foreign {
   readonly warnings: readonly Condition[];
 }
 
-/** What the last start knew. The survey finds machines again, so a note that cannot be read does not stop the agent. */
+/** Loads the stored foreign machines. A damaged note is only logged, because the agent detects the machines again. */
 function loadForeign({ store }: State, log: Log): Foreign {
   const text = store.note(foreignNote);
   const machines = text.ok ? parseMachines(text.value ?? '[]') : undefined;
@@ -153,7 +153,7 @@ export function storeForeign({ store }: State, log: Log, machines: readonly Mach
   if (!stored.ok) log.warn({}, `cannot store the foreign machines: ${stored.error.message}`);
 }
 
-/** `isInMigration`, by the pool's current fence. */
+/** True if the pool's current fence says that containers of the old allocator may have this address. */
 export function isMigrating({ replica, signer }: Env, pool: string, address: Address): boolean {
   return isInMigration(replica.fences?.of(signer.member).get(pool), address);
 }

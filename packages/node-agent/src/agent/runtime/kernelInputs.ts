@@ -27,7 +27,7 @@ export function clusterInputs(
 }
 
 function confirmedHoldings({ env, shell: { state } }: Node): KernelInputs['holdings'] {
-  // The register on disk may be that of a forgotten member.
+  // Do not trust the stored register before it is confirmed, because this member may have been forgotten.
   if (!state.booted && state.blocks.size === 0) return undefined;
   const { registers, admissions } = env.replica;
   if (registers.isGone(state.member) || admissions.isRevoked(state.member)) return [];

@@ -67,11 +67,11 @@ export async function openTransport(
         if (('update' in message || message.type === 'grant') && !mayPublish(from)) return;
         const input = { type: 'message', from, message } as const;
         const dispatch = (): void => {
-          // The last count may be a second old, and a pool must not be called full if a container has just stopped.
+          // Count free addresses now. The last count may be a second old, and miss a container that has just stopped.
           const blocks = blocksAskedBy(message, parts());
           shell.dispatch(blocks === undefined ? input : { ...input, blocks });
         };
-        // No block is granted while one of its addresses is live here.
+        // Look at the host before answering a request for space, so that no block with a live address is granted.
         if (message.type === 'request') void parts().tasks.kernel.look(true).then(dispatch);
         else dispatch();
       },
@@ -94,7 +94,10 @@ function requestHandlers(
   };
 }
 
-/** The blocks that a survey, or a request for a requested address, is about. */
+/**
+ * Counts the free addresses in the blocks that a message asks about. Only a `survey`, or a `request` for a specific
+ * address, needs these counts.
+ */
 function blocksAskedBy(
   message: Message,
   { shell, runDirectory: { stock } }: Parts,

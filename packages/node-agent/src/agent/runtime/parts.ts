@@ -30,7 +30,7 @@ export interface StoredNode {
   readonly options: AgentOptions;
   readonly log: Log;
   readonly name: string;
-  /** Without its pools, which may be outdated. Use `Parts.pools`. */
+  /** The genesis without its pools, which may be outdated. Use `Parts.pools` for those. */
   readonly genesis: Omit<Genesis, 'pools'>;
   readonly state: State;
   /** The register as it was loaded from the database at the start. */
@@ -75,7 +75,7 @@ export interface Parts extends StoredNode {
 
 /** Publishes the pools, as this host may use them, to plugins and to the reducer. */
 export interface PoolFiles {
-  /** False if the files could not be written. */
+  /** Writes the pool files. Returns false if that fails. */
   write(): boolean;
   /** False if the files list only some withheld addresses. Which ones plugins need then depends on the open blocks. */
   isComplete(): boolean;
@@ -105,7 +105,7 @@ export interface Routes {
   turnsOnForwarding(): boolean;
   /** Stops the loop, and leaves the kernel as it is. */
   stop(): Promise<void>;
-  /** Stops the loop, and applies the empty state. */
+  /** Stops the loop, and removes the routes, the tunnel and the rules that it manages. */
   remove(): Promise<void>;
 }
 

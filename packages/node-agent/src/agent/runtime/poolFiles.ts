@@ -29,7 +29,7 @@ export interface Publication {
   readonly held: readonly Cidr[];
 }
 
-/** Writes nothing before the first call. */
+/** Creates the writer of the pool files. Creating it writes nothing. */
 export function createPoolFiles(
   sources: () => PoolSources & Pick<Parts, 'runDirectory'>,
 ): PoolFiles {
@@ -57,7 +57,7 @@ export function createPoolFiles(
   return { write, isComplete: () => isComplete, isFencePublished: () => isFencePublished };
 }
 
-/** Every pool, after a new reading of this host's addresses. */
+/** Reads this host's addresses again, and computes what plugins and the reducer must know about each pool. */
 export function publicationsOf(sources: PoolSources): readonly Publication[] {
   const { pools, findings, shell, options } = sources;
   findings.readAddresses();
@@ -69,7 +69,10 @@ export function publicationsOf(sources: PoolSources): readonly Publication[] {
   );
 }
 
-/** Appends machines, held addresses and the fence to `exclude`. If not all fit, those in the open `blocks` have priority. */
+/**
+ * Adds the addresses of machines, held addresses and the fence to a pool's `exclude`. If they do not all fit into the
+ * pool file, those in the open `blocks` have priority.
+ */
 function publicationOf(
   pool: Pool,
   unavailable: readonly Unavailable[],
@@ -100,7 +103,7 @@ function machinesToList(
   return overlappingFirst(nearest, overlappingFirst(blocks, needed)).slice(0, maxMachines);
 }
 
-/** False if the pool's own settings keep the prefix from containers. */
+/** True if the pool file must exclude the prefix, because the pool's own settings would let containers have it. */
 function needsListing(pool: Pool, prefix: Prefix): boolean {
   if (prefix.length === bitsOf(prefix.family)) return isGiven(pool, prefix);
   return !(pool.exclude ?? []).some((each) => covers(prefixOf(each), prefix));

@@ -48,7 +48,10 @@ export function isBlockClosed(
   return phase === 'closed' || (phase === 'withdrawing' && (isLeaving || quarantined));
 }
 
-/** These pools without hosts and routers, for checks that must not take those for containers. Reads this host's addresses again. */
+/**
+ * Returns the pools with the current addresses of hosts and routers excluded, for checks that must not mistake those
+ * machines for containers.
+ */
 export function withoutHostsHere(sources: PoolSources, pools: readonly Pool[]): readonly Pool[] {
   sources.findings.readAddresses();
   return pools.map((pool) =>

@@ -27,7 +27,7 @@ export interface StoragePorts {
   persist(write: { readonly register?: Versioned; readonly update?: Update }): Result<void>;
   /** Stores this guardian's record of a register, durably. A refusal changed nothing. */
   persistAcceptor(record: AcceptorRecord<Estate>): Result<void>;
-  /** The record of the offline blocks, durable when this returns. A refusal changed nothing. */
+  /** Stores the list of offline blocks durably. A refusal changes nothing. */
   persistOffline(marks: OfflineMarks): Result<void>;
   /** Replaces the stored checkpoint, durable when this returns. A refusal changed nothing. */
   persistCheckpoint(bytes: Uint8Array): Result<void>;

@@ -15,7 +15,7 @@ import { signerOf, verify } from '../../identity/keys/index.ts';
 import type { State, Store } from '../../store/index.ts';
 import type { CheckedVotes } from './checkedVotes.ts';
 
-/** A set and its store. */
+/** The replicated set, with the operations that maintain its copy in the database. */
 export interface StoredSet {
   readonly replica: YjsReplica;
   /** Call it once an update is stored, to drop its bytes from memory. */
@@ -74,7 +74,7 @@ function loadCheckpoint(
   const stored = store.loadCheckpoint();
   if (!stored.ok) return stored;
   if (stored.value === undefined) return ok({ isCompacted: true });
-  // Its checksum matched, so these are bytes that the reducer had read before it stored them.
+  // Decoding cannot fail: the checksum matched, and the reducer decoded these bytes before it stored them.
   adoptCheckpoint(replica, must(readCheckpoint(stored.value.bytes)));
   return ok({ isCompacted: stored.value.isCompacted });
 }
@@ -100,7 +100,9 @@ function load(store: Store, replica: YjsReplica, log: Log): Result<unknown> {
   return read;
 }
 
-/** If this fails, the updates stay as they are until the next start or checkpoint. */
+/**
+ * Replaces the stored updates with a snapshot of the set. After a failure, the next start or checkpoint tries again.
+ */
 function compact(store: Store, replica: YjsReplica, log: Log): void {
   let whole: readonly Uint8Array[];
   try {
@@ -141,7 +143,8 @@ export function createLateStore(
     timer = undefined;
     if (waiting.length === 0) return isWhole;
     const stored = store.appendUpdates(waiting);
-    // Drop them even after a failure, or the queue would keep growing. Anti-entropy restores them after a restart.
+    // Empty the queue even after a failure, or it would keep growing. Anti-entropy restores the lost updates after a
+    // restart.
     if (!stored.ok)
       log.warn({ problem: stored.error.message }, 'cannot store updates from other members');
     isWhole &&= stored.ok;
@@ -169,7 +172,9 @@ export function createLateStore(
   };
 }
 
-/** The genesis that a store was made with. Throws when the database holds another: it was tampered with. */
+/**
+ * Decodes the stored genesis. Throws if it does not match the cluster id, which means that the database was altered.
+ */
 export function storedGenesis(bytes: Uint8Array, network: NetworkId): Genesis {
   const genesis = must(decodeGenesis(bytes));
   if (networkIdOf(genesis) !== network)

@@ -17,7 +17,7 @@ export interface Tasks {
   };
   /** Reports the status to plugins, listeners and the journal. `soon` waits briefly, to batch changes. */
   readonly telling: Task & { now(): void; soon(): void };
-  /** Call `changed` when the map or a name has changed, and `look` after each step of the reducer. */
+  /** Writes the owner hints. Call `changed` when ownership or a name changes, and `look` after each reducer step. */
   readonly hints: Task & { changed(): void; look(): void };
   /** The handlers for requests that bypass the reducer. Undefined before the task starts. */
   readonly requests: Task & { handlers(): RequestHandlers | undefined };
@@ -29,13 +29,16 @@ export interface Tasks {
     forget(address: string): void;
   };
   readonly names: Task & {
-    /** Tells the reducer what changed in the run directory, then tells plugins what is kept. Do not call it within a step. */
+    /**
+     * Reports the sticky names in the run directory to the reducer, and then tells plugins which addresses are kept. Do
+     * not call it within a step of the reducer.
+     */
     look(): void;
     /** Call when the reducer's table of sticky names has changed. */
     changed(): void;
   };
   readonly durable: Task & {
-    /** Call it after each step of the reducer, and after queuing a change. */
+    /** Advances the changes of durable allocations. Call it after each reducer step, and after queuing a change. */
     look(): void;
     /** Resolves with true once the condition holds, or with false after `waitMs` or when the signal aborts. */
     until(condition: () => boolean, waitMs: number, signal: AbortSignal): Promise<boolean>;
@@ -46,13 +49,13 @@ export interface Tasks {
     look(): void;
   };
   readonly migrationHolds: Task;
-  /** Call `changed` when a fence has changed. */
+  /** Watches for stray addresses. Call `changed` when a fence has changed. */
   readonly strays: Task & { changed(): void };
   readonly unreachable: Task;
   readonly isolation: Task;
 }
 
-/** Requests and answers are encoded for the wire. */
+/** The handlers for other members' requests that bypass the reducer. They take and return encoded bytes. */
 export interface RequestHandlers {
   about(): Uint8Array;
   alarms(): Uint8Array;

@@ -11,7 +11,7 @@ import {
 import type { StoredNode, Tunnel } from './parts.ts';
 import type { Underlay } from './underlay.ts';
 
-/** Has no addresses until the first round has ended. */
+/** Tracks the tunnel's state. It reports no addresses until the first round of the kernel loop has ended. */
 export class TunnelTracker implements Tunnel {
   readonly #network: string;
   readonly #port: number;
@@ -30,7 +30,7 @@ export class TunnelTracker implements Tunnel {
     this.#port = options.tunnelPort ?? defaultTunnelPort;
   }
 
-  /** Takes the result of a round. */
+  /** Records the result of one round of the kernel loop. */
   record(state: KernelState, failures: Failures): void {
     this.#state = state;
     this.#router = undefined;

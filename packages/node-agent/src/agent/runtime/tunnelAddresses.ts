@@ -30,7 +30,10 @@ function claimed(node: RunDirNeeds): readonly Held[] {
   return held.ok ? held.value : [];
 }
 
-/** The pools that the device may have an address of. It must not keep a block from draining. */
+/**
+ * Returns the pools from which the tunnel device may have an address. It omits pools whose blocks must become empty, as
+ * when this node leaves.
+ */
 function usablePools({ pools, options, shell: { state } }: Needs): readonly Pool[] {
   // A hold-down ends only after a probe from the device's address, and a leaving node waits for that end.
   const mustProbe = state.register.value.estate.holdings.some(({ use }) => use === 'resting');
@@ -74,7 +77,7 @@ export function releaseTunnelAddresses(node: RunDirNeeds, kept: readonly string[
   for (const { address, attachment } of claimed(node)) {
     if (place === undefined || kept.includes(address)) continue;
     const name = { network, containerId: attachment.container, ifname: attachment.interface };
-    // No container had the address, and a cooldown would delay `leave`.
+    // Skip the cooldown, because no container had the address, and a cooldown would delay `leave`.
     for (const { claim } of listAttachment(host.files, place, name)?.claims ?? [])
       undoClaim(host.files, place, name, claim, { rest: false });
     release(groundOf(node), { attachment });

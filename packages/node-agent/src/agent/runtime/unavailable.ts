@@ -19,7 +19,7 @@ import { servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import { single } from '../../support/addresses.ts';
 
-/** How each cause is counted. A `static` address is allocated on request, and the others not at all. */
+/** The category under which totals count each cause. Only `static` addresses can still be allocated, on request. */
 const categories = {
   subnet: 'never',
   'pool-excluded': 'never',
@@ -60,7 +60,7 @@ export interface PoolFacts {
   /** What members have announced of their hosts. */
   readonly memberHosts: readonly Prefix[];
   readonly foreign: readonly { address: Address; mac: string; device: string }[];
-  /** Live on this host without a claim. */
+  /** The addresses that are live on this host without a claim. */
   readonly held: readonly { address: Address; where: string }[];
 }
 

@@ -138,7 +138,7 @@ export class Underlay {
     return inUse.length > 0 ? inUse : advertised;
   }
 
-  /** Releases up to 0.2.1 stored no choices, but their device still has them. */
+  /** Reads the members' endpoints from the existing tunnel device, because releases up to 0.2.1 did not store them. */
   async #adoptFromKernel(): Promise<void> {
     const { network, env } = this.#needs;
     this.#mustAdopt = false;

@@ -34,7 +34,7 @@ interface Birthright {
   readonly psk: Uint8Array;
   /** Multiaddrs of members. */
   readonly dial: readonly string[];
-  /** Its first entries: those that show that it is a member, or a founder's fences. */
+  /** The first entries of the member's log: its proof of membership or, for a founder, its fence statements. */
   readonly proof: readonly SignedEntry[];
 }
 

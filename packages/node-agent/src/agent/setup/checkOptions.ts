@@ -39,7 +39,7 @@ const optionKinds: OptionKinds<AgentOptions> = {
   reword: 'a function?',
 };
 
-/** Codes: `bad-option`, `relative-path`. */
+/** Validates the options of `createAgent`. Codes: `bad-option`, `relative-path`. */
 export function checkAgentOptions(options: AgentOptions): Result<unknown> {
   const given = checkOptions(options, optionKinds);
   if (!given.ok) return given;

@@ -23,7 +23,7 @@ import { type Born, beBorn, bornIn } from './born.ts';
 
 /** Options of `initCluster`. */
 export interface InitOptions {
-  /** Absolute path. */
+  /** The absolute path of the state directory. */
   readonly stateDir: string;
   /** The name of the cluster. */
   readonly cluster: string;
@@ -36,7 +36,7 @@ export interface InitOptions {
    * `authority.key` in the state directory.
    */
   readonly authorityKey?: string;
-  /** Decrypts that key, if the file exists and is encrypted. */
+  /** The passphrase for `authorityKey`, if that file exists and is encrypted. */
   readonly passphrase?: string;
   /** Other keys that are authorities from the start. Default: none. */
   readonly authorities?: readonly MemberId[];
@@ -178,7 +178,7 @@ export function settleFounding(stateDir: string, network: NetworkId): Result<Bor
   const aside = foundingPath(stateDir);
   if (!existsSync(aside)) return ok(undefined);
   const founded = bornIn(aside);
-  // Another process may have it open. Delete nothing, because it may be the chosen cluster.
+  // Another process may have the inactive state open. Delete nothing, because it may be the chosen cluster.
   if (!founded.ok) return founded;
   const isTheOne = founded.value?.network === network;
   const moved = isTheOne ? moveState(aside, stateDir) : ok(undefined);

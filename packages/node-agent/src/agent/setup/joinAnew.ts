@@ -21,12 +21,12 @@ import { endOf, type MemberEnd } from '../runtime/memberEnd.ts';
 import { type Born, bornIn } from './born.ts';
 import { type JoinOptions, joinCluster } from './joinCluster.ts';
 
-/** `damaged`: its database cannot be used any more, though the cluster may still count it as a member. */
+/** How a member ended. A `damaged` member has an unusable database, although the cluster may still count it. */
 type End = MemberEnd | 'damaged';
 
 /** What `memberIn` needs. */
 interface PlaceOptions extends RunPlaceOptions {
-  /** Absolute path. */
+  /** The absolute path of the state directory. */
   readonly stateDir: string;
   /** A member is replaced only if it ended in one of these ways. */
   readonly ends: readonly End[];
@@ -154,7 +154,7 @@ export function liveHolders({
   if (typeof found === 'string')
     return [{ name: `unknown containers (cannot read ${place.boot}: ${found})` }];
   return found.flatMap(({ attachment, claims }) => {
-    // Durable addresses end with their member, whose `forget` the operator confirms.
+    // Durable allocations do not count as running containers. They end when the operator forgets their member.
     if (attachment.network === durableNetwork) return [];
     const mayLive = claims.some(
       ({ record }) =>

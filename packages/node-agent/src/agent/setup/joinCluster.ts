@@ -34,7 +34,7 @@ import { settleFounding } from './initCluster.ts';
 
 /** Options of `joinCluster`. */
 export interface JoinOptions {
-  /** Absolute path. */
+  /** The absolute path of the state directory. */
   readonly stateDir: string;
   /** A token from `Agent.createToken` or `hedgerow token create`. */
   readonly token: string;

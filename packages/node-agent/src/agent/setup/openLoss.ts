@@ -13,7 +13,7 @@ import {
 } from '../../rundir/index.ts';
 import { openState, type State } from '../../store/index.ts';
 
-/** Locks the state directory: no agent can start until `close` is called. */
+/** A state directory that is open for inspecting a wipe. No agent can start on it until `close` is called. */
 export interface OpenedLoss {
   readonly loss: Loss;
   readonly close: () => void;

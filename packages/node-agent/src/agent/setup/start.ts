@@ -60,7 +60,7 @@ function offlineInput(
 /** The note that holds the table of sticky names. */
 export const namesNote = 'names';
 
-/** A note that cannot be read is an empty table. */
+/** Loads the table of sticky names. Returns an empty table if its note cannot be read. */
 function loadNames(notes: Notes): readonly NameBinding[] {
   const note = notes.note(namesNote);
   try {
@@ -73,12 +73,12 @@ function loadNames(notes: Notes): readonly NameBinding[] {
 // Each start stores its boot nonce and the machine's ids before it does anything else. A later start can then
 // distinguish this store's earlier starts from those of a clone.
 
-/** The part of a store that this needs. */
+/** The methods of the store that read and write notes. */
 export type Notes = Pick<Store, 'note' | 'putNotes'>;
 
 /** What the store knows about earlier starts. */
 export interface LastStart {
-  /** Boot nonces of the starts before, `registered` first: guardians may still remember each of them. */
+  /** The boot nonces of earlier starts, which guardians may still remember. The one in the register comes first. */
   readonly nonces: readonly string[];
   /** Evidence that this store was copied or rolled back. */
   readonly suspicion?: string;
@@ -127,7 +127,8 @@ export function noteStart(
 }
 
 /**
- * Why it matters that this machine has no id now, if it does. Guardians detect a copy without one, except while it uses offline blocks.
+ * Returns a reason to warn that this machine has no id, or undefined if there is none. Guardians detect a clone without
+ * machine ids, except while the clone uses offline blocks.
  */
 export function whyIdIsNeeded(
   notes: Notes,
@@ -149,7 +150,7 @@ const marksShape = z.object({
   seenAtMs: z.number(),
 });
 
-/** A note that cannot be parsed marks nothing, so no block opens without a confirmation. */
+/** Loads the list of offline blocks. A damaged note counts as no list, so no block opens without a quorum. */
 function loadOfflineMarks(notes: Notes): Result<OfflineMarks | undefined> {
   const note = notes.note(marksNote);
   if (!note.ok) return note;
@@ -160,7 +161,7 @@ function loadOfflineMarks(notes: Notes): Result<OfflineMarks | undefined> {
   }
 }
 
-/** Durable when it returns. */
+/** Stores the list of offline blocks durably. */
 export function storeOfflineMarks(notes: Notes, marks: OfflineMarks): Result<void> {
   return notes.putNotes({
     [marksNote]: marks.blocks.length === 0 ? undefined : JSON.stringify(marks),

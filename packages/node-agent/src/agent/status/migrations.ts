@@ -38,11 +38,11 @@ export function migrationsInForce(parts: Known): { migrations?: readonly Migrati
   return migrations.length === 0 ? {} : { migrations };
 }
 
-/** Undefined for a pool that has had no migration. */
+/** Reports a pool's latest migration. Returns undefined if the pool has had none. */
 export function migrationOf({ env, shell }: Known, pool: string): MigrationReport | undefined {
   const { fence, prefix, members, hasDeparted } = positionOf(shell.state, env, pool);
   if (fence === undefined || fence.state === 'none') return undefined;
-  // Any member can make up the name of a pool.
+  // Ignore an unknown pool unless an operator or this node fenced it, because any member can invent a pool name.
   if (prefix === undefined && fence.ordered.length === 0) return undefined;
   const inPool = (all: readonly Prefix[]): readonly Prefix[] =>
     prefix === undefined ? all : within(prefix, all);

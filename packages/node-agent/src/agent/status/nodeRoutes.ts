@@ -20,7 +20,10 @@ const shape = z.object({
 
 type Needs = Pick<Parts, 'options' | 'tunnel' | 'pools' | 'shell' | 'runDirectory'>;
 
-/** What this node answers: the addresses of its tunnel, and of two containers in the fullest blocks of each routed pool. */
+/**
+ * Encodes this node's reply to `askRoutes`. As probe targets it lists the tunnel's addresses, and two containers from
+ * the fullest blocks of each routed pool.
+ */
 export function routesToTell({ options, tunnel, pools, shell, runDirectory }: Needs): Uint8Array {
   const blocks = [...shell.state.blocks.values()].sort((a, b) => b.used - a.used);
   const containers = pools.flatMap((pool) => {
@@ -29,7 +32,8 @@ export function routesToTell({ options, tunnel, pools, shell, runDirectory }: Ne
     const held = runDirectory.addresses((_, prefix) =>
       fullest.some((block) => overlaps(prefixOf(block.prefix), prefix)),
     );
-    // An address that a program allocated may be on no interface. Docker names no namespace.
+    // List only containers, because an address that a program allocated may be on no interface. Docker's containers
+    // count although their claims name no network namespace.
     const live = validAddresses(held.map(({ address }) => address))
       .slice(0, 64)
       .filter((address) => {

@@ -77,7 +77,7 @@ export async function askNode(
 
 // A node's alarms, as other members may ask for them: CBOR `[[code, message], ...]`. They are only for display.
 
-/** At three bytes a character, these fit a frame of 64 KiB. */
+/** The limits on the number of alarms and on a message's length. They keep the reply within a 64 KiB frame. */
 const [maxAlarms, maxMessage] = [24, 800];
 
 const shape = z.array(z.tuple([z.string().max(32), z.string().max(maxMessage)])).max(maxAlarms);
@@ -87,7 +87,7 @@ export function alarmsToTell(parts: Parts): Uint8Array {
   return encodeAlarms(statusOf(parts, new Set()).alarms);
 }
 
-/** If there are too many, the first alarm of each code is among those kept. */
+/** Encodes alarms for another member. If there are too many, it keeps at least the first alarm of each code. */
 export function encodeAlarms(alarms: readonly NodeAlarm[]): Uint8Array {
   const codes = [...new Set(alarms.map(({ code }) => code))];
   const firsts = codes.flatMap((code) => alarms.find((each) => each.code === code) ?? []);
@@ -95,7 +95,7 @@ export function encodeAlarms(alarms: readonly NodeAlarm[]): Uint8Array {
   return encode(kept.map(({ code, message }) => [code, message.slice(0, maxMessage)]));
 }
 
-/** Undefined for malformed bytes. */
+/** Decodes another member's alarms. Returns undefined if the bytes are malformed. */
 export function readAlarms(bytes: Uint8Array): readonly NodeAlarm[] | undefined {
   return decodeAnswer(shape, bytes)?.map(([code, message]) => ({ code, message }));
 }

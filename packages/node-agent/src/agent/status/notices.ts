@@ -7,7 +7,10 @@ import { unservedWarnings } from './zones.ts';
 
 type Needs = Pick<Parts, 'env' | 'findings' | 'options' | 'pools' | 'reports' | 'shell'>;
 
-/** Notices about membership need a pass over all members, so they require `isWhole`. */
+/**
+ * Builds the warnings and advice of the status. It includes those about membership only with `isWhole`, because they
+ * take a pass over all members.
+ */
 export function noticeFields(
   parts: Needs,
   isWhole: boolean,
@@ -26,7 +29,7 @@ export function noticeFields(
   };
 }
 
-/** Its message names an option, which `reword` spells as the agent's user knows it. */
+/** Returns the warning that `forgetAfterMs` is paused, if it is. `reword` spells the option as the user knows it. */
 function forgetPaused({ reports, options }: Needs): readonly Condition[] {
   const paused = reports.forgetPaused;
   if (paused === undefined) return [];

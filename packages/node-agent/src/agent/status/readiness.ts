@@ -12,7 +12,10 @@ export function givesAddresses(state: Status['state'] | undefined): boolean {
   return state === 'ready' || state === 'isolated';
 }
 
-/** Whether the node needs no block to be ready, and what the search for the latest waiting container found. */
+/**
+ * Builds a pool's entry in agent.json. It says whether the node is ready without an open block, and why the latest
+ * search for space found none.
+ */
 function supplyNote(state: NodeState, pool: string): Readiness['pools'][string] {
   const { quarantined, isLeaving, small, onDemand, searches } = state;
   if (quarantined || isLeaving) return {};

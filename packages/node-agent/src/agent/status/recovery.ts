@@ -8,7 +8,7 @@ import { answeringMembers } from './waiting.ts';
 
 const maxReasons = 3;
 
-/** The part of a status that is computed only on request, because it looks at every member. */
+/** Builds the recovery plan for the status. The agent does that only on request, because it reads all members. */
 export function recoveryOf(
   parts: Pick<Parts, 'shell' | 'env' | 'transport'>,
 ): Pick<Status, 'hasOpenBlock' | 'recovery'> {
@@ -35,8 +35,9 @@ export function recoveryOf(
 }
 
 /**
- * The plan without the members that answer, which the reducer takes for unreachable. A force-forget must name every unreachable
- * member, so it is left out altogether, with the step that prepares it.
+ * Adjusts a recovery plan for members that the reducer considers unreachable although their agents answer. The plan
+ * then says to repair their connections. It omits the power-off and the force-forget, because a force-forget must name
+ * every unreachable member.
  */
 export function sparing(
   plan: readonly Remedy[],

@@ -59,12 +59,15 @@ export function foreignWarnings(
 // Warns of KubeVirt VMs whose address would be duplicated by a live migration. On a Multus network the guest keeps the address of its
 // first pod, and without a handover the end of that pod releases it.
 
-/** On the pod network of our manifests, a guest that can migrate has no address of the pod. A default Multus network is `eth0` too. */
+/**
+ * True for the pod network of Hedgerow's manifests, where a VM that can migrate does not use its pod's address. The
+ * interface name alone is not enough, because a default Multus network also uses `eth0`.
+ */
 function isPodNetwork({ network, ifname }: NamedClaim['attachment']): boolean {
   return network === 'pods' && ifname === 'eth0';
 }
 
-/** One warning for each pool with such VMs. */
+/** Returns one warning for each pool with VMs whose addresses a live migration would duplicate. */
 export function vmWarnings(
   pools: readonly Pool[],
   claims: readonly NamedClaim[],

@@ -38,7 +38,7 @@ const lookMs = 30_000;
 
 type Body = Extract<Input, { type: 'announce' }>['body'];
 
-/** Announces at its start, and after each change. */
+/** Creates the task that announces this node's addresses, at its start and after each change. */
 export function announceAddresses(
   parts: Needs,
   look: () => readonly string[] = () => hostAddresses(parts.pools),
@@ -124,7 +124,7 @@ function bodyOf(parts: Needs, hosts: readonly string[], here: readonly Cidr[]): 
     store: state.store.storeId,
     nodeAddresses: reached.length > 0 ? reached : (last?.nodeAddresses ?? []),
     dial: dial.length > 0 ? dial : (last?.dial ?? []),
-    // Announced whatever addresses are configured, because no node may allocate an address that this host has.
+    // Always announce the host's addresses inside pools, whatever is configured, so that no node allocates them.
     ...(inPools.length === 0 ? {} : { inPools }),
   };
 }

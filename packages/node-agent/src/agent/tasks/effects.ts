@@ -32,7 +32,7 @@ type Needs = DepartureNeeds &
     | 'votes'
   >;
 
-/** The tasks that this one calls. */
+/** The other tasks that effects call. */
 type Callees = Pick<
   Tasks,
   'durable' | 'hints' | 'host' | 'kernel' | 'lan' | 'names' | 'strays' | 'telling'
@@ -144,7 +144,7 @@ function portsOf(parts: Needs, tasks: Callees, onRegisterWrite: () => void): She
   };
 }
 
-/** The test is false for a record that a dispute resolution has voided, and that therefore transferred nothing. */
+/** Returns a predicate that rejects records voided by a dispute resolution, because those transferred nothing. */
 function isInForce({ env }: Needs): (record: SignedRecord) => boolean {
   return ({ body }) => env.replica.view.status(recordId(body)) !== 'fallen';
 }

@@ -40,7 +40,7 @@ interface Run {
   stored: string;
 }
 
-/** Does nothing without `forgetAfterMs`. */
+/** Creates the task that forgets unreachable members. It does nothing without `forgetAfterMs`. */
 export function watchUnreachable(parts: DepartureNeeds): Tasks['unreachable'] {
   const afterMs = parts.options.forgetAfterMs;
   if (afterMs === undefined) return {};
@@ -53,7 +53,7 @@ export function watchUnreachable(parts: DepartureNeeds): Tasks['unreachable'] {
     parts.log.warn({ member }, withNames(parts, `${member} was not forgotten: ${message}`));
   };
   const everyMs = observeEveryMs(afterMs);
-  /** Undefined before the start. */
+  /** The time of the last observation. It is undefined until the task starts. */
   let lastMs: number | undefined;
   const look = (): void => {
     const nowMs = performance.now();
@@ -94,7 +94,7 @@ function isIdle({ shell: { state } }: DepartureNeeds): boolean {
   return !state.booted || state.quarantined || state.isLeaving;
 }
 
-/** Returns why this node forgets no member, if its operator should know. */
+/** Makes one observation and acts on it. Returns a warning if automatic forgetting is paused. */
 function observe(run: Run, passedMs: number): Condition | undefined {
   const { parts, afterMs } = run;
   const { env, transport } = parts;
@@ -129,7 +129,10 @@ function storedLimit({ state }: Pick<Parts, 'state'>): Watch['forgotten'] {
   return limitShape.parse(JSON.parse((note.ok && note.value) || '{}'));
 }
 
-/** Writes only when the members change. After a restart the stored ages are too low, which errs toward forgetting fewer. */
+/**
+ * Stores the recently forgotten members for the hourly limit, but only when that list changes. After a restart they
+ * therefore seem more recent than they are, which errs toward forgetting fewer members.
+ */
 function storeLimit(run: Run): Result<void> {
   const { forgotten } = run.watch;
   const members = Object.keys(forgotten).join();
@@ -144,14 +147,14 @@ function storeLimit(run: Run): Result<void> {
 
 const quorumNote = 'last quorum';
 
-/** Does nothing without `forgetAfterMs`. */
+/** Creates the task that stops allocation after `forgetAfterMs` without a quorum, if that option is set. */
 export function watchIsolation(
   parts: Pick<Parts, 'log' | 'options' | 'reports' | 'shell' | 'state'>,
 ): Tasks['isolation'] {
   const { shell, state, log } = parts;
   const afterMs = parts.options.forgetAfterMs;
   if (afterMs === undefined) {
-    // The note would be out of date when the option is set again.
+    // Delete the stored time of the last quorum, which would be stale if `forgetAfterMs` were set again.
     const start = (): void => {
       if (storedAtMs(parts) !== undefined) state.store.putNotes({ [quorumNote]: undefined });
     };
@@ -181,10 +184,10 @@ export function watchIsolation(
   return {
     start() {
       const ageMs = Date.now() - (storedAtMs(parts) ?? Date.now());
-      // A clock that is behind the stored time cannot tell how long ago that was.
+      // If the clock is behind the stored time, the age of the last quorum is unknown, so treat it as expired.
       lastMs = performance.now() - (ageMs < 0 ? afterMs : ageMs);
       writtenMs = storedAtMs(parts) === undefined ? Number.NEGATIVE_INFINITY : lastMs;
-      // Absent before the start, so that agent.json is rewritten when the limit appears.
+      // Set this field only now, so that the change makes the agent write the limit to agent.json.
       parts.reports.allocationLeftMs = leftMs;
       look();
       timer.start();

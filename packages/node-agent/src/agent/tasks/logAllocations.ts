@@ -9,7 +9,7 @@ import { every, unlessRunning } from './schedule.ts';
 /** The interval between audits. It is shorter than the default cooldown, whose markers the audit reads. */
 const auditSeconds = 20;
 
-/** Does nothing in an embedded agent without a logger. */
+/** Creates the task that logs allocations. It does nothing in an embedded agent without a logger. */
 export function logAllocations(parts: Parts): Task {
   if (parts.options.log === undefined) return {};
   const place = placeOf(parts);
@@ -49,7 +49,7 @@ export function logAllocations(parts: Parts): Task {
     },
     stop() {
       timer.stop();
-      // A reboot may follow, which discards the queue.
+      // Log all queued changes before stopping, because a reboot would discard the queue.
       for (const steps of [running, log.drain(), log.drain()]) if (steps) atOnce(guarded(steps));
     },
   };

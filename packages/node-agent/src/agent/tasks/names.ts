@@ -1,4 +1,7 @@
-/** Connects the reducer's table of names with the run directory and the database. Does nothing while no pool follows names. */
+/**
+ * Connects the reducer's table of sticky names with the run directory and the database. It does nothing unless some
+ * pool moves sticky addresses between nodes.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import {
@@ -18,7 +21,7 @@ import { namesNote } from '../setup/start.ts';
 /** The least time between writes of the table of sticky names. Peers resend what a crash loses. Milliseconds. */
 const storeMs = 500;
 
-/** Does nothing before the first call. */
+/** Creates the task that synchronizes sticky names. It does nothing until one of its methods is called. */
 export function watchNames(parts: Parts): Tasks['names'] {
   const { shell, env } = parts;
   const place = placeOf(parts);
@@ -34,7 +37,7 @@ export function watchNames(parts: Parts): Tasks['names'] {
       const error = writeNames(nodeFiles, place, name, lists.get(name));
       if (error !== undefined && lists.has(name)) isListed = false;
     }
-    // A report tells the plugin that the lists are current.
+    // Write no VM reports after a failure: a plugin that finds a report assumes that the name lists are current.
     if (!isListed) return;
     for (const [id, report] of vmReportsOf(shell.state))
       writeVmReport(nodeFiles, place, id, report);

@@ -24,11 +24,11 @@ const costShare = 0.02;
  */
 const pauseMsAMember = 10;
 
-/** Writes nothing before the first change. */
+/** Creates the task that writes the owner hints. It writes nothing until a change is reported. */
 export function createOwnerHints(parts: Parts): Tasks['hints'] {
   let timer: NodeJS.Timeout | undefined;
   let pauseMs = 0;
-  // A plugin waits for a new finding, so it is written at once.
+  // Write the hints at once when a requested block meets a new obstacle, because a plugin is waiting for it.
   const obstacles = watchObstacles(parts, write);
   function changed(): void {
     timer ??= setTimeout(write, pauseMs);
@@ -90,7 +90,7 @@ const lookMs = 100;
 
 /** Tracks why the blocks that waiting containers have requested have not arrived. */
 interface Obstacles {
-  /** Call after each step of the reducer. */
+  /** Checks for new obstacles. Call it after each step of the reducer. */
   look(): void;
   hints(pool: string): readonly OwnerHint[];
   stop(): void;

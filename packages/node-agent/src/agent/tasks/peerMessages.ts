@@ -11,7 +11,7 @@ import { routesToTell } from '../status/nodeRoutes.ts';
 import { alarmsToTell } from '../status/nodes.ts';
 import { every } from './schedule.ts';
 
-/** Answers from its start until the transport stops. */
+/** Creates the task that answers other members' requests. Once started, it answers until the transport stops. */
 export function answerRequests(parts: Parts, tasks: LeaveCallees): Tasks['requests'] {
   let handlers: RequestHandlers | undefined;
   return {

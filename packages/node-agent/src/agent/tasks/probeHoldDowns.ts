@@ -86,7 +86,7 @@ interface Round {
   readonly signal: AbortSignal;
 }
 
-/** Does nothing if `holdDownProbe` is off. */
+/** Creates the task that probes addresses in hold-down. It does nothing if `holdDownProbe` is off. */
 export function probeHoldDowns(parts: Needs): Task {
   const { shell, env, options } = parts;
   if (options.holdDownProbe === 'off') return {};
@@ -110,7 +110,7 @@ export function probeHoldDowns(parts: Needs): Task {
     });
   };
   const timer = every(Math.min(1_000, shell.state.tuning.heartbeatMs), look);
-  // The timer may be too late: a checkpoint that waited for the `forget` drops these records within a second.
+  // React to reclaim records at once. A checkpoint that waited for the `forget` can drop them before the timer fires.
   const onRecords = (records: readonly SignedRecord[]): void => {
     const isHeir = records.some(
       ({ body }) => body.owner === shell.state.member && body.kind !== 'grant',
@@ -130,7 +130,7 @@ export function probeHoldDowns(parts: Needs): Task {
   };
 }
 
-/** An exemption ends with the address's exclusion or hold-down. */
+/** Drops the probe exemptions of addresses that are no longer excluded, or no longer in hold-down. */
 function pruneExemptions({ probeExempt, pools, shell }: Needs): void {
   for (const [text, address] of probeExempt) {
     const isHeld = shell.state.register.value.estate.holdings.some(
@@ -335,7 +335,10 @@ const shape = z.record(z.string(), z.array(z.array(z.string())));
 /** The most former owners to probe. A block has several if its heir was forgotten during the hold-down. */
 const mostOwners = 4;
 
-/** For each record in hold-down, the node addresses and then the id of each former owner, latest first. For the prefix of a handover, those of its target. */
+/**
+ * Maps each record in hold-down to its former owners, latest first. Each owner is a list of its node addresses,
+ * followed by its member id. The prefix of a handover maps to the handover's target in the same way.
+ */
 type FormerHosts = Readonly<Record<RecordId, readonly (readonly string[])[]>>;
 
 /** Returns a function that brings the stored list up to date, and returns it. */
@@ -353,7 +356,7 @@ function trackFormerHosts({ state, shell, env, log, tunnel }: Needs): () => Form
     searched = inputs;
     let transfers: Transfers | undefined;
     for (const { prefix, record, use, promisedTo } of held) {
-      // If the target is forgotten, the address gets a hold-down, and no record names that host.
+      // Remember a handover's target too. If it is forgotten, the address gets a hold-down, but no record names it.
       const target = promisedTo && env.replica.members.get(promisedTo.member);
       const targets = target
         ? [hostOf(promisedTo.member, target.nodeAddresses, tunnel)]

@@ -1,4 +1,4 @@
-/** When a task's work runs. */
+/** Helpers that schedule the work of background tasks. */
 import type { Task } from '../runtime/tasks.ts';
 
 /** Runs `work` at an interval, which does not keep the process alive. Starting it while it runs has no effect. */
@@ -27,8 +27,8 @@ export function unlessRunning(work: () => Promise<void>): () => Promise<void> {
 }
 
 /**
- * Runs looks one after the other. The promise is that of a look which begins after the call. All calls during one look share the next,
- * whose flag is set if any of them set it. `look` must not reject.
+ * Wraps `look` so that its runs never overlap. Each call resolves after a run that began after the call. Calls that
+ * arrive during a run share the next run, whose flag is true if any of them passed true. `look` must not reject.
  */
 export function inSequence(
   look: (flag: boolean) => Promise<void>,

@@ -38,7 +38,7 @@ export function createTelling(parts: Parts): Tasks['telling'] {
       if (!isStopped) timer ??= setTimeout(tell, delayMs);
     },
     stop: () => {
-      // The shell still gets inputs after this. They must not schedule a report that overwrites the final one.
+      // The shell still gets inputs after this task stops. They must not overwrite the final report.
       isStopped = true;
       clearTimeout(timer);
     },

@@ -55,9 +55,9 @@ type Needs = Pick<
 
 /** What the task triggers elsewhere. */
 interface Hooks {
-  /** The networks of this host may have changed. */
+  /** Called when the networks of this host may have changed. */
   onLook(): void;
-  /** The alarm `duplicate` may have changed. */
+  /** Called when the alarm `duplicate` may have changed. */
   onDuplicates(): void;
   /** Removes the routes of an earlier start, and returns their number. */
   endRouting(): Promise<number>;

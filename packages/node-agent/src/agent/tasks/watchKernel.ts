@@ -21,7 +21,7 @@ import { type PoolSources, withoutHostsHere } from '../runtime/poolsHere.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { every, inSequence } from './schedule.ts';
 
-/** Between two looks while addresses are held. Milliseconds. */
+/** The interval between looks at the host while any address is held. */
 const lookEveryMs = 3_000;
 /**
  * How long to wait for running plugin calls to finish. A DEL may remove a claim this long before the interface, and an
@@ -33,7 +33,7 @@ const settleMs = 100;
  * pause of `pauseFactor` times the duration of that reading.
  */
 const [pauseFactor, mostReuseMs] = [4, 1_000];
-/** Any process with a network namespace of its own can give itself addresses, so their number needs a bound. */
+/** The most addresses to hold. Any process with its own network namespace can give itself any number of them. */
 const maxHeld = 1_024;
 
 type Needs = PoolSources & Pick<Parts, 'poolFiles' | 'state' | 'bootId' | 'blind' | 'log'>;
@@ -43,10 +43,10 @@ interface Watch {
   isRunning: boolean;
 }
 
-/** Starts from the addresses that the last start held. */
+/** Creates the task that tracks held addresses. It begins with those that the previous start stored. */
 export function watchKernel(parts: Needs): Tasks['kernel'] {
   const watch: Watch = { isRunning: false };
-  /** Released by an operator, and ignored for as long as they stay live. */
+  /** The held addresses that an operator released. The task ignores them for as long as they stay live. */
   let ignored: readonly string[] = [];
   const reuse = reusing(addressesSeen);
   const read: Read = async (isFresh) => {
@@ -172,7 +172,8 @@ async function unclaimed(
     const pool = pools[at];
     if (pool === undefined || !needsHold(parts, pool, address)) return;
     withoutHosts ??= withoutHostsHere(parts, pools);
-    // Gateways, hosts and exclusions are never allocated. An operator may widen the ranges at any time.
+    // Gateways, hosts and excluded addresses need no hold, because they are never allocated. An address outside the
+    // ranges does, because an operator may widen the ranges at any time.
     const book = bookPool(withoutHosts[at] ?? pool);
     if (
       (reservedReason(book, blockOf(book, address), address) ?? 'outside-range') === 'outside-range'

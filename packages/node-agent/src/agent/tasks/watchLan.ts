@@ -38,13 +38,15 @@ type Needs = PoolSources &
     'poolFiles' | 'runDirectory' | 'routes' | 'state' | 'register' | 'events' | 'blind' | 'log'
   >;
 
-/** The tasks that this one calls. */
+/** The other tasks that `watchLan` calls. */
 interface Callees {
   readonly kernel: Pick<Tasks['kernel'], 'look'>;
   readonly telling: Pick<Tasks['telling'], 'soon'>;
 }
 
-/** Starts before the reducer does, so that the first block waits for the first look. */
+/**
+ * Creates the task that looks for foreign machines. It starts before the reducer, so that it checks the first block.
+ */
 export function watchLan(parts: Needs, { kernel, telling }: Callees): Tasks['lan'] {
   const { findings } = parts;
   let links = linksOf(parts.pools, findings.near);
@@ -99,7 +101,7 @@ export function watchLan(parts: Needs, { kernel, telling }: Callees): Tasks['lan
   };
 }
 
-/** Resolves with the look, or after `maxDelayMs`, which is reported. */
+/** Waits for `look`, but at most `maxDelayMs`. After a timeout, the status reports that the check was skipped. */
 async function inTime(parts: Needs, look: Promise<void>): Promise<void> {
   const isLate = await Promise.race([look, sleep(maxDelayMs, true, { ref: false })]);
   if (isLate)
@@ -155,7 +157,7 @@ function holderOf(parts: Needs, name: string, address: Address): AddressHolder |
   return pool && parts.runDirectory.holder(placeIn(pool, address));
 }
 
-/** Tells plugins first, then the database and the log. */
+/** Publishes a change of the foreign machines: first to plugins, then to the database and the log. */
 function publish(parts: Needs, before: Foreign, now: Foreign, proxies: Findings['proxies']): void {
   const { log } = parts;
   const { machines, reports } = now;

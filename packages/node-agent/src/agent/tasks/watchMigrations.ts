@@ -19,7 +19,7 @@ type Needs = Pick<
   'bootId' | 'env' | 'options' | 'pools' | 'reports' | 'runDirectory' | 'shell'
 >;
 
-/** Between two looks at the interfaces. Milliseconds. */
+/** The interval between looks at this host's interfaces. */
 const lookEveryMs = 5_000;
 
 /**

@@ -62,7 +62,7 @@ function isEqual(given: string, token: string): boolean {
   return one !== undefined && other !== undefined && timingSafeEqual(one, other);
 }
 
-/** `[::1]:4711` is ::1, `Alder:4711` is alder. */
+/** Extracts the lowercase host from a Host header: `[::1]:4711` gives `::1`, and `Alder:4711` gives `alder`. */
 function hostOf(header: string): string {
   return header
     .replace(/:\d+$/, '')
@@ -70,7 +70,7 @@ function hostOf(header: string): string {
     .toLowerCase();
 }
 
-/** 192 bits, as text that needs no escapes. */
+/** The length of the map's secret token: 192 bits, which encode without padding. */
 const tokenBytes = 24;
 const shape = /^[\w-]{32}$/;
 

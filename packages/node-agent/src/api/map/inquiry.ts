@@ -16,7 +16,7 @@ type Reader = (told: UseTold) => void;
 interface Known {
   readonly askedMs: number;
   readonly missed: number;
-  /** Its last answer. */
+  /** The block usage that the member last reported. */
   readonly pools: readonly PoolUse[];
   readonly toldMs: number;
 }
@@ -29,7 +29,7 @@ export class Inquiry {
   readonly #known = new Map<MemberId, Known>();
   #isAsking = false;
 
-  /** `heard`: the members that can be asked now. */
+  /** `heard` returns the members that are reachable now. */
   constructor(agent: Pick<AgentHandle, 'askNode'>, heard: () => readonly MemberId[]) {
     this.#agent = agent;
     this.#heard = heard;

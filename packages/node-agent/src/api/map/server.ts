@@ -29,7 +29,7 @@ const shown: ReadonlySet<string> = new Set([
 
 /** What a live map needs beside its agent. */
 export interface UiOptions {
-  /** `host:port` */
+  /** The `host:port` to listen on. */
   readonly endpoint: string;
   readonly token: string;
   readonly page: readonly PageFile[];
@@ -37,9 +37,9 @@ export interface UiOptions {
 
 /** A live map that is served. */
 export interface Ui extends ApiServer {
-  /** For a browser, with the token in it. */
+  /** The URL to open in a browser. It contains the token. */
   readonly url: string;
-  /** Only this host can reach it. */
+  /** True if only this host can reach the map. */
   readonly isPrivate: boolean;
 }
 

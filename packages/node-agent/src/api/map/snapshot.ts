@@ -16,9 +16,9 @@ export type Rows<Row> = Readonly<Record<string, Row>>;
 
 /** Everything that is known of one moment. */
 export interface Snapshot {
-  /** By name. */
+  /** The pools, by name. */
   readonly pools: Rows<Pick<PoolMap, 'prefix' | 'blockLength'>>;
-  /** By id. */
+  /** The members, by id. */
   readonly members: Rows<MemberRow>;
   /** Who owns what, by `keyOf` pool and prefix. */
   readonly pieces: Rows<Omit<MapPiece, 'prefix'>>;
@@ -67,7 +67,7 @@ export interface Past {
   /** The snapshot before the first change. */
   readonly start: Snapshot;
   readonly startMs: number;
-  /** Oldest first. */
+  /** The changes since `start`, oldest first. */
   readonly changes: readonly Change[];
 }
 

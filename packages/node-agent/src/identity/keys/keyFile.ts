@@ -41,7 +41,7 @@ const ofAuthority: Use = {
   seen: 'other users may have read it, and could admit or revoke members of this cluster. If none did, repair it with:',
 };
 
-/** An Ed25519 key takes 68 bytes; more than this is some other file. */
+/** The size limit of a key file. An Ed25519 key takes 68 bytes, so a file above the limit cannot be a key. */
 const maxKeyBytes = 1024;
 
 /**

@@ -7,7 +7,7 @@ import * as z from 'zod';
 
 /** One version of the list of accepted pre-shared keys. */
 export interface KeyRing {
-  /** Counts the changes, from 1. The highest generation wins. */
+  /** The version of the key list, from 1. Members adopt the list with the highest generation. */
   readonly generation: number;
   /**
    * 32 bytes each, the preferred key first. During a rotation the previous key follows. There is a third if the

@@ -5,7 +5,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { signatureLength, type Verify } from '@hedgerow/core/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 
-/** Parsed keys that are kept, the least recently used dropped first: some 2 MB. */
+/** The capacity of the cache of parsed keys, about 2 MB. The least recently used key is dropped first. */
 const cachedKeys = 4096;
 
 /** Length of an Ed25519 peer id in base58btc. Anything else is refused before it is decoded. */

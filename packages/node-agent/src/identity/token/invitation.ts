@@ -18,14 +18,14 @@ export interface Invitation {
   /** Names the token: the public half of the bearer's key, in the form of a member id. */
   readonly id: MemberId;
   readonly role: Role;
-  /** By the issuer's clock, rounded down to whole seconds. */
+  /** When the invitation was created, by the issuer's clock, rounded down to whole seconds. */
   readonly madeAtMs: number;
   readonly expiresAtMs: number;
   /**
    * At most `most` members may join with the token. Only the sponsor `counter` admits them, so that it can count them.
    */
   readonly uses?: { readonly most: number; readonly counter: MemberId };
-  /** The only member that it is for. */
+  /** The only member that may use the invitation. */
   readonly member?: MemberId;
 }
 
@@ -103,7 +103,7 @@ export function decodeInvitation(bytes: Uint8Array): SignedInvitation | undefine
   }
 }
 
-/** True when the issuer signed it. Says nothing about whether the issuer may invite anybody. */
+/** True if the invitation has its issuer's valid signature. It does not check that the issuer may admit members. */
 export function isSigned(
   { invitation, issuer, signature }: SignedInvitation,
   verify: Verify,

@@ -15,7 +15,7 @@ interface Issuer {
   readonly network: NetworkId;
   /** Signs for an authority, or for a member that may admit others. */
   readonly signer: Signer;
-  /** The member that counts its uses. */
+  /** The member that counts the token's uses. */
   readonly counter: MemberId;
   readonly nowMs: number;
 }

@@ -15,11 +15,11 @@ import { decodeInvitation, type Invitation, maxInvitationBytes } from './invitat
 export interface JoinToken {
   /** The cluster's pre-shared key, 32 bytes. Secret. */
   readonly psk: Uint8Array;
-  /** Multiaddrs, 1 to 32. */
+  /** The 1 to 32 multiaddrs at which the joining node can reach members. */
   readonly dial: readonly string[];
   /** The signed invitation, which the joining node presents to a sponsor. */
   readonly signed: Uint8Array;
-  /** The seed of the bearer's key, 32 bytes: whoever has it may join. Undefined in a token for one member. Secret. */
+  /** The secret 32-byte seed of the bearer key, with which any node may join. Absent in a token for one member. */
   readonly bearer?: Uint8Array;
 }
 
@@ -64,12 +64,12 @@ export function encodeToken({ psk, dial, signed, bearer }: JoinToken): string {
  */
 export function findToken(text: string): string {
   const starts = [...text.matchAll(/(?<![\w-])hedgerow\d+-(h[A-Z])?/g)];
-  // A body begins with "h" and a capital letter. A host name such as hedgerow2-a does not.
+  // After its prefix, a token begins with "h" and a capital letter, unlike a host name such as hedgerow2-a.
   const start = starts.findLast(([, body]) => body !== undefined) ?? starts.at(-1);
   return start === undefined ? text.trim() : joinPieces(text.slice(start.index));
 }
 
-/** Appends words until they decode: the encoding tells where a token ends. */
+/** Reassembles a token that was wrapped over several lines, by appending words until the result decodes. */
 function joinPieces(text: string): string {
   let token = '';
   for (const word of text.split(/[\s\\>\u200b]+/, maxPieces)) {
