@@ -30,7 +30,7 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   const { pools, pieces, blocks } = snapshot;
   const isPast = atMs !== undefined;
   const own = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, blocks, pool]);
-  // The history does not record the usage of other members' blocks.
+  // Show other members' block usage only for the present, because the history does not record it.
   const scene = useMemo(() => own && (isPast ? own : withOthers(own, told)), [own, told, isPast]);
   const colours = useColours(now, snapshot);
   const healths = Object.values(now.members).map(({ health }) => health);

@@ -66,7 +66,7 @@ export function routesIn(
     const isOthers = hop && otherPoolOf(hop, pool, chain);
     return isOthers ? { ...route, fields: { ...route.fields, gw: gateway } } : route;
   });
-  // A network may list one route for each pool, and the kernel refuses a duplicate.
+  // Remove duplicates, which the kernel refuses. They arise if the network lists the same route for each pool.
   return [...new Map(moved.map((route) => [JSON.stringify(route.fields), route])).values()];
 }
 

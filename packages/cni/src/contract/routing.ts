@@ -130,7 +130,7 @@ function readRoute(fields: unknown, field: string, ifname: string): CniResult<Js
   }
   if (gw.value !== undefined) route.gw = gw.value;
   if (priority.value !== undefined) route.priority = priority.value;
-  // The main plugin rejects a result in which a number is a string.
+  // Convert quoted numbers, because the main plugin rejects a result in which a number is a string.
   for (const key of ['priority', 'mtu', 'advmss', 'table', 'scope'])
     if (key in route) route[key] = numberOf(route[key]);
   return ok(route);

@@ -77,7 +77,7 @@ export function enterServed(
     const isServed = heard.ok && agent?.wasReady;
     const isStarting = !isServed && port.nowMs() < untilMs && wasJustStarted(port, place.root);
     if (!isStarting) {
-      // The wait for a starting agent must leave time to wait for a block.
+      // With `mayExtend`, do not count the wait for the agent, so that the ADD still has time to wait for a block.
       if (heard.ok) return ok({ ...entered.value, waitedMs: mayExtend ? 0 : waitedMs });
       if (waitedMs >= waitMs || !isRunning(port, agent))
         return inCni(heard, { 'not-started': never, silent });

@@ -122,7 +122,7 @@ function checkPool(
   agent: AgentFile | undefined,
   options: CheckOptions,
 ): CniResult<undefined> {
-  // The pool's own restrictions may be temporary, so by default they must not evict pods.
+  // By default, STATUS succeeds for a pool that allocates nothing. That may be temporary, and must not evict pods.
   const unfenced = withoutFence(pool);
   if (allocatesNothing(unfenced)) {
     if (!options.notReadyWhenFull) return ok(undefined);

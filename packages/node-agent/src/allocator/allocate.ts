@@ -309,7 +309,7 @@ async function whyNot(
       const what =
         noSpaceMessage(host, place, pool, message, shortage) + noSpaceNotes(chains, pool, shortage);
       const excluded = wishes[0]?.excluded ?? [];
-      // With exclusions, only the agent's reason says whether the whole pool is full.
+      // Call the pool full only if the request excluded nothing, because excluded addresses may be free.
       if (shortage === 'full' && excluded.length === 0) {
         const hasRanges = chains
           .flat()

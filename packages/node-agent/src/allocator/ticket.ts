@@ -36,7 +36,7 @@ function openTicket(files: Files, path: string): WatchedTicket | undefined {
   try {
     writeFileSync(path, '', { flag: 'wx', mode: 0o600 });
     watcher = watch(path, deliver).on('error', deliver);
-    // The agent may have written before the watch began.
+    // Check the file's size, because the agent may have written to the ticket before the watch began.
     isWoken = statSync(path).size > 0;
   } catch {
     watcher?.close();

@@ -63,6 +63,9 @@ export interface ClusterViewMethods {
     readonly name?: string | undefined;
     readonly cursor?: string | undefined;
   }): Promise<Result<AddressPage>>;
-  /** How full each pool is. With more than 64 owners, a reply is reused for half a second per owner. */
+  /**
+   * Reports how full each pool is. If more than 64 members own space, their replies are cached for 0.5 s times the
+   * number of those members.
+   */
   poolTotals(): Promise<Result<readonly PoolTotals[]>>;
 }

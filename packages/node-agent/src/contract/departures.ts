@@ -53,7 +53,7 @@ export interface ForgetReport {
 
 /** `hedgerow leave`: the progress of this node. */
 export interface LeaveReport {
-  /** `quarantined`: quarantine interrupted the leave. */
+  /** The progress of this node's leave. `quarantined` means that a quarantine interrupted it. */
   readonly state: 'no' | 'leaving' | 'left' | 'quarantined';
   readonly waiting: Status['waiting'];
   /** Why the leave stopped, and what still runs on the node. */

@@ -135,7 +135,7 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
     const isSound = seen?.isMarked === true || kind === 'wiped' || isFound;
     const isSettled = kind !== 'waiting' && isSound;
     if (!isSettled) advance(key, block);
-    // After a step, `seen` no longer says whether the block is open.
+    // If a step has just run, `seen` is stale, so use the step's outcome to tell whether the block is open.
     return seen
       ? [reportOf(seen, isSettled ? isOpen(seen) : block.outcome.kind === 'published')]
       : [];
@@ -224,7 +224,7 @@ function step(context: BlockContext, block: Kept, wasWithdrawn: boolean): BlockO
   if (block.handover?.role === 'borrow') return borrowStep(context, block, block.handover.vm);
   if (block.goal === 'close') return closeStep(context, block);
   if (block.goal === 'publish') return publishStep(context, block, wasWithdrawn);
-  // Only `publish` creates a withdrawn block again.
+  // Pass false, because a `reopen` must not create a withdrawn block again. Only `publish` may do that.
   return reopenStep(context, block) ?? publishStep(context, block, false);
 }
 

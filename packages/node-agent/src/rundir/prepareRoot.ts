@@ -46,7 +46,7 @@ export function rootProblem(files: Files, root: string): string | undefined {
     return 'is not a directory. Remove it, or choose another with `runDir`.';
   const uid = process.getuid?.();
   if (stat.uid !== uid) {
-    // A process that is not root may have been started as the wrong user.
+    // Advise `chown` only to root. Any other process may simply have been started as the wrong user.
     const advice =
       uid === 0
         ? `Run: chown root ${root}`

@@ -99,7 +99,7 @@ export interface RunDirectory extends RunAddresses {
   close(block: BlockRef): void;
   /** Removes a block once it is empty and past its cooldown. Emits `withdrawn`, or `published` if it is in use. */
   withdraw(block: BlockRef): void;
-  /** The free addresses in a pool's blocks, or in `only` that one, right now, for a network that excludes these prefixes. */
+  /** Counts the free addresses in each block of a pool now, omitting `excluded`. `only` selects a single block. */
   stock(pool: string, excluded: readonly Cidr[], only?: Cidr): readonly BlockStock[];
   /** Updates agent.json, from which plugins take the reasons for a failed allocation. */
   setReadiness(readiness: Readiness): void;
@@ -115,7 +115,7 @@ export interface RunDirectory extends RunAddresses {
   problems(): readonly Diagnostic[];
   /** Sets the listener that is called, asynchronously, at each poll and after the ADD of a sticky name. */
   onNames(look: () => void): void;
-  /** Looks now instead of at the next poll. */
+  /** Reads the run directory now, instead of at the next periodic poll. */
   poll(): void;
   /** Stops watching. `why` is the reason that plugins report from now on; by default, that the agent is stopped. */
   stop(why?: string): void;

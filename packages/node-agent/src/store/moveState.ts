@@ -29,7 +29,7 @@ export function moveState(from: string, to: string): Result<void> {
   const [leaving, coming] = [draftKeyPath(from, member), draftKeyPath(to, member)];
   try {
     rmSync(coming, { force: true });
-    // Under its draft name, the key is used if the database is beside it, and ignored otherwise.
+    // Give the key its draft name in both directories. A draft key counts only where the database is beside it.
     renameSync(keyPath(from), leaving);
     linkSync(leaving, coming);
     syncDirectory(to);

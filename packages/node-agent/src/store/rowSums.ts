@@ -48,7 +48,7 @@ export function intact<Row extends Record<string, SQLOutputValue> | undefined>(r
 export function checkRows(database: DatabaseSync): void {
   const found = String(database.prepare('PRAGMA integrity_check(1)').get()?.['integrity_check']);
   if (found !== 'ok') throw new Damage(found.replace(/\s+/g, ' '));
-  // SQL ignores the case of a column's name, but the rows that it returns do not.
+  // Detect a column name whose case was corrupted. SQL would still match it, but the returned rows would use it as is.
   const renamed =
     'SELECT c.name FROM sqlite_schema t, pragma_table_info(t.name) c WHERE c.name != lower(c.name)';
   if (database.prepare(renamed).get() !== undefined) throw new Damage('a column has a wrong name');

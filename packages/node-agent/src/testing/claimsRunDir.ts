@@ -296,7 +296,7 @@ export class ClaimsRunDir implements RunDir {
     const claims = claimsOf(files, place, attachment);
     if (typeof claims === 'string') return [];
     const held = heldBy({ files, place, attachment }, claims);
-    // A rolled-back agent may not know a pool in which containers have addresses.
+    // Include the pools of the claims, because a rolled-back agent may not know all of them.
     const pools = new Set([...this.pools.keys(), ...held.map(({ pool }) => pool)]);
     return [...pools].flatMap((name) =>
       held

@@ -13,7 +13,7 @@ const toldSeconds = 600;
 
 /** Makes a transport; it neither listens nor dials before `start`. */
 export async function createTransport(options: TransportOptions): Promise<Transport> {
-  // A program that connects to no member does not load libp2p.
+  // Import libp2p on demand, so that a program which connects to no member never loads it.
   const { createNode, defaultLimits } = await import('./node.ts');
   const log = sparingLog(options.log ?? (() => {}));
   const limits = { ...defaultLimits, ...options.limits };

@@ -173,7 +173,7 @@ export function startGossip(
   });
   service.subscribe(gossipTopic);
   return async (update) => {
-    // A peer may subscribe before this node has a stream to it.
+    // Count only subscribers with an open stream, because a peer may subscribe before this node can send to it.
     const streams = streamsOf(service);
     const subscribers = service
       .getSubscribers(gossipTopic)

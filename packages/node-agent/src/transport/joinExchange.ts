@@ -66,8 +66,8 @@ export async function answerJoin(
 }
 
 /**
- * The joining node's side of one stream. Checks that the genesis in a welcome hashes to the cluster id. Codes:
- * `other-network`, `not-hedgerow`.
+ * Sends a join request, and reads the member's answer. Checks that the genesis in a welcome hashes to the cluster id.
+ * Codes: `other-network`, `not-hedgerow`.
  */
 export async function askJoin(
   stream: Stream,

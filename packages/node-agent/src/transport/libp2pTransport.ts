@@ -154,7 +154,7 @@ export class Libp2pTransport implements Transport {
     const members = to === undefined ? this.connected() : [to];
     const protocol = exchangeProtocol(this.#options.network, 'keys');
     for (const member of members) {
-      // A revoked node can connect while the old key is accepted, and must not learn the new one.
+      // Send the keys only to members. A revoked node can connect with the old key, and must not learn the new one.
       void this.#doorkeeper.gate
         .awaits(member)
         .then((isMember) => isMember && tellNotice(this.#node, protocol, member, told));

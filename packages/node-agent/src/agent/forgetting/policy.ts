@@ -117,7 +117,7 @@ export function graceMs(afterMs: number): number {
   return Math.min(silentMs, afterMs);
 }
 
-/** The other members that a name identifies, the names that several members share, and the size of the cluster. */
+/** Returns the other members that have unique names, the names that several members share, and the member count. */
 export function uniquelyNamed(status: Observation['status']): {
   readonly peers: readonly PeerStatus[];
   readonly shared: ReadonlySet<string>;

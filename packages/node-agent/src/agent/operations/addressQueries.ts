@@ -156,7 +156,7 @@ async function localPage(
   const read: Address[] = [];
   const found = await parts.runDirectory.listAddresses((_, prefix) => {
     const last = read.at(-1);
-    // The filter sees a single-address block twice: as a block, and as an address.
+    // Count a single-address block only once, although this filter sees it both as a block and as an address.
     if (last && compareAddress(last, prefix) === 0) return true;
     if (read.length === pageRows || (start && compareAddress(lastAddress(prefix), start) <= 0))
       return false;

@@ -96,7 +96,7 @@ async function migrate(
       : await state(parts, pool, step.value, until);
   if (!done.ok) return refuse(done.error.code, withNames(parts, done.error.message));
   if (asked.step === 'end') await untilSpread(parts, pool, until);
-  // Addresses that were held for lack of a claim have one now, or their containers have ended.
+  // Look at the host again: the import has claimed the held addresses whose containers still run.
   if (asked.step === 'imported') await parts.tasks.kernel.look();
   const report = migrationOf(parts, pool);
   return report === undefined
@@ -134,7 +134,7 @@ async function state(
   const node = parts.shell.state;
   const isIdle = (): boolean =>
     node.booted && !node.isInDoubt && !isStating(node) && parts.poolFiles.isFencePublished();
-  // Another call may have taken a step between the end of the wait and this line.
+  // Check in a loop, because another call may take a migration step just after the wait ends.
   while (!isIdle()) if (!(await until(isIdle))) return notReady();
   const next = afterStep(positionIn(parts, pool), step);
   if (!next.ok) return refuse(next.error.code, `${next.error.message} Nothing was changed.`);

@@ -116,7 +116,7 @@ function planPool(
         : '';
     return unchanged('same', `Pool ${name} already has these properties.${kept}${zones}`);
   }
-  // The reserved addresses that a grown pool retains count against the limit on exclusions.
+  // Validate again, because a grown pool's retained reserved addresses count against the limit on exclusions.
   const sound = parseProperties(next, []);
   if (!sound.ok) return refuseUnchanged(sound.error);
   const [lost] = ownerless(parts, pool, next);
@@ -370,7 +370,7 @@ function planGrowth(
   const next = Pools.previewAddition(pools, request);
   if (!next.ok) return refuseUnchanged(next.error);
   const grown = next.value;
-  // The reserved addresses that the pool retains count against the limit on exclusions.
+  // Validate again, because the reserved addresses that the pool retains count against the limit on exclusions.
   const sound = parseProperties(grown, []);
   if (!sound.ok) return refuseUnchanged(sound.error);
   const readable = checkLevel(parts, growthLevel, 'Growing a pool');

@@ -130,7 +130,7 @@ export function learnPeers({
   });
   const isGone = ({ member }: { readonly member: MemberId }): boolean =>
     registers.isGone(member) || !admissions.isAdmitted(member);
-  // A retired member is not listed, but a token or the configuration may still name it.
+  // Do not dial retired members either. They are not in the member list, but a token or `peers` may still name them.
   const named = [...state.store.identity.bootstrap, ...(options.peers ?? [])];
   const retired = named
     .flatMap((address) => /\/p2p\/(\w+)$/.exec(address)?.[1] ?? [])

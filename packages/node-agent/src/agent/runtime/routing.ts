@@ -86,7 +86,7 @@ class Routing implements Routes {
       desired: () => this.#desired(),
       onRound: (state, outcome) => {
         this.#report(state, outcome);
-        // A new working endpoint may show that the tunnel runs over a VPN.
+        // Run another round if an endpoint changed, because it may show that the tunnel runs over a VPN.
         if (this.#underlay.store()) this.update();
         return this.#lacksTunnelAddress;
       },

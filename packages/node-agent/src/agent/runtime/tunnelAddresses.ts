@@ -49,7 +49,7 @@ export async function tunnelAddresses(
 ): Promise<{ readonly addresses: readonly string[]; readonly isComplete: boolean }> {
   const { register, booted } = node.shell.state;
   const pools = usablePools(node);
-  // A claim outside this member's blocks is left from an earlier member of this machine.
+  // Accept only addresses in this member's open blocks. Other claims are left from an earlier member of this machine.
   const isOwned = ({ address }: Held): boolean =>
     register.value.estate.holdings.some(
       ({ use, prefix }) =>

@@ -124,7 +124,10 @@ export class Underlay {
     };
   }
 
-  /** Agents may connect outside the VPN while it is down. The tunnel must not follow them there. */
+  /**
+   * Returns the member's addresses that may be its tunnel endpoint. While the VPN is down, agents may connect outside
+   * it, but the tunnel must not follow them there.
+   */
   #candidates(member: MemberId, announced: readonly string[]): readonly string[] {
     const body = this.#needs.env.replica.members.get(member);
     if (!this.#hasTunnel || body === undefined) return announced;

@@ -39,7 +39,7 @@ export function sharedWithHosts(parts: Known): readonly Alarm[] {
   );
   return shared.flatMap(({ address, pool, pod, container, durable }) => {
     const parsed = parseAddress(address);
-    // A durable address is meant for another machine, such as a WireGuard peer, which may be a member.
+    // Skip durable addresses. They are meant for other machines, such as a WireGuard peer, which may be a member.
     if (durable || !parsed.ok) return [];
     const host = hosts.find((each) => each.pool === pool && contains(each.prefix, parsed.value));
     if (host === undefined) return [];

@@ -12,7 +12,7 @@ export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
   const { shell, env } = sources;
   const { name, prefix, blockLength } = pool;
   const { blocks } = shell.state;
-  // A quarantined node still shows its reserve: its pool is not full.
+  // Count closed space as free, so that a quarantined node shows its reserve and its pool does not look full.
   const excluded = unavailableHere(sources, pool)
     .filter(({ cause }) => cause !== 'closed')
     .map(({ prefix }) => prefix);

@@ -215,7 +215,7 @@ export function withNames(
   message: string,
 ): string {
   const worded = options.reword?.(message) ?? message;
-  // A multiaddr can be dialled only with its whole id.
+  // Leave ids after `/p2p/` unchanged, because a multiaddr can be dialled only with the whole id.
   return worded.replace(/(?<!\/p2p\/)\b\w+/g, (word) => {
     const name = env.replica.members.get(word)?.name;
     if (name) return memberWord(name, word);

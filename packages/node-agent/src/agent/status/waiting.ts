@@ -62,7 +62,7 @@ export function answeringMembers({
   const { admissions } = env.replica;
   const answering = new Map<MemberId, Refusal>();
   for (const { member, connected, refusal } of transport.dials()) {
-    // This node itself blocks a dial to a revoked member, which says nothing about that member.
+    // Skip revoked members. This node blocks dials to them itself, so the failure says nothing about them.
     if (member === undefined || connected || admissions.isRevoked(member)) continue;
     if (refusal !== undefined && fromAgent.has(refusal.code)) answering.set(member, refusal);
   }

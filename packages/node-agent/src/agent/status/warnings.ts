@@ -30,7 +30,7 @@ export function membershipWarnings({
   const keys = few === undefined ? [] : [warning('few-keys', few, {})];
   const candidate = members.find((member) => !operators.includes(member));
   if (operators.length > 1 || candidate === undefined) return keys;
-  // A node that has never synchronized does not know the cluster's operators.
+  // Do not warn about operators before the first synchronization, because this node does not know them yet.
   if (!hasSynchronized({ state: shell.state, env })) return keys;
   const args = { member: candidate, name: nameOf(candidate), sponsors: sponsors.map(nameOf) };
   const [operator] = operators.map(nameOf);

@@ -155,7 +155,7 @@ function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
     case 'ownership':
       journal.records(event.records.filter(isInForce(parts)), (member) => withNames(parts, member));
       events.emit('ownership', event.records);
-      // Containers of an earlier member of this machine may run in space that has just arrived.
+      // Look at the host when space arrives, because containers of an earlier member of this machine may use it.
       if (event.records.some(({ body }) => body.owner === parts.state.key.member))
         void tasks.kernel.look(true);
       routes?.update();
@@ -175,7 +175,7 @@ function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
     case 'fences':
       parts.poolFiles.write();
       tasks.strays.changed();
-      // Which overlaps with host networks are expected depends on the migrations.
+      // Inspect the host again, because migrations decide which overlaps with its networks are expected.
       return tasks.host.look();
     case 'alarm':
       noteEnd(parts, event.alarm);

@@ -175,7 +175,7 @@ async function run(round: Round): Promise<void> {
   for (const subject of round.subjects) {
     const { pool, prefix } = subject.holding;
     const { answered, isSample } = subject;
-    // A failure keeps all of the prefix in hold-down, also the blocks outside the sample.
+    // Treat an answer within a sample as a failure, so that the blocks outside the sample also stay in hold-down.
     if (isSample && answered.size > 0)
       subject.failure ??= `${[...answered][0]} answered, and ${prefix} is too large to probe completely`;
     const failed = subject.failure === undefined ? undefined : { failure: subject.failure };
@@ -205,7 +205,7 @@ async function probeAll(round: Round): Promise<void> {
   const { parts, pool, subjects } = round;
   const isRouted = routeModeOf(parts.options).routesToPeers && pool.routes !== 'none';
   const near = await neighbourhood().catch((error: Error) => {
-    // Without `ip`, a pool that is neither routed nor on a link still needs no probe.
+    // Ignore a failure of `ip` if the pool is neither routed nor on a local link, because it then needs no probe.
     const cidrs = Object.values(networkInterfaces()).flatMap((all = []) => all);
     const isOnLink = cidrs.some(({ cidr }) => cidr !== null && isAround(cidr, subjects));
     if (isRouted || isOnLink) throw error;
@@ -229,12 +229,12 @@ async function probeLinks(round: Round, near: Neighbourhood): Promise<void> {
   const withCarrier = new Set(Object.keys(networkInterfaces()).map((name) => name.split(':')[0]));
   const all = round.subjects.flatMap(({ targets }) => targets);
   const onLink = near.networks.flatMap(({ device, prefix }) => {
-    // The kernel routes the broadcast or anycast address of a network to this host itself.
+    // Skip the network's broadcast or anycast address, which the kernel routes to this host itself.
     const own =
       sizeNumber(prefix) > 2 && (prefix.family === 4 ? lastAddress(prefix) : prefix).value;
     const targets = all.filter(({ address }) => contains(prefix, address) && address.value !== own);
     if (withCarrier.has(device)) return targets.map((target) => ({ ...target, device }));
-    // A bridge for this host's own containers has no carrier while none runs.
+    // Only a shared link must have a carrier. A bridge for this host's own containers has none while it is empty.
     if (targets.length === 0 || !links.some((link) => link.device === device)) return [];
     throw new Error(`${device} has no carrier`);
   });

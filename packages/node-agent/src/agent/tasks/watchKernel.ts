@@ -186,7 +186,7 @@ async function unclaimed(
 function needsHold(parts: Needs, pool: Pool, address: Address): boolean {
   const block = blockOf(bookPool(pool), address);
   const holding = containing(parts.shell.state.register.value.estate.holdings, pool.name, block);
-  // An address that is promised to another node belongs to a VM that runs on both.
+  // An address in a handover needs no hold, because its VM is meant to run on both nodes.
   if (holding === undefined || holding.promisedTo !== undefined) return false;
   // A claim in the reserve is left from an earlier member of this machine, and does not keep the block here.
   const { phase } = parts.shell.state.blocks.get(`${pool.name} ${formatPrefix(block)}`) ?? {};

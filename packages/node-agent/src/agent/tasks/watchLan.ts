@@ -137,7 +137,7 @@ function surveyOf(
 
 function standings(parts: Needs): (pool: string, address: Address) => Standing {
   const { holdings } = parts.shell.state.register.value.estate;
-  // In a hold-down, a container of the forgotten member may answer. The hold-down probe reports that.
+  // Skip space in hold-down. A forgotten member's container may answer there, which the hold-down probe reports.
   const owned = holdings
     .filter(({ use }) => use !== 'resting')
     .map(({ prefix }) => prefixOf(prefix));

@@ -54,7 +54,7 @@ export function watchHeld(parts: Needs): Tasks['migrationHolds'] {
       parts.shell.dispatch({ type: 'migration', pool: pool.name, step: { step: 'release', held } });
     }
   }
-  // Turning leak collection off means that a container which this agent cannot see may still run.
+  // Release nothing if leak collection is off, because containers that this agent cannot see may then be running.
   if (parts.options.leakCollection === 'off') return {};
   return every(lookEveryMs, unlessRunning(check));
 }
