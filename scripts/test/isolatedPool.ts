@@ -12,7 +12,7 @@ import { say } from '../setup/progress.mjs';
 type Network = 'private' | 'shared';
 
 /** The arguments of `unshare` before the command. An ordinary user needs a user namespace to create the others. */
-export function unshareArguments(network: Network): string[] {
+function unshareArguments(network: Network): string[] {
   return [
     ...(process.getuid?.() === 0 ? [] : ['--map-current-user', '--keep-caps']),
     ...(network === 'private' ? ['--net'] : []),

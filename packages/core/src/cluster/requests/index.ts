@@ -1,6 +1,6 @@
 /**
  * Owns: the addresses that containers on this node request, and why one has not arrived.
- * May call: blocks, members, recovery, register, supply.
+ * May call: blocks, exchange, members, recovery, register, supply.
  * Tells by: nothing.
  * Never: decide who owns a block.
  */

@@ -250,7 +250,7 @@ export interface PublicSlices {
     /** The donors whose grants this node has deferred. A donor may stay listed after its last grant was accepted. */
     readonly waitingFrom: Set<MemberId>;
     /** A request or a grant waits until this node can accept space. */
-    isExchangeDeferred: boolean;
+    isExchangeDeferred?: boolean;
     /** Until when space is scarce, by pool. */
     readonly scarceUntilMs: Map<string, number>;
     /** Blocks that are being closed for another node's container, by `blockKey`. */

@@ -44,7 +44,8 @@ export const doctor: CommandSpec = {
       confDirs: flags.confDir ?? (contained ? mounted(confDirs) : confDirs),
     };
     const { diagnose, doctorText, gatherFacts } = await import('../doctor/index.ts');
-    const diagnosis = diagnose(await gatherFacts(context, places));
+    const { hostToDiagnose } = await import('./up/realHost.ts');
+    const diagnosis = diagnose(await gatherFacts(context.config, places, hostToDiagnose(context)));
     const told = say(context, diagnosis, (all) => doctorText(all, io));
     return diagnosis.problems === 0 ? told : refuse(alreadySaid, 'at least one check failed');
   },

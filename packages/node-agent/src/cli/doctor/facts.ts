@@ -4,9 +4,9 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { Notice } from '../../contract/notices.ts';
 import type { NodeReport, NodeRoutes, Status } from '../../contract/status.ts';
 import type { Difference } from '../../host/routes/index.ts';
-import type { MissingModule } from '../commands/up/kernelModules.ts';
-import type { NetworkLink, Runtime } from '../commands/up/runtime.ts';
 import type { Config } from '../config/index.ts';
+import type { MissingModule } from '../system/kernelModules.ts';
+import type { NetworkLink, Runtime } from '../system/runtime.ts';
 import type { ForwardChain } from './firewall/chains.ts';
 import type { MainPlugin, PacketFacts } from './packets/types.ts';
 

@@ -11,13 +11,11 @@ import { forwardingSwitches, readSwitch } from '../../host/machine/forwarding.ts
 import { publishedState, routeModeOf, scriptFile } from '../../host/routes/index.ts';
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
-import type { Caller } from '../commands/types.ts';
-import { type Host, hasService } from '../commands/up/host.ts';
-import { missingModules, neededModules } from '../commands/up/kernelModules.ts';
-import { installAdvice } from '../commands/up/packages.ts';
-import { realHost } from '../commands/up/realHost.ts';
 import type { Config } from '../config/index.ts';
 import { defaultStateDir, upConfigFile, upDoneFile } from '../config/places.ts';
+import { type Host, hasService } from '../system/host.ts';
+import { missingModules, neededModules } from '../system/kernelModules.ts';
+import { installAdvice } from '../system/packages.ts';
 import type { AgentFacts, Facts, PortFacts, TryFacts } from './facts.ts';
 import { gatherFirewall } from './firewall/gather.ts';
 import { type CniPlaces, gatherCni } from './gatherCni.ts';
@@ -38,13 +36,8 @@ import { gatherRuntimes } from './runtimes.ts';
 /** The most peer addresses to try. Each attempt can take 1.5 s. */
 const maxTries = 16;
 
-/** A runtime that hangs delays the diagnosis by this many milliseconds. */
-const programMs = 30_000;
-
 /** Queries the agent, the kernel, the runtimes, the plugin and other members, and then sends test packets. */
-export async function gatherFacts(caller: Caller, places: CniPlaces): Promise<Facts> {
-  const { config } = caller;
-  const host = realHost(caller, '0s', programMs);
+export async function gatherFacts(config: Config, places: CniPlaces, host: Host): Promise<Facts> {
   const isUp = config.state === defaultStateDir && [upDoneFile, scriptFile].some(existsSync);
   const [node, runtimes, modules] = await Promise.all([
     gatherNode(config, places, host),

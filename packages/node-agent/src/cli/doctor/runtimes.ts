@@ -1,8 +1,8 @@
 /** Checks what containers need of the installed software: a network in each runtime, the firewall rules of Docker, and kernel modules. */
 import type { Pool } from '@hedgerow/core/pool';
-import { gatherNetworks } from '../commands/up/facts.ts';
-import { type Host, hasService } from '../commands/up/host.ts';
-import { recordedRuntimes } from '../commands/up/runtimeRecord.ts';
+import { type Host, hasService } from '../system/host.ts';
+import { gatherNetworks } from '../system/networks.ts';
+import { recordedRuntimes } from '../system/runtimeRecord.ts';
 import type { Facts, RuntimeFacts } from './facts.ts';
 import { type Finding, fault, fine } from './findings.ts';
 import { fateOf, outsidePrefix } from './firewall/chains.ts';

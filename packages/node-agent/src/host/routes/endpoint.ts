@@ -9,7 +9,7 @@ import { maxTold } from '../machine/host.ts';
 type Options = Pick<AgentOptions, 'nodeAddresses' | 'advertise'>;
 
 /** The IP addresses in these multiaddrs at which another host could reach a node. Host names are skipped. */
-export function hostsIn(multiaddrs: readonly string[]): readonly string[] {
+function hostsIn(multiaddrs: readonly string[]): readonly string[] {
   const hosts = validAddresses(multiaddrs.map((each) => each.split('/')[2] ?? ''));
   const isHostScoped = (host: string): boolean => /^(127\.|0\.|::1?$|fe[89ab].:)/.test(host);
   return [...new Set(hosts.map(formatAddress))].filter((host) => !isHostScoped(host));

@@ -4,8 +4,8 @@ import type { Result } from '@hedgerow/core';
 import { contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import { defaultStateDir } from '../../config/places.ts';
 import { forceCommand } from '../../forgetAdvice.ts';
-import type { Host, Member } from './host.ts';
-import { rangesIn, type UsedRange } from './ranges.ts';
+import type { Host, Member } from '../../system/host.ts';
+import { rangesIn, type UsedRange } from '../../system/ranges.ts';
 
 const poolsFile = join(defaultStateDir, 'abandoned-pools');
 

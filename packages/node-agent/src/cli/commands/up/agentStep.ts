@@ -1,10 +1,10 @@
 /** The step of `up` after which the agent runs and the node can allocate. */
 import { type Result, refuse } from '@hedgerow/core';
 import { defaultSocket } from '../../../integrations/docker/places.ts';
-import type { Host } from './host.ts';
+import type { Host } from '../../system/host.ts';
+import type { Runtime } from '../../system/runtime.ts';
 import { removed } from './membership.ts';
 import type { Step } from './runner.ts';
-import type { Runtime } from './runtime.ts';
 
 /** Without the systemd service, the user starts the agent, and Docker's driver if one of the runtimes needs it. */
 export function agentStep(hasService: boolean, runtimes: readonly Runtime[]): Step {

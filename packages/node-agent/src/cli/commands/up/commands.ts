@@ -2,6 +2,7 @@
 import type { Result } from '@hedgerow/core';
 import { authorityKeyPath } from '../../../agent/index.ts';
 import { say } from '../../answer.ts';
+import { recordRuntimes } from '../../system/runtimeRecord.ts';
 import { durableOption } from '../departures.ts';
 import type { CommandContext } from '../types.ts';
 import { reclaimCommand } from './abandon.ts';
@@ -11,7 +12,6 @@ import { realHost } from './realHost.ts';
 import { explainFailure, report } from './report.ts';
 import { readCommonFlags, readUpRequest } from './request.ts';
 import { runPlan } from './runner.ts';
-import { recordRuntimes } from './runtimeRecord.ts';
 import { planUp } from './upPlan.ts';
 
 /** Runs `hedgerow up`. Only a terminal is asked for confirmation. */

@@ -1,7 +1,7 @@
 import { ok, refuse } from '@hedgerow/core';
 import { expect, test } from 'vitest';
-import { backendOptions, checkBackend } from './dockerFirewall.ts';
-import type { Host } from './host.ts';
+import { backendOptions, checkBackend } from '../../system/dockerFirewall.ts';
+import type { Host } from '../../system/host.ts';
 
 /** A program without an output fails. */
 function hostWith(outputs: Readonly<Record<string, string>>): Host {

@@ -4,15 +4,15 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { listed, plural } from '../../../support/text.ts';
 import { defaultStateDir } from '../../config/places.ts';
+import { isNeeded } from '../../system/cni.ts';
+import { type Host, hasService, type Member, systemctl } from '../../system/host.ts';
+import { removeOwn } from '../../system/ownFiles.ts';
+import { networkName } from '../../system/runtime.ts';
 import { recordPools } from './abandon.ts';
-import { isNeeded } from './cni.ts';
 import type { DownFacts } from './facts.ts';
 import { removeScriptRules } from './forwarding.ts';
-import { type Host, hasService, type Member, systemctl } from './host.ts';
-import { removeOwn } from './ownFiles.ts';
 import type { DownRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
-import { networkName } from './runtime.ts';
 
 /** Only a running agent knows that it is the last. Without systemd, the user stops it between two runs. */
 function lastMarker({ member }: Member): string {

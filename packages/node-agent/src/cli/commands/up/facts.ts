@@ -1,24 +1,14 @@
 /** What the plans know about the host. Gathering it changes nothing. */
 import { ok, type Result } from '@hedgerow/core';
+import { type Host, hasService, type Member } from '../../system/host.ts';
+import { type MissingModule, missingModules } from '../../system/kernelModules.ts';
+import { gatherNetworks, type NetworkFacts } from '../../system/networks.ts';
+import { ownPaths } from '../../system/ownFiles.ts';
+import { installAdvice } from '../../system/packages.ts';
+import { hostRanges, type UsedRange } from '../../system/ranges.ts';
 import { liveAddresses } from './abandon.ts';
-import { findCni } from './cni.ts';
-import { type CniFiles, readCniFiles } from './cniFiles.ts';
-import { findDocker } from './docker.ts';
-import { type Host, hasService, type Member } from './host.ts';
-import { type MissingModule, missingModules } from './kernelModules.ts';
 import { gatherMembership, type MembershipFacts } from './membership.ts';
-import { ownPaths } from './ownFiles.ts';
-import { installAdvice } from './packages.ts';
-import { findPodman } from './podman.ts';
-import { hostRanges, type UsedRange } from './ranges.ts';
-import type { Runtime } from './runtime.ts';
 import { gatherSettings, type SettingsFacts } from './settings.ts';
-
-interface NetworkFacts {
-  /** The runtimes that are installed and not skipped. */
-  readonly runtimes: readonly Runtime[];
-  readonly cni: CniFiles;
-}
 
 /** The input of `planUp`. */
 export interface UpFacts extends NetworkFacts {
@@ -88,15 +78,4 @@ export async function gatherDownFacts(
     peerCount: await host.node.peerCount(),
     ownPaths: ownPaths(host),
   });
-}
-
-/** Finds the runtimes and the CNI files, without calling the runtimes in `skip`. */
-export async function gatherNetworks(host: Host, skip: readonly string[]): Promise<NetworkFacts> {
-  const cni = readCniFiles(host);
-  const engines = [
-    ...(skip.includes('docker') ? [] : await findDocker(host)),
-    ...(skip.includes('podman') ? [] : await findPodman(host, cni)),
-  ];
-  const others = await findCni(host, cni, engines.length === 0 && skip.length === 0);
-  return { cni, runtimes: [...engines, ...others.filter(({ id }) => !skip.includes(id))] };
 }

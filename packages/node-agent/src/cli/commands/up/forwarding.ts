@@ -4,8 +4,8 @@ import { ok, type Result } from '@hedgerow/core';
 import { scriptFile } from '../../../host/routes/index.ts';
 import { upDoneFile } from '../../config/places.ts';
 import { truthOf } from '../../config/values.ts';
-import { type Host, systemctl } from './host.ts';
-import { isUsers, ownPaths, writeOwn } from './ownFiles.ts';
+import { type Host, systemctl } from '../../system/host.ts';
+import { isUsers, ownPaths, writeOwn } from '../../system/ownFiles.ts';
 import type { Step } from './runner.ts';
 import type { SettingsFacts } from './settings.ts';
 

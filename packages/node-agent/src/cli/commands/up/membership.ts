@@ -2,11 +2,11 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { initOptions } from '../../config/index.ts';
+import type { Host } from '../../system/host.ts';
+import { ownPaths } from '../../system/ownFiles.ts';
+import { checkFree, freePool, type UsedRange } from '../../system/ranges.ts';
 import { parsePools } from '../init.ts';
 import { abandonedRanges } from './abandon.ts';
-import type { Host } from './host.ts';
-import { ownPaths } from './ownFiles.ts';
-import { checkFree, freePool, type UsedRange } from './ranges.ts';
 import type { UpRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
 

@@ -3,8 +3,8 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { PoolReport } from '../../../contract/pools.ts';
 import { familyOf } from '../../../support/addresses.ts';
-import type { Host } from './host.ts';
-import type { Runtime } from './runtime.ts';
+import type { Host } from '../../system/host.ts';
+import type { Runtime } from '../../system/runtime.ts';
 
 type Pools = readonly PoolReport[];
 const serves = (pool: PoolReport): boolean => !pool.disabled && !pool.outsideZone;

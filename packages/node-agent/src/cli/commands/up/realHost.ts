@@ -9,9 +9,9 @@ import { runProgram } from '../../../support/programs.ts';
 import { answers } from '../../../support/sockets.ts';
 import { readFileConfig } from '../../config/load.ts';
 import { placeFile } from '../../placeFile.ts';
+import { type Content, type Host, searchPath } from '../../system/host.ts';
 import { builtAt } from '../install.ts';
 import type { Caller } from '../types.ts';
-import { type Content, type Host, searchPath } from './host.ts';
 import { realNode } from './realNode.ts';
 
 /** `timeout` limits each wait for the agent, such as `2m`, and `programMs` the run time of each program. */
@@ -34,6 +34,11 @@ export function realHost(caller: Caller, timeout: string, programMs = 120_000): 
     write,
     remove: (path) => rmSync(path, { force: true }),
   };
+}
+
+/** Returns the host for a diagnosis. It does not wait for the agent, and gives up on a runtime that hangs for 30 s. */
+export function hostToDiagnose(caller: Caller): Host {
+  return realHost(caller, '0s', 30_000);
 }
 
 /** The program gets no variable that could point it at the runtime of another host. */

@@ -21,11 +21,11 @@ import { poolsIn } from '../../doctor/gatherHost.ts';
 import { earlierCluster } from '../../earlierCluster.ts';
 import { waitUntilAbleToLeave } from '../../leaveCheck.ts';
 import { removalOf, waitUntilReady } from '../../readiness.ts';
+import type { LocalNode, Member } from '../../system/host.ts';
 import { leaveCluster } from '../departures.ts';
 import { foundCluster } from '../init.ts';
 import { joinIfNeeded, memberHere } from '../join.ts';
 import type { Caller } from '../types.ts';
-import type { LocalNode, Member } from './host.ts';
 
 /** `timeout` limits each wait for the agent, such as `2m`. */
 export function realNode({ config, io }: Caller, timeout: string): LocalNode {

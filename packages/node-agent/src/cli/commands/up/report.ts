@@ -18,6 +18,7 @@ import { lostHosts } from './lostHosts.ts';
 import { shortCluster } from './membership.ts';
 import { type NextHost, nextHostLines, nextToken, runningOperators, safeSize } from './nextHost.ts';
 import { networkPools } from './pools.ts';
+import { hostToDiagnose } from './realHost.ts';
 import type { UpRequest } from './request.ts';
 
 /** How long other members get to install their routes to a new one. */
@@ -159,7 +160,8 @@ async function examine(
   { config, io }: CommandContext,
   { routes }: Status,
 ): Promise<Result<Diagnosis>> {
-  const facts = await gatherFacts({ config: { ...config, routes }, io }, { binDirs, confDirs });
+  const host = hostToDiagnose({ config, io });
+  const facts = await gatherFacts({ ...config, routes }, { binDirs, confDirs }, host);
   return ok(diagnoseSetUp(facts));
 }
 

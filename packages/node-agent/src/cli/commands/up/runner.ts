@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { confirm } from '../../answer.ts';
 import type { Io } from '../../io.ts';
-import type { Host } from './host.ts';
+import type { Host } from '../../system/host.ts';
 
 /** Running a step again, also after a kill in its middle, has the same effect as running it once. */
 export interface Step {

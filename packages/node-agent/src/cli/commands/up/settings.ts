@@ -6,9 +6,9 @@ import { modeOfUp, type ScriptState, scriptFile, scriptState } from '../../../ho
 import { commonOptions, daemonOptions, nodeOptions, variableOf } from '../../config/index.ts';
 import { defaultConfigFile, defaultStateDir, upConfigFile } from '../../config/places.ts';
 import { camelCase } from '../../options.ts';
-import { type Host, systemctl } from './host.ts';
+import { type Host, systemctl } from '../../system/host.ts';
+import { isUsers, writeOwn } from '../../system/ownFiles.ts';
 import { offlineText, suitsOfflineBlocks } from './offlineBlocks.ts';
-import { isUsers, writeOwn } from './ownFiles.ts';
 import type { UpRequest } from './request.ts';
 import type { Step } from './runner.ts';
 

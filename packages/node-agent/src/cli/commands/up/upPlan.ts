@@ -1,15 +1,15 @@
 /** The plan of `hedgerow up`: a pure function of the request and the facts. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { checkModules } from '../../system/kernelModules.ts';
+import { checkFree, type UsedRange } from '../../system/ranges.ts';
+import { networkName, type Runtime } from '../../system/runtime.ts';
 import { agentStep } from './agentStep.ts';
 import type { UpFacts } from './facts.ts';
 import { forwardingStep } from './forwarding.ts';
-import { checkModules } from './kernelModules.ts';
 import { memberOutcome, planMembership } from './membership.ts';
 import { checkStored, networkPools } from './pools.ts';
-import { checkFree, type UsedRange } from './ranges.ts';
 import type { UpRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
-import { networkName, type Runtime } from './runtime.ts';
 import { settingsOf, settingsSteps } from './settings.ts';
 
 /** A refusal comes before any change to the host. */

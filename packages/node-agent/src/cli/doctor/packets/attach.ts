@@ -10,7 +10,7 @@ import { releaseProbe } from '../../../host/leaks/index.ts';
 import { nodeFiles, readBootId } from '../../../rundir/index.ts';
 import { probeNetwork } from '../../../support/holderNames.ts';
 import { runProgram } from '../../../support/programs.ts';
-import { searchPath } from '../../commands/up/host.ts';
+import { searchPath } from '../../system/host.ts';
 import { linkOf } from './links.ts';
 import { type Namespace, onHost } from './namespace.ts';
 import type { MainPlugin, ProbedNetwork } from './types.ts';

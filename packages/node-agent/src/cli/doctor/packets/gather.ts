@@ -2,8 +2,8 @@
 import { forwardingSwitches } from '../../../host/machine/forwarding.ts';
 import { publishedState } from '../../../host/routes/index.ts';
 import { familyOf } from '../../../support/addresses.ts';
-import type { Host } from '../../commands/up/host.ts';
-import { installAdvice } from '../../commands/up/packages.ts';
+import type { Host } from '../../system/host.ts';
+import { installAdvice } from '../../system/packages.ts';
 import type { Facts } from '../facts.ts';
 import { attach, detach, type Places } from './attach.ts';
 import { openNamespace } from './namespace.ts';

@@ -6,7 +6,7 @@ import { createServer, type Server } from 'node:net';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { probeSocket } from '../../../host/leaks/index.ts';
 import { runProgram } from '../../../support/programs.ts';
-import { searchPath } from '../../commands/up/host.ts';
+import { searchPath } from '../../system/host.ts';
 import { type Datagram, isRefused } from './datagram.ts';
 
 /** A place from which packets are sent: the host, or a probe's namespace. */

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Pool } from '@hedgerow/core/pool';
 import { familyOf } from '../../../support/addresses.ts';
-import { ptpPlugin } from '../../commands/up/cni.ts';
+import { ptpPlugin } from '../../system/cni.ts';
 import type { Facts, RuntimeFacts } from '../facts.ts';
 import { bridgeSwitches } from '../hostChecks.ts';
 import type { ProbedNetwork } from './types.ts';

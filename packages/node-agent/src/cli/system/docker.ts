@@ -2,11 +2,11 @@
 
 import { type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
-import type { PoolReport } from '../../../contract/pools.ts';
-import { bridgeName, tunnelDevice } from '../../../host/routes/index.ts';
-import { rowsOf } from '../../../host/routes/runIp.ts';
-import { defaultEngine, defaultSocket } from '../../../integrations/docker/places.ts';
-import { familyOf } from '../../../support/addresses.ts';
+import type { PoolReport } from '../../contract/pools.ts';
+import { bridgeName, tunnelDevice } from '../../host/routes/index.ts';
+import { rowsOf } from '../../host/routes/runIp.ts';
+import { defaultEngine, defaultSocket } from '../../integrations/docker/places.ts';
+import { familyOf } from '../../support/addresses.ts';
 import { backendOptions, checkBackend } from './dockerFirewall.ts';
 import { type Host, systemctl } from './host.ts';
 import { writeOwn } from './ownFiles.ts';

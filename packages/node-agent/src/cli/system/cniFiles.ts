@@ -1,6 +1,6 @@
 /** Reads the user's CNI network files. One that cannot be parsed is reported, never guessed at. */
 import { join } from 'node:path';
-import { fileErrorText } from '../../../support/fileErrorText.ts';
+import { fileErrorText } from '../../support/fileErrorText.ts';
 import type { Host } from './host.ts';
 import { rangesIn, type UsedRange } from './ranges.ts';
 

@@ -1,7 +1,7 @@
 /** What `up` and `down` know of a container runtime. */
 
 import type { Result } from '@hedgerow/core';
-import type { PoolReport } from '../../../contract/pools.ts';
+import type { PoolReport } from '../../contract/pools.ts';
 import type { Host } from './host.ts';
 import type { UsedRange } from './ranges.ts';
 

@@ -1,8 +1,8 @@
 /** The networks of the runtimes that call the standard CNI plugins: Podman, containerd and Nomad. */
 
 import { basename, dirname, join } from 'node:path';
-import type { PoolReport } from '../../../contract/pools.ts';
-import { familyOf } from '../../../support/addresses.ts';
+import type { PoolReport } from '../../contract/pools.ts';
+import { familyOf } from '../../support/addresses.ts';
 import { type CniFiles, confDir, fileName, nomadDir } from './cniFiles.ts';
 import type { Content, Host } from './host.ts';
 import { writeOwn } from './ownFiles.ts';

@@ -1,7 +1,7 @@
 /** Podman's network: with the netavark driver, or as a file on its CNI backend. */
 import { ok, type Result } from '@hedgerow/core';
-import type { PoolReport } from '../../../contract/pools.ts';
-import { rowsOf } from '../../../host/routes/runIp.ts';
+import type { PoolReport } from '../../contract/pools.ts';
+import { rowsOf } from '../../host/routes/runIp.ts';
 import { cniRuntime, image, link, pluginLink } from './cni.ts';
 import type { CniFiles } from './cniFiles.ts';
 import type { Host } from './host.ts';

@@ -1,7 +1,7 @@
 /** Finds missing kernel modules by using each in an empty network namespace. Lists of modules miss built-in and blocked ones. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { truthOf } from '../../config/values.ts';
+import { truthOf } from '../config/values.ts';
 import type { Host } from './host.ts';
 import { installAdvice } from './packages.ts';
 
