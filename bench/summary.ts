@@ -38,7 +38,7 @@ function peers(report: string): string {
   ];
   const lines = [
     ...valuesOf(rows, 'held').map((held) =>
-      line(`one ADD with ${held} addresses held, median ms`, ['ADD p50'], { held }),
+      line(`one ADD with ${held} addresses allocated, median ms`, ['ADD p50'], { held }),
     ),
     ...valuesOf(rows, 'ADDs at once').flatMap((size) => [
       line(`${size} ADDs at once, slowest success in ms`, ['slowest'], { 'ADDs at once': size }),

@@ -140,7 +140,7 @@ async function killOne(cluster: Cluster, taken: Taken, summary: Summary): Promis
   const held = JSON.parse(
     await command(birch, ['addr', 'ls', '--json', '--run', birch.place.runDir]),
   );
-  line(`hedgerow addr ls: ${held.length} addresses held, as before`);
+  line(`hedgerow addr ls: ${held.length} addresses allocated, as before`);
   if (held.length !== addsPerNode) throw new Error(`birch holds ${held.length} addresses`);
   line((await command(birch, ['map', '--pool', 'default', '--run', birch.place.runDir])).trimEnd());
   summary.push(['killed agent: restart to ready', millis(restartMs)]);

@@ -119,7 +119,9 @@ it('a node without a quorum stops allocating, also after a restart and a reboot,
     await agent(at).stop();
     agents[at] = await start(cleanup, { ...optionsOf(at), ...more });
   };
-  const refusal = { error: { code: 'silent', message: expect.stringContaining('is isolated') } };
+  const refusal = {
+    error: { code: 'silent', message: expect.stringContaining('no quorum for too long') },
+  };
   await until('it allocates', async () => (await allocate('before')).ok);
 
   await Promise.all([agent(0).stop(), agent(1).stop()]);

@@ -1,4 +1,4 @@
-// Renders the diagnostics catalogue: a row for each code in docs/reference/diagnostics.md, and all wording in messages.md.
+// Renders the diagnostics catalogue: a row for each code in docs/reference/diagnostics.md, and all wording in causes.md.
 
 import { posix } from 'node:path';
 import {
@@ -105,7 +105,7 @@ const head = `# Diagnostics
 ${note}
 
 \`hedgerow status\`, the log, the live map and the [alert rules](../monitoring/alerts.yaml) use these codes. Each links to its runbook.
-[The full catalogue](../../tests/generators/messages.md) has the impact and causes of each, with arguments and sample messages.
+[The full catalogue](causes.md) has the impact and causes of each, with arguments and sample messages.
 
 In \`hedgerow status --json\`, each entry of \`alarms\` and \`waiting\` has \`code\`, \`cause\`, \`args\`, \`message\`, \`title\`, \`severity\`,
 \`impact\`, \`steps\` and \`runbook\`, and \`risk\` if it names a destructive command. Match on \`code\`: the wording may change, and new codes and causes may be added. Messages name members;
@@ -134,7 +134,7 @@ function entryText({
     const names = args.map((name) => `\`${name}\``).join(', ');
     return `| \`${cause}\` | ${names} | ${message.replaceAll('<', '\\<')} |`;
   });
-  const link = posix.relative('tests/generators', runbook);
+  const link = posix.relative('docs/reference', runbook);
   return [
     `### \`${code}\`: ${title}`,
     `Severity: ${severity}. ${impact} [Runbook](${link}).`,
@@ -149,7 +149,7 @@ const recoveryIntro = `## Recovery steps
 When a node needs an operator, \`hedgerow status --verbose\` and \`hedgerow doctor\` print numbered steps. With \`--json\` they are the list \`recovery\`, whose entries
 have \`action\`, \`members\` (ids), \`summary\`, \`commands\` and \`risk\`. Do not run the commands from a script: no node can tell whether an
 unreachable machine is off. A member is proposed for removal after the reclaim delay, or after three heartbeats if this node waits for it.
-The [actions](../../tests/generators/messages.md#recovery-steps) are ${Object.keys(recoveryActions)
+The [actions](causes.md#recovery-steps) are ${Object.keys(recoveryActions)
   .map((action) => `\`${action}\``)
   .join(', ')}.`;
 
@@ -178,13 +178,13 @@ export function diagnosticsPage(): string {
   return `${[head, ...parts, recoveryIntro].join('\n\n')}\n`;
 }
 
-/** The text of messages.md. */
+/** The text of docs/reference/causes.md. */
 export function messagesPage(): string {
   const parts = sections.flatMap(({ heading, entries }) => [
     `## ${heading}`,
     ...entries.map(entryText),
   ]);
   const intro =
-    'The steps and messages of each [diagnostic code](../../docs/reference/diagnostics.md), with sample values.';
-  return `${['# Messages', note, intro, ...parts, '## Recovery steps', recoveryTable()].join('\n\n')}\n`;
+    'The steps and messages of each [diagnostic code](diagnostics.md), with sample values.';
+  return `${['# Causes and messages', note, intro, ...parts, '## Recovery steps', recoveryTable()].join('\n\n')}\n`;
 }

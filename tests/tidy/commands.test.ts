@@ -51,7 +51,7 @@ it('pages show no command and no option that is not there', () => {
 it('diagnostics and runbooks quote no command and no option that is not there', () => {
   const pages = [
     'docs/reference/diagnostics.md',
-    'tests/generators/messages.md',
+    'docs/reference/causes.md',
     ...globSync('docs/runbooks/*.md', { cwd: root }),
   ];
   const quoted = pages.flatMap((page) =>

@@ -206,7 +206,7 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['have free, normally at least #', tuning.lowFree],
 ];
 
-const generated = ['api/**', 'reference/{benchmarks,cli,diagnostics}.md'];
+const generated = ['api/**', 'reference/{benchmarks,causes,cli,diagnostics}.md'];
 const pages = ['../README.md', ...globSync('**/*.md', { cwd: docs, exclude: generated })].map(
   (page) => ({
     page,

@@ -1,4 +1,4 @@
-// What is generated from the diagnostics catalogue is current, and its advice leads somewhere. tests/generators/messages.md is the one
+// What is generated from the diagnostics catalogue is current, and its advice leads somewhere. docs/reference/causes.md is the one
 // snapshot of the wording: after a change, run this file with `-u` and read the diff.
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -17,7 +17,7 @@ it('the reference page is current', async () => {
 });
 
 it('the messages are current', async () => {
-  await expect(messagesPage()).toMatchFileSnapshot(`${root}tests/generators/messages.md`);
+  await expect(messagesPage()).toMatchFileSnapshot(`${root}docs/reference/causes.md`);
 });
 
 it('the alert rules are current', async () => {

@@ -53,7 +53,7 @@ it('the index of the report links to every section', () => {
 
 it('new figures in the report reach the manual', () => {
   const changed = page.replace(/(?<=^\| 0 \| Hedgerow \| )\S+/m, '98.76');
-  expect(summaryOf(changed)).toContain('| one ADD with 0 addresses held, median ms | 98.76 |');
+  expect(summaryOf(changed)).toContain('| one ADD with 0 addresses allocated, median ms | 98.76 |');
 });
 
 it('the manual has no column for a peer that was not measured', () => {

@@ -49,7 +49,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: A node's state was rolled back."
           description: |-
-            The restored node may hold addresses that it has since granted to others. It stops allocating once it detects this, and the two nodes transfer no space.
+            The restored node may use addresses that it has since granted to others. It stops allocating once it detects this, and the two nodes transfer no space.
             1. Find the node whose state directory was restored from a snapshot or backup: this one, or the member that the message names.
             2. Stop the restored node's containers and agent, move its state directory away and run `hedgerow join TOKEN`.
             3. On another member, remove its old id: `hedgerow forget NAME --unsafe --authority-key FILE`.

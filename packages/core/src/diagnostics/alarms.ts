@@ -113,14 +113,14 @@ export const alarms: Catalogue<AlarmArguments> = {
       'invalid-grant': ({ member, pool, prefix }) =>
         `${member} granted ${prefix} of pool ${pool}, which it does not own or has already granted. This node rejected the grant. ${checkPeer(member)}`,
       'invalid-recovered-grant': ({ member, pool, prefix }) =>
-        `the register of ${member} holds a grant of ${prefix} of pool ${pool}, which ${member} did not own. This node rejected the grant. ${checkPeer(member)}`,
+        `the register of ${member} contains a grant of ${prefix} of pool ${pool}, which ${member} did not own. This node rejected the grant. ${checkPeer(member)}`,
     },
   },
   'rolled-back': {
     title: "A node's state was rolled back",
     severity: 'critical',
     impact:
-      'The restored node may hold addresses that it has since granted to others. It stops allocating once it detects this, and the two nodes transfer no space.',
+      'The restored node may use addresses that it has since granted to others. It stops allocating once it detects this, and the two nodes transfer no space.',
     steps: [
       'Find the node whose state directory was restored from a snapshot or backup: this one, or the member that the message names.',
       `${replaceRestored}.`,
@@ -131,7 +131,7 @@ export const alarms: Catalogue<AlarmArguments> = {
     messages: {
       'own-grant-lost': ({ member, pool, prefix }) =>
         rolledBack(
-          `it granted ${prefix} of pool ${pool} to ${member}, but its database still holds it`,
+          `it granted ${prefix} of pool ${pool} to ${member}, but its database still lists it as its own`,
         ),
       'own-pool-lost': () => rolledBack('it added a pool that its database does not have'),
       'own-transfers-lost': ({ member }) =>

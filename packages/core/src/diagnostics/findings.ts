@@ -168,7 +168,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       held: (args) => {
         const amounts = Object.entries(args.pools).map(([pool, sum]) => `${sum} of pool ${pool}`);
         return {
-          message: `addresses are held by ${counted(args.count, 'unreachable member')}: ${amounts.join(', ')}`,
+          message: `addresses are owned by ${counted(args.count, 'unreachable member')}: ${amounts.join(', ')}`,
           remedy: recover(args),
         };
       },

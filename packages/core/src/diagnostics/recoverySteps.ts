@@ -82,7 +82,7 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
     risk: 'If a member still runs, a new cluster with the same pools allocates its addresses again.',
   }),
   'power-off': (members) => ({
-    summary: `Power off ${names(members)}: they may still run, and the force-forget must name them. They are no longer members, or an unfinished force-forget has fenced them.`,
+    summary: `Power off ${names(members)}: they may still run, and the force-forget must name them. They are no longer members, or an unfinished force-forget has barred grants to and from them.`,
     commands: [],
     risk: 'Their containers stop. The machines can return only as new members.',
   }),

@@ -191,7 +191,7 @@ function strandedText(args: WaitingArguments['space']['stranded']): string {
     ...(held === 0
       ? []
       : [
-          `${addresses(held)} in blocks that cannot be granted now (offline, in hold-down, reserved for a name, or on a node that cannot write)`,
+          `${addresses(held)} in blocks that cannot be granted now (offline, in hold-down, kept for a sticky name, or on a node that cannot write)`,
         ]),
   ].join(' and ');
   const first =
@@ -398,9 +398,9 @@ export const waits: Catalogue<WaitingArguments> = {
       contact: () =>
         'the hold-down is extended, because a forgotten member or its containers were still running at the last check. Stop them; it ends two heartbeats later',
       answers: ({ pool, addresses, count }) =>
-        `addresses of a forgotten member still answer: ${addresses.join(', ')}${count > addresses.length ? ` and ${count - addresses.length} more` : ''}. Each block stays held until its addresses stop answering. Stop the containers of that member. Only for an address of another machine, such as a printer, run \`hedgerow pool set ${pool} exclude+=ADDRESS\`, then \`hedgerow addr release ADDRESS --force\` on this node`,
+        `addresses of a forgotten member still answer: ${addresses.join(', ')}${count > addresses.length ? ` and ${count - addresses.length} more` : ''}. Each block stays in hold-down until its addresses stop answering. Stop the containers of that member. Only for an address of another machine, such as a printer, run \`hedgerow pool set ${pool} exclude+=ADDRESS\`, then \`hedgerow addr release ADDRESS --force\` on this node`,
       'probe-failed': ({ detail }) =>
-        `addresses of a forgotten member stay held, because the probe for its containers failed (${detail}). Remove the cause. If you cannot, make sure that those containers have all stopped, and restart this agent with \`holdDownProbe\` off: the hold-down starts again, and ends without a probe`,
+        `addresses of a forgotten member stay in hold-down, because the probe for its containers failed (${detail}). Remove the cause. If you cannot, make sure that those containers have all stopped, and restart this agent with \`holdDownProbe\` off: the hold-down starts again, and ends without a probe`,
     },
   },
   pieces: {

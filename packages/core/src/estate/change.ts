@@ -96,7 +96,7 @@ function applyUse(estate: Estate, pool: string, block: Cidr, from: Use, to: Use)
 
 function applyYield(estate: Estate, pool: string, prefix: Cidr): Changed {
   if (overlapping(estate.holdings, pool, prefixOf(prefix)).length === 0) {
-    return refuse('nothing', `nothing of ${prefix} is held here`);
+    return refuse('nothing', `the estate contains no part of ${prefix}`);
   }
   return ok({ ...estate, holdings: without(estate.holdings, pool, prefixOf(prefix)) });
 }

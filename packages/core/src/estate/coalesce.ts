@@ -78,7 +78,7 @@ export function applyCoalesce(estate: Estate, { record }: Coalescing): Changed {
   const id = recordId(body);
   const expected = grantBody(estate, network, pool, prefix, estate.member);
   if (id !== recordId({ ...expected, kind: 'coalesce' })) {
-    return refuse('record', `the record does not follow those by which ${prefix} is held here`);
+    return refuse('record', `the record does not follow those by which the estate owns ${prefix}`);
   }
   const replaced = new Set(parts);
   const holdings = estate.holdings.map((each) =>

@@ -41,7 +41,7 @@ export function checkHeard(
   if (agent.forgetRestMs === 0 || silent * 1000 <= agent.forgetRestMs / 2) return ok(undefined);
   const reason = 'the blocks of this node may have been reclaimed by other nodes';
   if (agent.quorumDeadline === 'passed') {
-    const message = 'this node is isolated: it has had no quorum for too long';
+    const message = 'this node has stopped allocating: it has had no quorum for too long';
     return refuseHost('silent', message, [reason, ...agent.reasons].join('; '));
   }
   if (!isRunning(clock, agent)) {

@@ -78,7 +78,7 @@ const migrationEnd: CommandSpec = {
 const migrationRelease: CommandSpec = {
   group,
   usage: 'release <address...>',
-  help: 'stop fencing addresses that old containers of this node held; the containers must have ended',
+  help: 'stop fencing held addresses of this node; their old containers must have ended',
   async run(context) {
     const all = await callAgent(context.config.run, 'GET /v1/migrations');
     if (!all.ok) return all;

@@ -279,7 +279,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   {
     key: 'hold-down-probe',
     ...types.onOff,
-    help: "on or off: before a hold-down ends, probe the forgotten member's addresses, and keep those that answer held",
+    help: "on or off: before a hold-down ends, probe the forgotten member's addresses, and extend it for blocks that answer",
     otherwise: 'on',
     field: 'holdDownProbe',
     agent: 'holdDownProbe',

@@ -165,7 +165,7 @@ function guardianText({ guardians }: Status, colour: boolean): string {
 
 function holdDownEnd(leftMs: number, isExtended = false): string {
   if (isExtended) return 'it is extended for as long as containers of that member may still run';
-  if (leftMs === 0) return 'the first wait for a probe, which needs a quorum';
+  if (leftMs === 0) return 'the first wait for the hold-down probe, which needs a quorum';
   return `the first are usable in ${timeText(leftMs)} at the earliest`;
 }
 

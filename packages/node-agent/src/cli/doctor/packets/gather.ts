@@ -34,11 +34,11 @@ export function gatherPackets(facts: Facts, host: Host): Promise<readonly Packet
 function obstacleTo(network: ProbedNetwork, facts: Facts, host: Host): string | undefined {
   // The agent must share this network namespace, so that it can tell a running probe from a killed one.
   if (facts.agent.status === undefined || facts.kernel === undefined)
-    return 'the probe needs a running agent of this version that manages routes or forwarding';
-  if (process.geteuid?.() !== 0) return 'the probe needs root';
+    return 'the packet probe needs a running agent of this version that manages routes or forwarding';
+  if (process.geteuid?.() !== 0) return 'the packet probe needs root';
   const missing = ['unshare', 'nsenter', 'ip', 'nft'].filter((name) => !host.isInstalled(name));
   if (missing.length > 0)
-    return `the probe needs ${missing.join(' and ')}; ${installAdvice(host, missing)}`;
+    return `the packet probe needs ${missing.join(' and ')}; ${installAdvice(host, missing)}`;
   // The standard plugins would turn forwarding on.
   const isOff = facts.pools
     .filter(({ name }) => network.pools.includes(name))
@@ -53,7 +53,7 @@ async function probe(network: ProbedNetwork, places: Places, targets: Targets): 
     const attached = await attach(namespace, network, places);
     if (!attached.ok)
       return attached.error.code === 'no-address'
-        ? { skipped: 'no address is available for the probe' }
+        ? { skipped: 'no address is available for the packet probe' }
         : { failure: attached.error.message };
     sources = attached.value;
     return {
