@@ -83,7 +83,7 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     await lab().sh(commands.apply);
     const during = await startPods(lab(), 'during', ['worker-1']);
     await lab().sh(commands.wait);
-    await lab().sh(page.after('After the upgrade, delete both:'));
+    await lab().sh(openPage('how-to/upgrade.md').after('After the upgrade, delete both:'));
     expect(await clusterId()).toBe(before);
     expect(await podsOf(lab(), 'old')).toEqual(old);
     const after = await startPods(lab(), 'after', ['worker-2', 'worker-3']);
