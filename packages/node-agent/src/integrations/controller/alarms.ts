@@ -10,7 +10,10 @@ export type AlarmsByNode = ReadonlyMap<string, readonly NodeAlarm[]>;
 /** The number of concurrent queries, and of members per poll for which the agent opens a connection. */
 const batch = 8;
 
-/** Each call asks all connected members, and the next few of those that a large cluster keeps no connection to. */
+/**
+ * Returns a function that polls members for their alarms. Each call asks all connected members. In a large cluster it
+ * also asks the next few members to which this node has no connection.
+ */
 export function createAlarmPoll(
   ask: (member: MemberId) => Promise<readonly NodeAlarm[] | undefined>,
 ): (status: Pick<Status, 'name' | 'peers' | 'alarms'>) => Promise<AlarmsByNode> {
@@ -20,15 +23,15 @@ export function createAlarmPoll(
     const add = (name: string, alarms: readonly NodeAlarm[] | undefined): void => {
       if (alarms !== undefined) found.set(name, [...(found.get(name) ?? []), ...alarms]);
     };
-    // After a rejoin, the Node belongs to the new member of that name.
+    // A name that an admitted member has is taken: after a rejoin, the Node belongs to the new member of that name.
     const taken = new Set([self, ...all.filter(isAdmitted).map(({ name }) => name)]);
     const peers = all.filter((peer) => isAdmitted(peer) || !taken.has(peer.name));
-    // Members reject the connections of a revoked node, so it cannot report this itself.
+    // Raise the alarm for each revoked node here. Members reject its connections, so it cannot report that itself.
     for (const { name, revoked } of peers)
       if (revoked) add(name, [alarm('revoked', 'revoked', {})]);
     const askable = peers.filter(({ revoked }) => !revoked);
     const apart = askable.filter((peer) => peer.apart);
-    // The status lists peers in the order of their ids.
+    // Continue after the member that was asked last. The status lists peers in the order of their ids.
     const later = apart.filter(({ member }) => member > lastVisited);
     const visited = [...new Set([...later, ...apart])].slice(0, batch);
     lastVisited = visited.at(-1)?.member ?? '';

@@ -33,7 +33,7 @@ export interface ControllerOptions {
   /** Where to serve `/healthz` and `/readyz`. */
   readonly health: Endpoint | undefined;
   readonly hasEvents: boolean;
-  /** Stops the controller. The client must have the same one. */
+  /** Stops the controller. The Kubernetes client must use the same signal. */
   readonly signal: AbortSignal;
   /** Signs an order to forget a member or to make it leave. Returns no order if the agent's own role suffices. */
   readonly order: (
@@ -59,7 +59,7 @@ interface Run {
   readonly lease: Lease;
   readonly nodes: () => Nodes | undefined;
   readonly say: (problems: readonly string[]) => void;
-  /** When it last ordered to forget a member. */
+  /** When the controller last sent the order to forget each member. */
   readonly ordered: Map<MemberId, number>;
   /** The agent's status at the last poll, while this controller holds the Lease. */
   acting: Status | undefined;
@@ -68,7 +68,7 @@ interface Run {
   progressMs: number;
 }
 
-/** Runs until the signal. Code: `http`. */
+/** Runs the controller until `options.signal` aborts. Code: `http`. */
 export async function runController(options: ControllerOptions): Promise<Result<undefined>> {
   const { client, log, lookMs, signal, health } = options;
   const holder = `${hostname()}_${randomBytes(4).toString('hex')}`;
@@ -109,14 +109,18 @@ async function keepLooking(run: Run): Promise<void> {
     run.acting = looked.ok ? looked.value : undefined;
     run.failure = looked.ok ? undefined : looked.error.message;
     lastMs = run.acting && nowMs;
-    // Without Nodes, retry soon and quietly: such a poll sends no request, and the watch logs its own failures.
+    // While the list of Nodes is unavailable, retry soon and log nothing. Such a poll sends no request, and the watch
+    // logs its own failures.
     const isBlind = run.failure === noNodes;
     if (!isBlind) sayFailure(run.failure === undefined ? [] : [run.failure]);
     await pause(isBlind ? Math.min(lookMs, 1_000) : lookMs, signal);
   }
 }
 
-/** A loop of its own, so that slow members or rejected Events never delay the renewal of the Lease. */
+/**
+ * Reports alarms as Events. It has its own loop, so that slow members or rejected Events never delay the renewal of the
+ * Lease.
+ */
 async function keepReporting(run: Run): Promise<void> {
   const { client, runDir, log, lookMs, signal } = run.options;
   const say = sayOnce(log);
@@ -151,7 +155,8 @@ async function look(run: Run, passedMs: number): Promise<Result<Status | undefin
   if (run.nodes() === undefined) return refuse('not-ready', noNodes);
   const memory = await lease.look();
   if (!memory.ok) return memory;
-  // Read after the Lease, which may have taken a minute. Without its agent this controller leaves the Lease to another one.
+  // Read the status after the Lease, because reading the Lease may take a minute. If the agent does not answer, this
+  // controller leaves the Lease to another replica.
   const status = await callAgent(runDir, 'GET /v1/status');
   if (!status.ok) return status;
   if (!/^(ready|isolated)$/.test(status.value.state)) {
@@ -219,7 +224,7 @@ function sayOnce(log: Log): (problems: readonly string[]) => void {
   };
 }
 
-/** Each returns why its probe fails, or undefined if it passes. */
+/** The controller's health checks. Each method returns why its check fails, or undefined if it passes. */
 interface Probes {
   notLive(): string | undefined;
   notReady(): string | undefined;

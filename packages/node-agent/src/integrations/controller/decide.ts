@@ -1,6 +1,6 @@
 /**
- * What the Nodes of Kubernetes mean for the members: the evidence for the policy in `forgetting/`, and the requests to leave. Pure.
- * A member that never had a Node is left alone.
+ * Decides from the Kubernetes Nodes which members to forget, by the policy in `forgetting/`, and which must leave. It
+ * does no I/O. A member that never had a Node is left alone.
  */
 import {
   dueToForget,
@@ -24,7 +24,7 @@ export interface Decision extends ReturnType<typeof dueToForget> {
   readonly leavesHere: boolean;
 }
 
-/** Decides nothing if the agent's own Node is missing. */
+/** Decides which members to forget and which must leave. Chooses none if the agent's own Node is missing. */
 export function decide(memory: Memory, look: Look): Decision {
   const { nodes, status } = look;
   if (!nodes.has(status.name)) {

@@ -11,15 +11,15 @@ import type { AlarmsByNode } from './alarms.ts';
 
 /** Nodes have no namespace, and the API accepts their Events only in `default`. */
 const eventsPath = '/api/v1/namespaces/default/events';
-/** Its value is the controller's namespace. */
+/** The label that marks an Event whose alarm is still raised. Its value is the controller's namespace. */
 const raisedLabel = 'hedgerow.dev/raised-by';
 const codeLabel = 'hedgerow.dev/alarm';
 const component = 'hedgerow-controller';
-/** Kubernetes deletes an Event an hour after its last update. */
+/** The interval at which a lasting warning is rewritten. Kubernetes deletes an Event an hour after its last update. */
 const repeatMs = 600_000;
-/** Series that one report may write; the others follow in later reports. */
+/** The most Event series (one per node and alarm code) that one report writes. The others follow in later reports. */
 const maxWrites = 20;
-/** Keeps a message under the API's limit of 1,024 characters, with its title and runbook. */
+/** The most characters of an alarm's text in an Event. With title and runbook, it must fit the API's limit of 1,024. */
 const maxDetail = 750;
 
 /** The fields of https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/event-v1/ that are read back, in core/v1. */
@@ -39,10 +39,16 @@ interface Series {
   writtenMs: number;
 }
 
-/** Writes what is due for the nodes that answered. `nowMs` is monotonic. Codes: those of the client. */
+/**
+ * Writes the Events that are due for the nodes in `alarms`. `nowMs` is monotonic. Codes: those of the Kubernetes
+ * client.
+ */
 export type Reporter = (alarms: AlarmsByNode, nodes: Nodes, nowMs: number) => Promise<Result<void>>;
 
-/** A reporter for one term as the active controller. It writes a series at most once in `quietMs`, however its alarm flaps. */
+/**
+ * Creates a reporter for one term as the active controller. It writes the Events of one node and alarm code at most
+ * once in `quietMs`, however often the alarm flaps.
+ */
 export function createReporter(client: KubernetesClient, quietMs: number): Reporter {
   let known: Map<string, Series> | undefined;
   return async (alarms, nodes, nowMs) => {
@@ -59,7 +65,7 @@ export function createReporter(client: KubernetesClient, quietMs: number): Repor
     });
     for (const series of due.sort((a, b) => a.writtenMs - b.writtenMs).slice(0, maxWrites)) {
       const message = wanted.get(series);
-      // Also after a failure, so that one rejected Event does not block the others.
+      // Record the time even if the write fails, so that one rejected Event does not block the others.
       series.writtenMs = nowMs;
       const written = await write(client, series, nodes.get(series.node)?.uid, message);
       if (!written.ok) return written;
@@ -84,7 +90,7 @@ async function readRaised(client: KubernetesClient): Promise<Result<Map<string, 
   return ok(known);
 }
 
-/** The message of each raised series. Adds new series to `known`. */
+/** Returns the Event message for each node and alarm code that is raised. Adds new such series to `known`. */
 function messagesOf(
   alarms: AlarmsByNode,
   nodes: Nodes,
@@ -104,7 +110,10 @@ function messagesOf(
   return messages;
 }
 
-/** Codes of later versions share one series, so a member cannot create Events without bound. */
+/**
+ * Returns the code under which an alarm is reported. All codes that this version does not know share one, so that a
+ * member cannot create Events without bound.
+ */
 function codeOf({ code }: NodeAlarm): string {
   return adviceFor('alarm', code) === undefined ? 'alarm' : code;
 }
@@ -117,7 +126,10 @@ function warningText(code: string, [first, ...others]: readonly NodeAlarm[]): st
   return `${title}: ${detail}${more}. See ${runbook}`;
 }
 
-/** Raises or repeats the warning; without a message, records the clearing and then removes the warning's label. */
+/**
+ * Writes the warning Event for one node and alarm code. Without a message, it writes an Event that the alarm has
+ * cleared, and then removes the label that marks the warning as raised.
+ */
 async function write(
   client: KubernetesClient,
   { node, code }: Series,

@@ -6,7 +6,7 @@ import { ok, type Result } from '@hedgerow/core';
 import type { Memory } from '../../agent/forgetting/policy.ts';
 import type { KubernetesClient } from '../kubernetes/index.ts';
 
-/** https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/lease-v1/ */
+/** A Kubernetes Lease: https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/lease-v1/ */
 interface LeaseObject {
   readonly metadata?: {
     readonly name: string;
@@ -34,7 +34,10 @@ export interface Lease {
   hold(memory: Memory): Promise<Result<boolean>>;
 }
 
-/** `holder`: this controller's unique name. `forMs`: how long the Lease lasts without renewal. */
+/**
+ * Gives a controller access to the Lease. `holder` is its unique name, and `forMs` is how long the Lease lasts without
+ * renewal.
+ */
 export function openLease(
   client: KubernetesClient,
   name: string,

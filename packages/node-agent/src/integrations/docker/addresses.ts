@@ -69,7 +69,7 @@ const noMac =
   'Docker requested an address without stating its purpose. For a Swarm network, create a network ' +
   'with --config-only on each node, then the Swarm network with --config-from';
 
-/** The pool's own gateway, which no container gets anyway. */
+/** Returns the pool's own gateway. It needs no reservation, because no container is ever allocated it. */
 function gatewayOf({ allocator }: DriverState, { pool, prefix }: PoolId): Answer {
   const pools = allocator.pools();
   if (!pools.ok) return pools;
@@ -94,7 +94,7 @@ function keep({ allocator, kept }: DriverState, id: PoolId, address: Address): A
   return added.ok ? ok({ Address: `${text}/${prefix.length}`, Data: {} }) : added;
 }
 
-/** An address for a container. `--ip` may lie outside `--ip-range`, as with Docker's own allocator. */
+/** Allocates an address for a container. `--ip` may lie outside `--ip-range`, as with Docker's own allocator. */
 async function give(
   state: DriverState,
   id: PoolId,
@@ -128,7 +128,10 @@ async function give(
   return ok({ Address: `${given.value[0]?.address}/${id.prefix.length}`, Data: {} });
 }
 
-/** A network keeps its subnet when its pool grows, so it gets none of the pool's new addresses. */
+/**
+ * Allocates within the Docker network's subnet. A network keeps its subnet when its pool grows, so it must get none of
+ * the pool's new addresses.
+ */
 async function allocateInSubnet(
   state: DriverState,
   { pool, prefix }: PoolId,
@@ -145,7 +148,7 @@ async function allocateInSubnet(
   const given = await attempt();
   const address = given.ok ? parseAddress(given.value[0]?.address ?? '') : given;
   if (!address.ok || contains(prefix, address.value)) return given;
-  // The pool grew, or the agent started, while the allocation waited.
+  // Release an address outside the subnet: the pool grew, or the agent started, while the allocation waited.
   const released = allocator.release({ attachment: wish.attachment });
   return released.ok ? attempt() : released;
 }
@@ -171,7 +174,7 @@ function refuseForNow(state: DriverState, code: string, message: string): Answer
   return refuse(code, `${message} (${retryNote})`);
 }
 
-/** A machine's first containers may come before its agent is up. */
+/** How long an allocation waits for the agent, because a machine's first containers may start before the agent does. */
 const agentWaitMs = 25_000;
 
 /**
@@ -220,6 +223,7 @@ const generatedMac = '02:42:';
 function stickyNameOf(id: PoolId, name: string, mac: string): string | undefined {
   if (name !== '') return withoutTaskId(name);
   if (mac.startsWith(generatedMac)) return undefined;
-  // Release 45f18412 kept addresses per network, and its containers must find theirs after an upgrade.
+  // Release 0.1.1 kept sticky addresses per network. Its networks keep that form of name, so that their containers get
+  // the same addresses after an upgrade.
   return isOfRelease(id) ? `${id.network}/${mac}` : mac;
 }

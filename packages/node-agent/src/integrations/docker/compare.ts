@@ -19,7 +19,10 @@ export interface Comparison {
   readonly missing: ReadonlySet<string>;
 }
 
-/** Read `held` and `kept` before `seen`, so that an address added in between does not look leaked. */
+/**
+ * Finds the allocations (`held`) and reservations (`kept`) that Docker's state (`seen`) lacks. The caller must read
+ * `seen` last, so that an address added in between does not look leaked.
+ */
 export function compare(
   held: readonly Held[],
   kept: Iterable<string>,

@@ -48,7 +48,7 @@ export interface Driver {
   close(): Promise<void>;
 }
 
-/** Codes: `already-running`, `socket`, `relative-path`, `kept-io`, `kept-file`. */
+/** Starts the Docker driver. Codes: `already-running`, `socket`, `relative-path`, `kept-io`, `kept-file`. */
 export async function startDriver(options: DriverOptions): Promise<Result<Driver>> {
   const { runDir, stateDir, engine, lookMs, log } = options;
   const allocator = openAllocator({ network: networkName, runDir });
@@ -105,12 +105,12 @@ async function repeat(
 type Call = (state: DriverState, said: Said) => Result<object> | Promise<Result<object>>;
 
 /**
- * Docker's calls by their paths: https://github.com/moby/libnetwork/blob/master/docs/ipam.md. A refusal is an answer too, whose text Docker
- * shows to whoever typed the command.
+ * The handlers of Docker's calls, by path: https://github.com/moby/libnetwork/blob/master/docs/ipam.md. Docker shows
+ * the message of a refusal to its user.
  */
 const calls: ReadonlyMap<string, Call> = new Map<string, Call>([
   ['/Plugin.Activate', () => ok({ Implements: ['IpamDriver'] })],
-  // With replay, Docker would ask again for all that it has, each time that it starts.
+  // Turn off request replay. With it, Docker would request all its addresses again each time that it starts.
   [
     '/IpamDriver.GetCapabilities',
     () => ok({ RequiresMACAddress: true, RequiresRequestReplay: false }),

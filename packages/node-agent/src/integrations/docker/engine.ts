@@ -24,7 +24,7 @@ export interface DockerNetwork {
   readonly reserved: readonly string[];
   readonly endpoints: readonly {
     readonly address: string;
-    /** '' on an ipvlan network. */
+    /** The endpoint's MAC address, or '' on an ipvlan network. */
     readonly mac: string;
     /** The container's id and name. */
     readonly id: string;
@@ -32,7 +32,7 @@ export interface DockerNetwork {
   }[];
 }
 
-/** The parts of a network that matter here. */
+/** The fields that Hedgerow reads from a network in Docker's API. */
 interface Network {
   readonly Id: string;
   readonly Name?: string;
@@ -59,7 +59,10 @@ const patienceMs = 10_000;
 /** The timeout for the start of a container, which includes the wait for its addresses. */
 const startMs = 120_000;
 
-/** Reads each network separately, because Docker's list omits the endpoints. Code: `engine`, if any request fails. */
+/**
+ * Lists the addresses in all Docker networks. It reads each network separately, because Docker's list omits the
+ * endpoints. Code: `engine`, if any request fails.
+ */
 export async function readNetworks(socket: string): Promise<Result<Seen>> {
   try {
     const listed = (await get(socket, '/networks')) as readonly Network[];
@@ -77,7 +80,7 @@ export async function readNetworks(socket: string): Promise<Result<Seen>> {
   }
 }
 
-/** Undefined for a network that does not exist. Code: `engine`. */
+/** Reads one Docker network. Returns undefined if the network does not exist. Code: `engine`. */
 export async function readNetwork(
   socket: string,
   name: string,
@@ -130,7 +133,7 @@ function networkOf({ IPAM, Containers }: Network): DockerNetwork {
     const { MacAddress: mac = '', Name: name = '' } = endpoint;
     return [...addresses].map((address) => ({ address, mac, id, name }));
   });
-  // A network without a gateway allocates that first address to a container.
+  // An endpoint's address is not reserved: a network without a gateway allocates its first address to a container.
   for (const { address } of endpoints) reserved.delete(address);
   return {
     driver: IPAM?.Driver || 'default',
@@ -141,7 +144,10 @@ function networkOf({ IPAM, Containers }: Network): DockerNetwork {
   };
 }
 
-/** Docker accepts a prefix with host bits, and reports it as it was typed. Throws for any other text. */
+/**
+ * Parses a prefix and clears its host bits, which Docker reports as the user typed them. Throws if the text is no
+ * prefix.
+ */
 function maskedPrefix(text: string): Prefix {
   const prefix = parseMasked(text);
   if (!prefix.ok) throw new Error(`"${text}" is not a subnet`);
@@ -200,7 +206,7 @@ export async function readIdleContainers(
   }
 }
 
-/** Undefined for a container that does not exist. Code: `engine`. */
+/** Inspects one Docker container. Returns undefined if the container does not exist. Code: `engine`. */
 export async function readContainer(
   socket: string,
   id: string,
@@ -208,7 +214,7 @@ export async function readContainer(
 ): Promise<Result<Container | undefined>> {
   try {
     const { status, text } = await send(socket, 'GET', `/containers/${id}/json`, signal);
-    // Docker cannot inspect a damaged container, which must not hold up the others.
+    // Treat a container that Docker cannot inspect as missing, so that a damaged one does not hold up the others.
     if (status !== 200) return ok(undefined);
     const { Name, State, HostConfig, NetworkSettings } = JSON.parse(text) as Inspected;
     return ok({
@@ -225,7 +231,7 @@ export async function readContainer(
   }
 }
 
-/** Succeeds also if the container already runs. Codes: `engine`, and `start` with Docker's own error. */
+/** Starts a container, and succeeds if it already runs. Codes: `engine`, and `start` with Docker's own error. */
 export async function startContainer(
   socket: string,
   id: string,

@@ -10,27 +10,27 @@ import { parseAddress } from '@hedgerow/core/address';
 import { syncDirectory } from '../../support/files.ts';
 
 /**
- * An entry is a canonical address, a space and the id of the network that reserves it. Where the network is unknown, the entry is
- * the address alone.
+ * The gateways and auxiliary addresses that Docker networks reserve. An entry is a canonical address, a space and the
+ * id of the network. Where the network is unknown, the entry is the address alone.
  */
 export interface Kept {
   /** The addresses of all entries. */
   all(): ReadonlySet<string>;
   entries(): readonly string[];
-  /** Durable once it returns. Code: `kept-io`. */
+  /** Adds a reservation, which is on disk when the call returns. Code: `kept-io`. */
   add(entry: string): Result<undefined>;
-  /** Durable once it returns. Code: `kept-io`. */
+  /** Removes reservations. The change is on disk when the call returns. Code: `kept-io`. */
   remove(entries: readonly string[]): Result<undefined>;
 }
 
-/** The address of an entry. */
+/** Returns the address in an entry of `Kept`, without the network id. */
 export function addressOf(entry: string): string {
   return entry.split(' ')[0] ?? '';
 }
 
 /**
- * Reads the list of addresses at `path`, which need not exist. The entries are in a second file, so that the list stays readable
- * after a downgrade. Only the list decides what is reserved. Codes: `kept-io`, `kept-file`.
+ * Opens the list of reserved addresses at `path`, which need not exist. A second file adds their network ids, so that
+ * the list stays readable after a downgrade. Only the list decides what is reserved. Codes: `kept-io`, `kept-file`.
  */
 export function openKept(path: string): Result<Kept> {
   const entriesPath = `${path}-by`;

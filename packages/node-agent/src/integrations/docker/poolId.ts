@@ -18,7 +18,7 @@ export interface PoolId {
   readonly exclude?: readonly string[];
 }
 
-/** Begins the id of each network that this version creates. Release 45f18412 drew all eight digits at random. */
+/** Begins the id of each network that this version creates. Release 0.1.1 drew all eight digits at random. */
 const currentMark = 'ff';
 
 /** A random id for a new network. */
@@ -26,12 +26,15 @@ export function newNetwork(): string {
   return currentMark + randomBytes(3).toString('hex');
 }
 
-/** True for a network that release 45f18412 created, except for one in 256. */
+/** True for a network that release 0.1.1 created. It misses the one in 256 whose id begins with `currentMark`. */
 export function isOfRelease({ network }: PoolId): boolean {
   return !network.startsWith(currentMark);
 }
 
-/** `default 10.244.0.0/16 3f9a01bc 10.244.8.0/24 !10.244.8.1-10.244.8.9`. A driver of 45f18412 refuses an id with exclusions. */
+/**
+ * Formats Docker's `PoolID`, such as `default 10.244.0.0/16 3f9a01bc 10.244.8.0/24 !10.244.8.1-10.244.8.9`. The driver
+ * of release 0.1.1 refuses an id with exclusions.
+ */
 export function formatPoolId({ pool, prefix, network, range, exclude = [] }: PoolId): string {
   const words = [pool, formatPrefix(prefix), network];
   return [
@@ -41,7 +44,7 @@ export function formatPoolId({ pool, prefix, network, range, exclude = [] }: Poo
   ].join(' ');
 }
 
-/** Undefined for what `formatPoolId` did not write. */
+/** Parses Docker's `PoolID`. Returns undefined for a string that `formatPoolId` did not write. */
 export function parsePoolId(text: string): PoolId | undefined {
   const [head = '', ...exclude] = text.split(' !');
   const [pool = '', subnet = '', network = '', part, more] = head.split(' ');

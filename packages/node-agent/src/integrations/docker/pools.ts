@@ -32,7 +32,7 @@ export function requestPool(
   const subnet = parseMasked(text);
   if (!subnet.ok) return subnet;
   const wanted = formatPrefix(subnet.value);
-  // Compose files and Swarm configurations go on naming the prefix that a pool had before it grew.
+  // Also match the prefixes that a pool had before it grew, because Compose files and Swarm still name them.
   const pool = pools.value.find(({ prefix, grownFrom = [] }) =>
     [prefix, ...grownFrom].includes(wanted),
   );
@@ -52,7 +52,7 @@ export function requestPool(
     ...range.value,
     exclude: exclude.value,
   };
-  // From Docker 29 on, macvlan does not request a gateway: it has this one, that of --gateway, or none.
+  // Include the pool's gateway. From Docker 29 on, macvlan requests none: it uses this one, `--gateway`, or none.
   const Data = pool.gateway ? { [gatewayLabel]: `${pool.gateway}/${subnet.value.length}` } : {};
   return ok({ PoolID: formatPoolId(id), Pool: wanted, Data });
 }
@@ -109,8 +109,8 @@ function rangeIn(
 }
 
 /**
- * `--ipam-opt exclude=LIST`: addresses that one Docker network does not allocate. The excluded ranges that touch `subnet`. Docker passes
- * the same options for each subnet of a network, so items of other pools are skipped.
+ * Returns the ranges of `--ipam-opt exclude=LIST` that overlap `subnet`, which the Docker network must not allocate.
+ * Docker passes the same options for each subnet of a network, so items of other pools are skipped.
  */
 function excludedIn(
   options: Said,

@@ -32,7 +32,10 @@ function wantsToRun({ isIdle, restartPolicy }: Container): boolean {
   return isIdle && restartPolicy !== 'no';
 }
 
-/** Makes one attempt for each refused container, oldest first, and then for those that share a network. Returns false if a later attempt is needed. */
+/**
+ * Tries once to start each container that was refused an address, oldest first, and then the containers that share the
+ * network of another. Returns false if a later attempt is needed.
+ */
 export async function startRefused(
   engine: string,
   log: Log,
@@ -44,7 +47,7 @@ export async function startRefused(
   const outcomes: Outcome[] = [];
   for (const container of candidates.filter(({ error }) => isRefusal(error)))
     outcomes.push(await start(engine, container, log, signal));
-  // These fail even if the container whose network they share only had to wait for its address.
+  // Also start containers that share another's network. They fail even if the other only had to wait for its address.
   for (const container of candidates.filter(({ error }) => parentStopped.test(error))) {
     const isDue = await runsOnHedgerow(
       engine,
@@ -80,7 +83,7 @@ async function start(
   log: Log,
   signal: AbortSignal,
 ): Promise<Outcome> {
-  // The user may have changed this container while earlier ones were starting.
+  // Read the container again, because the user may have changed it while earlier ones were starting.
   const current = await readContainer(engine, id, signal);
   if (!current.ok) return 'later';
   if (!current.value?.error || !wantsToRun(current.value)) return 'never';

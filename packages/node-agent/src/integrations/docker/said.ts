@@ -18,8 +18,8 @@ export function partIn(said: Said, name: string): Said {
 }
 
 /**
- * Prefixes as Docker passes them on: as the user typed them. Like `parsePrefix`, but clears host bits, as Docker's own allocator does:
- * `10.0.0.1/24` is `10.0.0.0/24`.
+ * Like `parsePrefix`, but clears host bits, as Docker's own allocator does: `10.0.0.1/24` is `10.0.0.0/24`. Docker
+ * passes prefixes on as the user typed them.
  */
 export function parseMasked(text: string): Result<Prefix> {
   const parsed = parsePrefix(text);

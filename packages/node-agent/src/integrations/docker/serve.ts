@@ -47,12 +47,12 @@ async function read(request: IncomingMessage): Promise<Result<Said>> {
     const value: unknown = JSON.parse(text);
     if (typeof value === 'object' && value !== null) return ok({ ...value });
   } catch {
-    // Refused below.
+    // Invalid JSON gets the same refusal as any other body that is not an object.
   }
   return refuse('no-json', 'The request body must be a JSON object.');
 }
 
-/** sd_listen_fds(3): the first socket that systemd hands over. */
+/** The file descriptor of the first socket that systemd passes to a service: see sd_listen_fds(3). */
 const firstHanded = 3;
 
 /** True if socket activation, as by systemd, has passed a socket to this process. */
@@ -60,7 +60,7 @@ export function isHanded(env: Readonly<Record<string, string | undefined>>, pid:
   return Number(env.LISTEN_PID) === pid && Number(env.LISTEN_FDS) >= 1;
 }
 
-/** Listens on the path, or with undefined on the socket that was handed over. Codes: `already-running`, `socket`. */
+/** Listens on `path` or, without one, on the socket that systemd passed. Codes: `already-running`, `socket`. */
 export async function listen(server: Server, path: string | undefined): Promise<Result<unknown>> {
   if (path !== undefined) {
     const cleared = await clearSocket(

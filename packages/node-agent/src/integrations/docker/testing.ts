@@ -47,7 +47,7 @@ export interface FakeEngine {
   addresses: readonly string[];
   /** What the network names by `--aux-address`. */
   auxiliary: readonly string[];
-  /** How often it was asked for the network. */
+  /** How many requests for the network the fake API has received. */
   readonly looks: number;
   close(): void;
 }

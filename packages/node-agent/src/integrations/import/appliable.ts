@@ -8,7 +8,10 @@ import { parseYaml } from './kubectlYaml.ts';
 /** The API server refuses an object in which these fields of `metadata` are out of date. */
 const serverFields = ['resourceVersion', 'uid', 'creationTimestamp', 'generation', 'managedFields'];
 
-/** A valid file of Kubernetes objects, without the fields that the API server sets. A file without them stays as it is. */
+/**
+ * Removes the fields that the API server sets from a valid file of Kubernetes objects. A file without them is returned
+ * unchanged.
+ */
 export function withoutServerFields(text: string): string {
   const isJson = /^\s*[{[]/.test(text);
   const { documents } = parseYaml(isJson ? separateObjects(text) : text);

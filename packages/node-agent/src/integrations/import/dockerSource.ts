@@ -23,7 +23,7 @@ import { isIn, isReserved, planSteps, poolOf } from './plan.ts';
 import { allowedIn, fitOf, poolAdvice } from './poolFit.ts';
 import type { Foreign, Plan, PoolRange, Site, Source, Step } from './types.ts';
 
-/** What one run has read of this node, its cluster and Docker. */
+/** What one run of `hedgerow import` has read about this node, its cluster and Docker. */
 interface Known {
   readonly allocator: Allocator;
   readonly cluster: ClusterState;
@@ -31,7 +31,10 @@ interface Known {
   readonly networks: ReadonlyMap<string, DockerNetwork>;
 }
 
-/** Codes of its plan: `engine`, `unknown`, `other-ipam`, `blind`, `io`, and those of `callAgent`. */
+/**
+ * Returns a Docker network as the source of an import. Codes of its `plan`: `engine`, `unknown`, `other-ipam`, `blind`,
+ * `io`, and those of `callAgent`.
+ */
 export function dockerSource(site: Site, engine: string, name: string): Source {
   return {
     ranges: 'unknown',
@@ -141,7 +144,8 @@ function planNetwork(site: Site, name: string, old: DockerNetwork, known: Known)
   const { subnets, space } = old;
   const leases = old.endpoints.map(foreignOf);
   const duplicates = duplicatesHere(machine, leases);
-  // Docker's API is never out of date. So an endpoint counts without an interface, and an unlisted address is another network's.
+  // Trust Docker's API, which is never out of date. An endpoint is in use even if no interface has its address, and an
+  // address that the API does not list belongs to another network.
   const facts = { allocator, cluster, duplicates, here: machine.here, onHost: [], subnets, space };
   const outside = subnets.filter((subnet) => rangesIn(cluster, [subnet]).length === 0);
   const exclusions = missingExclusions(cluster, old.reserved);
@@ -204,7 +208,10 @@ function poolNotes(cluster: ClusterState, old: DockerNetwork): readonly string[]
   });
 }
 
-/** The driver names a container by its MAC address. An ipvlan endpoint has none. */
+/**
+ * Converts a Docker endpoint into an address to import. The driver identifies a container by its MAC address, which an
+ * ipvlan endpoint lacks.
+ */
 export function foreignOf({ address, mac, id, name }: DockerNetwork['endpoints'][number]): Foreign {
   const container = mac.replaceAll(':', '-') || id;
   // Each address of a container is an allocation of its own, because the driver releases them separately.

@@ -26,7 +26,7 @@ interface Parsed {
   replaced(keys: KeyPath, text: string): string;
 }
 
-/** A pipe can be read only once, and import plans several times in one run. */
+/** The text of each pipe, by path. A pipe can be read only once, but an import reads its files several times. */
 const pipes = new Map<string, string>();
 
 /** The text of a file. Code: `input`. */
@@ -40,7 +40,10 @@ export function readText(path: string, kind: InputKind): Result<string> {
   }
 }
 
-/** Text that begins like JSON, or like a comment or code fence around it, must be JSON unless it has Kubernetes objects; any other is YAML. Code: `input`. */
+/**
+ * Reads the objects of a JSON or YAML file. Text that begins like JSON, or like a comment or code fence around JSON,
+ * must be valid JSON unless it has Kubernetes objects. Any other text is read as YAML. Code: `input`.
+ */
 export function readDocuments(path: string, kind: InputKind): Result<Documents> {
   const text = readText(path, kind);
   if (!text.ok) return text;
@@ -67,7 +70,7 @@ function unpacked(value: unknown): readonly (readonly [KeyPath, unknown])[] {
   return Array.isArray(items) ? items.map((each, at) => [['items', at], each]) : [[[], items]];
 }
 
-/** Code: `input`. */
+/** Parses the text of the file at `path` as JSON. Code: `input`. */
 export function parseJson(path: string, text: string): Result<unknown> {
   try {
     return ok(JSON.parse(text));
@@ -79,7 +82,7 @@ export function parseJson(path: string, text: string): Result<unknown> {
   }
 }
 
-/** JSON as import writes it. */
+/** Formats a value as JSON, for a file that an import writes. */
 export function jsonText(value: unknown): string {
   return `${JSON.stringify(value, undefined, 2)}\n`;
 }
@@ -98,7 +101,11 @@ function replacedIn(value: unknown, keys: KeyPath, by: string): unknown {
   return { ...(value as Fields), [key]: replacedIn((value as Fields)[key], rest, by) };
 }
 
-/** kubectl also reads JSON objects that follow each other, and YAML in braces. `json`: why the text is not one JSON value. */
+/**
+ * Parses the text as YAML. `json` is the failed attempt to parse it as JSON, if there was one. That failure is returned
+ * unless the text holds only Kubernetes objects, which kubectl also accepts as consecutive JSON objects or as YAML in
+ * braces.
+ */
 function orYaml(
   path: string,
   text: string,
@@ -124,7 +131,8 @@ function fromYaml(path: string, text: string): Result<readonly Parsed[]> {
         const edited = /^\s*{/.test(text) ? undefined : withScalar(yaml, document, keys, by);
         const folded = by.trim().replaceAll(/\n */g, ' ');
         if (edited && hasValues(edited, replacedIn(values, [at, ...keys], folded))) return edited;
-        // An alias or a repeated key leads to the value, so the file cannot be edited in place.
+        // Serialize all documents again. An alias or a repeated key leads to the value, so it cannot be edited in
+        // place.
         return (replacedIn(values, [at, ...keys], by) as readonly unknown[])
           .flatMap((each) => (each === null ? [] : stringify(each, { compat: 'yaml-1.1' })))
           .join('---\n');

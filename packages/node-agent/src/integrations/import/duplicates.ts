@@ -12,7 +12,10 @@ import { isIn } from './plan.ts';
 import { entryFor } from './runtimeCache.ts';
 import type { Foreign, Plan, Site, Step } from './types.ts';
 
-/** A line for each address that is a duplicate, by this machine's namespaces and the old allocator's data. */
+/**
+ * Returns a message for each address that two containers have, according to this machine's namespaces and the old
+ * allocator's data.
+ */
 export function duplicatesHere(
   { places, cache }: Machine,
   leases: readonly Foreign[],
@@ -32,7 +35,8 @@ export function duplicatesHere(
     const seen = places.get(address) ?? [];
     const cached =
       seen.length === 1 ? own.flatMap((each) => entryFor(cache, each)?.netns || []) : [];
-    // The lease's own sandbox may use the address without an interface.
+    // Count the lease's own namespace too if it is a different one, because it may use the address without an
+    // interface.
     const hidden = cached.filter((path) => {
       const [inode, other] = [
         path,
@@ -47,7 +51,7 @@ export function duplicatesHere(
   return found;
 }
 
-/** The plan with what other members report about the addresses that are in use here. */
+/** Adds to the import plan the duplicates that other members' reports reveal among the addresses in use here. */
 export async function withDuplicatesElsewhere(site: Site, plan: Plan): Promise<Plan> {
   const live = plan.steps.filter(
     (step) => step.state !== 'gone' && !step.isUncertain && (step.container || step.netns),

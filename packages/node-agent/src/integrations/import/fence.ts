@@ -16,7 +16,7 @@ export interface ClusterState {
   readonly members: number;
 }
 
-/** Codes: those of `callAgent`. */
+/** Asks the agent for the pools, their migrations and the member count. Codes: those of `callAgent`. */
 export async function readCluster({ runDir }: Site): Promise<Result<ClusterState>> {
   const pools = await callAgent(runDir, 'GET /v1/pools');
   if (!pools.ok) return pools;
@@ -34,7 +34,7 @@ export function placeOf({ runDir }: Site): Result<RunPlace> {
   return place ? ok(place) : refuse('io', 'Cannot read the boot id of this machine: mount /proc.');
 }
 
-/** Takes the steps in order and stops at the first refusal. Each step can be repeated. */
+/** Has the agent run the migration steps in order, and stops at the first refusal. Each step can be repeated. */
 export async function migrate(
   { runDir }: Site,
   steps: readonly MigrationStep[],

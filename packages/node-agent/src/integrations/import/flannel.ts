@@ -49,7 +49,10 @@ export interface Delegated {
   readonly notes: readonly string[];
 }
 
-/** `given`: this node's subnets, for use without flannel's subnet file. Code: `input`. */
+/**
+ * Builds the configuration that flannel passes to its delegate plugin. `given` supplies this node's subnets if
+ * flannel's subnet file is missing. Code: `input`.
+ */
 export function delegated(file: NetworkFile, given: readonly Prefix[]): Result<Delegated> {
   const { path } = file;
   const read = readAs(plugin, file.main, path, 'flannel');

@@ -33,7 +33,10 @@ export function textOf(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
 
-/** Respells the keys that match one of `names`. Refuses two spellings with different values. Code: `input`. */
+/**
+ * Gives each key that matches one of `names` the letter case of that name. Refuses two spellings of one key with
+ * different values. Code: `input`.
+ */
 export function respell(fields: Fields, names: readonly string[]): Result<Fields> {
   const found = new Map<string, unknown>();
   for (const [key, value] of Object.entries(fields)) {
@@ -101,7 +104,7 @@ export function cidrIn(text: string): HostPrefix | undefined {
   return { address, prefix: enclosingPrefix(address, Number(length)) };
 }
 
-/** A string that `read` understands. `what` completes "must be". */
+/** Returns a schema for a string that `read` can parse. Its error message says "must be", followed by `what`. */
 export function textAs<T>(read: (text: string) => T | undefined, what: string): z.ZodType<T> {
   return z.string().transform((text, context) => {
     const value = read(text);

@@ -90,7 +90,7 @@ export function readHostLocal(file: Pick<NetworkFile, 'name' | 'ipam'>): Result<
         notes.push(`${path} is not a lease and is skipped`);
       continue;
     }
-    // A container that ends meanwhile removes its own file only.
+    // Skip a lease file that has disappeared. Its container has ended meanwhile, which affects no other lease.
     const text = unlessGone(path, () => readInputText(path, 'lease file'));
     if (!text.ok) return text;
     if (text.value === undefined) continue;
@@ -240,7 +240,7 @@ function subnetOf(text: string, given: readonly Prefix[]): Result<Prefix> {
   );
 }
 
-/** The last `domain` counts; the other lines add up. */
+/** Reads the DNS settings from a resolv.conf file. The last `domain` line wins, and the other lines accumulate. */
 function readResolvConf(conf: string, path: string): Result<Fields> {
   const text = readText(path, 'configuration file');
   if (!text.ok) return refuse('input', `${conf}: ipam.resolvConf: ${text.error.message}`);

@@ -92,7 +92,10 @@ function poolsIn(path: string): Result<readonly IpPool[]> {
   return ok(pools);
 }
 
-/** An IPPool is named `[NETWORK-][NODE-]RANGE`. One with any other name counts, so that its addresses stay protected. */
+/**
+ * True if the IPPool may belong to this network. whereabouts names an IPPool `[NETWORK-][NODE-]RANGE`. A name of any
+ * other form also gives true, so that the IPPool's addresses stay protected.
+ */
 function isOfNetwork({ metadata, spec }: IpPool, { network, isSliced }: PoolNaming): boolean {
   const { address, prefix } = spec.range;
   const range = `${formatAddress(address).replaceAll(':', '-')}-${prefix.length}`;
@@ -102,7 +105,7 @@ function isOfNetwork({ metadata, spec }: IpPool, { network, isSliced }: PoolNami
   return isSliced ? head.startsWith(own) : head === own;
 }
 
-/** Each key is the offset of an address from the address in `spec.range`. */
+/** Lists the allocations of an IPPool, in which each key is the offset of an address from the one in `spec.range`. */
 function allocationsIn(
   path: string,
   { spec }: IpPool,

@@ -14,10 +14,10 @@ export interface Yaml {
   readonly documents: readonly Document[];
 }
 
-/** Each repaired line costs one pass over its document. This bounds the characters of all passes. */
+/** The most characters to scan while correcting indentation. Each corrected line costs one pass over its document. */
 const maxWork = 20_000_000;
 
-/** Throws at a syntax error, with its line in the message. */
+/** Parses YAML as leniently as kubectl does. Throws at a syntax error, with its line in the message. */
 export function parseYaml(source: string): Yaml {
   const plain = parsed(source.replaceAll(/\r\n?/g, '\n'));
   if (errorOf(plain) === undefined) return plain;
@@ -29,12 +29,12 @@ export function parseYaml(source: string): Yaml {
 }
 
 function parsed(text: string): Yaml {
-  // The check for repeated keys takes quadratic time, and an IPPool has a key for each address.
+  // Skip the check for repeated keys: it takes quadratic time, and an IPPool has a key for each address.
   return { text, documents: parseAllDocuments(text, { uniqueKeys: false, merge: true }) };
 }
 
 function errorOf({ documents }: Yaml): Error | undefined {
-  // kubectl accepts a comment directly after a closing quote.
+  // Ignore the error for a comment directly after a closing quote, because kubectl accepts that.
   const counts = ({ message }: Error): boolean => !message.startsWith('Comments must be separated');
   return documents.flatMap(({ errors }) => errors).find(counts);
 }

@@ -19,7 +19,7 @@ import type { Foreign, Step } from './types.ts';
 export interface Machine {
   /** Addresses on the interfaces of containers, each with a path of its namespace or ''. */
   readonly here: ReadonlyMap<string, string>;
-  /** Every namespace that has an address: its path, or `process PID`. */
+  /** For each address, the namespaces that have it. Each is named by its path, or as `process PID`. */
   readonly places: ReadonlyMap<string, readonly string[]>;
   readonly sandboxes: readonly Sandbox[];
   readonly cache: RuntimeCache;
@@ -30,7 +30,7 @@ export type Locate = (
   lease: Foreign,
 ) => Required<Pick<Step, 'sandboxes'>> & Pick<Step, 'isUncertain'>;
 
-/** Code: `blind`. */
+/** Takes a snapshot of this machine's containers and their addresses. Code: `blind`. */
 export async function lookAtMachine(): Promise<Result<Machine>> {
   const { addresses, unseen } = await addressesSeen();
   if (unseen !== undefined) return refuse('blind', `Cannot inspect all containers: ${unseen}.`);
@@ -48,8 +48,8 @@ export async function lookAtMachine(): Promise<Result<Machine>> {
 }
 
 /**
- * A sandbox belongs to the container that the runtime's cache names, or whose address it has. One that belongs to no known container
- * may be that of any lease.
+ * Returns a function that finds the sandboxes that may use a lease. A sandbox belongs to the container that the
+ * runtime's cache names, or whose address it has. A sandbox of no known container may use any lease.
  */
 export function locator(
   { here, sandboxes, cache }: Machine,
@@ -77,7 +77,7 @@ export function locator(
     if (own !== undefined) return { sandboxes: [own] };
     const path = entryFor(cache, lease)?.netns;
     if (!path) return { sandboxes: others, isUncertain: true };
-    // The name may lead to a namespace in another mount namespace.
+    // Keep the path even if it shows no network namespace here, because it may show one in another mount namespace.
     const named = { path, inode: namespaces.inodeAt(path) ?? '' };
     return { sandboxes: namespaces.isAbsent(path) ? [] : [named], isUncertain: true };
   };

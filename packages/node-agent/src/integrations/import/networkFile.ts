@@ -58,7 +58,7 @@ function readNetworkFile(path: string, type: string, name?: string): Result<Netw
 
 /** One of the networks of a file. `label` and `name` are '' if it has none. */
 export interface ListedNetwork extends Pick<NetworkFile, 'label' | 'name' | 'isObject'> {
-  /** Its JSON. */
+  /** The network's configuration, as JSON text. */
   readonly config: string;
   read(type: string): Result<NetworkFile>;
 }
@@ -67,7 +67,7 @@ export interface ListedNetwork extends Pick<NetworkFile, 'label' | 'name' | 'isO
 export function networksIn(path: string): Result<readonly ListedNetwork[]> {
   const read = readDocuments(path, 'network file');
   if (!read.ok) return read;
-  // Multus keeps copies of other networks in its own file.
+  // Unpack `delegates`, where Multus keeps copies of other networks in its own file.
   const items = read.value.items.flatMap((item) => {
     const { delegates } = item.fields;
     return Array.isArray(delegates)

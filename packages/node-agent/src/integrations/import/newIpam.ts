@@ -45,7 +45,7 @@ interface Placed extends Range {
 /** The `cniVersion` for a file whose own is older than hedgerow-ipam supports. */
 const raisedVersion = '0.3.1';
 
-/** hedgerow-ipam rejects these beside `ipam`. */
+/** The keys that hedgerow-ipam accepts only inside the `ipam` section, and rejects next to it. */
 const onlyInside = [
   'pools',
   'poolsByNamespace',
@@ -55,7 +55,7 @@ const onlyInside = [
   'fallbackPools',
 ];
 
-/** hedgerow-ipam obeys these beside `ipam`, where the old allocators ignore them. */
+/** Matches the keys that hedgerow-ipam obeys next to the `ipam` section, where the old allocators ignore them. */
 const routingKey =
   /^((default[-_]?)?(gw|gateway|via|next[-_]?hop|router)[-_]?(ip|addr|address|v?[46])?|routes?)$/i;
 
@@ -161,7 +161,7 @@ function fitsOf(
  * it would allocate all that the pool gains when it grows.
  */
 function isNarrowed({ subnet }: Range, all: readonly Range[]): boolean {
-  // whereabouts skips the last address of an IPv6 subnet too.
+  // Excluding only the last address does not narrow a subnet: whereabouts always skips it, even in IPv6.
   const last = single(lastAddress(subnet));
   const own = all.filter((range) => overlaps(range.subnet, subnet));
   return excludedBy(own).some((part) => !covers(last, part));
@@ -298,7 +298,7 @@ function routerNote({ gateway, pool }: Placed): readonly string[] {
   ];
 }
 
-/** The pool for a subnet that has none, or for flannel's range of all nodes. */
+/** Advises which pool to add for a subnet that is in none. With flannel, the pool covers the range of all nodes. */
 function adviceFor(
   old: OldNetwork,
   subnet: Prefix,
@@ -364,7 +364,9 @@ function setObjections(sets: readonly (readonly Placed[])[]): readonly string[] 
   );
 }
 
-/** What hedgerow-ipam would refuse at every ADD, in a set whose ranges lie in several pools. */
+/**
+ * Checks a set of ranges that lie in several pools. Returns the reasons for which hedgerow-ipam would refuse every ADD.
+ */
 function fallbackObjections(
   { file, routes }: OldNetwork,
   set: readonly Placed[],
@@ -410,7 +412,7 @@ function fileObjections({ file, space }: OldNetwork): readonly string[] {
   ];
 }
 
-/** The whole file, without what hedgerow-ipam would reject in a call. */
+/** Returns the network's file with the new `ipam` section, and without the settings that hedgerow-ipam would reject. */
 function rewrite({ file }: OldNetwork, ipam: Fields): Pick<NewNetwork, 'text' | 'notes'> {
   const notes: string[] = [];
   const main: Record<string, unknown> = { ...file.main, ipam };

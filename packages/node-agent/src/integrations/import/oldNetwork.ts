@@ -26,7 +26,7 @@ export interface ReadOptions {
 export interface OldNetwork extends Settings {
   readonly source: Source;
   readonly file: NetworkFile;
-  /** True if the file is rewritten already, and `file` is the kept copy. */
+  /** True if an import has already rewritten the network's file. `file` is then the backup of the original. */
   readonly isDone: boolean;
   /** The subnets of the ranges: this node's with host-local, those of all nodes with whereabouts. */
   readonly subnets: readonly Prefix[];
@@ -34,13 +34,15 @@ export interface OldNetwork extends Settings {
   readonly space: readonly Prefix[];
   /** The range of all nodes; empty if the source does not say. */
   readonly clusterSubnets: readonly Prefix[];
-  /** whereabouts only. */
+  /** How whereabouts names this network's IPPools. Absent for host-local. */
   readonly naming?: PoolNaming;
 }
 
 type Read = Settings & Pick<OldNetwork, 'file' | 'clusterSubnets' | 'naming'>;
 
-/** Reads `conf`, or its kept copy once it is rewritten. Codes: `input`, `other-ipam`, `usage`. */
+/**
+ * Reads the network file `conf`, or its backup if an import has rewritten it. Codes: `input`, `other-ipam`, `usage`.
+ */
 export function readOldNetwork(
   conf: string,
   source: Source,

@@ -26,7 +26,7 @@ import type { Plan, Site, Source } from './types.ts';
 /** Evidence that another network uses an old allocator. */
 export interface Sign {
   readonly name: string;
-  /** Where it allocates. Missing where that could not be read. */
+  /** The prefixes in which the other network allocates. Absent if they could not be read. */
   readonly space?: readonly Prefix[] | undefined;
   readonly evidence: string;
   /** True if the evidence is an allocation, which remains after its network is imported. */
@@ -43,7 +43,7 @@ function recordPath({ stateDir }: Site, name = ''): string {
   return join(stateDir, 'imports', encodeURIComponent(name));
 }
 
-/** Codes: `io`, `install`. */
+/** Records in the state directory that this node has imported a network. Codes: `io`, `install`. */
 export function recordImport(
   site: Site,
   { names = [], ranges }: Plan,
@@ -111,7 +111,8 @@ export function otherNetworks(
 }
 
 /**
- * Collects evidence from each entry of a folder. An unreadable path counts as evidence, since it may hide a network.
+ * Collects evidence of other networks from each entry of a folder. An unreadable path counts as evidence, since it may
+ * hide a network.
  */
 function inFolder(
   folder: string,

@@ -26,9 +26,12 @@ export interface Facts {
   readonly onHost: readonly string[];
   /** The subnets of the old network. */
   readonly subnets: readonly Prefix[];
-  /** The part of them in which the old allocator allocates. */
+  /** The part of `subnets` in which the old allocator allocates. */
   readonly space: readonly Prefix[];
-  /** Why the import stops at an address of `space` that the data does not list. Missing where such an address is held instead. */
+  /**
+   * The message that stops the import if an address of `space` is in use but the old allocator does not list it.
+   * Without a message, such an address is held instead.
+   */
   readonly whyUnlisted?: string;
   /** The addresses of different nodes share blocks, so blocks are requested only for pods with a sticky address. */
   readonly isInterleaved?: boolean;
@@ -38,7 +41,10 @@ export interface Facts {
 
 type Verdict = Omit<Step, keyof Foreign | 'netns'> & { readonly interface?: string };
 
-/** One step for each listed address, and for each unlisted one that is in use in the old subnets. Sorted by address. */
+/**
+ * Plans one import step for each address that the old allocator lists, and for each other address that is in use in its
+ * subnets. The steps are sorted by address.
+ */
 export function planSteps(facts: Facts, listed: readonly Foreign[]): Step[] {
   const known = new Set(listed.map(({ address }) => address));
   const unlisted = [...new Set([...facts.here.keys(), ...facts.onHost])]
@@ -94,7 +100,10 @@ function listedStep(facts: Facts, each: Foreign): Step {
   return { ...step, ...note, ...judge(facts, step, pool) };
 }
 
-/** Nothing would release an allocation whose container may have ended already, so the address is held instead. */
+/**
+ * Decides about an address whose container may have ended already. No DEL would release an allocation for it, so the
+ * address is held instead.
+ */
 function judgeUncertain(
   facts: Facts,
   each: Foreign & Pick<Step, 'sandboxes'>,
@@ -139,17 +148,18 @@ function judge(facts: Facts, each: Foreign & Pick<Step, 'stickyName'>, pool: Poo
   return { state: 'adopt', from, reason: `its block is being requested from node ${from}` };
 }
 
-/** Hedgerow already has an allocation for the address on this node. */
+/** Decides about an address of the old allocator for which Hedgerow already has an allocation on this node. */
 function judgeAllocated(facts: Facts, each: Foreign, holder: Holder, pool: PoolReport): Verdict {
   const { network, attachment } = holder;
-  // Networks that share an IPPool list each other's containers.
+  // Ignore the network's name here, because networks that share an IPPool list each other's containers.
   const isSame = attachment.container === each.container && attachment.interface === each.interface;
   if (isSame || isOwner(each, holder)) return { state: 'adopted', interface: attachment.interface };
   const other = `${network}/${attachment.container}:${attachment.interface}`;
   const stage = stageIn(facts.cluster, pool.name);
   const isComplete = facts.whyUnlisted === undefined && (stage ?? 'imported') === 'imported';
   if (isComplete) return { state: 'gone', reason: `Hedgerow has since allocated it to ${other}` };
-  // After an undo, an allocation outlives its container until the agent collects it.
+  // Hold the address instead of refusing: after an undo, an allocation outlives its container until the agent releases
+  // it.
   if (network === each.network)
     return hold(facts, each.address, `it is still allocated to ${other}`);
   return { state: 'refused', reason: `Hedgerow allocated it to ${other}: stop one of the two` };
@@ -159,7 +169,8 @@ function unlistedStep(facts: Facts, address: string): Step | undefined {
   const pool = poolOf(facts.cluster, address);
   const netns = facts.here.get(address);
   const needsLease = isIn(facts.space, address) && !facts.gateways?.includes(address);
-  // An old allocator may have leased the pool's gateway. Unless it is held, the agent concludes that this allocator still runs.
+  // Hold the pool's gateway if the old allocator leased it to a container. Otherwise the agent would conclude that the
+  // old allocator still runs.
   const isLeasedGateway = pool?.gateway === address && netns !== undefined && needsLease;
   if (pool === undefined || (isReserved(pool, address) && !isLeasedGateway)) return undefined;
   const holder = facts.allocator.holder(address);

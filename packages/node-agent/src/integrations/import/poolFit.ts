@@ -28,7 +28,7 @@ type Findings = Pick<Plan, 'objections' | 'notes'>;
 
 /** A pool has at most this many ranges. */
 const maxRanges = 32;
-/** An advised pool has this many blocks for each member, where it has that many addresses. */
+/** The number of blocks per member in a pool that an import suggests, if the pool has enough addresses. */
 const blocksPerMember = 8;
 
 function spansIn(items: readonly string[] = []): readonly Span[] {
@@ -68,7 +68,10 @@ export interface Demand {
   readonly nodes: number;
 }
 
-/** Objects where no container could start, and notes each part of the old range that is no longer allocated automatically. */
+/**
+ * Checks a pool against what a network needs. Returns an objection if no container could start, and a note for each
+ * part of the old range that is no longer allocated automatically.
+ */
 export function fitOf(pool: PoolReport, demand: Demand): Findings {
   const { name } = pool;
   if (pool.outsideZone !== undefined)
@@ -133,7 +136,8 @@ export function poolAdvice({ members }: Pick<ClusterState, 'members'>, wanted: W
   const ranges =
     first && last && spans.length > maxRanges ? [{ ...first, last: last.last }] : spans;
   const size = countSpans(spans);
-  // Network, broadcast and gateway are reserved without a range.
+  // The pool needs no `range=` to omit three addresses: it reserves the network, broadcast and gateway addresses
+  // anyway.
   const isWhole = size + 3n >= sizeOf(subnet);
   const router =
     typeof gateway === 'object' && contains(subnet, gateway) ? formatAddress(gateway) : 'none';

@@ -7,7 +7,7 @@ import type { Foreign } from './types.ts';
 /** Addresses of one subnet that the old allocator allocates. */
 export interface Range {
   readonly subnet: Prefix;
-  /** Inclusive, like `last`. */
+  /** The first address of the range. Both `first` and `last` belong to the range. */
   readonly first: Address;
   readonly last: Address;
   /** The gateway that containers get, named or implied. */
@@ -17,7 +17,7 @@ export interface Range {
 
 /** The effect of an old `ipam` section. */
 export interface Settings {
-  /** A container gets one address of each set. */
+  /** The ranges, grouped into sets. A container gets one address from each set. */
   readonly sets: readonly (readonly Range[])[];
   readonly routes: readonly Fields[];
   readonly dns: Fields;
@@ -32,7 +32,10 @@ export interface Settings {
 
 /** What the old allocator has allocated. */
 export interface Leases {
-  /** host-local: on this node. whereabouts: on all nodes. `container` is '' where the record names none. */
+  /**
+   * The allocated addresses: those of this node with host-local, and those of all nodes with whereabouts. `container`
+   * is '' where the lease names none.
+   */
   readonly held: readonly Foreign[];
   /** whereabouts: the names of this network's IPPools. */
   readonly ipPools?: readonly string[];

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { textOrEmpty } from '../../support/files.ts';
 
-/** The time that a runtime gets to notice the new file. */
+/** How long to wait for a container runtime to notice a rewritten network file. */
 const reloadMs = 1_000;
 const patienceMs = 60_000;
 const lookAgainMs = 100;
@@ -38,7 +38,9 @@ export async function untilAddsEnd(ignoring?: string): Promise<Result<void>> {
   return ok(undefined);
 }
 
-/** Those of the processes that carry out an ADD, without the ignored plugin and the main plugins that called it. */
+/**
+ * Selects the processes that are running a CNI ADD. Omits the plugin `ignoring`, and the main plugins that called it.
+ */
 function runningAdds(pids: readonly string[], ignoring: string | undefined): readonly string[] {
   const adds = pids.filter((pid) =>
     textOrEmpty(`/proc/${pid}/environ`).split('\0').includes('CNI_COMMAND=ADD'),

@@ -12,7 +12,7 @@ import { fileErrorText } from '../../support/fileErrorText.ts';
 import { cidrIn } from './goJson.ts';
 import type { Foreign, Step } from './types.ts';
 
-/** For containerd, CRI-O and Podman, and for Multus. */
+/** The directories of cached CNI results: the first for containerd, CRI-O and Podman, and the second for Multus. */
 const cacheDirs = ['/var/lib/cni/results', '/var/lib/cni/multus/results'];
 
 /** Matches a configuration that uses host-local or whereabouts, also one that is quoted in another file. */
@@ -35,7 +35,9 @@ const cached = z.object({
     .catch({ interfaces: [], ips: [] }),
 });
 
-/** One attachment. All but `file` is empty where the file lacks it or cannot be read. */
+/**
+ * The cached CNI result of one attachment. Each field except `file` is empty if the file lacks it or cannot be read.
+ */
 export interface CacheEntry {
   readonly file: string;
   readonly network: string;
@@ -47,7 +49,7 @@ export interface CacheEntry {
   readonly addresses: readonly string[];
 }
 
-/** The whole cache. */
+/** The results of CNI ADDs that container runtimes have cached on this machine. */
 export interface RuntimeCache {
   readonly entries: readonly CacheEntry[];
   readonly byContainer: ReadonlyMap<string, readonly CacheEntry[]>;
@@ -55,7 +57,7 @@ export interface RuntimeCache {
   readonly unread: readonly { readonly path: string; readonly why: string }[];
 }
 
-/** Never throws. */
+/** Reads the CNI results that container runtimes have cached in these folders. Never throws. */
 export function readRuntimeCache(folders: readonly string[] = cacheDirs): RuntimeCache {
   const unread: RuntimeCache['unread'][number][] = [];
   const entries = folders.flatMap((path) => {
@@ -114,7 +116,7 @@ export function cachedLeases({ entries }: RuntimeCache, network: string): readon
     });
 }
 
-/** The entry of a lease's attachment, in whichever network, with the name of that network. */
+/** Finds the cached CNI result of a lease's attachment in any network. The result includes that network's name. */
 export function entryFor({ byContainer }: RuntimeCache, each: Foreign): CacheEntry | undefined {
   const ending = `-${each.container}-${each.interface}`;
   const found = [...(byContainer.get(each.container) ?? []), ...(byContainer.get('') ?? [])]

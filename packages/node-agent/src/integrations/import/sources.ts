@@ -26,14 +26,18 @@ export interface CniNetwork {
   readonly options: ReadOptions;
 }
 
-/** Codes of its plan: `blind`, those of the readers, of `Allocator` and of `callAgent`. */
+/**
+ * Returns a CNI network as the source of an import. Codes of its `plan`: `blind`, and those of `readOldNetwork`,
+ * `readLeases`, `Allocator` and `callAgent`.
+ */
 export function cniSource(site: Site, network: CniNetwork): Source {
   return {
     ranges: sharingOf(network.allocator),
     listsAllNodes: network.options.ippools !== undefined,
     plan: () => planNetwork(site, network),
     remember({ isSwitched, manualStep }) {
-      // A file of several NetworkAttachmentDefinitions is imported once for each, and only the first copy has them all unchanged.
+      // Keep an existing backup. A file of several NetworkAttachmentDefinitions is imported once for each, and only the
+      // first backup has them all unchanged.
       const isKept = isSwitched || (manualStep !== undefined && existsSync(keptPath(network.conf)));
       return isKept ? ok(undefined) : keepOld(site, network.conf);
     },
@@ -55,7 +59,7 @@ async function planNetwork(site: Site, network: CniNetwork): Promise<Result<Plan
   if (!cluster.ok) return cluster;
   const made = newIpam(allocator.value, old, cluster.value);
   if (!made.ok) return made;
-  // Interfaces first: a container that starts meanwhile has its lease before it has its address.
+  // Read the interfaces before the leases. A starting container gets its lease first, so each address seen has a lease.
   const machine = await lookAtMachine();
   if (!machine.ok) return machine;
   const leases = readLeases(old, options);
@@ -78,14 +82,17 @@ async function planNetwork(site: Site, network: CniNetwork): Promise<Result<Plan
   });
 }
 
-/** What one run has read of this node and its cluster. */
+/** What one run of `hedgerow import` has read about this node and its cluster. */
 interface Known {
   readonly allocator: Allocator;
   readonly cluster: ClusterState;
   readonly machine: Machine;
 }
 
-/** Adds the leases that only the runtime's cache knows and no interface shows, as of a DPDK pod that started after the dump. */
+/**
+ * Adds the leases that are only in the runtime's cache and on no interface. An example is a DPDK pod that started after
+ * the IPPools were dumped.
+ */
 function withCached(old: OldNetwork, leases: Leases, { machine, allocator }: Known): Leases {
   const locate = locator(machine, [], allocator);
   const unlisted = cachedLeases(machine.cache, old.file.name).filter(
@@ -101,7 +108,8 @@ function withCached(old: OldNetwork, leases: Leases, { machine, allocator }: Kno
 }
 
 /**
- * Objects if the IPPools were not given and a sandbox exists whose address neither the cache nor an interface shows.
+ * Returns an objection if the IPPools were not given, and a sandbox exists whose address is neither in the runtime's
+ * cache nor on an interface.
  */
 function withoutData({ where }: Leases, { machine, allocator }: Known): readonly string[] {
   if (where !== '') return [];
@@ -191,7 +199,8 @@ function dataNotes(old: OldNetwork, leases: Leases, { cache }: Machine): readonl
 }
 
 /**
- * Objects if there are too many addresses to fence. One unidentified sandbox makes this node fence those of all nodes.
+ * Returns an objection if there are too many addresses to fence. A single sandbox of an unknown container makes this
+ * node fence the addresses of all nodes.
  */
 function tooManyHeld(steps: readonly Step[]): readonly string[] {
   const held = steps.filter(({ state }) => state === 'hold' || state === 'held');
@@ -202,7 +211,10 @@ function tooManyHeld(steps: readonly Step[]): readonly string[] {
   ];
 }
 
-/** False for an address of the host that the network's new file excludes anyway. Files on other nodes may not exclude this node's gateway. */
+/**
+ * True if a new container could get this address of the host, because the new `ipam` does not exclude it. A gateway is
+ * always at risk, because the files on other nodes may not exclude it.
+ */
 function isAtRisk(old: OldNetwork, ipam: Fields, address: string): boolean {
   if (gatewaysOf(old).includes(address)) return true;
   const excluded: readonly string[] = Array.isArray(ipam['exclude']) ? ipam['exclude'] : [];

@@ -37,7 +37,10 @@ export interface Outcome extends Plan {
   readonly ended: readonly string[];
 }
 
-/** A plan with objections leaves the network's file as it is. Codes: those of the plan, of the migration steps, and `busy`. */
+/**
+ * Carries out an import. If the plan has objections, the network's file stays unchanged. Codes: `busy`, and those of
+ * `source.plan` and `migrate`.
+ */
 export async function takeOver(site: Site, source: Source, plan: Plan): Promise<Result<Outcome>> {
   const before = await readCluster(site);
   if (!before.ok) return before;
@@ -72,7 +75,10 @@ export async function takeOver(site: Site, source: Source, plan: Plan): Promise<
   return ok({ ...plan, steps, isComplete, fenced: left, ended });
 }
 
-/** A repeated run after the switch must not begin a new migration, nor take back a finished import without a reason. */
+/**
+ * Returns the steps that begin the migration of each pool. Once the network has switched to Hedgerow, a repeated run
+ * begins no new migration, and reopens a finished import only if other networks still use the range.
+ */
 function beginSteps(source: Source, plan: Plan, cluster: ClusterState): readonly MigrationStep[] {
   const hasOthers = (plan.otherNetworks ?? []).length > 0;
   const isPartial = source.ranges !== 'shared';
@@ -84,7 +90,9 @@ function beginSteps(source: Source, plan: Plan, cluster: ClusterState): readonly
     .map(({ pool, range }) => ({ pool, step: 'begin', range, isPartial, isImport: true }));
 }
 
-/** Asks other nodes for blocks before the switch, to keep the time without an allocator short. */
+/**
+ * Requests blocks from other nodes before the network switches to Hedgerow, to shorten the time without an allocator.
+ */
 async function requestBlocks(site: Site, { steps }: Plan): Promise<void> {
   const allocator = site.allocatorOf('import');
   const wanted = steps.filter(({ state }) => state === 'adopt').map(({ address }) => address);
@@ -101,7 +109,10 @@ async function switchFile(site: Site, source: Source, plan: Plan): Promise<Resul
   return source.ranges === 'unknown' ? ok(undefined) : untilAddsEnd('hedgerow-ipam');
 }
 
-/** Adopts what can be adopted. In the steps that it returns, every other address in use is to be held. */
+/**
+ * Turns the addresses of running containers into allocations where it can. The returned steps mark every other address
+ * in use as one to hold.
+ */
 async function secure(
   site: Site,
   source: Source,
@@ -109,7 +120,7 @@ async function secure(
 ): Promise<Result<readonly Step[]>> {
   const late = await source.plan();
   if (!late.ok) return late;
-  // Once this node has imported, the plugin allocates again, and earlier allocations are no longer this command's to touch.
+  // Touch existing allocations only while this node is still importing. After that, the plugin manages them.
   const isImporting = ({ pool = '' }: Step): boolean => stageIn(cluster, pool) === 'importing';
   const wanted = late.value.steps.filter((step) =>
     step.state === 'adopt'
@@ -213,9 +224,9 @@ function isOnlyUser(
 }
 
 /**
- * Turns the addresses of running containers into allocations. The containers keep their interfaces and notice nothing. Allocates the
- * addresses of these steps, all of one container's or none. The caller plans again to learn the outcome, and holds what is left. Addresses
- * that were adopted before are requested again, which completes an allocation that a kill cut short. /
+ * Turns the addresses in these steps into allocations, without changing the containers' interfaces. It allocates all
+ * addresses of a container or none. The caller plans again to learn the outcome, and holds what is left. Addresses from
+ * an earlier run are requested again, which completes an allocation that a kill cut short.
  */
 async function adopt({ allocatorOf }: Site, steps: readonly Step[]): Promise<void> {
   const groups = Map.groupBy(
@@ -238,7 +249,7 @@ async function adopt({ allocatorOf }: Site, steps: readonly Step[]): Promise<voi
   }
 }
 
-/** Releases the allocations of containers that ended just before they were adopted: no DEL will come for those. */
+/** Releases the allocations of containers that ended just before their import, because no DEL will come for them. */
 function releaseEnded({ allocatorOf }: Site, steps: readonly Step[]): void {
   for (const step of steps) {
     const allocator = allocatorOf(step.network);

@@ -6,11 +6,11 @@ import type { Sandbox } from '../../host/leaks/index.ts';
 
 /** An address that another allocator allocated to a container. */
 export interface Foreign {
-  /** Canonical text. */
+  /** The address in canonical notation. */
   readonly address: string;
   /** The network name that the runtime will pass when it releases the address. */
   readonly network: string;
-  /** '' where the owner is unknown. */
+  /** The id of the container that has the address, or '' if it is unknown. */
   readonly container: string;
   readonly interface: string;
   /** The name of its pod or container. */
@@ -18,6 +18,7 @@ export interface Foreign {
 }
 
 /**
+ * What an import does with one address, by `state`:
  * - `adopt`: its container runs here, and the address becomes an ordinary allocation.
  * - `adopted`: an earlier run did that.
  * - `hold`: it may be in use here but cannot become an allocation, so it stays fenced until its container has ended.
@@ -87,6 +88,7 @@ export interface Site {
 /** One network of another allocator. */
 export interface Source {
   /**
+   * How the old allocator's ranges are spread over the nodes:
    * - `per-node`: each node has a range of its own, which Hedgerow may use as soon as that node has switched.
    * - `shared`: all nodes allocate from one range.
    * - `unknown`: other nodes have ranges that cannot be seen from here, and they may overlap this one.
@@ -96,6 +98,6 @@ export interface Source {
   readonly listsAllNodes?: boolean;
   /** Reads the present state and changes nothing. */
   plan(): Promise<Result<Plan>>;
-  /** Stores what `--undo` and later runs need. Called before the switch. */
+  /** Stores what `--undo` and later runs need. It is called before the network switches to Hedgerow. */
   remember(plan: Plan): Result<void>;
 }

@@ -31,10 +31,13 @@ import { untilAddsEnd } from './runningAdds.ts';
 import { type CniNetwork, gatewaysOf } from './sources.ts';
 import type { Foreign, PoolRange, Site } from './types.ts';
 
-/** What an undo hands back. The second case is the released shape of `--json`, which the surface test looks for. */
+/**
+ * The result of `import --undo`. The second member of the union is the shape that earlier releases print with `--json`,
+ * which the API compatibility test looks for.
+ */
 export type WayBack = Returned | (Returned & { readonly folder: string });
 
-/** `folder` is always present for host-local. */
+/** What `import --undo` returns to the old allocator. `folder` is always present for host-local. */
 interface Returned {
   /** The allocations that belong to the old allocator again. */
   readonly held: readonly Foreign[];
@@ -45,13 +48,16 @@ interface Returned {
 
 /** How an undo is to run. */
 export interface UndoOptions {
-  /** False: only report what would be done. */
+  /** True to carry out the undo, and false to only report what it would do. */
   readonly isReal: boolean;
   /** The operator confirms that the old allocator knows the addresses of the other nodes. */
   readonly isForced: boolean;
 }
 
-/** Codes: `outside`, `unlisted`, `busy`, `blind`, `io`, those of the readers and of the migration steps. */
+/**
+ * Returns an imported CNI network to its old allocator. Codes: `outside`, `unlisted`, `busy`, `blind`, `io`, and those
+ * of `readOldNetwork`, `readLeases` and `migrate`.
+ */
 export async function undoNetwork(
   site: Site,
   network: CniNetwork,
@@ -136,13 +142,19 @@ export async function undoDocker(
   });
 }
 
-/** Until the first migration of a pool ends, every allocation in a shared range is an imported one, which the old allocator knows. */
+/**
+ * True while the pool's first migration is open. Until it ends, every allocation in a range that nodes share was
+ * imported, so the old allocator knows it.
+ */
 function isFirstAndOpen(cluster: ClusterState, pool: string): boolean {
   const migration = migrationOf(cluster, pool);
   return migration?.state === 'open' && migration.generation === 1;
 }
 
-/** The old allocator's space, and its gateways where the end of a migration may have lifted their fence. */
+/**
+ * Returns the ranges that an undo must fence: the old allocator's space, and also its gateways if the end of a
+ * migration may have lifted their fence.
+ */
 function returnedRanges(old: OldNetwork, cluster: ClusterState): readonly PoolRange[] {
   const gateways = old.sets.flat().flatMap(({ gateway }) => (gateway ? [single(gateway)] : []));
   const plain = rangesIn(cluster, old.space);
@@ -161,7 +173,9 @@ function undoSteps(
   });
 }
 
-/** The network's allocations, divided by whether the old allocator's subnets contain them. */
+/**
+ * Lists the allocations that an undo returns to the old allocator, with a note for each one outside the old subnets.
+ */
 function wayBack(site: Site, old: OldNetwork): Result<WayBack> {
   const network = old.file.name;
   const allocator = site.allocatorOf(network);
@@ -189,7 +203,10 @@ function wayBack(site: Site, old: OldNetwork): Result<WayBack> {
   });
 }
 
-/** whereabouts keeps its data in Kubernetes, where this command does not write: it must list every address in use here already. */
+/**
+ * Checks that whereabouts already lists every address in use here. This command cannot add any, because it does not
+ * write to Kubernetes, where whereabouts keeps its data.
+ */
 function checkListed(
   old: OldNetwork,
   { options }: CniNetwork,
@@ -250,7 +267,10 @@ async function fillHostLocal(
   }
 }
 
-/** Restoring a file would also return every other network that was imported from it, without a fence. */
+/**
+ * Refuses to restore a file from which other networks were imported too. They would return to their old allocator
+ * without a fence.
+ */
 function checkOnlyChange(conf: string): Result<void> {
   const [now, before] = [conf, keptPath(conf)].map((path) => readText(path, 'network file'));
   const count = (text: typeof now): number =>
@@ -263,7 +283,10 @@ function checkOnlyChange(conf: string): Result<void> {
   );
 }
 
-/** The saved objects are older than those that the operator has applied since, so the API server would refuse them. */
+/**
+ * Removes the fields that the API server sets from the saved Kubernetes objects. The operator has applied newer objects
+ * since, so the server would refuse the saved ones as outdated.
+ */
 function makeAppliable({ placeFile }: Site, path: string): Result<void> {
   const text = readText(path, 'network file');
   if (!text.ok) return text;

@@ -32,7 +32,7 @@ import {
 import type { NetworkFile } from './networkFile.ts';
 import { type Range, type Settings, shifted } from './ranges.ts';
 
-/** whereabouts reads the first of these that exists. */
+/** The paths of whereabouts' global configuration, its "flat file". whereabouts reads the first that exists. */
 const flatFiles = ['/etc/kubernetes', '/etc', '/host/etc'].map(
   (root) => `${root}/cni/net.d/whereabouts.d/whereabouts.conf`,
 );
@@ -148,7 +148,7 @@ function flatFileOf(own: Section): string | undefined {
   return own.configuration_path || flatFiles.find((each) => existsSync(each));
 }
 
-/** The flat file supplies each setting that the network leaves empty. */
+/** Fills each setting that the network leaves empty from whereabouts' global configuration, its "flat file". */
 function withFlatFile(conf: string, own: Section, notes: string[]): Result<Section> {
   const path = flatFileOf(own);
   if (path === undefined) return ok(own);
@@ -173,7 +173,7 @@ function filled<T extends object>(fields: T): Partial<T> {
   return Object.fromEntries(set) as Partial<T>;
 }
 
-/** Without a gateway from whereabouts, a bridge that is a gateway takes the first address. */
+/** Returns the containers' gateway. If whereabouts names none, a bridge that is a gateway takes the first address. */
 function gatewayOf(subnet: Prefix, named: Address | undefined, main: Fields): Address | undefined {
   if (named?.family === subnet.family) return named;
   const isGateway = Object.entries(main).some(
@@ -182,7 +182,9 @@ function gatewayOf(subnet: Prefix, named: Address | undefined, main: Fields): Ad
   return main['type'] === 'bridge' && isGateway ? shifted(subnet, 1n) : undefined;
 }
 
-/** whereabouts ignores a bound outside the usable addresses, and an end before the start. */
+/**
+ * Computes a range as whereabouts does: it ignores a bound outside the usable addresses, and an end before the start.
+ */
 function rangeOf(
   { range, range_start, range_end, exclude = [] }: Written,
   notes: string[],
@@ -207,7 +209,10 @@ function rangeOf(
   return { subnet, first, last: within(range.last ?? range_end, first) ?? top, excluded: exclude };
 }
 
-/** `192.0.2.5-192.0.2.9/24` includes its bounds; `192.0.2.5/24` only identifies the subnet. */
+/**
+ * Parses a `range` of whereabouts. `192.0.2.5-192.0.2.9/24` includes its bounds, and `192.0.2.5/24` only identifies the
+ * subnet.
+ */
 function spanIn(text: string): { subnet: Prefix; first?: Address; last?: Address } | undefined {
   const dash = text.indexOf('-');
   const end = cidrIn(text.slice(dash + 1));

@@ -13,11 +13,11 @@ import { type Access, type Exchange, exchange, type Reply } from './exchange.ts'
 const accountDir = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 const defaultTiming = {
-  /** For the response headers. A watch may also outlast its own timeout by this much. */
+  /** The timeout for the response headers. A watch may also outlast its own timeout by this much. */
   headersMs: 10_000,
-  /** For a whole response other than a watch. */
+  /** The timeout for a whole response, except that of a watch. */
   totalMs: 30_000,
-  /** For all attempts of one call. On a node that has just started, no route leads to the API yet. */
+  /** The timeout for all attempts of one call. It is long because a newly started node has no route to the API yet. */
   patienceMs: 60_000,
   /** The server ends a watch after this time, and the next watch shows that it is still there. */
   watchMs: 60_000,
@@ -25,7 +25,7 @@ const defaultTiming = {
   backoffMs: 1_000,
 };
 
-/** A longer `Retry-After` is taken for a fault of the server. */
+/** The longest `Retry-After` that the client obeys. It treats a longer one as a fault of the server. */
 const maxRetryAfterMs = 600_000;
 
 const codes: Readonly<Record<number, string>> = {
@@ -36,7 +36,7 @@ const codes: Readonly<Record<number, string>> = {
   429: 'kubernetes-busy',
 };
 
-/** The API, as seen from a pod. */
+/** A client for the Kubernetes API, for use inside a pod. */
 export interface KubernetesClient {
   /** The namespace of this pod. */
   readonly namespace: string;
@@ -62,7 +62,10 @@ interface ClientOptions {
   readonly timing?: Partial<typeof defaultTiming>;
 }
 
-/** The service account is read anew for each request: its token is renewed while a pod runs. Code: `no-pod`. */
+/**
+ * Creates a Kubernetes client. It reads the service account for each request, because the token is renewed while a pod
+ * runs. Code: `no-pod`.
+ */
 export function openKubernetes(
   env: Readonly<Record<string, string | undefined>>,
   { signal = new AbortController().signal, folder = accountDir, timing }: ClientOptions = {},
@@ -147,7 +150,7 @@ function mayRepeat(method: string, reply: Result<Reply>): boolean {
   return reply.value.status === 429 || (method === 'GET' && reply.value.status >= 500);
 }
 
-/** The header holds seconds or a date (RFC 9110, 10.2.3). */
+/** Returns the wait that `Retry-After` asks for. The header holds seconds or a date (RFC 9110, 10.2.3). */
 function retryAfterMs({ status, retryAfter = '' }: Reply): number {
   if (status !== 429 && status < 500) return 0;
   const isSeconds = /^\d+$/.test(retryAfter);
@@ -165,7 +168,9 @@ function readReply<T>(reply: Reply, path: string): Result<T> {
   );
 }
 
-/** Proxies and API Priority and Fairness answer in plain text. */
+/**
+ * Turns an error response into a refusal. The body may be plain text, from a proxy or from API Priority and Fairness.
+ */
 function refusalOf({ status, text }: Reply, path: string): Result<never> {
   const why = objectIn(text)?.message ?? (text.trim().slice(0, 200) || path);
   const sentence = `Kubernetes refused (${status}): ${why}`.replace(/\.?$/, '.');
@@ -181,12 +186,15 @@ function objectIn(text: string): { readonly message?: unknown } | undefined {
   }
 }
 
-/** Doubles with each failure in a row, up to 32 times `firstMs`. A random half is left out, so that clients do not retry together. */
+/**
+ * Returns the pause before a retry. It doubles with each consecutive failure, up to 32 times `firstMs`. Up to half is
+ * subtracted at random, so that clients do not retry together.
+ */
 export function backoffMs(failures: number, firstMs: number): number {
   return firstMs * Math.min(2 ** (failures - 1), 32) * (1 - Math.random() / 2);
 }
 
-/** Sleeps, but no longer than until the signal. */
+/** Sleeps for `ms`, or until the signal aborts. */
 export function pause(ms: number, signal: AbortSignal): Promise<void> {
   return sleep(ms, undefined, { signal }).catch(() => undefined);
 }

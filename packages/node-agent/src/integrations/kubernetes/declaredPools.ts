@@ -9,12 +9,12 @@ import { namesBlock, poolProperties } from '@hedgerow/core/internal/pool';
 import { checkPools, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import type { PoolReport } from '../../contract/pools.ts';
 
-/** What to do for one declaration that is new or edited. */
+/** What to do for one pool whose declaration in the configuration is new or edited. */
 export interface PoolStep {
   /** The declaration as written. */
   readonly spec: string;
   readonly pool: Pool;
-  /** Arguments for `pool set`, which may all hold already. Absent if the pool must be added. */
+  /** The arguments for `pool set`. The pool may have these values already. Absent if the pool must be added. */
   readonly changes?: readonly string[];
   /** The pool must first grow to the declared prefix. */
   readonly isWider?: true;
@@ -56,7 +56,7 @@ export function planPools(
       if (now === undefined) return step;
       if (last === step.spec) return [];
       const before = parsePoolSpec(last ?? '');
-      // `disabled=false` leaves no field in the pool, and must still undo `hedgerow pool disable`.
+      // Search the text for `disabled=`: `disabled=false` sets no field, but must still undo `hedgerow pool disable`.
       const isEnabled = now.disabled === true && /,\s*disabled\s*=/i.test(step.spec);
       const former = {
         ...(before.ok && revertible(before.value, step.pool)),
@@ -87,7 +87,10 @@ export function unrevertedPools(
   });
 }
 
-/** The last declaration without what must stay when growth is rolled back: the limits that protect hosts among the added addresses. */
+/**
+ * Returns the properties of the last declaration that a new one may reset. If the new one rolls back a pool's growth,
+ * `range` and the exclusions in the added space must stay, because they protect hosts there.
+ */
 function revertible(last: Pool, pool: Pool): Partial<Pool> {
   if (!isWider(last, pool)) return last;
   const { range: _, exclude = [], ...rest } = last;
@@ -118,7 +121,8 @@ function prefixProblem(now: Existing, pool: Pool): string | undefined {
   const { name, prefix } = now;
   if (pool.prefix === prefix) return undefined;
   if (isWider(pool, now)) {
-    // The pool grows first, and gets its properties a moment later.
+    // A pool grows a moment before it gets its new properties. Only `disabled` or a range prevents allocation
+    // meanwhile.
     const isHeld = now.disabled === true || now.range !== undefined;
     const excludesNew = pool.exclude?.some((each) => !covers(prefixOf(prefix), prefixOf(each)));
     if (isHeld || !(excludesNew || pool.range || pool.static)) return undefined;
@@ -127,7 +131,7 @@ function prefixProblem(now: Existing, pool: Pool): string | undefined {
       `Apply it with the prefix ${prefix} and disabled=true first, and then as it is now.`
     );
   }
-  // After `hedgerow pool grow` or a rollback, a declaration names a prefix that the pool had.
+  // Accept an earlier prefix of the pool. A declaration names one after `hedgerow pool grow`, or when it is reverted.
   if (now.grownFrom?.includes(pool.prefix)) return undefined;
   return (
     `The prefix of pool ${name} cannot change from ${prefix} to ${pool.prefix}: a pool can only grow to a prefix that contains it. ` +

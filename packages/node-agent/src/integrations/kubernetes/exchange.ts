@@ -14,9 +14,9 @@ export interface Exchange {
   readonly method: string;
   readonly path: string;
   readonly body?: unknown;
-  /** Until the response headers arrive, including the connection. Milliseconds. */
+  /** The timeout for connecting and receiving the response headers, in milliseconds. */
   readonly headersMs: number;
-  /** Until the response ends. Milliseconds. */
+  /** The timeout for the whole response, in milliseconds. */
   readonly totalMs: number;
   readonly signal: AbortSignal;
   /** Receives a 200 response line by line, in place of `Reply.text`. If `onLine` throws, the request fails. */
@@ -30,15 +30,21 @@ export interface Reply {
   readonly retryAfter: string | undefined;
 }
 
-/** Node then sends ten TCP probes a second apart, so a watch on a dead machine fails after about 25 s. */
+/**
+ * The idle time before TCP keepalive begins. Node then sends ten probes a second apart, so a watch on a dead machine
+ * fails after about 25 s.
+ */
 const keepAliveMs = 15_000;
 
-/** Uses a new connection, so that a retry can reach another API server. Code: `kubernetes-down`. */
+/**
+ * Sends one request to the Kubernetes API. It uses a new connection, so that a retry can reach another API server.
+ * Code: `kubernetes-down`.
+ */
 export function exchange(
   { host, port, ca, token }: Access,
   { method, path, body, headersMs, totalMs, signal, stream }: Exchange,
 ): Promise<Result<Reply>> {
-  // Not an import: loading TLS would slow the start of every command.
+  // Load the module on demand, because importing TLS would slow the start of every command.
   const { request } = process.getBuiltinModule('node:https');
   // The only patches are server-side applies, and JSON is YAML.
   const type = method === 'PATCH' ? 'application/apply-patch+yaml' : 'application/json';

@@ -49,12 +49,15 @@ const leaveAnnotation = 'hedgerow.dev/leave';
 const pageSize = 200;
 /** A watch that lasted this long resets the backoff. */
 const steadyMs = 30_000;
-/** After these failures the version is still valid, and a new list would only add load. */
+/**
+ * The failures after which a watch resumes from its last resource version. Listing all Nodes again would only add load.
+ */
 const resumable: readonly string[] = ['kubernetes-down', 'kubernetes-busy'];
 
 /**
- * Follows the Nodes until the signal, which must be the client's too. The result returns them, or undefined from a failure until the
- * next watch opens. `tell` receives each failure, unless it repeats the last one. `firstPauseMs` starts the backoff.
+ * Watches the Kubernetes Nodes until the signal aborts, which the client must use too. The returned function gives the
+ * current Nodes, or undefined between a failure and the next watch. `tell` receives each failure, unless it repeats the
+ * last one. `firstPauseMs` is the first pause of the backoff.
  */
 export function watchNodes(
   client: KubernetesClient,

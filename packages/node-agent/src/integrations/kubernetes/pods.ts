@@ -34,7 +34,10 @@ export interface PodAddress {
 const networkStatus = 'k8s.v1.cni.cncf.io/network-status';
 const pageSize = 200;
 
-/** Leaves out pods that have finished or use the host's network. Codes: those of `KubernetesClient.ask`. */
+/**
+ * Lists the addresses of all pods, except pods that have finished or use the host's network. Codes: those of
+ * `KubernetesClient.ask`.
+ */
 export async function readPodAddresses(
   client: KubernetesClient,
 ): Promise<Result<readonly PodAddress[]>> {
@@ -70,7 +73,10 @@ function addressesOf({ metadata, spec, status }: Pod): readonly PodAddress[] {
   return validAddresses([...texts]).map((address) => ({ address, holder }));
 }
 
-/** Anyone who creates a pod can write the annotation, so a malformed one must not stop the caller. */
+/**
+ * Reads the addresses in Multus' network status annotation. A malformed annotation is ignored, because any user who
+ * creates a pod can write it.
+ */
 function furtherAddresses(annotation: string = '[]'): readonly string[] {
   try {
     const networks: readonly { readonly ips?: readonly unknown[] }[] = JSON.parse(annotation);

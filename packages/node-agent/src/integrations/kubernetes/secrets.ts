@@ -1,4 +1,7 @@
-/** Secrets that several pods may fill at once: the first one counts, and the others read what it wrote. */
+/**
+ * Reads and writes Kubernetes Secrets that several pods may fill at once. The first write wins, and the other pods read
+ * its value.
+ */
 import { ok, type Result } from '@hedgerow/core';
 import type { KubernetesClient } from './client.ts';
 
@@ -9,7 +12,7 @@ export interface Secret {
     readonly resourceVersion: string;
     readonly annotations?: Readonly<Record<string, string>>;
   };
-  /** Base64, by key. */
+  /** The Secret's values in base64, by key. */
   readonly data?: Readonly<Record<string, string>>;
 }
 
@@ -24,7 +27,10 @@ export function valueIn({ data }: Secret, key: string): Buffer | undefined {
   return value ? Buffer.from(value, 'base64') : undefined;
 }
 
-/** Reads it, and creates it empty if it is missing. RBAC can limit an apply to one name, which it cannot do for a POST. */
+/**
+ * Reads a Secret, and creates it empty if it is missing. It uses a server-side apply, because RBAC can limit that to
+ * one name, but not a POST.
+ */
 export async function openSecret(client: KubernetesClient, name: string): Promise<Result<Secret>> {
   const read = await readSecret(client, name);
   if (read.ok || read.error.code !== 'not-found') return read;

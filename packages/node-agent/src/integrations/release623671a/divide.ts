@@ -17,20 +17,21 @@ import {
 import { decodeGenesis, encodeGenesis, type Founder } from '@hedgerow/core/membership';
 import { type NodeExport, type OldPool, type Part, prefixesIn } from './nodeExport.ts';
 
-/** The new cluster. */
+/** The cluster that replaces one of release 0.1.0, with its space divided among the founders. */
 export interface Division {
   readonly cluster: string;
   readonly network: string;
   readonly pools: readonly OldPool[];
   readonly founders: readonly (Founder & { readonly name: string })[];
-  /** Space that no export names. The first founder has it. */
+  /** The space that no node's export file names. The first founder receives it. */
   readonly unclaimed: readonly Part[];
 }
 
 type Member = Pick<NodeExport, 'member' | 'name'>;
 
 /**
- * `gone`: names or ids of members without an export, which the operator confirms to be off. Codes: `input`, `unknown-member`,
+ * Divides the pools of a 0.1.0 cluster among its members, according to their export files. `gone` has the names or ids
+ * of members without an export, which the operator confirms to be off. Codes: `input`, `unknown-member`,
  * `exports-missing`, `exports-conflict`.
  */
 export function divide(given: readonly NodeExport[], gone: readonly string[]): Result<Division> {
@@ -100,7 +101,10 @@ function checkSet(first: NodeExport, exports: readonly NodeExport[]): Result<nev
   return undefined;
 }
 
-/** A member without an export may still run, and allocate from space that the new cluster would take for its own. */
+/**
+ * Checks that each member has an export file or is confirmed to be off. Any other member may still run, and allocate
+ * from space that the new cluster would also use.
+ */
 function checkComplete(
   exports: readonly NodeExport[],
   gone: readonly string[],

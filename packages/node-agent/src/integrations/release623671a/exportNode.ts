@@ -1,4 +1,6 @@
-/** The first step on each node: its old agent ends permanently, and what it owns is written down. */
+/**
+ * The first step of importing a node of release 0.1.0: disables its old agent permanently, and exports what it owns.
+ */
 import { ok, type Result } from '@hedgerow/core';
 import { formatPrefix, mergePrefixes } from '@hedgerow/core/address';
 import type { Founder } from '@hedgerow/core/membership';
@@ -15,8 +17,9 @@ export interface ExportPlan {
 }
 
 /**
- * With `isDry` it only reads. Otherwise the export is answered after the database is marked: an old agent that started later
- * could trade blocks, and the export would be wrong. May be repeated. Codes: those of `withOldNode` and `checkFounding`.
+ * Exports what a node of release 0.1.0 owns. It first marks the database so that no old agent can start, because that
+ * agent could transfer blocks and make the export wrong. With `isDry` it only reads. It may be repeated. Codes: those
+ * of `withOldNode` and `checkFounding`.
  */
 export function exportNode(places: Places, isDry: boolean): Promise<Result<ExportPlan>> {
   return withOldNode(places, ({ database, place, exported, addresses }) => {
@@ -30,7 +33,10 @@ export function exportNode(places: Places, isDry: boolean): Promise<Result<Expor
   });
 }
 
-/** All members, with the space of this one alone: what can be checked before its agent is retired. */
+/**
+ * Lists all members as founders, with only this node's space filled in. That much of the new genesis can be checked
+ * before the old agent is disabled.
+ */
 function foundersSeenFrom(exported: NodeExport): readonly Founder[] {
   const { pools, blocks, holdDown, reserve, members } = exported;
   const own = pools.flatMap(({ name: pool }) =>

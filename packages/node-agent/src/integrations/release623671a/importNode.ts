@@ -1,6 +1,7 @@
 /**
- * The second step on each node: it becomes a founder of the new cluster, with its old key. The new database is made in a folder of
- * the state directory and replaces the old one by one rename. An import that is killed before that starts again from nothing.
+ * The second step of importing a node of release 0.1.0: the node becomes a founder of the new cluster, with its old
+ * key. The new database is built in a folder of the state directory, and replaces the old one by one rename. An import
+ * that is killed before that starts again from nothing.
  */
 import { closeSync, existsSync, linkSync, openSync, readSync, renameSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -56,7 +57,7 @@ export function foundFromExports(
     const named = founders.map(({ member, prefixes }) => ({ member, prefixes }));
     const fits = checkFounding({ cluster, pools }, named);
     if (!fits.ok) return fits;
-    // As for `init`, a key that is there already is the authority: the operator's own, or that of a founding that was killed.
+    // Use an existing authority key, as `init` does. It is the operator's own, or was left by a run that was killed.
     const authorityKey = authorityKeyPath(node.stateDir);
     const given = existsSync(authorityKey) ? { authorityKey } : {};
     return importNode(node, isDry, (stateDir) =>
@@ -65,7 +66,10 @@ export function foundFromExports(
   });
 }
 
-/** Joins the cluster that another node founded from the exports. `isDry` as above. Codes: also those of `joinCluster`. */
+/**
+ * Joins the cluster that another node founded from the exports of 0.1.0 nodes. With `isDry` it only checks. Its codes
+ * include those of `joinCluster`.
+ */
 export function joinAsFounder(
   places: Places,
   token: string,
@@ -125,7 +129,10 @@ async function importNode(
   }
 }
 
-/** A founder starts with all its space in reserve, which others may be granted. Its blocks are committed before any agent runs. */
+/**
+ * Fills the new database in `staging`, and marks the node's blocks as open before any agent runs. Otherwise a founder
+ * starts with all its space in reserve, which could be granted to other members.
+ */
 function fill(staging: string, { exported, bootId, place }: OldNode): Result<unknown> {
   const state = openState(staging);
   if (!state.ok) return state;

@@ -1,5 +1,5 @@
 /**
- * The import of a cluster of the release 623671a, whose state no later agent opens. It becomes a new cluster with the same pools,
+ * The import of a cluster of release 0.1.0 (623671a), whose state no later agent opens. It becomes a new cluster with the same pools,
  * in which the old members are founders.
  *
  * Why no address is live twice: a block has live addresses only on the node that has it in use, and a node without an agent

@@ -1,11 +1,13 @@
-/** The file that one node of 623671a contributes to the new cluster. It holds no secret. */
+/**
+ * The export file, in which a node of release 0.1.0 (623671a) tells the new cluster what it owns. It holds no secret.
+ */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Prefix, parseCidr, prefixOf } from '@hedgerow/core/address';
 import * as z from 'zod';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 
-/** The first field of an export. */
+/** Identifies the format of an export file, as the value of its first field. */
 export const exportFormat = 'hedgerow/623671a-export/1';
 
 /** A prefix of a pool. */
@@ -14,7 +16,7 @@ export interface Part {
   readonly prefix: string;
 }
 
-/** A pool of 623671a had these properties and no others. */
+/** A pool of release 0.1.0, which had only these properties. */
 export interface OldPool {
   readonly name: string;
   readonly prefix: string;

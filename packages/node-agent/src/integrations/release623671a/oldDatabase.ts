@@ -1,4 +1,4 @@
-/** Reads the database of release 623671a (schema 2). It has its own validators, because the current ones may change. */
+/** Reads the database of release 0.1.0 (schema 2). It has its own validators, because the current ones may change. */
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
@@ -7,9 +7,9 @@ import { decode } from 'cborg';
 import * as z from 'zod';
 import { exportFormat, type NodeExport, type Part, partShape, poolShape } from './nodeExport.ts';
 
-/** What the database says. */
+/** The state of a node, as read from a database of release 0.1.0. */
 export interface OldState {
-  /** Its `blocks` are the committed ones; the run directory may have more. */
+  /** The export according to the database alone. The run directory may have more blocks than it lists. */
   readonly stored: NodeExport;
   /** Blocks that the agent had put into the run directory of this boot and not taken out. */
   readonly published: readonly Part[];
@@ -36,7 +36,7 @@ const estateShape = z.object({
   sealed: z.boolean().optional(),
 });
 
-/** Codes: `storage-corrupt`. */
+/** Reads a node's state from a database of release 0.1.0. Code: `storage-corrupt`. */
 export function readOldState(
   database: DatabaseSync,
   path: string,

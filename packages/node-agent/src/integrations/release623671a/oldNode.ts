@@ -1,4 +1,7 @@
-/** A node of 623671a, opened for one step of its import. The lock on its database keeps out agents and other imports. */
+/**
+ * Opens a node of release 0.1.0 for one step of its import. The lock on its database keeps out agents and other
+ * imports.
+ */
 import { existsSync, statSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Result, refuse } from '@hedgerow/core';
@@ -24,7 +27,7 @@ export interface Places {
   readonly runDir: string;
 }
 
-/** A node of 623671a whose database is open and locked. */
+/** A node of release 0.1.0 whose database is open and locked. */
 export interface OldNode {
   readonly stateDir: string;
   readonly bootId: string;
@@ -54,7 +57,7 @@ export async function withOldNode<T>(
   const opened = openDatabase(path);
   if (!opened.ok) return opened.error.code === 'storage-busy' ? running(path) : opened;
   try {
-    // Another import may have replaced the file while this one waited for the lock.
+    // Compare the inode, because another import may have replaced the file while this one waited for the lock.
     const node = statSync(path).ino === ino ? readNode(places, opened.value) : running(path);
     return node.ok ? await work(node.value) : node;
   } finally {

@@ -1,4 +1,4 @@
-/** The run directory of a node of 623671a: which blocks and addresses it has, and its conversion. */
+/** Reads the blocks and addresses in a run directory of release 0.1.0, and converts it to the current format. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix, prefixOf } from '@hedgerow/core/address';
 import {
@@ -36,7 +36,10 @@ const agentShape = z.object({
 });
 const poolFileShape = z.object({ restMs: z.number() });
 
-/** Refuses a directory that does not show all live addresses of this node. Code: `run-directory`. */
+/**
+ * Reads the blocks and addresses in a run directory of release 0.1.0. Refuses a directory that does not show all live
+ * addresses of this node. Code: `run-directory`.
+ */
 export function readOldClaims(place: RunPlace, { stored, published }: OldState): Result<OldClaims> {
   const lost = published.find(({ pool, prefix }) => {
     const state = blockState(nodeFiles, place, pool, prefixOf(prefix));
@@ -72,8 +75,8 @@ export function readOldClaims(place: RunPlace, { stored, published }: OldState):
 }
 
 /**
- * Converts the run directory, so that the current plugin allocates there and that of 623671a refuses. Idempotent. Code:
- * `run-directory`.
+ * Converts the run directory, so that the current plugin allocates there and that of release 0.1.0 refuses. It may be
+ * repeated. Code: `run-directory`.
  */
 export function convertRunDirectory(place: RunPlace, { pools }: NodeExport): Result<void> {
   const agent = readJson(agentPath(place.root), agentShape);
@@ -98,7 +101,7 @@ export function convertRunDirectory(place: RunPlace, { pools }: NodeExport): Res
   );
 }
 
-/** False when no agent has run since the machine started. */
+/** True if the run directory of this boot exists, which shows that an agent has run since the machine started. */
 function isThere(place: RunPlace): boolean {
   return nodeFiles.lstat(place.boot) !== 'ENOENT';
 }

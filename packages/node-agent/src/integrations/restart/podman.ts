@@ -51,7 +51,7 @@ export async function findWaiting(exec: Exec): Promise<Result<readonly PodmanCon
   return ok(all.value.filter(wantsToRun).filter(isOurs).filter(isDue));
 }
 
-/** Makes one attempt for each container, and returns those that still wait. */
+/** Tries once to start each container, and returns those that need another attempt. */
 export async function startWaiting(
   exec: Exec,
   waiting: readonly PodmanContainer[],
@@ -91,7 +91,7 @@ async function inspectAll(exec: Exec): Promise<Result<readonly PodmanContainer[]
 }
 
 function usesHedgerow({ name, driver, ipam_options: ipam }: Network): boolean {
-  // The CNI backend does not report the allocator of a ptp network, such as the one that `up` writes.
+  // Recognize the ptp network of `up` by its name, because Podman's CNI backend does not report its allocator.
   if (driver === 'ptp' && name === 'hedgerow') return true;
   return driver === 'hedgerow' || ipam?.driver === 'hedgerow-ipam';
 }

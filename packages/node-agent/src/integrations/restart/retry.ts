@@ -5,7 +5,7 @@ import { enter, nodeHost } from '../../allocator/ground.ts';
 /** The blocks that this node allocates from: none, only its offline blocks, or all. */
 export type Supply = 'none' | 'offline' | 'all';
 
-/** Reads the run directory, so it needs no running agent. */
+/** Returns which blocks this node can allocate from. It reads the run directory, so it needs no running agent. */
 export function supplyOf(runDir: string): Supply {
   const place = enter({ host: nodeHost, root: runDir, network: '' });
   if (!place.ok) return 'none';
@@ -19,7 +19,7 @@ export const tickMs = 1_000;
 /** The pause after a failed attempt doubles up to this many ticks. */
 const longestPause = 30;
 
-/** Repeats an attempt until it succeeds. The first attempt needs no request. */
+/** Repeats an attempt until it succeeds. The first attempt runs without a call of `request`. */
 export class Retry {
   /** True until an attempt has left nothing to do. */
   #isPending = true;
@@ -40,14 +40,16 @@ export class Retry {
     this.#isPending = true;
   }
 
-  /** Makes an attempt if one is due. A change of the supply ends the pause. */
+  /**
+   * Makes an attempt if one is due. The pause between attempts ends early when the node's `Supply` of blocks changes.
+   */
   async tick(): Promise<void> {
     if (!this.#isPending) return;
     const supply = this.#supply();
     if (supply !== this.#lastSupply) this.#pause = 1;
     this.#lastSupply = supply;
     this.#waited += 1;
-    // A node that is not ready may still have blocks of some pools, so it also tries occasionally.
+    // Try occasionally even without a supply, because a node that is not ready may still have blocks of some pools.
     if (this.#waited < (supply === 'none' ? longestPause : this.#pause)) return;
     this.#waited = 0;
     this.#isPending = false;
