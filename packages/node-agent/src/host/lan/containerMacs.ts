@@ -13,7 +13,10 @@ export type ContainerMacs = (
 /** How long one scan of all processes is reused. Milliseconds. */
 const scanMs = 1_000;
 
-/** Lists the interfaces of the namespace, or else reads /proc of a process in it. */
+/**
+ * Returns a lookup of a container's MAC addresses. It lists the interfaces of the container's network namespace, or
+ * else reads /proc of a process in that namespace.
+ */
 export function containerMacs(): ContainerMacs {
   let scan: Promise<AddressesSeen> | undefined;
   return async (address, { netns, netnsState }) => {
@@ -45,7 +48,7 @@ async function linksIn(netns: string): Promise<readonly LinkRow[] | undefined> {
       ...(mac && { address: mac }),
       linkinfo: { info_kind: kind },
     }));
-  // Without the static plugin, this needs CAP_SYS_ADMIN.
+  // Fall back to `nsenter`, which needs CAP_SYS_ADMIN, if the statically linked plugin cannot list the interfaces.
   try {
     const args = [`-n${netns}`, 'ip', '-json', '-details', 'link', 'show'];
     return JSON.parse((await promisify(execFile)('nsenter', args, { timeout: 2_000 })).stdout);
@@ -54,14 +57,20 @@ async function linksIn(netns: string): Promise<readonly LinkRow[] | undefined> {
   }
 }
 
-/** From `ip -json -details link show`. A VM behind a bridge or tap device has a MAC address that the namespace does not show. */
+/**
+ * Returns the MAC addresses in the output of `ip -json -details link show`. Undefined if a bridge or tap device may
+ * lead to a VM, whose MAC address the namespace does not show.
+ */
 export function macsOfLinks(links: readonly LinkRow[]): readonly string[] | undefined {
   if (links.some(({ linkinfo }) => /bridge|tun|tap/.test(linkinfo?.info_kind ?? '')))
     return undefined;
   return links.flatMap(({ address }) => address ?? []);
 }
 
-/** From /proc/PID/net/if_inet6, if every link-local address is derived from a MAC address (RFC 4291, appendix A). */
+/**
+ * Derives MAC addresses from the link-local addresses in /proc/PID/net/if_inet6. Undefined unless each of those is
+ * built from a MAC address (RFC 4291, appendix A).
+ */
 export function macsOfLinkLocals(text: string): readonly string[] | undefined {
   const lines = text.split('\n').filter((line) => line.startsWith('fe80'));
   const macs = lines.flatMap((line) => {

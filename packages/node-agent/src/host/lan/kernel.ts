@@ -12,7 +12,7 @@ export interface Target {
   readonly device: string;
 }
 
-/** One entry with a MAC address. Those without one (FAILED, INCOMPLETE) name no machine, and are left out. */
+/** An entry of the kernel's neighbour table. Entries without a MAC address (FAILED, INCOMPLETE) are left out. */
 export interface Entry extends Target {
   readonly mac: string;
   /** `reachable`: the machine answered. `static`: an administrator wrote the entry. `cached`: it may be out of date. */
@@ -64,34 +64,36 @@ function entryOf(
   return address.ok ? [{ ...targetOf(address.value, device), mac, state }] : [];
 }
 
-/** The address on this interface. */
+/** Pairs an address with an interface of this host. */
 export function targetOf(address: Address, device: string): Target {
   return { text: formatAddress(address), address, device };
 }
 
-/** Identifies an entry: the same address can have one on each interface. */
+/** Identifies an entry of the neighbour table, in which one address can have an entry for each interface. */
 export function keyOf({ text, device }: Target): string {
   return `${text} ${device}`;
 }
 
-/** What a survey needs from the host. */
+/** The operations on the kernel's neighbour table that the search for foreign machines needs. */
 export interface Kernel {
-  /** The IPv4 table as text, without starting a process. */
+  /** Reads the IPv4 neighbour table as text, without starting a process. */
   arp(): string;
-  /** The table of both families, with states. */
+  /** Reads the neighbour table of both address families, with the state of each entry. */
   table(): Promise<readonly Entry[]>;
-  /** Makes the kernel probe these existing entries again immediately. False if that is not permitted. */
+  /** Makes the kernel probe these existing neighbour entries again immediately. False if that is not permitted. */
   reconfirm(targets: readonly Target[]): Promise<boolean>;
-  /** Starts the resolution of addresses that have no entry. An existing entry is confirmed some seconds later. */
+  /** Makes the kernel resolve these addresses by ARP or NDP. It confirms an existing entry only some seconds later. */
   resolve(targets: readonly Target[]): void;
 }
 
-/** RFC 863. */
+/** The port of the discard service (RFC 863), to which probes are sent. */
 export const discardPort = 9;
-/** Datagrams to unresolved addresses stay in the socket's send buffer, which holds about 256. */
+/**
+ * The most datagrams to send from one socket. Those to unresolved addresses stay in its buffer, which holds about 256.
+ */
 const perSocket = 64;
 
-/** The network namespace of this process. */
+/** Accesses the neighbour table in the network namespace of this process. */
 export const hostKernel: Kernel = {
   arp: () => readFileSync('/proc/self/net/arp', 'utf8'),
   async table() {

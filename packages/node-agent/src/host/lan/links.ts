@@ -14,7 +14,10 @@ export interface Link {
 }
 
 const controlCount = 8n;
-/** A MAC address is a proxy if it answers for this many control addresses. Real machines may win the others. */
+/**
+ * A MAC address counts as an ARP proxy if it answers for this many of a link's `controls`. It need not answer for all,
+ * because real machines may answer first for some.
+ */
 const leastProxied = 3;
 
 /** The links that the pools share with other machines. Bridges that serve only this host's containers do not count. */
@@ -60,7 +63,10 @@ export interface ArpProxy {
   readonly mac: string;
 }
 
-/** Finds the link's proxies in the neighbour table, indexed by `keyOf`. One silent control address rules any out. */
+/**
+ * Finds the link's ARP proxies in `entries`, the neighbour table indexed by `keyOf`. There are none if any address in
+ * `link.controls` is silent.
+ */
 export function proxiesOn(link: Link, entries: ReadonlyMap<string, Entry>): readonly ArpProxy[] {
   const macs = link.controls.flatMap((control) => entries.get(keyOf(control))?.mac ?? []);
   if (macs.length < link.controls.length) return [];

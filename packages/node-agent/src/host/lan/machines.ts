@@ -12,22 +12,28 @@ import { type Target, targetOf } from './kernel.ts';
 export interface Machine extends Target {
   readonly pool: string;
   readonly mac: string;
-  /** Its last answer; 0 for a static entry of the table. */
+  /** When the machine last answered; 0 for a static entry of the neighbour table. */
   readonly seenAtMs: number;
-  /** An answer from this time on confirms it. Absent once it is confirmed. */
+  /** From this time on, a further answer confirms that the machine exists. Absent once it is confirmed. */
   readonly confirmFromMs?: number;
 }
 
-/** The least time between a machine's first answer and the one that confirms it. */
+/** The least time between a foreign machine's first answer and the second, which confirms that it exists. */
 export const confirmMs = 2_000;
-/** Replaces `confirmMs` if the agent may not reconfirm entries. The kernel then takes up to 53 s to expire one. */
+/**
+ * Replaces `confirmMs` if the agent lacks permission to reprobe neighbour entries. The kernel then takes up to 53 s to
+ * expire one.
+ */
 export const slowConfirmMs = 60_000;
-/** A confirmed machine is asked this often. */
+/** The interval between probes of a foreign machine that is confirmed to exist. */
 const recheckMs = 3_600_000;
-/** A confirmed machine keeps its address this long after its last answer. */
+/** How long the address of a confirmed foreign machine stays withheld after its last answer. */
 export const rememberMs: number = 24 * recheckMs;
 
-/** The machine after it has answered. `afterMs`: the time until a new machine can be confirmed. */
+/**
+ * Updates what is known of a foreign machine after an answer. `afterMs` is the time until a further answer can confirm
+ * a new machine.
+ */
 export function answered(
   known: Machine | undefined,
   seen: Omit<Machine, 'confirmFromMs'>,

@@ -17,7 +17,7 @@ export interface ProbeTarget extends Target {
   readonly via?: string;
 }
 
-/** One datagram per second. The kernel gives up on a neighbour after 3 s. */
+/** The number of datagrams for each target, one per second. The kernel gives up on a neighbour after 3 s. */
 const attempts = 4;
 /** The socket errors which mean that the address is unreachable, and not that the probe failed. */
 const absent: ReadonlySet<string> = new Set(['EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'EACCES']);
@@ -79,7 +79,7 @@ async function beginResolving(
   };
 }
 
-/** Only a connected socket receives ICMP errors, so each target has its own. */
+/** Sends UDP probes to the targets. Each has its own socket, because only a connected socket receives ICMP errors. */
 async function send(targets: readonly ProbeTarget[], signal: AbortSignal): Promise<Set<string>> {
   const answered = new Set<string>();
   const sockets = new Map<Socket, (error: NodeJS.ErrnoException | null) => void>();

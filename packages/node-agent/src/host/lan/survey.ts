@@ -10,46 +10,51 @@ import { type Entry, type Kernel, keyOf, parseArp, type Target, targetOf } from 
 import { type ArpProxy, type Link, linkOf, proxiesOn } from './links.ts';
 import { answered, confirmMs, isDue, isGone, type Machine, slowConfirmMs } from './machines.ts';
 
-/** `free` and `allocated`: this node owns the address. `other`: it would not allocate it in any case. */
+/**
+ * How this node uses an address. It owns one that is `free` or `allocated`, and would never allocate an `other` one.
+ */
 export type Standing = 'free' | 'allocated' | 'other';
 
-/** The result of a survey. */
+/** The foreign machines and ARP proxies that were found on this host's networks. */
 export interface Findings {
-  /** In address order. */
+  /** The foreign machines, in address order. */
   readonly machines: readonly Machine[];
   readonly proxies: readonly ArpProxy[];
 }
 
-/** What a survey needs. */
+/** What the search for foreign machines needs from the agent and the host. */
 export interface SurveyPorts {
   readonly kernel: Kernel;
   links(): readonly Link[];
-  /** Returns a function that is valid until the next `await`. */
+  /** Returns a function that tells whether an address is free or allocated here. It is valid until the next `await`. */
   standings(): (pool: string, address: Address) => Standing;
   /** The MAC addresses of the container that has this address. Undefined if they cannot be determined. */
   macsOf(pool: string, address: Address): Promise<readonly string[] | undefined>;
-  /** Wall clock. */
+  /** Returns the wall-clock time in milliseconds. */
   nowMs(): number;
   sleep(ms: number): Promise<void>;
-  /** Called at the end of each look that read the table. */
+  /** Receives the findings at the end of each round that has read the neighbour table. */
   onFindings(findings: Findings): void;
 }
 
-/** The survey of one host. */
+/** Searches this host's networks for foreign machines that use this node's addresses. */
 export interface Survey {
-  /** Does what is due. `isFull`: read the tables although nothing seems to have changed. Calls must not overlap. */
+  /**
+   * Runs one round of the search. With `isFull`, it reads the neighbour tables even if nothing seems to have changed.
+   * Calls must not overlap.
+   */
   look(isFull: boolean): Promise<void>;
-  /** Queues the free addresses of a block, to be resolved by the next looks. */
+  /** Queues the free addresses of a block, so that the next calls of `look` probe them. */
   probe(pool: string, block: Prefix): void;
   /** Forgets the machine at this address, until it answers again. */
   forget(text: string): void;
 }
 
-/** A look waits this long for answers. Later ones are found by the next look. Milliseconds. */
+/** How long one round waits for ARP and NDP answers, in milliseconds. The next round finds later ones. */
 const answerMs = 100;
 /** An address without an answer after this time is silent. By default, the kernel gives up after 3 s. */
 const silentMs = 4_000;
-/** The interval between reads of the IPv6 table, which are costly because they start `ip`. Milliseconds. */
+/** The interval between reads of the IPv6 neighbour table, in milliseconds. Each is costly because it starts `ip`. */
 const fullLookMs = 10_000;
 /** The most addresses to probe at once. Each creates a neighbour entry, and by default the table holds 1,024. */
 export const maxProbes = 256;
@@ -66,7 +71,10 @@ interface Asked extends Question {
   readonly isFresh: boolean;
 }
 
-/** Creates a survey. `isUnused`: this node has never allocated, so the first look can trust cached entries. */
+/**
+ * Creates the search for foreign machines. `isUnused` says that this node has never allocated, so that the first round
+ * can trust cached neighbour entries.
+ */
 export function createSurvey(
   ports: SurveyPorts,
   remembered: readonly Machine[],
@@ -77,10 +85,10 @@ export function createSurvey(
 
 class HostSurvey implements Survey {
   readonly #ports: SurveyPorts;
-  /** By address. */
+  /** The known foreign machines, by address. */
   readonly #machines: Map<string, Machine>;
   readonly #askedAtMs = new Map<string, number>();
-  /** These four are by `keyOf`. */
+  /** The neighbour table as last read. This map and the next three are indexed by `keyOf`. */
   #entries: ReadonlyMap<string, Entry> = new Map();
   readonly #asked = new Map<string, Asked>();
   readonly #toProbe = new Map<string, Question>();
@@ -153,7 +161,7 @@ class HostSurvey implements Survey {
     return this.#ports.links().flatMap((link) => proxiesOn(link, this.#entries));
   }
 
-  /** The entries for addresses of this node, except those of proxies. */
+  /** Returns the neighbour entries for addresses of this node, except those of ARP proxies. */
   #ownEntries(): readonly (Entry & { readonly pool: string; readonly standing: Standing })[] {
     const [links, standingOf] = [this.#ports.links(), this.#ports.standings()];
     const proxies = this.#proxies();
@@ -196,7 +204,7 @@ class HostSurvey implements Survey {
     return [...this.#machines.values()].flatMap((machine) => {
       const { text, address, pool } = machine;
       if (!isDue(machine, this.#askedAtMs.get(text) ?? 0, nowMs)) return [];
-      // The address may have moved to another interface, or this host off the network.
+      // Find the link again: the address may have moved to another interface, or this host may have left the network.
       const links = this.#ports.links();
       const target = [machine, ...links]
         .map(({ device }) => targetOf(address, device))
@@ -208,7 +216,7 @@ class HostSurvey implements Survey {
     });
   }
 
-  /** Takes the next addresses to probe from the queue. Skips those with an entry, which `#suspects` covers. */
+  /** Takes the next addresses to probe from the queue. Skips those with a neighbour entry, which `#suspects` checks. */
   #probes(others: number): readonly Question[] {
     const standingOf = this.#ports.standings();
     const probes: Question[] = [];
@@ -221,7 +229,10 @@ class HostSurvey implements Survey {
     return probes;
   }
 
-  /** A link is tested for a proxy when it is probed, or when one MAC address has answered for two addresses; at most every 10 minutes. */
+  /**
+   * Chooses the addresses with which to test links for an ARP proxy. A link is tested when it is probed, or when one
+   * MAC address has answered for two addresses, but at most every 10 minutes.
+   */
   #controls(probes: readonly Question[]): readonly Target[] {
     const nowMs = this.#ports.nowMs();
     return this.#ports.links().flatMap((link) => {
@@ -277,7 +288,7 @@ class HostSurvey implements Survey {
     }
     for (const text of this.#askedAtMs.keys())
       if (!this.#machines.has(text)) this.#askedAtMs.delete(text);
-    // A static entry counts for as long as it exists, and is never stored.
+    // A static neighbour entry counts as a foreign machine for as long as it exists, and is never stored.
     const written = this.#ownEntries()
       .filter(({ state, standing }) => state === 'static' && standing === 'free')
       .filter(({ text }) => !this.#machines.has(text))

@@ -32,24 +32,27 @@ export interface AddressInUse {
   readonly path?: string;
 }
 
-/** The result of one look. */
+/** The addresses that one scan of this machine's network namespaces found. */
 export interface AddressesSeen {
   readonly addresses: readonly AddressInUse[];
-  /** What could not be inspected, and why. Undefined if the look was complete. */
+  /** Which namespaces could not be inspected, and why. Undefined if all were read. */
   readonly unseen?: string | undefined;
 }
 
-/** What a look has found so far. */
+/** What a scan of the network namespaces has found so far. */
 interface Found {
   readonly addresses: AddressInUse[];
   readonly problems: string[];
 }
 
-/** A namespace may end, or its name be reused, while it is read. After this many attempts it counts as unseen. */
+/**
+ * The most attempts to read a namespace before it is reported as `unseen`. It may end, or its name be reused,
+ * meanwhile.
+ */
 const mostTries = 3;
 const mostNamed = 3;
 
-/** Looks at all namespaces but this process' own. */
+/** Lists the addresses in all network namespaces of this machine, except that of this process. */
 export async function addressesSeen(): Promise<AddressesSeen> {
   const found: Found = { addresses: [], problems: [] };
   if (process.pid === 1)
@@ -71,7 +74,7 @@ export async function addressesSeen(): Promise<AddressesSeen> {
   return { addresses, unseen: [...problems.slice(0, mostNamed), ...more].join('; ') };
 }
 
-/** Maps each live address to its namespace's path, or to ''. Refuses with `blind` if the look was incomplete. */
+/** Maps each live address to its namespace's path, or to ''. Refuses with `blind` if a namespace could not be read. */
 export async function addressesHere(): Promise<Result<ReadonlyMap<string, string>>> {
   const { addresses, unseen } = await addressesSeen();
   if (unseen !== undefined) return refuse('blind', `Cannot inspect all containers: ${unseen}.`);
@@ -138,7 +141,7 @@ async function readProcesses(
     const stat = closed.length === 0 ? undefined : netStatOf(pid);
     if (inode === undefined ? stat !== undefined && stats.has(stat) : read.has(inode)) return;
     const texts = addressesOfProcess(pid);
-    // The process has ended or moved meanwhile.
+    // Discard the result if the process has ended or changed its namespace meanwhile.
     if (namespaceOf(pid) !== inode) return;
     if (texts === undefined && machineNamespaces.isAbsent(`/proc/${pid}/net/stat`)) return;
     if (texts === undefined) found.problems.push(`/proc/${pid}/net cannot be read`);

@@ -25,12 +25,12 @@ import { inTurns, type Steps } from '../../support/turns.ts';
 export interface NamedClaim {
   readonly attachment: Attachment;
   readonly claim: string;
-  /** '' when the caller named none. */
+  /** The path of the network namespace, or '' if the ADD named none. */
   readonly netns: string;
   /** The identity of the namespace and of its directory, as the ADD observed them. */
   readonly sight?: NamespaceSight;
   readonly pool: string;
-  /** When it was made, by the wall clock. */
+  /** When the claim was made, by the wall clock. */
   readonly madeMs: number;
   /** The name of its pod or container, if the runtime supplied one. */
   readonly pod?: string;

@@ -47,24 +47,27 @@ import {
 } from './successors.ts';
 import type { Blind, LeakCollector, Namespaces } from './types.ts';
 
-/** What the collector works on. */
+/** The dependencies of the leak collector. */
 export interface CollectorOptions {
   readonly files: Files;
   readonly place: RunPlace;
   readonly namespaces: Namespaces;
   readonly claims: ClaimList;
-  /** Monotonic milliseconds. */
+  /** Returns a monotonic time in milliseconds. */
   readonly nowMs: () => number;
   /** Lists the addresses in the machine's other network namespaces. Default: `addressesHere`. */
   readonly addresses?: typeof addressesHere;
 }
 
-/** Two looks must be this far apart. A little less than the minute between looks, which is not exact. */
+/**
+ * The least time between the two checks that must find a namespace missing before its claims are released. It is a
+ * little less than the minute between checks, which is not exact.
+ */
 export const apartMs = 55_000;
 /** Claims to handle per turn of the event loop. Releasing one takes dozens of file operations. */
 const leaksPerTurn = 8;
 
-/** Creates a collector. It continues from the observations that earlier agents stored on this boot. */
+/** Creates the leak collector. It continues from the namespace observations that earlier agents stored on this boot. */
 export function createCollector(options: CollectorOptions): LeakCollector {
   const collector = new Collector(options);
   let last: Promise<unknown> = Promise.resolve();
@@ -86,9 +89,11 @@ export function createCollector(options: CollectorOptions): LeakCollector {
 /** What is known about a claim whose namespace is missing from its path. */
 interface Absence {
   readonly sinceMs: number;
-  /** A look since `sinceMs` found the namespace unused. It has therefore ended, even if its inode is in use again. */
+  /**
+   * True if a check since `sinceMs` found the namespace unused. It has then ended, even if its inode is in use again.
+   */
   readonly isOver: boolean;
-  /** Claims that had an interface of the same name behind the same inode at the first look. */
+  /** The claims that had the same interface name and namespace inode when the namespace was first found missing. */
   readonly namesakes: Namesakes;
 }
 
@@ -100,15 +105,15 @@ interface Ended {
   readonly isReplaced: boolean;
 }
 
-/** The claims of one look, by what their paths show. */
+/** The claims in one leak check, grouped by whether their namespace is still at its path. */
 interface Judged {
-  /** May include claims that are also in `replaced`. */
+  /** The claims that have a namespace at their path. Some may also be in `replaced`. */
   readonly seen: readonly NamedClaim[];
   readonly gone: readonly NamedClaim[];
   readonly replaced: ReadonlySet<NamedClaim>;
 }
 
-/** What one look found. */
+/** What the current leak check has found. */
 interface Now {
   readonly namesakesOf: (named: NamedClaim) => Namesakes;
   readonly used: ReadonlySet<string> | Blind;
@@ -118,7 +123,7 @@ interface Now {
 
 class Collector {
   readonly #options: CollectorOptions;
-  /** Where each claim's namespace was last observed. Loaded from the run directory at the first look. */
+  /** Where each claim's namespace was last observed. The first leak check loads it from the run directory. */
   #sights: Map<string, Sight> | undefined;
   /** Claims whose namespace is missing. */
   #absences: Map<string, Absence> = new Map();
@@ -127,14 +132,14 @@ class Collector {
     this.#options = options;
   }
 
-  /** Appends to `reports`, if given. */
+  /** Runs one leak check, which releases nothing with `isDry`. Appends its results to `reports`, if given. */
   async look(isDry: boolean, reports: LeakReport[] | undefined): Promise<void> {
     const { namespaces, files, place, nowMs, addresses = addressesHere } = this.#options;
     const tell = (named: NamedClaim, state: LeakReport['state'], reason: string): void => {
       reports?.push(leakReport(files, place, named, state, reason));
     };
     const claims = await this.#options.claims();
-    // Take the time before reading any path, so that one slow look never counts as two.
+    // Take the time before reading any path, so that one slow leak check never counts as two.
     const lookedMs = nowMs();
     const { seen, gone, replaced } = await this.#judge(claims, (named, reason) =>
       tell(named, 'kept', reason),

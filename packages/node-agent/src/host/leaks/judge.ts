@@ -13,11 +13,11 @@ import type { Blind, NamespaceDirectory, Namespaces } from './types.ts';
 export type Verdict =
   | { readonly kind: 'present'; readonly sight: Sight }
   | { readonly kind: 'gone' }
-  /** The name leads to another namespace than it did. */
+  /** The path now leads to a different namespace than when it was last observed. */
   | { readonly kind: 'replaced' }
   | { readonly kind: 'unknown'; readonly reason: string };
 
-/** One look: each directory is read once. */
+/** The state of one leak check, which reads each directory of namespaces only once. */
 export interface Look {
   readonly namespaces: Namespaces;
   readonly directories: Map<string, NamespaceDirectory | Blind>;
@@ -63,13 +63,13 @@ function otherDirectory(path: string): Verdict {
   };
 }
 
-/** Why the path of a namespace tells nothing about its end, or undefined. */
+/** Returns why this path cannot show whether its namespace has ended, or undefined if it can. */
 function pathProblem(netns: string): string | undefined {
   if (netns === '') return 'the caller specified no namespace';
   if (!netns.startsWith('/') || posix.normalize(netns) !== netns || netns.endsWith('/')) {
     return `${netns} is not a plain absolute path`;
   }
-  // The process may exit while others remain in its namespace, and its PID may be reused.
+  // A path in /proc proves nothing: its process may exit while others remain in the namespace, and PIDs are reused.
   if (netns.startsWith('/proc/'))
     return `${netns} refers to a process, which may exit while its namespace remains`;
   return undefined;

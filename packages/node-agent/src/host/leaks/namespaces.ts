@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { eachInTurns } from '../../support/turns.ts';
 import type { Blind, Namespaces } from './types.ts';
 
-/** Linux, include/uapi/linux/magic.h: NSFS_MAGIC. */
+/** The file system type of a namespace file: NSFS_MAGIC in Linux's include/uapi/linux/magic.h. */
 const nsfs = 0x6e736673;
 
 /** The namespaces of the machine that this process runs on. */
@@ -61,7 +61,7 @@ export function inodeOrProblem(path: string): string | Blind | undefined {
 
 /** Namespaces that processes are in. */
 export interface Seen {
-  /** The processes of each, by inode. */
+  /** The PIDs in each network namespace, by the namespace's inode. */
   readonly members: ReadonlyMap<string, readonly string[]>;
   /** The PIDs of processes whose namespace this process may not read. */
   readonly closed: readonly string[];
@@ -127,7 +127,10 @@ interface Mounted {
   readonly path: string;
 }
 
-/** proc_pid_mountinfo(5): the fourth field of a namespace is `net:[inode]`, the fifth is where it is mounted. Rejects without /proc. */
+/**
+ * Lists the network namespaces that are mounted for a process. In proc_pid_mountinfo(5), the fourth field is
+ * `net:[inode]` and the fifth is the mount point. Rejects without /proc.
+ */
 export async function mountedNamespaces(pid = 'self'): Promise<readonly Mounted[]> {
   const text = await readFile(`/proc/${pid}/mountinfo`, 'utf8');
   const mounts: Mounted[] = [];
@@ -149,7 +152,7 @@ export async function hasOwnRoot(): Promise<boolean> {
   return own !== first;
 }
 
-/** The kernel writes white space and backslashes in octal. */
+/** Decodes a path from mountinfo, in which the kernel writes white space and backslashes in octal. */
 function unescaped(path: string): string {
   return path.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)));
 }

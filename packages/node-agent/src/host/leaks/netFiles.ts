@@ -17,13 +17,15 @@ export function addressesOfProcess(process: string): readonly string[] | undefin
   return [...ofTrie(trie), ...ofList(readNetFile(process, 'if_inet6') ?? '')];
 }
 
-/** Local IPv4 addresses: `|-- 10.0.0.5`, and `/32 host LOCAL` among the routes below it. */
+/**
+ * Reads the local IPv4 addresses from `fib_trie`. Each is a line like `|-- 10.0.0.5` with `/32 host LOCAL` below it.
+ */
 export function ofTrie(text: string): readonly string[] {
   const found = text.matchAll(/\|-- ([\d.]+)\n(?: +\/32 .*\n)*? +\/32 host LOCAL/g);
   return [...new Set([...found].map(([, address = '']) => address))];
 }
 
-/** proc_net(5): an IPv6 address begins each line, as 32 hex digits. */
+/** Reads the IPv6 addresses from `if_inet6`, in which each line begins with one as 32 hex digits. */
 export function ofList(text: string): readonly string[] {
   const found = text.matchAll(/^([\da-f]{32}) /gm);
   return [...found].map(([, digits = '']) => digits.replaceAll(/(.{4})(?!$)/g, '$1:'));

@@ -13,12 +13,15 @@ import {
 } from '@hedgerow/core/claims';
 import { probeNetwork } from '../../support/holderNames.ts';
 
-/** The abstract socket of the probe with this container id. */
+/** Names the abstract socket that stays open while the packet probe of `doctor` with this container id runs. */
 export function probeSocket(id: string): string {
   return `\0${probeNetwork}-${id}`;
 }
 
-/** Call it only when the probe's interface is gone. There is no cooldown, which would exhaust a small pool and delay `leave`. */
+/**
+ * Releases the addresses of a packet probe of `doctor`, whose interface must be gone. It skips the cooldown, which
+ * would exhaust a small pool and delay `leave`.
+ */
 export function releaseProbe(files: Files, place: RunPlace, id: string): void {
   const listed = listAttachments(files, place, probeNetwork);
   for (const { attachment, claims } of typeof listed === 'string' ? [] : listed) {
@@ -28,14 +31,17 @@ export function releaseProbe(files: Files, place: RunPlace, id: string): void {
   }
 }
 
-/** Releases the addresses of killed probes. The cooldown applies, because the kernel removes their interfaces a moment later. */
+/**
+ * Releases the addresses of `doctor`'s packet probes that were killed. The cooldown applies, because the kernel removes
+ * their interfaces a moment later.
+ */
 export async function releaseKilledProbes(files: Files, place: RunPlace): Promise<void> {
   const listed = listAttachments(files, place, probeNetwork);
   for (const { attachment } of typeof listed === 'string' ? [] : listed)
     if (await hasEnded(attachment)) detach(files, place, attachment);
 }
 
-/** Only a refused connection proves the end. */
+/** True if the probe's socket refuses a connection. No other error proves that the probe's process has ended. */
 function hasEnded({ containerId }: Attachment): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(probeSocket(containerId), () => {

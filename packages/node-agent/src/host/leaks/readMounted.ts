@@ -10,10 +10,13 @@ import type { Blind } from './types.ts';
 export type Reading = readonly string[] | Blind;
 
 const limits = { timeout: 5_000, killSignal: 'SIGKILL', maxBuffer: 64 * 1024 * 1024 } as const;
-/** Keeps a command line well below the kernel's limit. */
+/** The most namespace paths to pass to one process, which keeps its command line well below the kernel's limit. */
 const pathsPerCall = 1_000;
 
-/** One reading per path. Netlink needs CAP_NET_ADMIN and the static plugin; the fallback, `nsenter`, needs CAP_SYS_ADMIN. */
+/**
+ * Reads the addresses of the network namespace at each path. Netlink needs CAP_NET_ADMIN and the statically linked
+ * plugin. The fallback, `nsenter`, needs CAP_SYS_ADMIN.
+ */
 export async function readMounted(paths: readonly string[]): Promise<readonly Reading[]> {
   const readings: Reading[] = [];
   for (let at = 0; at < paths.length; at += pathsPerCall)
@@ -41,7 +44,7 @@ export async function readLinks(
   });
 }
 
-/** See scripts/plugin/addresses.c. */
+/** Has the plugin read the addresses of these namespaces over netlink. Its side is in scripts/plugin/addresses.c. */
 async function byNetlink(paths: readonly string[]): Promise<readonly Reading[]> {
   const lines = await netlinkLines('list-addresses', paths);
   return paths.map((_, at) => {
@@ -58,7 +61,7 @@ async function netlinkLines(verb: string, paths: readonly string[]): Promise<rea
   return error === null ? stdout.split('\n').slice(0, -1) : [];
 }
 
-/** `denied`: this process can enter no namespace. */
+/** Reads a namespace's addresses with `nsenter`. Returns `denied` if this process may not enter any namespace. */
 async function byEntering(path: string): Promise<readonly string[] | 'denied' | undefined> {
   const files = ['fib_trie', 'if_inet6'].map((name) => `/proc/self/net/${name}`).filter(existsSync);
   const options = { ...limits, env: { ...process.env, LC_ALL: 'C' } };

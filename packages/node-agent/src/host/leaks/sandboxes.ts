@@ -10,13 +10,13 @@ import type { RunPlace } from '@hedgerow/core/claims';
 import { judge, type Look } from './judge.ts';
 import { machineNamespaces, mountedNamespaces } from './namespaces.ts';
 
-/** A network namespace. `path` is '' where only its processes keep it. */
+/** A container's network namespace. `path` is '' if it is not mounted, and only its processes keep it alive. */
 export interface Sandbox {
   readonly path: string;
   readonly inode: string;
 }
 
-/** `directory`: the identity of the directory in which `path` was seen. */
+/** A sandbox as the run directory stores it. `directory` identifies the directory in which `path` was seen. */
 type Noted = Sandbox & { readonly directory: string };
 
 /** The mounted network namespaces but this process' own. Container runtimes mount the namespace of every sandbox. */
@@ -56,7 +56,10 @@ export function noteSandboxes(
   renameSync(`${path}.new`, path);
 }
 
-/** Those of the addresses whose sandbox may still exist, or whose note cannot be read. Removes the notes of the others. */
+/**
+ * Selects the addresses whose sandbox may still exist, or whose file from `noteSandboxes` is unreadable. Removes the
+ * files of the other addresses.
+ */
 export async function inSandboxes(
   place: RunPlace,
   addresses: readonly string[],
@@ -80,7 +83,10 @@ export async function inSandboxes(
   );
 }
 
-/** Processes keep a namespace alive after its name is removed. An inode under another name belongs to a later namespace. */
+/**
+ * Returns a test for whether an inode is that of a namespace that lost its name, but that processes keep alive. An
+ * inode that is mounted under another name belongs to a later namespace.
+ */
 async function unnamedNamespaces(): Promise<(inode: string) => boolean> {
   const used = await machineNamespaces.inUse();
   if ('problem' in used) return () => true;

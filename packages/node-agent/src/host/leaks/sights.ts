@@ -7,16 +7,16 @@ import { eachInTurns } from '../../support/turns.ts';
 
 /** An observation of a namespace at its path. */
 export interface Sight {
-  /** Identity of the directory that its name was in. */
+  /** Identifies the directory in which the namespace was mounted. */
   readonly directory: string;
   readonly inode: string;
-  /** True while it may be the namespace of a later container: see `successors.ts`. */
+  /** True if the observed namespace may be that of a later container at the same path. `noteDoubt` sets it. */
   readonly isDoubtful: boolean;
 }
 
 const maxBytes = 16 * 1024 * 1024;
 
-/** Reads the stored observations, by claim id. Empty if there is no file. */
+/** Reads where each claim's namespace was last observed, by claim id. Empty if nothing is stored. */
 export async function readSights(files: Files, place: RunPlace): Promise<Map<string, Sight>> {
   const sights = new Map<string, Sight>();
   await eachInTurns(readAll(files, place).split('\n'), (line) => {
@@ -45,7 +45,7 @@ function parseLine(line: string): readonly [string, Sight] | undefined {
   return [claim, { directory, inode, isDoubtful: doubt !== undefined }];
 }
 
-/** Replaces the file, unless `sights` equals `before`. */
+/** Stores the namespace observations in the run directory, unless `sights` equals `before`. */
 export async function writeSights(
   files: Files,
   place: RunPlace,

@@ -11,7 +11,10 @@ export type Namesakes = ReadonlyMap<string, string>;
 
 const none: Namesakes = new Map();
 
-/** Indexes the claims whose namespace is present. The result finds the namesakes of any claim in constant time. */
+/**
+ * Indexes the claims whose namespace is present. The returned function finds, in constant time, the claims with the
+ * same interface name and namespace inode as a given claim.
+ */
 export async function indexNamesakes(
   present: readonly NamedClaim[],
   inodeOf: (named: NamedClaim) => string,
@@ -19,7 +22,7 @@ export async function indexNamesakes(
   const keyOf = (named: NamedClaim): string => `${inodeOf(named)} ${named.attachment.ifname}`;
   const index = new Map<string, Map<string, string>>();
   await eachInTurns(present, (named) => {
-    // This name stands for no real interface, and many attachments of one namespace may have it.
+    // Skip this placeholder name: it stands for no real interface, and many attachments of one namespace may have it.
     if (named.attachment.ifname === onlyInterface) return;
     const key = keyOf(named);
     index.set(key, (index.get(key) ?? new Map()).set(named.claim, named.attachment.containerId));
@@ -28,8 +31,8 @@ export async function indexNamesakes(
 }
 
 /**
- * True if a claim of another container was a namesake at both looks. One look is not enough: an ADD that is under way may yet be
- * refused because the interface exists.
+ * True if, in both leak checks, another container had a claim with the interface name and namespace inode of `gone`.
+ * One check is not enough, because an ADD that is under way may yet fail on the existing interface.
  */
 export function isSucceeded(gone: NamedClaim, first: Namesakes, now: Namesakes): boolean {
   for (const [claim, container] of first)
@@ -72,8 +75,8 @@ function isFollowed({ attachment, madeMs }: NamedClaim, latest: NamedClaim | und
 }
 
 /**
- * Marks an outlived claim's observation as doubtful, because it may show the later container's namespace. An
- * observation from before the claim was outlived stays certain.
+ * Marks the observation of a claim's namespace as doubtful if a later container has the same path and interface name,
+ * because it may show that container's namespace. An earlier observation stays certain.
  */
 export function noteDoubt(
   { claim }: NamedClaim,

@@ -27,7 +27,7 @@ const pool = {
   subnet: 'pool',
 } as const;
 
-/** Everything that a test may turn. */
+/** A fake machine whose namespaces, containers and faults a test controls. */
 export class TestMachine {
   nowMs = 1_000_000;
   readonly files: MemoryFiles = createMemoryFiles({ nowMs: () => this.nowMs });
@@ -36,9 +36,9 @@ export class TestMachine {
   readonly names: Map<string, string> = new Map();
   /** Inodes that processes are in. */
   readonly used: Set<string> = new Set();
-  /** Addresses that containers have set. */
+  /** The addresses that are configured in containers. */
   readonly set: Set<string> = new Set();
-  /** By path of a directory; `/run/netns` is there from the start. */
+  /** The id of each directory of namespaces, by path. `/run/netns` exists from the start. */
   readonly directories: Map<string, string> = new Map([['/run/netns', '0:1']]);
   /** Why a directory, or /proc, cannot be read. */
   blind: string | undefined;
@@ -47,7 +47,7 @@ export class TestMachine {
   blindAddresses: string | undefined;
   /** True: an ADD sees which namespace it is for, as the plugin does. */
   isSeenByAdd = false;
-  /** Called before the last look at a name. */
+  /** Called before the leak collector's final check of a namespace's path. */
   beforeLastLook: () => void = () => {};
   #claims = 0;
   #inodes = 4_026_531_840;
@@ -78,7 +78,7 @@ export class TestMachine {
         : { problem: this.blindProc },
   };
 
-  /** A collector as after a start of the agent. */
+  /** Creates a new leak collector, as a restart of the agent does. */
   collector(files: Files = this.files): LeakCollector {
     const { place, namespaces } = this;
     const addresses = async () =>
@@ -122,7 +122,7 @@ export class TestMachine {
     return inode;
   }
 
-  /** The address that an ADD answers; `held` where it is refused because the container has one. */
+  /** Runs an ADD and returns the address, or `held` if the ADD is refused because the container has one. */
   add(container: string, netns: string): string {
     return this.addFor({ network: 'pods', containerId: container, ifname: 'eth0' }, netns);
   }
@@ -144,7 +144,7 @@ export class TestMachine {
     return must(held).map(({ address }) => formatAddress(address))[0] ?? '';
   }
 
-  /** Files that tell which file of which file system namespaces and their directories are. */
+  /** Wraps the fake file system so that `lstat` reports the device and inode of namespaces and their directories. */
   #seeing(): Files {
     const { files, names, directories } = this;
     const about = { nlink: 1, mtimeMs: 0, mode: 0o444, uid: 0 };
@@ -162,7 +162,7 @@ export class TestMachine {
     detach(this.files, this.place, { network: 'pods', containerId: container, ifname: 'eth0' });
   }
 
-  /** Addresses that are held. */
+  /** Lists the allocated addresses. */
   held(): readonly string[] {
     const entries = [...listEntries(this.files, this.place)];
     return entries.filter(({ claim }) => claim !== '').map(({ address }) => formatAddress(address));

@@ -26,11 +26,11 @@ export interface Namespaces {
   inUse(): Promise<ReadonlySet<string> | Blind>;
 }
 
-/** The collector. */
+/** Releases the claims of containers that ended without a DEL. */
 export interface LeakCollector {
   /**
-   * Checks every attachment's namespace, and releases the claims whose namespace was gone in two looks. With `isDry`,
-   * it only reports what it would release. Looks never overlap.
+   * Checks every attachment's namespace, and releases the claims whose namespace was gone in two checks. With `isDry`,
+   * it only reports what it would release. Checks never overlap.
    */
   look(isDry: boolean): Promise<readonly LeakReport[]>;
   /** Like `look(false)`, without the cost of building reports. */

@@ -9,11 +9,11 @@ import { namesIn } from '../../support/files.ts';
 export interface Interfaces {
   /** True if the interface has a default route. */
   isUplink(name: string): boolean;
-  /** Made by a container runtime, a CNI plugin or a hypervisor: its addresses mean nothing elsewhere. */
+  /** True if a container runtime, CNI plugin or hypervisor made the interface. Other hosts cannot use its addresses. */
   isContainers(name: string): boolean;
-  /** Has hardware below it, so there is a network behind it. */
+  /** True if the interface is a physical device or is built on one, so that it leads to a real network. */
   hasHardware(name: string): boolean;
-  /** Deprecated, temporary or a duplicate: an IPv6 address that will not be there for long. */
+  /** True for an IPv6 address that will not last, because it is deprecated, temporary or a duplicate. */
   isPassing(address: string): boolean;
 }
 
@@ -25,7 +25,7 @@ const guestPorts = /^(veth|vnet|tap|lxc|cali|fwpr|vxlan|dummy)/;
 
 /** Flags of an address in /proc/net/if_inet6: temporary, duplicate, deprecated. */
 const passingFlags = 0x01 | 0x08 | 0x20;
-/** RTF_REJECT: such a default route leads nowhere. */
+/** The route flag RTF_REJECT. A default route with this flag leads nowhere. */
 const rejects = 0x0200;
 /** The most bytes to read of a table in /proc. Default routes come first, and there may be many other routes. */
 const maxRead = 64 * 1024;
@@ -65,13 +65,13 @@ function uplinksOf(
   });
 }
 
-/** A bridge that has no port to the outside. */
+/** True for a bridge that has no port to a network outside this host. */
 function isGuestBridge(folder: string): boolean {
   if (!existsSync(join(folder, 'bridge'))) return false;
   return namesIn(join(folder, 'brif')).every((port) => guestPorts.test(port));
 }
 
-/** Hardware itself, or an interface on top of some: a VLAN, a bond, a bridge. */
+/** True for a physical interface, and for a VLAN, bond or bridge on top of one. */
 function hasHardware(folder: string, depth = 0): boolean {
   if (existsSync(join(folder, 'device'))) return true;
   if (depth > 4) return false;

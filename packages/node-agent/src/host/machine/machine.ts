@@ -6,12 +6,12 @@ import { namesIn, textOrEmpty } from '../../support/files.ts';
 
 const machineFiles = ['etc/machine-id', 'sys/class/dmi/id/product_uuid'];
 
-/** The buses on which Linux lists the ACPI device VMGENCTR. */
+/** The directories in which Linux lists the ACPI device VMGENCTR, which provides the VM generation id. */
 const deviceFolders = ['sys/bus/acpi/devices', 'sys/bus/platform/devices'];
 /** The files in which some kernels expose the VM generation id. Mainline Linux 6.18 has the driver, but no file. */
 const generationFiles = ['vm_gen_counter/generation_id', 'generation_id'];
 
-/** Reads the ids below `root`. */
+/** Reads the ids that identify this machine from the file system at `root`. */
 export function readMachine(root = '/'): MachineIds {
   const machine = firstOf(machineFiles.map((path) => join(root, path)));
   const generation = firstOf(generationPaths(root));
@@ -28,11 +28,11 @@ function generationPaths(root: string): readonly string[] {
   });
 }
 
-/** The first file that has an id: hex digits and dashes, not all the same. */
+/** Returns the first valid id in these files. It consists of dashes and hex digits that are not all the same. */
 function firstOf(paths: readonly string[]): string | undefined {
   for (const path of paths) {
     const text = textOrEmpty(path).trim().toLowerCase();
-    // Images that are yet to be started say "uninitialized"; broken firmware says 0000... or ffff...
+    // Skip placeholders: an image that has not booted says "uninitialized", and broken firmware 0000... or ffff...
     if (/^[0-9a-f-]{32,64}$/.test(text) && new Set(text.replaceAll('-', '')).size > 1) return text;
   }
   return undefined;

@@ -16,10 +16,10 @@ import { hostPrefixes, type MemberBody } from '@hedgerow/core/entries';
 import type { Pool } from '@hedgerow/core/pool';
 import { single, validAddresses } from '../../support/addresses.ts';
 
-/** What other members tell of their hosts. */
+/** The host addresses that other members announce, by member. */
 export type HostsOfMembers = ReadonlyMap<MemberId, Pick<MemberBody, 'nodeAddresses' | 'inPools'>>;
 
-/** What this host tells others to keep back: its addresses that containers would get. */
+/** Returns this host's addresses that a pool could allocate. The node announces them so that members withhold them. */
 export function ownInPools(
   pools: readonly Pool[],
   { addresses }: { readonly addresses: readonly Address[] },
@@ -28,8 +28,8 @@ export function ownInPools(
 }
 
 /**
- * The addresses of a member's host in a pool. No more than half of the pool: who lies about its host must not take the
- * pool from all others.
+ * Returns the host addresses that a member announces inside a pool. They are capped at half of the pool, so that a
+ * Byzantine member cannot make the others withhold all of it.
  */
 export function toldIn(
   pool: Pick<Pool, 'prefix'>,
@@ -41,7 +41,7 @@ export function toldIn(
   return inside.length === 0 ? [] : noMoreThan(mergePrefixes(inside), sizeNumber(whole) / 2);
 }
 
-/** True for an address that containers get, by what the pool says. */
+/** True if the pool's settings allow allocating this address to a container. */
 export function isGiven(pool: Pool, address: Address): boolean {
   return whyKept(pool, address) === undefined;
 }

@@ -18,7 +18,7 @@ export interface KernelAccess {
 /** The exit status of a missing program, as in a shell. */
 export const notInstalled = 127;
 
-/** The network namespace of this process. */
+/** Accesses the real kernel, in the network namespace of this process. */
 export const thisKernel: KernelAccess = {
   async run(program, args, input = '') {
     if (program === 'ip') return runIp(args, input);

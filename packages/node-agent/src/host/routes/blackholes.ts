@@ -9,7 +9,7 @@ import { type KernelAccess, showRows } from './access.ts';
 import { routeProtocol } from './kernel.ts';
 import { batchRepair, type Repair } from './repair.ts';
 
-/** The table of the modes that export nothing. */
+/** The routing table for blackhole routes in all route modes except `export`. */
 export const blackholeTable = 4710;
 
 interface Row {
@@ -25,7 +25,7 @@ export interface Blackholes {
   readonly prefixes: readonly string[];
 }
 
-/** Compares our blackholes and policy rules inside these pools, in all tables. */
+/** Plans the repair of Hedgerow's blackhole routes and policy rules inside these pools, in all routing tables. */
 export async function planBlackholes(
   kernel: KernelAccess,
   pools: readonly string[],
@@ -57,7 +57,7 @@ export async function planBlackholes(
       }),
     );
     const added = [...wanted].filter((line) => !present.has(line));
-    // The rule for the main table comes first and goes last, so that live containers are never hidden.
+    // Delete in reverse order. Without the main table's rule, the blackholes' rule would cut off running containers.
     const stale = [...present].filter((line) => !wanted.has(line)).reverse();
     const deleted = stale.map((line) => line.replace(' add ', ' delete '));
     repairs.push(...batchRepair(kernel, `ip -${family}`, [...added, ...deleted]));
@@ -75,7 +75,7 @@ function routeLine(prefix: string, table: number): string {
   return `route add blackhole ${prefix} table ${table} proto ${routeProtocol}`;
 }
 
-/** The kernel's own rule for the main table has priority 32766. */
+/** Returns the `ip` command that adds a pool's policy rule, ahead of the kernel's rule for the main table (32766). */
 function ruleLine(pool: string, table: number): string {
   const rank = table === mainTable ? 'suppress_prefixlength 0 priority 32764' : 'priority 32765';
   return `rule add to ${pool} table ${table} ${rank} protocol ${routeProtocol}`;

@@ -32,7 +32,7 @@ interface Unroutable {
   readonly reason: string;
   /** Its owner has not announced itself yet, so a route from before this cluster was imported may still be right. */
   readonly isUnannounced?: true;
-  /** This host or another member has each address that the owner announced. */
+  /** Set if every address that the owner announced belongs to this host or to another member. */
   readonly isAddressTaken?: true;
 }
 
@@ -132,7 +132,7 @@ export function onlyRouted(
     return !networks.some((network) => isThere(network, prefix, pool, via));
   };
   const wanted = routes.filter(({ prefix, via, tunnel }) => isRouted(prefix, tunnel?.host ?? via));
-  // A container bridge has the route for its whole subnet, so only longer prefixes can lead to a member that owns all of it.
+  // Split a route into halves if a container bridge has the same prefix, because only longer prefixes beat its route.
   const taken = new Set(networks.map(({ prefix }) => formatPrefix(prefix)));
   const split = (route: Route): readonly Route[] => {
     const parts = taken.has(route.prefix) ? halves(prefixOf(route.prefix)) : undefined;
@@ -152,7 +152,7 @@ function isThere(
 ): boolean {
   if (!covers(network.prefix, prefix)) return false;
   if (pool === undefined || !isPodBridge(network, pool)) return true;
-  // A bridge that also has the next hop is the network between the hosts.
+  // If the next hop is on the bridge too, the bridge is the network between the hosts, and not only a pod bridge.
   const hop = via === undefined ? undefined : parseAddress(via);
   return hop?.ok === true && contains(network.prefix, hop.value);
 }

@@ -12,7 +12,7 @@ import { tunnelDevice } from './tunnel.ts';
 
 type Pools = readonly Pick<Pool, 'prefix' | 'grownFrom'>[];
 
-/** The state for a member of the cluster. */
+/** Computes the routes, tunnel and firewall rules that the kernel of a member should have. */
 export function desiredState(inputs: KernelInputs): KernelState {
   const { network, options, pools, script } = inputs;
   const { preserveSource } = options;
@@ -31,13 +31,18 @@ export function desiredState(inputs: KernelInputs): KernelState {
   return withIsolation(state, inputs);
 }
 
-/** The state for an agent that manages nothing: the routes of an earlier start go, and the firewall stays as it is. */
+/**
+ * Returns the desired kernel state for an agent that manages no networking. The routes of an earlier start are removed,
+ * and the firewall stays as it is.
+ */
 export function unmanagedState(network: string, pools: Pools): KernelState {
   const prefixes = pools.map(({ prefix }) => prefix);
   return { network, pools: prefixes, ...noRouting, tables: [], firewall: undefined, forwarded: [] };
 }
 
-/** The state after `leave` or `down`: nothing that an agent of this cluster wrote remains. */
+/**
+ * Returns the desired kernel state after `leave` or `down`, in which nothing remains that this cluster's agent wrote.
+ */
 export function emptyState(network: string, pools: Pools): KernelState {
   return {
     ...unmanagedState(network, pools),

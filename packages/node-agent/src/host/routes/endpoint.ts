@@ -35,7 +35,8 @@ export function announcedEndpoints(
   const advertised = hostsIn(advertise);
   if (advertised.length === 0 || hosts.length === 0) return hosts;
   const isLocal = advertised.every((address) => hosts.includes(address));
-  // An interface that comes up after the agent must not look like NAT.
+  // Keep an earlier announcement of only these addresses, so that an interface that comes up late does not look like
+  // NAT.
   const wasLocal = previous.join() === advertised.join();
   if (isLocal || wasLocal) return advertised;
   return [...new Set([...advertised, ...hosts])].slice(0, maxTold);
@@ -52,13 +53,13 @@ export function preferAdvertised(
   return both.length > 0 ? both : announced;
 }
 
-/** The family of the outer packets: IPv4, unless all of this node's endpoints are IPv6. */
+/** The address family of the tunnel's outer packets: IPv4, unless all of this node's endpoints are IPv6. */
 export function outerFamily(endpoints: readonly string[]): 4 | 6 {
   const families = endpoints.map(isIP);
   return families.includes(6) && !families.includes(4) ? 6 : 4;
 }
 
-/** The source of the outer packets, if the options allow only one. */
+/** The source address of the tunnel's outer packets, if the options allow only one. */
 export function configuredSource(options: Options): string | undefined {
   const endpoints = configuredEndpoints(options);
   const sources = endpoints.filter((address) => isIP(address) === outerFamily(endpoints));

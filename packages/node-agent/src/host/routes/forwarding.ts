@@ -5,7 +5,10 @@ import type { FirewallRule } from './iptables.ts';
 import type { KernelOptions, KernelState } from './state.ts';
 import type { ScriptState } from './upScript.ts';
 
-/** The option decides. Without it, the script of 0.2.0 does; without either, the firewall stays as it is. */
+/**
+ * Computes the firewall rules and the address families to forward, from the option `forwarding`. If that is unset, the
+ * firewall script that `up` of 0.2.0 installed decides. Without either, the firewall stays as it is.
+ */
 export function desiredForwarding(
   option: KernelOptions['forwarding'],
   script: ScriptState,
@@ -30,12 +33,21 @@ export function desiredForwarding(
 const forwardFirst = { table: 'filter', chain: 'FORWARD', place: 'first' } as const;
 const forwardLast = { ...forwardFirst, place: 'last' } as const;
 const sourceNat = { table: 'nat', chain: 'POSTROUTING', place: 'last' } as const;
-/** At each start, Docker puts its chains ahead of our rules in FORWARD, and this one first. */
+/**
+ * Places a rule in DOCKER-USER. At each start, Docker puts its chains ahead of our rules in FORWARD, and this one
+ * first.
+ */
 const dockerUser = { ...forwardFirst, chain: 'DOCKER-USER', isOptional: true } as const;
-/** Here Docker 28 drops packets from untrusted interfaces, such as those of another runtime's containers. */
+/**
+ * Places a rule in the raw table, where Docker 28 drops packets from untrusted interfaces, such as those of another
+ * runtime's containers.
+ */
 const dockerRaw = { table: 'raw', chain: 'PREROUTING', place: 'first', isOptional: true } as const;
 
-/** Traffic between pools passes first. Other traffic is accepted last, so the user's rules and Docker's isolation apply to it. */
+/**
+ * Returns the firewall rules for one pool. Traffic between pools is accepted first. Other traffic is accepted last, so
+ * that the user's rules and Docker's isolation apply to it.
+ */
 function rulesOf(pool: string, all: readonly string[]): readonly FirewallRule[] {
   const family = familyOf(pool);
   const betweenPools = all

@@ -17,7 +17,7 @@ import { placeOfScriptRule } from './upScript.ts';
 
 type Place = 'first' | 'last';
 
-/** One rule. Rules of one chain and place keep the order of their list. */
+/** One iptables rule. Rules with the same chain and `place` are written in the order of their list. */
 export interface FirewallRule {
   readonly family: 4 | 6;
   readonly table: 'filter' | 'nat' | 'raw';
@@ -26,7 +26,7 @@ export interface FirewallRule {
   readonly place: Place;
   /** Matches and target, as `iptables-restore` reads them. */
   readonly text: string;
-  /** Skipped on a host without this chain. */
+  /** If set, the rule is skipped on a host that lacks its chain. */
   readonly isOptional?: true;
 }
 
@@ -35,7 +35,10 @@ export interface Firewall {
   readonly rules: readonly FirewallRule[];
   /** The prefixes whose packets firewalld should forward. */
   readonly sources: readonly string[];
-  /** How to treat the rules of 0.2.0's script. With `await`, ours stay as they are until the script has added some. */
+  /**
+   * How to treat the rules of the firewall script that `up` of 0.2.0 installed. With `await`, the agent's rules stay as
+   * they are until the script has added its own.
+   */
   readonly scriptRules: 'replace' | 'keep' | 'await';
 }
 
@@ -44,7 +47,10 @@ interface Cluster {
   readonly pools: readonly string[];
 }
 
-/** Compares the rules of one family. A repair changes one table in one transaction, so no packet meets half of it. */
+/**
+ * Plans the repair of the iptables rules of one address family. Each table changes in one transaction, so that no
+ * packet sees a partial change.
+ */
 export async function planFirewall(
   kernel: KernelAccess,
   cluster: Cluster,
@@ -64,7 +70,7 @@ export async function planFirewall(
   for (const table of ['filter', 'nat', 'raw']) {
     const chains: Chains = tables.get(table) ?? new Map();
     const own = wanted.filter((rule) => rule.table === table);
-    // iptables omits such a table, so each round would add the rules again.
+    // Fail for an incompatible table. iptables does not list its rules, so each round would add ours again.
     if (own.length > 0 && listing.includes(`${table}' is incompatible`))
       throw new Error(`${program} cannot read the table ${table}, which was changed with nft`);
     const byChain = Map.groupBy(own, ({ chain }) => chain);
@@ -102,7 +108,10 @@ function parseTables(listing: string): ReadonlyMap<string, Chains> {
   return tables;
 }
 
-/** `iptables-save` lists a built-in chain only once its table has been used. */
+/**
+ * True if this built-in chain exists. It needs its own query, because `iptables-save` omits a table that was never
+ * used.
+ */
 async function hasUnusedChain(
   kernel: KernelAccess,
   program: string,
@@ -134,7 +143,9 @@ function commentOf(network: string, { place, text }: FirewallRule): string {
   return `${tunnelDevice(network)}-${place}-${hash('sha256', text).slice(0, 8)}`;
 }
 
-/** If any of our rules in the chain differs, all are written again, because their order matters. */
+/**
+ * Returns the changes for one iptables chain. If any of our rules differs, all are rewritten, because order matters.
+ */
 function chainChanges(
   network: string,
   chain: string,
@@ -159,7 +170,9 @@ function chainChanges(
   return [...ofScript, ...own.map(deletion), ...additions];
 }
 
-/** How many rules of other programs precede ours of this place. Undefined if the chain has none of ours there. */
+/**
+ * Counts the rules of other programs that precede our group of rules `place`. Undefined if the chain lacks that group.
+ */
 function othersAhead(present: readonly PresentRule[], place: Place): number | undefined {
   const at = present.findIndex((rule) => rule.place === place);
   return at < 0 ? undefined : present.slice(0, at).filter(({ owner }) => owner === 'other').length;

@@ -21,7 +21,9 @@ import { poolFilter } from './poolFilter.ts';
 import type { KernelInputs, KernelState } from './state.ts';
 import { bridgeName } from './sysctls.ts';
 
-/** Adds the isolation to a state in which the agent manages the firewall. */
+/**
+ * Adds the rules that keep other networks out of the pools, if the agent manages the firewall in this desired state.
+ */
 export function withIsolation(state: KernelState, inputs: KernelInputs): KernelState {
   const { network, pools, firewall, tunnel, forwarded } = state;
   if (firewall === undefined) return state;
@@ -33,7 +35,7 @@ export function withIsolation(state: KernelState, inputs: KernelInputs): KernelS
     ...state,
     poolFilter: poolFilter(network, { closed, pools, uplinks, hasTunnel }),
   };
-  // Without a tunnel, the traffic of the pools belongs on the uplink.
+  // Without a tunnel, add nothing that keeps the pools' traffic off the uplink, because it must travel there.
   if (!hasTunnel) return filtered;
   const prefixes = [...closed, ...(state.blackholes?.prefixes ?? [])];
   return {
@@ -52,7 +54,10 @@ function uplinksOf({ networks, hostAddresses, options }: KernelInputs): readonly
     .sort();
 }
 
-/** Returns the space that only containers use. A LAN, an excluded range and a network under migration have other ways to this host. */
+/**
+ * Returns the pool space to close to other networks, which is the part that only containers use. It omits LANs,
+ * excluded ranges and networks under migration, whose traffic reaches this host in other ways.
+ */
 function closedPrefixes(inputs: KernelInputs, uplinks: readonly string[]): readonly string[] {
   const { pools, fenced, networks, members } = inputs;
   const hosts = validAddresses([...members.values()].flatMap(({ nodeAddresses }) => nodeAddresses));
@@ -70,7 +75,10 @@ function closedPrefixes(inputs: KernelInputs, uplinks: readonly string[]): reado
   });
 }
 
-/** Returns the exclusions, except the ends of an earlier prefix, which `pool grow` excludes although no machine has them. */
+/**
+ * Returns the pool's exclusions in which other machines may be. It omits the first and last address of an earlier
+ * prefix, which `pool grow` excludes although no machine has them.
+ */
 function foreignRanges({ exclude = [], grownFrom = [] }: Pool): readonly Prefix[] {
   const ends = grownFrom.map(prefixOf).flatMap((earlier) => [earlier, lastAddress(earlier)]);
   return exclude
@@ -78,7 +86,10 @@ function foreignRanges({ exclude = [], grownFrom = [] }: Pool): readonly Prefix[
     .filter((range) => sizeNumber(range) > 2 || !ends.some((end) => contains(range, end)));
 }
 
-/** Closes the tunnel and Docker's bridge whatever the policy of FORWARD is. The rule is in iptables, so that the user can accept first. */
+/**
+ * Returns the last rule for a prefix, which drops the remaining traffic to the tunnel and Docker's bridge whatever the
+ * policy of FORWARD is. It is an iptables rule, so that the user's rules can accept packets first.
+ */
 function finalDrop(prefix: string): FirewallRule {
   const text = `-d ${prefix} -o hedgerow+ -j DROP`;
   return { family: familyOf(prefix), table: 'filter', chain: 'FORWARD', place: 'last', text };

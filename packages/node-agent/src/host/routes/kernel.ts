@@ -28,7 +28,7 @@ function isSingleAddress(text: string): boolean {
   return length === bitsOf(family);
 }
 
-/** One change of the kernel's table. */
+/** One change to the kernel's routing table. */
 export type RouteChange = { readonly action: 'add' | 'replace' | 'delete'; readonly route: Route };
 
 /** A change that the kernel refused. */
@@ -44,7 +44,7 @@ export interface RouteTable {
   apply(changes: readonly RouteChange[]): Promise<readonly FailedChange[]>;
 }
 
-/** The table of the network namespace that this process is in. */
+/** Gives access to Hedgerow's routes in the main routing table of this process's network namespace. */
 export function createRouteTable(
   run: RunIp = runIp,
   read: RunIp = run === runIp ? readIp : run,
@@ -149,6 +149,6 @@ export interface Route {
   readonly outdatedMetric?: number;
   /** The device of a fallback route, which yields to a routing daemon's route for the same prefix. */
   readonly fallbackOn?: string;
-  /** If it leads through a VXLAN device: the host and the MAC address that `via` stands for. */
+  /** For a route through a VXLAN device: the remote host and the MAC address that `via` stands for. */
   readonly tunnel?: { readonly device: string; readonly host: string; readonly mac: string };
 }

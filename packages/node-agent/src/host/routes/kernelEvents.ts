@@ -3,14 +3,19 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 import { ownPlugin } from '../../support/ownPlugin.ts';
 
-/** Limits a change to main-table routes and forwarding settings, or to nftables and iptables. Without one, anything may have changed. */
+/**
+ * What a kernel event affects: `routing` is main-table routes and forwarding settings, and `firewall` is nftables and
+ * iptables. An event without a scope may have changed anything.
+ */
 export type ChangeScope = 'routing' | 'firewall';
 
-/** The pause before a listener that worked is started again. */
+/** The pause before restarting the process that listens for kernel events, if it had worked before it exited. */
 const restartMs = 500;
-/** How often a change is assumed while no listener works. */
+/** How often to assume that the kernel has changed, while no process can listen for its events. */
 const fallbackMs = 30_000;
-/** EX_TEMPFAIL. A plugin that exits with another status before its first report has no listener. */
+/**
+ * The exit status EX_TEMPFAIL. If the plugin exits with any other before its first report, it cannot listen for events.
+ */
 const temporaryFailure = 75;
 
 /**
@@ -70,7 +75,10 @@ export function watchKernelEvents(
   };
 }
 
-/** Undefined if the process cannot be started. It exits by itself when this process closes its output. */
+/**
+ * Starts the process that listens for kernel events, or returns undefined if that fails. The process exits by itself
+ * when its output pipe is closed.
+ */
 function startListener(program: string): ChildProcess | undefined {
   try {
     const child = spawn(program, ['watch-kernel'], {
@@ -81,7 +89,7 @@ function startListener(program: string): ChildProcess | undefined {
     if (child.stdout instanceof Socket) child.stdout.on('error', () => undefined).unref();
     return child.pid === undefined ? undefined : child;
   } catch {
-    // Node throws some errors, such as ENOMEM, and emits the others.
+    // Node throws some spawn errors, such as ENOMEM, instead of emitting them.
     return undefined;
   }
 }

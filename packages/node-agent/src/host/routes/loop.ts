@@ -9,11 +9,11 @@ import type { KernelState } from './state.ts';
 
 interface LoopOptions {
   readonly kernel: KernelAccess;
-  /** Called at the start of each round. */
+  /** Returns the state that the kernel should have. The loop calls it at the start of each round. */
   desired(): Promise<KernelState>;
-  /** Reports that the kernel may have changed. */
+  /** Subscribes to kernel events: `onChange` is called whenever the kernel may have changed. */
   watch(onChange: (scope?: ChangeScope) => void): { stop(): void };
-  /** Returns true to ask for another round soon. */
+  /** Receives the outcome of each round. Returns true to ask for another round soon. */
   onRound(state: KernelState, outcome: Outcome): boolean;
   /** Called if `desired` or `onRound` fails. */
   onError(error: Error): void;
@@ -21,7 +21,7 @@ interface LoopOptions {
   readonly periodMs: number;
 }
 
-/** The delay that batches updates. */
+/** The delay between a change of the desired state and the write to the kernel, so that changes are batched. */
 const updateDelayMs = 20;
 /** The delay after a kernel event, in which the other program can finish its changes. */
 const eventDelayMs = 100;
@@ -30,13 +30,13 @@ const eventGapMs = 1_000;
 /** Each consecutive retry waits this much longer. */
 const retryStepMs = 250;
 
-/** Starts with a round at once. */
+/** Keeps the kernel in the desired state, in rounds that compare and repair it. The first round starts immediately. */
 export class KernelLoop {
   readonly #options: LoopOptions;
   readonly #watcher: { stop(): void };
-  /** The inputs with which each part was last found or made equal, and when. */
+  /** For each part of the kernel state: when it last matched the desired state, and with which inputs. */
   readonly #verified = new Map<PartName, { readonly inputs: string; readonly atMs: number }>();
-  /** The parts that kernel events have touched since the last round for events. */
+  /** The parts of the kernel state that events may have changed, and that no round has read since. */
   readonly #touched = new Set<PartName>();
   #waiters: (() => void)[] = [];
   #running: Promise<void> | undefined;
@@ -53,7 +53,7 @@ export class KernelLoop {
     this.#start();
   }
 
-  /** Call it when an input of the desired state has changed. */
+  /** Schedules a round of comparison and repair. Call it when an input of the desired state has changed. */
   update(): void {
     this.#schedule(updateDelayMs);
   }
@@ -65,7 +65,7 @@ export class KernelLoop {
     return new Promise((resolve) => this.#waiters.push(resolve));
   }
 
-  /** Leaves the kernel as it is, because containers keep running while the agent is down. */
+  /** Stops the loop. The kernel stays as it is, because containers keep running while the agent is down. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#watcher.stop();
@@ -119,7 +119,10 @@ export class KernelLoop {
     if (this.#retries > 0) this.#schedule(retryStepMs * this.#retries);
   }
 
-  /** A due part is marked before it is read, so that an event during the read makes it due again. */
+  /**
+   * True if this part of the kernel state must be read now. It marks the part as verified before the read, so that an
+   * event during the read makes it due again.
+   */
   #claimIfDue(part: Part, state: KernelState): boolean {
     if (part.idleRounds === 0) return true;
     const inputs = JSON.stringify([state.pools, part.inputs(state)]);

@@ -4,17 +4,17 @@ import { type Address, bitsOf } from '@hedgerow/core/address';
 import { validAddresses } from '../../support/addresses.ts';
 import { type HostNetwork, hostPlaces, hostRouters } from './networks.ts';
 
-/** Who is known to be on the networks of this host. */
+/** This host's networks, with its own addresses and its routers. */
 export interface Neighbourhood {
   readonly networks: readonly HostNetwork[];
-  /** All of this host, those without a network too. */
+  /** All addresses of this host, including /32 and /128 addresses. */
   readonly addresses: readonly Address[];
   readonly routers: readonly Address[];
   /** This cluster's tunnel device. Its addresses are allocations, and do not count as the host's. */
   readonly tunnel?: string | undefined;
 }
 
-/** Asks iproute2. Rejects when that cannot tell. */
+/** Reads this host's networks, addresses and routers with iproute2. Rejects if that fails. */
 export async function neighbourhood(tunnel?: string): Promise<Neighbourhood> {
   const [places, routers] = await Promise.all([hostPlaces(), hostRouters()]);
   const networks = places.filter(({ prefix }) => prefix.length < bitsOf(prefix.family));
@@ -23,8 +23,8 @@ export async function neighbourhood(tunnel?: string): Promise<Neighbourhood> {
 }
 
 /**
- * With the addresses that this host has got since. One that is gone stays until the next look: a pulled cable is no reason
- * to give it away.
+ * Adds the addresses that this host has gained since `near` was read. It removes none, because an address must not
+ * become allocatable just because a cable is unplugged.
  */
 export function withNewest(
   near: Neighbourhood,

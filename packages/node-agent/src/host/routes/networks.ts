@@ -30,14 +30,16 @@ export interface HostRoute {
   readonly isLearned?: boolean;
 }
 
-/** The networks of interfaces that are up. A lost carrier does not count, so a brief link failure changes nothing. */
+/**
+ * Lists the networks of interfaces that are up, even without a carrier, so that a brief link failure changes nothing.
+ */
 export async function hostNetworks(run: RunIp = readIp): Promise<readonly HostNetwork[]> {
   return (await hostPlaces(run)).filter(({ prefix }) => prefix.length < bitsOf(prefix.family));
 }
 
 /** Like `hostNetworks`, but includes /32 and /128 addresses, such as those of keepalived. */
 export async function hostPlaces(run: RunIp = readIp): Promise<readonly HostNetwork[]> {
-  // `-details` would show the kind of each link, but Ubuntu's `ip` then crashes or prints invalid JSON for VXLAN devices.
+  // Avoid `-details`, which would show each link's kind: Ubuntu's `ip` then crashes or prints invalid JSON for VXLAN.
   const addresses = await ask(run, ['-json', 'address', 'show', 'up']);
   const bridges = rowsOf<LinkRow>(await ask(run, ['-json', 'link', 'show', 'type', 'bridge']));
   return parsePlaces(addresses, bridges);
@@ -61,11 +63,13 @@ export async function hostRoutes(run: RunIp = readIp): Promise<readonly HostRout
 /** The JSON output of `ip route show` for each address family. */
 async function allRoutes(run: RunIp): Promise<readonly string[]> {
   const four = await ask(run, ['-4', '-json', 'route', 'show']);
-  // A kernel without IPv6 has no such routes.
+  // Ignore a failure for IPv6, which the kernel may lack.
   return [four, await ask(run, ['-6', '-json', 'route', 'show']).catch(() => '')];
 }
 
-/** Next hops of this host's default routes. The next hop of another route may be a container. */
+/**
+ * Lists the next hops of this host's default routes. Other routes are ignored, since their next hop may be a container.
+ */
 export async function hostRouters(run: RunIp = readIp): Promise<readonly Address[]> {
   return (await defaultHops(run)).map(({ address }) => address);
 }
@@ -108,7 +112,7 @@ function parsePlaces(json: string, bridges: readonly LinkRow[]): readonly HostNe
 interface RouteRow {
   readonly dst?: unknown;
   readonly gateway?: unknown;
-  /** Present for a multipath route. */
+  /** The next hops of a multipath route. */
   readonly nexthops?: readonly { readonly gateway?: unknown; readonly dev?: unknown }[];
   readonly dev?: unknown;
   readonly protocol?: unknown;

@@ -9,10 +9,10 @@ import type { HostNetwork } from './networks.ts';
 
 /** What is known of this host and its connections when routes are made. */
 interface Surroundings {
-  /** All addresses of this host: a route by one of them would lead nowhere. */
+  /** All addresses of this host. None of them can be the next hop to another member. */
   readonly own: ReadonlySet<string>;
   readonly networks: readonly Pick<HostNetwork, 'address' | 'prefix'>[];
-  /** Where members are connected from or to. */
+  /** The remote addresses of this node's connections, by member. */
   readonly connected: ReadonlyMap<MemberId, readonly string[]>;
 }
 
@@ -30,11 +30,14 @@ export interface NextHops {
   /** The last address of this family that led to the member. */
   last(member: MemberId, family: 4 | 6): string | undefined;
   remembered(): readonly WorkingHop[];
-  /** Drops the choices for all other members. */
+  /** Drops the remembered next hop of each member that is not in `members`. */
   keep(members: { has(member: MemberId): boolean }): void;
 }
 
-/** Starts without remembered choices. The next hop of a plain route must be `on-link`, whereas a tunnel endpoint may be `routed`. */
+/**
+ * Creates a chooser of next hops that remembers none yet. `reach` is `on-link` for plain routes, and `routed` for
+ * tunnel endpoints, which may be behind a router.
+ */
 export function createNextHops(reach: 'on-link' | 'routed' = 'on-link'): NextHops {
   const worked = new Map<string, WorkingHop>();
   const lastOf: NextHops['last'] = (member, family) => worked.get(`${member} ${family}`)?.address;
@@ -53,14 +56,15 @@ export function createNextHops(reach: 'on-link' | 'routed' = 'on-link'): NextHop
       const now = connected.get(member) ?? [];
       const isOfAnother = (address: string): boolean =>
         !now.includes(address) && hosts.has(address);
-      // An interface without a cable has addresses too, which `own` may lack.
+      // Also count the addresses of unplugged interfaces as this host's, because `own` may lack them.
       const here = new Set([...own, ...networks.map(({ address }) => formatAddress(address))]);
       const last = lastOf(member, familyOf(told[0] ?? ''));
       const others = told.filter(
         (address) => !here.has(address) && (address === last || !isOfAnother(address)),
       );
       const near = others.filter((address) => isOn(networks, address));
-      // If none is on a local network, the kernel decides: it also knows point-to-point links.
+      // Prefer addresses on a local network. If there is none, let the kernel decide: it also knows point-to-point
+      // links.
       const able = reach === 'on-link' && near.length > 0 ? near : others;
       const kept = able.filter((address) => address === last);
       const ranked = [...kept, ...near, ...able];

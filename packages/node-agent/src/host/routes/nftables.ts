@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import { type KernelAccess, outputOf } from './access.ts';
 import type { Repair } from './repair.ts';
 
-/** A table of the family `inet`. One without chains is removed. */
+/** An nftables table of the family `inet`. If it has no chains, it is removed from the kernel. */
 export interface NftTable {
   readonly name: string;
   readonly chains: readonly NftChain[];
@@ -16,12 +16,12 @@ export interface NftTable {
 
 interface NftChain {
   readonly name: string;
-  /** For example `type filter hook input priority 0`. */
+  /** The chain's nftables hook, such as `type filter hook input priority 0`. */
   readonly hook: string;
   readonly rules: readonly string[];
 }
 
-/** Compares the tables. A repair replaces one table in one transaction. */
+/** Plans the repair of these nftables tables. Each table that differs is replaced in one transaction. */
 export async function planTables(
   kernel: KernelAccess,
   tables: readonly NftTable[],
@@ -41,7 +41,8 @@ export async function planTables(
     repairs.push({
       changes: [`${isWanted ? 'write' : 'delete'} the nftables table inet ${table.name}`],
       async apply() {
-        // nft cannot open Node's input socket as a file, and the kernel limits one argument to 128 KiB.
+        // Pass the script as many arguments: nft cannot open Node's input socket as a file, and one argument is limited
+        // to 128 KiB.
         outputOf('nft', await kernel.run('nft', transactionOf(table).split(/(?<=[,;]) /)));
       },
     });

@@ -60,12 +60,13 @@ export function overlapWarnings(
               .slice(0, maxTold),
             ...routes
               .filter((route) => overlaps(prefix, route.prefix) && !isOld(route.prefix))
-              // The blocks that other nodes export.
+              // Ignore block-sized routes that a routing daemon has learned: they are the blocks that other nodes
+              // export.
               .filter((route) => !route.isLearned || route.prefix.length !== pool.blockLength)
               .map((route) => routeOverlap(pool, route))
               .slice(0, maxTold),
           ];
-    // An interface can have several addresses in one network.
+    // Remove duplicate warnings, which arise when an interface has several addresses in one network.
     return [...new Map(found.map((each) => [JSON.stringify(each.args), each])).values()];
   });
 }
@@ -88,7 +89,10 @@ export function matchesOwnership(
   return leadsToOwner(prefix);
 }
 
-/** False for Docker's default bridge, and for a bridge to the LAN, which has this host's router on it. */
+/**
+ * True for a bridge of a container network, other than Docker's default bridge. A bridge that has this host's router on
+ * it leads to the LAN, and gives false.
+ */
 function isContainerBridge(
   { device, isBridge, prefix }: HostNetwork,
   routers: readonly Address[],
@@ -115,7 +119,10 @@ function networkOverlap(pool: Pool, found: HostNetwork, routers: readonly Addres
   return warning('overlap', 'network', { ...args, hasRanges: pool.range !== undefined });
 }
 
-/** Excluding the bridge's address confirms that the bridge is meant to stay. */
+/**
+ * Warns of a bridge that remains in the pool after a migration. If the pool excludes the bridge's address, the bridge
+ * is meant to stay, and there is no warning.
+ */
 function keptBridge(pool: Pool, { device, prefix, address }: HostNetwork): readonly Condition[] {
   if (pool.exclude?.some((each) => contains(prefixOf(each), address))) return [];
   const bridge = { network: formatPrefix(prefix), device, address: formatAddress(address) };
@@ -129,7 +136,9 @@ function routeOverlap(pool: Pool, { prefix, gateway, device }: HostRoute): Condi
   return warning('overlap', 'route', { ...inPool(pool), network, gateway, device });
 }
 
-/** A host address in the allocatable part of a pool suggests that other machines have addresses there too. */
+/**
+ * Warns of a host address in the allocatable part of a pool, which suggests that other machines have some there too.
+ */
 function ownAddress(pool: Pool, { device, address }: HostNetwork): readonly Condition[] {
   if (!isGiven(pool, address)) return [];
   return [

@@ -5,7 +5,7 @@ import { bridgeName } from './sysctls.ts';
 import { tunnelDevice } from './tunnel.ts';
 
 interface Isolation {
-  /** The prefixes to protect. */
+  /** The prefixes that other networks must not reach. */
   readonly closed: readonly string[];
   /** The prefixes of all pools. */
   readonly pools: readonly string[];
@@ -14,7 +14,7 @@ interface Isolation {
   readonly hasTunnel: boolean;
 }
 
-/** The table is removed if there is nothing to protect. */
+/** Returns the nftables table that isolates the pools. With nothing to protect it has no chains, so it is removed. */
 export function poolFilter(network: string, isolation?: Isolation): NftTable {
   const device = tunnelDevice(network);
   const name = `${device}_pools`;
@@ -22,7 +22,7 @@ export function poolFilter(network: string, isolation?: Isolation): NftTable {
   const { closed, pools, uplinks, hasTunnel } = isolation;
   const [from, to] = [addressIn('saddr', closed), addressIn('daddr', closed)];
   const [arrives, leaves] = [deviceIn('iifname', uplinks), deviceIn('oifname', uplinks)];
-  // Published ports and Kubernetes Services use destination NAT.
+  // Allow replies, and connections with destination NAT, which published ports and Kubernetes Services use.
   const allowed = ['ct state established,related', 'ct status dnat', ...addressIn('saddr', pools)];
   const otherNetworks = {
     name: 'other_networks',
@@ -32,7 +32,7 @@ export function poolFilter(network: string, isolation?: Isolation): NftTable {
       ...drops(['meta iifkind "bridge"'], to),
     ],
   };
-  // The chain runs before connection tracking, so that a forged packet cannot join a connection.
+  // Drop packets with a forged pool source before connection tracking, so that they cannot join a connection.
   const forgedSources = {
     name: 'forged_sources',
     hook: 'type filter hook prerouting priority -300',
@@ -41,7 +41,8 @@ export function poolFilter(network: string, isolation?: Isolation): NftTable {
       ...drops(from, [...arrives, 'fib saddr . iif oif missing']),
     ],
   };
-  // The blackholes outrank only the default route, and not a wide route such as 10.0.0.0/8.
+  // Drop pool traffic that would leave by an uplink. Blackhole routes outrank only the default route, and not a wide
+  // route such as 10.0.0.0/8.
   const leaks = {
     name: 'leaks',
     hook: 'type filter hook postrouting priority 0',
@@ -50,7 +51,7 @@ export function poolFilter(network: string, isolation?: Isolation): NftTable {
   return { name, chains: hasTunnel ? [otherNetworks, forgedSources, leaks] : [otherNetworks] };
 }
 
-/** Returns one match for each address family of the prefixes. */
+/** Returns one nftables address match for each family among the prefixes. */
 function addressIn(field: 'saddr' | 'daddr', prefixes: readonly string[]): readonly string[] {
   return Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => {
     const own = prefixes.filter((prefix) => familyOf(prefix) === family);
@@ -58,13 +59,13 @@ function addressIn(field: 'saddr' | 'daddr', prefixes: readonly string[]): reado
   });
 }
 
-/** Returns no match for an empty list, which nft would refuse. */
+/** Returns the nftables match for these interfaces, or none for an empty list, which nft would refuse. */
 function deviceIn(field: 'iifname' | 'oifname', devices: readonly string[]): readonly string[] {
   const quoted = devices.map((device) => `"${device}"`);
   return devices.length === 0 ? [] : [`${field} { ${quoted.join(', ')} }`];
 }
 
-/** Drops the packets that meet one match of each list. */
+/** Returns nftables rules that drop each packet that meets one match from `these` and one from `those`. */
 function drops(these: readonly string[], those: readonly string[]): readonly string[] {
   return these.flatMap((one) => those.map((other) => `${one} ${other} counter drop`));
 }

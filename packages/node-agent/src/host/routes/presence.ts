@@ -9,16 +9,19 @@ import type { Pool } from '@hedgerow/core/pool';
 
 const start = 'hedgerow-pool/';
 
-/** The sockets of one agent. */
+/** The abstract sockets, one per pool, by which an agent shows other agents on this host that it runs. */
 interface Presence {
   /** Adds sockets for these pools, and keeps the earlier ones. */
   show(pools: readonly Pick<Pool, 'prefix'>[]): void;
   stop(): void;
 }
 
-/** If a socket cannot be created, other agents may warn that this one is down, but change nothing. */
+/**
+ * Creates an agent's `Presence`. If a socket cannot be opened, other agents may warn that this one is down, but they
+ * change nothing.
+ */
 export function createPresence(): Presence {
-  // Two agents of one cluster may be in one namespace.
+  // Make the socket names unique, because two agents of one cluster may share a network namespace.
   const own = randomBytes(4).toString('hex');
   const servers = new Map<string, Server>();
   return {

@@ -14,7 +14,10 @@ type Routed = Pick<Pool, 'prefix' | 'routes' | 'grownFrom'>;
 /** kube-proxy (0x4000) and portmap (0x2000) set these bits on connections that must be masqueraded for replies to return. */
 const masqueradeMarks = '0x6000';
 
-/** This cluster's table, which is empty if no pool needs it, and the removal of an earlier release's table. */
+/**
+ * Returns the nftables table that exempts traffic between pools from masquerading, which is empty if no pool needs it.
+ * A second, empty table removes the one of an earlier release.
+ */
 export function sourceTables(
   network: string,
   pools: readonly Routed[],
@@ -22,12 +25,12 @@ export function sourceTables(
 ): readonly NftTable[] {
   const digits = network.replace(/^sha256:/, '');
   const rules = option === 'on' ? sourceRules(pools) : [];
-  // 90 comes before 100, the usual priority of source NAT.
+  // The chain has priority 90, so that it runs before other source NAT, which usually has 100.
   const chain = { name: 'sources', hook: 'type nat hook postrouting priority 90', rules };
   const prefixes = pools.flatMap(({ prefix, grownFrom = [] }) => [prefix, ...grownFrom]);
   return [
     { name: `hedgerow_${digits.slice(0, 16)}`, chains: rules.length === 0 ? [] : [chain] },
-    // Release 43d9bbca used only two digits of the cluster id.
+    // Remove the table of release 0.1.2, whose name had only two digits of the cluster id.
     {
       name: `hedgerow_sha256${digits.slice(0, 2)}`,
       chains: [],
@@ -36,10 +39,13 @@ export function sourceTables(
   ];
 }
 
-/** Pools with `routes=none` are left out: their machines may have no route back to a container. */
+/**
+ * Returns the rules that keep the source address of traffic between pools. Pools with `routes=none` are left out,
+ * because their machines may have no route back to a container.
+ */
 function sourceRules(pools: readonly Routed[]): readonly string[] {
   const prefixes = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
-  // Containers from before a pool grew have a masquerading rule that exempts only its earlier prefix.
+  // A grown pool needs a rule too, because the masquerading of its older containers exempts only its earlier prefix.
   const grown = pools
     .filter(({ grownFrom }) => grownFrom !== undefined)
     .map(({ prefix }) => prefix);

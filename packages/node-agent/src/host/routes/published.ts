@@ -9,7 +9,7 @@ import { version } from '../../support/version.ts';
 import { type Difference, differencesFrom, type Failures } from './reconcile.ts';
 import type { KernelState } from './state.ts';
 
-/** The desired state, and what the agent could not write of it. */
+/** The desired kernel state as the run directory stores it, with what the agent could not write to the kernel. */
 interface Published {
   readonly state: KernelState;
   readonly failures: Failures;
@@ -23,7 +23,10 @@ function writerId(): string {
   return `${version} ${readlinkSync('/proc/self/ns/net')}`;
 }
 
-/** Replaces the file, or removes it. Never throws, because the agent reports an unwritable run directory elsewhere. */
+/**
+ * Writes the desired kernel state to the run directory or, given undefined, removes it. Never throws, because the agent
+ * reports an unwritable run directory elsewhere.
+ */
 export function publishState(runDir: string, published: Published | undefined): void {
   const path = pathIn(runDir);
   try {
@@ -34,11 +37,13 @@ export function publishState(runDir: string, published: Published | undefined): 
       renameSync(`${path}.new`, path);
     }
   } catch {
-    // The next round tries again.
+    // Ignore the failure, because the next round of `KernelLoop` writes the file again.
   }
 }
 
-/** Undefined if no agent has published a state that this process can use. */
+/**
+ * Reads the agent's desired kernel state from the run directory. Undefined if there is none that this process can use.
+ */
 export function publishedState(runDir: string): Published | undefined {
   try {
     const { writer, ...published } = JSON.parse(textOrEmpty(pathIn(runDir)));
@@ -48,7 +53,10 @@ export function publishedState(runDir: string): Published | undefined {
   }
 }
 
-/** How the kernel differs from the published state, with the agent's reasons. Undefined without such a state. */
+/**
+ * Compares the kernel with the desired state in the run directory, and adds the agent's reason to each difference.
+ * Undefined if no usable state is stored there.
+ */
 export async function kernelDifferences(
   runDir: string,
 ): Promise<readonly Difference[] | undefined> {

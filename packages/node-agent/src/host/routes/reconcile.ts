@@ -15,7 +15,7 @@ import type { KernelState } from './state.ts';
 import { planSysctls } from './sysctls.ts';
 import { planDevice, planPeers } from './tunnel.ts';
 
-/** The parts of the state, as messages name them. */
+/** The parts of the kernel's network state, as messages name them. */
 export type PartName =
   | 'tunnel filter'
   | 'pool filter'
@@ -29,10 +29,10 @@ export type PartName =
   | 'firewalld policy'
   | 'forwarding settings';
 
-/** A part of the state that is read and written on its own. */
+/** A part of the kernel's network state that is read and written on its own. */
 export interface Part {
   readonly name: PartName;
-  /** The limited kernel events that affect it, if any. */
+  /** The scope of the kernel events that affect this part. Events without a scope affect every part. */
   readonly scope?: ChangeScope;
   /** An idle agent reads the part once in this many periodic rounds. 0 means in every round of any kind, for reads that start no program. */
   readonly idleRounds: number;
@@ -41,7 +41,10 @@ export interface Part {
   plan(kernel: KernelAccess, state: KernelState): Promise<readonly Repair[]>;
 }
 
-/** In the order of writing: the filters before the tunnel's port opens, the device before its routes, and rules before forwarding. */
+/**
+ * The parts of the kernel state, in the order in which they are written: the filters before the tunnel's port opens,
+ * the device before its routes, and firewall rules before forwarding.
+ */
 const parts: readonly Part[] = [
   {
     name: 'tunnel filter',
@@ -118,17 +121,17 @@ const parts: readonly Part[] = [
   },
 ];
 
-/** The parts that a kernel event may have changed. */
+/** Returns the parts of the kernel state that an event with this scope may have changed. */
 export function partsIn(scope: ChangeScope | undefined): readonly PartName[] {
   return parts
     .filter((part) => scope === undefined || part.scope === scope)
     .map(({ name }) => name);
 }
 
-/** Why parts could not be read or written. */
+/** The error for each part of the kernel state that could not be read or written. */
 export type Failures = Partial<Record<PartName, string>>;
 
-/** What one pass over the parts did. */
+/** What one call of `applyState` wrote to the kernel, and what failed. */
 export interface Outcome {
   /** The number of changes to each part that had any. */
   readonly written: Partial<Record<PartName, number>>;
@@ -148,7 +151,7 @@ export async function applyState(
     refusedRoutes: [],
   };
   for (const part of parts) {
-    // A device that was recreated has lost its peers.
+    // After a change to the tunnel device, check even parts that are not due, because a recreated device has no peers.
     if (!isDue(part) && written['tunnel device'] === undefined) continue;
     const fail = ({ message }: Error): void => {
       failures[part.name] ??= message;
@@ -163,7 +166,10 @@ export async function applyState(
   return { written, failures, refusedRoutes };
 }
 
-/** Names the parts that a round had to write although the round before had left them as they are still desired. */
+/**
+ * Names the parts of the kernel state that something else has changed. These are the parts that this round had to
+ * write, although the previous round succeeded with the same inputs.
+ */
 export function repairedParts(
   before: { readonly state: KernelState; readonly outcome: Outcome },
   state: KernelState,
@@ -175,7 +181,10 @@ export function repairedParts(
     .map(({ name }) => name);
 }
 
-/** Applies the empty state. Needs no agent, can be repeated, and rejects with the first failure. */
+/**
+ * Removes all that this cluster's agent wrote to the kernel. It needs no agent, can be repeated, and rejects with the
+ * first failure.
+ */
 export async function clearKernel(
   network: string,
   pools: readonly Pick<Pool, 'prefix'>[],
@@ -192,7 +201,7 @@ export interface Difference {
   readonly failure?: string | undefined;
 }
 
-/** How the kernel differs from the state. Changes nothing, and never rejects. */
+/** Lists how the kernel differs from the desired state. Changes nothing, and never rejects. */
 export async function differencesFrom(
   state: KernelState,
   kernel: KernelAccess = thisKernel,

@@ -13,7 +13,10 @@ export interface RouteProblem {
 export interface Repair {
   /** One line for each change, for people to read. */
   readonly changes: readonly string[];
-  /** Rejects if the kernel refuses. Routes fail one by one, so their repair resolves to those that did. */
+  /**
+   * Writes the changes, and rejects if the kernel refuses. A repair of routes instead resolves to the routes that
+   * failed.
+   */
   apply(): Promise<readonly RouteProblem[] | undefined>;
 }
 

@@ -12,7 +12,7 @@ import {
 } from './kernel.ts';
 import type { Repair, RouteProblem } from './repair.ts';
 
-/** Compares our routes into these pools. A route stays while its owner has not announced itself. */
+/** Plans the repair of Hedgerow's routes into these pools. A route stays while its owner has not announced itself. */
 export async function planRoutes(
   kernel: KernelAccess,
   pools: readonly string[],
@@ -56,7 +56,10 @@ export function routeChanges(
   return changes;
 }
 
-/** A fallback route has its own metric, so the kernel keeps it beside an ordinary route for the same prefix. */
+/**
+ * Identifies a route. A fallback route has its own key, because its metric lets it coexist with an ordinary route for
+ * the same prefix.
+ */
 function keyOf({ prefix, fallbackOn }: Route): string {
   return fallbackOn === undefined ? prefix : `${prefix} fallback`;
 }

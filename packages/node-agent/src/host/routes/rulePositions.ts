@@ -17,20 +17,23 @@ interface ChainFacts {
   readonly name: string;
   /** The rules of other programs in this chain. */
   readonly others: readonly string[];
-  /** A position is undefined if the chain has no rule of that group. */
+  /** Where our two groups of rules are now. A position is undefined if the chain has no rule of that group. */
   readonly current: Readonly<Record<keyof Positions, number | undefined>>;
   readonly table: Chains;
   readonly pools: readonly string[];
 }
 
-/** Our rules keep their positions, unless they hide `DOCKER-USER` or a final rejection hides them. */
+/**
+ * Decides where our rules go in an iptables chain. They keep their positions, unless they would bypass `DOCKER-USER`,
+ * or come after a rule that rejects all remaining packets.
+ */
 export function positionsIn({ name, others, current, table, pools }: ChainFacts): Positions {
   const rules = others.map(withoutComment);
   if (name !== 'FORWARD') {
     const first = current.first ?? (name === 'DOCKER-USER' ? firstReturn(rules) : 0);
     return { first, last: Math.max(first, current.last ?? rules.length) };
   }
-  // A rejection that the user has inserted ahead of all our rules is deliberate.
+  // Search from our first rule on, because a rejection that the user has inserted ahead of all our rules is deliberate.
   const end = finalRejection(rules, current.first ?? 0, table);
   const reached = rules.slice(0, end);
   const first = Math.max(
@@ -58,7 +61,10 @@ function finalRejection(rules: readonly string[], from: number, table: Chains): 
   return at;
 }
 
-/** A jump counts if its chain only accepts or logs before it rejects the rest. The kernel refuses loops of chains, so this ends. */
+/**
+ * True if the rule rejects all packets, or jumps to a chain that only accepts or logs before it rejects the rest. The
+ * recursion ends, because the kernel refuses loops of chains.
+ */
 function rejectsAll(rule: string, table: Chains): boolean {
   const [, target] = /^-[jg] (\S+)/.exec(rule) ?? [];
   if (target === undefined || target === 'DOCKER-USER') return false;

@@ -22,7 +22,10 @@ export async function runIp(args: readonly string[], input: string): Promise<IpO
   throw new Error(`cannot run ip (iproute2): ${error?.message ?? status}`);
 }
 
-/** The lifetime of the cache. It bounds how long a change that /proc omits, such as a route's protocol, goes unnoticed. */
+/**
+ * How long the output of `ip` stays cached. A change that /proc omits, such as a route's protocol, can go unnoticed for
+ * this long.
+ */
 const mostMs = 600_000;
 
 /**
@@ -51,13 +54,13 @@ export function createReadIp(
   };
 }
 
-/** See `createReadIp`, on this host. */
+/** Runs a read-only `ip` command on this host, and reuses its output while the host's network is unchanged. */
 export const readIp: RunIp = createReadIp();
 
 /** Interfaces, addresses and routes as the kernel has them now; undefined if they cannot be read. */
 function lookAtHost(): string | undefined {
   try {
-    // The seventh and eighth column of the routes of IPv6 count users and packets.
+    // Drop the seventh and eighth column, which count a route's users and packets, and so change all the time.
     const six = read('ipv6_route').replace(/^((?:\S+\s+){6})\S+\s+\S+/gm, '$1');
     return JSON.stringify([networkInterfaces(), read('route'), read('if_inet6'), six]);
   } catch {
@@ -65,7 +68,7 @@ function lookAtHost(): string | undefined {
   }
 }
 
-/** A table of this process's network namespace; '' for one that this kernel does not have. */
+/** Reads a network table of this process from /proc. Returns '' if the kernel lacks it. */
 function read(table: string): string {
   const path = `/proc/self/net/${table}`;
   return existsSync(path) ? readFileSync(path, 'utf8') : '';

@@ -9,7 +9,7 @@ import { tunnelDevice } from './tunnel.ts';
 
 const clamp = 'tcp flags & (syn | rst) == syn tcp option maxseg size set rt mtu';
 
-/** Without routed pools, the table is removed. */
+/** Returns the nftables table that clamps the TCP segment size of containers. Without routed pools it is removed. */
 export function clampTable(
   network: string,
   pools: readonly Pick<Pool, 'prefix' | 'routes'>[],

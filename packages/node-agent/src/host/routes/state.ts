@@ -16,11 +16,11 @@ import type { TunnelSettings } from './tunnel.ts';
 import type { ScriptState } from './upScript.ts';
 import type { InterfaceAddress } from './vpn.ts';
 
-/** The part of the state that the route mode decides. The tunnel's peers follow from `routes`. */
+/** The part of the desired kernel state that the route mode decides. The tunnel's peers follow from `routes`. */
 export interface RoutingState extends DesiredRoutes {
-  /** Without it, the device and its filter are removed. */
+  /** The VXLAN device and its filter. If this is absent, both are removed. */
   readonly tunnel?: { readonly device: TunnelSettings; readonly filter: NftTable };
-  /** With their policy rules. Undefined leaves both as they are. */
+  /** The blackhole routes with their policy rules. If this is undefined, both stay as they are. */
   readonly blackholes: Blackholes | undefined;
 }
 
@@ -30,11 +30,11 @@ export interface KernelState extends RoutingState {
   readonly network: string;
   /** The prefixes of all pools. */
   readonly pools: readonly string[];
-  /** Tables that are not listed stay as they are. */
+  /** The nftables tables to maintain. Tables that are not listed stay as they are. */
   readonly tables: readonly NftTable[];
-  /** Isolates the pools. Without it, the table stays as it is. */
+  /** The nftables table that isolates the pools. If this is absent, the kernel's table stays as it is. */
   readonly poolFilter?: NftTable;
-  /** Undefined leaves iptables and firewalld as they are. */
+  /** The rules for iptables and firewalld. If this is undefined, both stay as they are. */
   readonly firewall: Firewall | undefined;
   /** The address families to forward. Forwarding is never turned off, because other networks may depend on it. */
   readonly forwarded: readonly (4 | 6)[];
@@ -70,7 +70,7 @@ export interface KernelInputs {
   readonly fenced: readonly string[];
   /** The fences of the pools that are in their first migration, by pool name. */
   readonly takeovers: ReadonlyMap<string, Fence>;
-  /** The routes that other programs wrote. Read only during a takeover. */
+  /** The routes that other programs wrote. They are read only during a pool's first migration. */
   readonly otherRoutes: readonly HostRoute[];
   /** The next hops of the default routes, the preferred ones first. Read only with `routes: export`. */
   readonly defaultHops: readonly DefaultHop[];
@@ -81,7 +81,7 @@ export interface KernelInputs {
   readonly vpn?: readonly InterfaceAddress[];
   /** The pool addresses that are allocated to the tunnel device. */
   readonly tunnelAddresses: readonly string[];
-  /** The temporary routes of a hold-down probe. */
+  /** Temporary routes to a forgotten member's blocks, to check before the hold-down ends whether its containers run. */
   readonly probeRoutes: readonly Route[];
   readonly script: ScriptState;
 }

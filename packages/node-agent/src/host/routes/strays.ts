@@ -17,12 +17,15 @@ import type { Pool } from '@hedgerow/core/pool';
 import { createRouteTable, type RouteTable } from './kernel.ts';
 import { presentPools } from './presence.ts';
 
-/** The most groups to report at a time. */
+/** The most warnings about other clusters' routes to report at a time. */
 const maxTold = 3;
-/** The shortest prefix length of a group. Routes that are further apart probably belong to different clusters. */
+/**
+ * The shortest prefix length under which leftover routes are reported as one group. Routes that are further apart
+ * probably belong to different clusters.
+ */
 const widest = { 4: 16, 6: 48 } as const;
 
-/** One warning for each group of such routes, with the command that removes it. */
+/** Warns of each group of routes whose cluster has no running agent on this host, with the command that removes it. */
 export async function strayWarnings(
   pools: readonly Pick<Pool, 'prefix'>[],
   table: RouteTable = createRouteTable(),

@@ -7,7 +7,9 @@ import { rowsOf } from './runIp.ts';
 /** The bridge of the Docker network that `up` creates. */
 export const bridgeName = 'hedgerow0';
 
-/** The one failure to turn on forwarding that ends by itself. */
+/**
+ * The error while forwarding must wait for Docker. It is the only failure to turn on forwarding that clears by itself.
+ */
 export const awaitingDocker = 'waiting for Docker to start, so that it sets its firewall policy';
 
 /** Without systemd, Docker is expected to start within this time after a boot. Seconds. */
@@ -16,13 +18,13 @@ const bootSeconds = 120;
 /** A path below /proc/sys, and its value. */
 type Setting = readonly [path: string, value: string];
 
-/** The bridge answers ARP for the containers of other hosts. It loses these settings when Docker recreates it. */
+/** The sysctls with which Docker's bridge answers ARP for containers of other hosts. A recreated bridge loses them. */
 const bridgeSettings: readonly Setting[] = [
   [`net/ipv4/conf/${bridgeName}/proxy_arp`, '1'],
   [`net/ipv4/neigh/${bridgeName}/proxy_delay`, '0'],
 ];
 
-/** Compares the settings for these families. Skips those that the host lacks. */
+/** Plans the sysctl changes that forwarding needs for these address families. Skips sysctls that the host lacks. */
 export async function planSysctls(
   kernel: KernelAccess,
   families: readonly (4 | 6)[],
@@ -39,7 +41,8 @@ export async function planSysctls(
       changes: differing.map(([path, value]) => `sysctl ${path}=${value}`),
       async apply() {
         for (const [path, value] of differing) {
-          // Docker sets the policy of FORWARD to DROP only if it finds forwarding off. Without it, the host would route for its neighbours.
+          // Let Docker start first, because it sets the policy of FORWARD to DROP only if it finds forwarding off.
+          // Without that policy, the host would route for its neighbours.
           if (path === forwarding && (await isDockerStarting(kernel)))
             throw new Error(awaitingDocker);
           kernel.writeFile(`/proc/sys/${path}`, value);
@@ -54,7 +57,9 @@ function read(kernel: KernelAccess, path: string): string {
   return kernel.readFile(`/proc/sys/${path}`).trim();
 }
 
-/** With accept_ra=1, forwarding would remove a default route that a router advertised. */
+/**
+ * Returns `accept_ra=2` for each uplink whose default route a router advertised. With 1, forwarding would remove it.
+ */
 async function uplinkSettings(kernel: KernelAccess): Promise<readonly Setting[]> {
   const listed = await kernel.readIp(['-6', '-json', 'route', 'show'], '');
   return rowsOf<{ dst?: string; dev?: string; protocol?: string }>(outputOf('ip -6 route', listed))

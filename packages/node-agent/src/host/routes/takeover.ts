@@ -12,7 +12,9 @@ export function isTakeover({ state, generation }: Fence): boolean {
   return state === 'open' && generation === 1;
 }
 
-/** The ownership view without the addresses that the old network still carries. */
+/**
+ * Returns the ownership view without the addresses that the old allocator's network still routes during a migration.
+ */
 export function routableView(inputs: KernelInputs): KernelInputs['view'] {
   const { view, takeovers, self } = inputs;
   return {
@@ -30,7 +32,10 @@ export function routableView(inputs: KernelInputs): KernelInputs['view'] {
   };
 }
 
-/** All of the range. If the pool already had allocations, only the subnets to which this host has another route. */
+/**
+ * Returns what the old allocator's network still routes, which is normally the whole range of the migration. If the
+ * pool already had allocations, it is only the subnets to which this host has another route.
+ */
 function carriedByOldNetwork(
   { pools, networks, otherRoutes }: KernelInputs,
   pool: string,
@@ -43,7 +48,10 @@ function carriedByOldNetwork(
     .flatMap(({ prefix }) => within(prefix, fence.range));
 }
 
-/** The owner's former subnets, once both nodes have imported. Replies then take the same path as requests. */
+/**
+ * Returns the subnets that `owner` had under the old allocator, once both it and this node have imported. Only then do
+ * replies take the same path as requests.
+ */
 function importedRange(fence: Fence, self: MemberId, owner: MemberId): readonly Prefix[] {
   const haveImported = [self, owner].every((member) => stageOf(fence, member) === 'imported');
   return haveImported ? (fence.statements.get(owner)?.own ?? []) : [];

@@ -14,7 +14,7 @@ interface Link {
   addr_info: { local: string; prefixlen: number; scope: string }[];
 }
 
-/** Routes and firewall rules are IPv4 only. */
+/** An in-memory kernel for tests. Its routes and firewall rules are IPv4 only. */
 export class FakeKernel implements KernelAccess {
   readonly links: Map<string, Link> = new Map([
     [
@@ -66,7 +66,7 @@ export class FakeKernel implements KernelAccess {
     this.files.set(path, text);
   }
 
-  /** Its entries and routes go with it. */
+  /** Deletes an interface, with its neighbour entries, forwarding entries and routes. */
   deleteLink(name: string): void {
     this.links.delete(name);
     for (const kind of ['route', 'neigh', 'fdb'] as const) this.rows[kind].clear();

@@ -8,7 +8,7 @@ import type { Route } from './kernel.ts';
 import { planTables } from './nftables.ts';
 import { batchRepair, type Repair } from './repair.ts';
 
-/** What the device is made of. */
+/** The settings of a cluster's VXLAN device. */
 export interface TunnelSettings {
   readonly self: string;
   readonly port: number;
@@ -50,14 +50,17 @@ function digestOf(text: string): Buffer {
   return createHash('sha256').update(text).digest();
 }
 
-/** All members must compute the same address, so this is part of the protocol. */
+/**
+ * Derives the MAC address of a member's tunnel device. All members must agree on it, so this is part of the protocol.
+ */
 function macOf(member: string): string {
   return `02${digestOf(member).toString('hex', 0, 5).replace(/../g, ':$&')}`;
 }
 
 /**
- * Sends the routes through the tunnel. A next hop only selects a neighbour entry, and is in no packet. It is not the host's address,
- * which a replaced machine shares with its predecessor. It avoids the hops that `others` use for other members.
+ * Builds routes through the tunnel. Their next hop only selects a neighbour entry, and appears in no packet. It is not
+ * the host's address, which a replacement machine shares with the old one. It also differs from the next hops that
+ * `others` use for other members.
  */
 export function throughTunnel(
   network: string,
@@ -80,7 +83,7 @@ export function throughTunnel(
   };
 }
 
-/** Compares the device and its addresses. Without `settings`, the device should not exist. */
+/** Plans the repair of the VXLAN device and its addresses. Without `settings`, it plans the device's removal. */
 export async function planDevice(
   kernel: KernelAccess,
   network: string,
@@ -96,11 +99,12 @@ export async function planDevice(
     settings.keepsSource || linkWith(source) ? source : { 4: '0.0.0.0', 6: '::' }[family];
   const kind = `vxlan id ${tunnelId(network)} local ${local} dstport ${port} nolearning`;
   const found = links.find(({ ifname }) => ifname === device);
-  // The kernel cannot change most of these settings, and does not report all of them. The alias records them.
+  // Keep the device only if its alias records the same settings. The kernel cannot change most of them, and does not
+  // report all.
   const kept =
     found?.address === mac && (await aliasOf(kernel, device)) === kind ? found : undefined;
   const removal = found && !kept ? [`link delete ${device}`] : [];
-  // udev replaces a MAC address that the creating call did not set.
+  // Set the MAC address in the call that creates the device, because udev would otherwise replace it.
   const creation = kept
     ? []
     : [`link add ${device} address ${mac} type ${kind}`, `link set ${device} alias "${kind}"`];
@@ -116,11 +120,14 @@ export async function planDevice(
       .filter((each) => !addresses.includes(each.local))
       .map((each) => `address delete ${each.local}/${each.prefixlen} dev ${device}`),
   ];
-  // One process of `ip` would remember the index of the deleted device.
+  // Run each stage in its own `ip` process, because a single one would remember the index of the deleted device.
   return [removal, creation, corrections].flatMap((lines) => batchRepair(kernel, 'ip', lines));
 }
 
-/** The port closes before its filter goes. The device goes last, so that a repetition finds what an interrupted removal left. */
+/**
+ * Plans the tunnel's removal. The UDP port closes before its filter is removed. The device is deleted last, so that a
+ * retry finds what an interrupted removal left.
+ */
 async function planRemoval(kernel: KernelAccess, device: string): Promise<readonly Repair[]> {
   if (!exists(kernel, device)) return [];
   return [
@@ -134,13 +141,13 @@ function exists(kernel: KernelAccess, device: string): boolean {
   return kernel.readFile('/proc/self/net/dev').includes(`${device}:`);
 }
 
-/** `ip address` shows the alias only with `-details`, which Ubuntu's `ip` cannot print for a VXLAN device. */
+/** Reads the device's alias. `ip address` shows it only with `-details`, which fails for VXLAN with Ubuntu's `ip`. */
 async function aliasOf(kernel: KernelAccess, device: string): Promise<string | undefined> {
   const [link] = await showRows<{ ifalias?: string }>(kernel, `ip link show dev ${device}`);
   return link?.ifalias;
 }
 
-/** The host addresses to which the device now sends these members' packets. Empty if the device cannot be read. */
+/** The host addresses to which the VXLAN device now sends these members' packets. Empty if it cannot be read. */
 export async function endpointsInKernel(
   kernel: KernelAccess,
   network: string,

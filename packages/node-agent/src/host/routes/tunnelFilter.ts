@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import type { NftTable } from './nftables.ts';
 import { tunnelDevice, tunnelId } from './tunnel.ts';
 
-/** The table drops only packets with this cluster's VXLAN id. */
+/** Returns the nftables table that lets only `hosts` send to the tunnel. It ignores packets with another VXLAN id. */
 export function tunnelFilter(network: string, port: number, hosts: readonly string[]): NftTable {
   const match = `udp dport ${port} @th,96,24 ${tunnelId(network)}`;
   const accepts = Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => {

@@ -6,13 +6,19 @@ import { hash } from 'node:crypto';
 import { covers, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import { textOrEmpty } from '../../support/files.ts';
 
-/** Adds its rules, or with the argument `stop` removes them. */
+/** The firewall script that `up` of 0.2.0 installed. It adds its rules or, with the argument `stop`, removes them. */
 export const scriptFile = '/etc/hedgerow/forwarding.sh';
 
-/** An unedited script asks the agent to take over. An edited one stays in charge. */
+/**
+ * The state of the firewall script of 0.2.0. The agent takes over the rules of an unedited script, and leaves the
+ * firewall to an edited one.
+ */
 export type ScriptState = 'absent' | 'unedited' | 'edited';
 
-/** The script as it concerns the agent of `stateDir`. The paths and the format of the checksum are those of 0.2.0. */
+/**
+ * Tells whether the agent of `stateDir` has a firewall script of 0.2.0, and whether the user edited it. The paths and
+ * the checksum format are those of 0.2.0.
+ */
 export function scriptState(
   stateDir: string,
   read: (path: string) => string = textOrEmpty,
@@ -23,7 +29,7 @@ export function scriptState(
   return read('/etc/hedgerow/up.sums').includes(sum) ? 'unedited' : 'edited';
 }
 
-/** The script's rules as `iptables-save` prints them, with `POOL` for each prefix. */
+/** The rules of 0.2.0's firewall script as `iptables-save` prints them, with `POOL` for each prefix. */
 const scriptRules: ReadonlyMap<string, 'first' | 'last'> = new Map([
   ['-s POOL -d POOL -j ACCEPT', 'first'],
   ['-s POOL -j ACCEPT', 'last'],
@@ -31,7 +37,7 @@ const scriptRules: ReadonlyMap<string, 'first' | 'last'> = new Map([
   ['-s POOL ! -d POOL -m addrtype --dst-type UNICAST -j MASQUERADE', 'last'],
 ]);
 
-/** Where the script puts this rule in a chain. Undefined unless it is one of the script's rules for these pools. */
+/** Where 0.2.0's firewall script puts this rule in a chain. Undefined unless it is one of its rules for these pools. */
 export function placeOfScriptRule(
   rule: string,
   pools: readonly string[],

@@ -22,9 +22,12 @@ export interface HostInterfaces {
   readonly plain: readonly InterfaceAddress[];
 }
 
-/** WireGuard and TUN devices count as a VPN. They are recognized by their lack of a link layer. */
+/**
+ * Lists this host's addresses, divided into VPN and plain interfaces. WireGuard and TUN devices count as a VPN, and are
+ * recognized by their lack of a link layer.
+ */
 export async function hostInterfaces(run: RunIp): Promise<HostInterfaces> {
-  // Both readers get the same listing, so that a VPN that is starting never looks like a plain interface.
+  // Take the addresses and link types from one listing, so that a starting VPN never looks like a plain interface.
   const listing = await run(['-json', 'address', 'show', 'up'], '');
   const places = await hostPlaces(async (args, input) =>
     args.includes('address') ? listing : run(args, input),
@@ -63,7 +66,7 @@ export function vpnInUse(
     [...vpn, ...plain].some(({ address }) => address === old.address) ||
     vpn.some(({ prefix }) => prefix === old.prefix);
   const known = [...vpn, ...remembered.filter((old) => !isReplaced(old))];
-  // A point-to-point link may borrow the address of a plain interface.
+  // A source address on a plain interface means no VPN, even if a point-to-point link has borrowed that address.
   if (plain.some(({ address }) => address === source)) return [];
   if (source !== undefined) return known.filter(({ address }) => address === source);
   return known
@@ -71,7 +74,10 @@ export function vpnInUse(
     .filter((each) => endpoints.some((endpoint) => isInside(each, endpoint)));
 }
 
-/** Those of a member's addresses that the VPN leads to. Where the VPN's network is unknown, as with a /32, it is the closest to ours. */
+/**
+ * Selects the announced addresses of a member that are inside the VPN. If none is, as with a /32, it selects the one
+ * closest to this host's VPN address.
+ */
 export function preferVpn(
   announced: readonly string[],
   vpn: readonly InterfaceAddress[],

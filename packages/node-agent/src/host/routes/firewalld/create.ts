@@ -3,7 +3,9 @@ import { familyOf } from '../../../support/addresses.ts';
 import type { KernelAccess } from '../access.ts';
 import { firewallCmd, type Kind } from './read.ts';
 
-/** Rejects if firewalld refuses. The object takes effect at the next reload. */
+/**
+ * Creates a permanent firewalld policy or zone, which takes effect at the next reload. Rejects if firewalld refuses.
+ */
 export async function createObject(
   kernel: KernelAccess,
   kind: Kind,
@@ -21,12 +23,16 @@ export async function createObject(
   } finally {
     await kernel.run('rm', ['-f', path]);
   }
-  // Ranked behind the other zones, ours gets only packets that the default zone would get. firewalld ignores this setting in a file.
+  // Rank the zone behind the others, so that it gets only packets that the default zone would get. This takes a
+  // separate call, because firewalld ignores the priority in the file.
   if (kind === 'zone')
     await firewallCmd(kernel, ['--permanent', `--zone=${name}`, '--set-priority=1000']);
 }
 
-/** With a positive priority, the user's policies (-1 by default) decide first, and only a zone's final rejection comes later. */
+/**
+ * Returns the XML of the firewalld policy. Its priority is positive, so that the user's policies (-1 by default) decide
+ * first, and only a zone's final rejection comes later.
+ */
 function policyXml(sources: readonly string[]): string {
   const rules = sources.map(
     (prefix) =>
@@ -36,7 +42,10 @@ function policyXml(sources: readonly string[]): string {
   return `<policy priority="1000" target="CONTINUE">${zones}${rules.join('')}</policy>`;
 }
 
-/** The zone copies the services and ports in the listing of the default zone, so that containers keep their access to the host. */
+/**
+ * Returns the XML of the firewalld zone. It copies the services and ports from `defaultZone`, the listing of the
+ * default zone, so that containers keep their access to the host.
+ */
 function zoneXml(sources: readonly string[], defaultZone: string): string {
   const listed = (label: string): readonly string[] =>
     new RegExp(`^ +${label}: (.*)`, 'm').exec(defaultZone)?.[1]?.match(/\S+/g) ?? [];

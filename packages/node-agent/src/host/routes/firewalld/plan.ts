@@ -24,7 +24,10 @@ interface Step {
   run(kernel: KernelAccess): Promise<unknown>;
 }
 
-/** The source prefixes of one object. A list is undefined if that configuration lacks the object. */
+/**
+ * The source prefixes of a firewalld policy or zone. `stored` or `active` is undefined if the permanent or the running
+ * configuration lacks that object.
+ */
 interface Sources {
   readonly kind: Kind;
   readonly wanted: readonly string[];
@@ -34,7 +37,9 @@ interface Sources {
 
 const reload: Step = { change: 'firewall-cmd --reload', run: reloadFirewalld };
 
-/** Compares the policy and the zone with the prefixes in `sources`, and removes both if there are none. */
+/**
+ * Plans the changes that give the firewalld policy and zone the prefixes in `sources`, or remove both if it is empty.
+ */
 export async function planFirewalld(
   kernel: KernelAccess,
   network: string,
@@ -52,7 +57,10 @@ export async function planFirewalld(
   return steps.length === 0 ? [] : [{ changes: steps.map(({ change }) => change), apply }];
 }
 
-/** Returns nothing while firewalld is stopped. Its start changes the kernel, which causes another comparison. */
+/**
+ * Reads the source prefixes of the firewalld policy and zone. Returns nothing while firewalld is stopped: its start
+ * changes the kernel's rules, which makes the agent read them again.
+ */
 async function readSources(
   kernel: KernelAccess,
   device: string,
@@ -67,7 +75,7 @@ async function readSources(
   const own = storedSources(kernel, 'zone', device);
   const zone: Sources = {
     kind: 'zone',
-    // A source can be in only one zone, and a zone that the user chose serves as well.
+    // Skip prefixes that another zone has. A source can be in only one zone, and the user's zone works as well.
     wanted: wanted.filter((prefix) => own?.includes(prefix) || !running.zoned.includes(prefix)),
     stored: own,
     active: own?.filter((prefix) => running.zoned.includes(prefix)),
@@ -82,12 +90,15 @@ function updateSteps(device: string, objects: readonly Sources[]): readonly Step
     const change = `create the firewalld ${kind} ${nameOf(kind, device)} for ${wanted.join(', ')}`;
     return [{ change, run: (kernel) => createObject(kernel, kind, nameOf(kind, device), wanted) }];
   });
-  // Only a reload activates a new object.
+  // Reload firewalld if the policy or zone is new, because nothing else activates it.
   if (objects.some(({ active }) => active === undefined)) return [...permanent, reload];
   return [...permanent, ...objects.flatMap((object) => sourceSteps(device, object, 'active'))];
 }
 
-/** Additions come first, so that the containers of a grown pool always have a rule. */
+/**
+ * Returns the commands that update the sources of a firewalld policy or zone. Additions come first, so that the
+ * containers of a grown pool always have a rule.
+ */
 function sourceSteps(device: string, object: Sources, where: 'stored' | 'active'): readonly Step[] {
   const { kind, wanted, [where]: present = [] } = object;
   const target = [
@@ -110,7 +121,7 @@ async function removalSteps(kernel: KernelAccess, device: string): Promise<reado
   const deletions = (['policy', 'zone'] as const)
     .filter((kind) => storedSources(kernel, kind, device) !== undefined)
     .map((kind) => `--delete-${kind}=${nameOf(kind, device)}`);
-  // An interrupted removal may have left the objects in the running firewall.
+  // Reload if an interrupted removal has left the policy or zone in the running firewall.
   if (deletions.length === 0)
     return (await listRules(kernel))?.includes(`_${device}`) ? [reload] : [];
   if ((await runningFirewalld(kernel)) === undefined)

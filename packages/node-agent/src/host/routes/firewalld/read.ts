@@ -14,25 +14,32 @@ export async function firewallCmd(kernel: KernelAccess, args: readonly string[])
   return outputOf(`firewall-cmd ${args.join(' ')}`, await kernel.run('firewall-cmd', args));
 }
 
-/** Tells whether the package is installed. Its configuration may remain without it. */
+/** True if firewalld is installed. Its configuration files prove nothing, because they may outlast the package. */
 export function isInstalled(kernel: KernelAccess): boolean {
   return kernel.readFile('/usr/lib/firewalld/zones/public.xml') !== '';
 }
 
-/** Looks for firewalld's chains, because D-Bus would also reach the firewalld of another network namespace. */
+/**
+ * Describes the running firewalld, or returns undefined if none runs. It looks for firewalld's chains, because D-Bus
+ * would also reach the firewalld of another network namespace.
+ */
 export async function runningFirewalld(
   kernel: KernelAccess,
 ): Promise<{ readonly needsZone: boolean; readonly zoned: readonly string[] } | undefined> {
   const rules = await listRules(kernel);
   if (rules === undefined) return undefined;
   return {
-    // Only versions before 2 have this chain. Later ones differ in the names of the chains that select a zone.
+    // firewalld 2 and later need a zone. They are recognized by the lack of this chain, since their own chain names
+    // vary.
     needsZone: !rules.includes('INPUT_ZONES'),
     zoned: captures(rules, /(?:saddr|-s) (\S+) (?:jump|goto|-j|-g) /g),
   };
 }
 
-/** Returns the prefixes in the permanent configuration of an object, or undefined if it has none. */
+/**
+ * Returns the source prefixes of the policy or zone in firewalld's permanent configuration, or undefined if it is
+ * absent.
+ */
 export function storedSources(
   kernel: KernelAccess,
   kind: Kind,

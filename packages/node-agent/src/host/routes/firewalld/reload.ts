@@ -1,8 +1,11 @@
-/** A reload of firewalld discards what was added without `--permanent`, which may be the port of SSH or of the agent. */
+/**
+ * Reloads firewalld without losing its runtime settings. A plain reload discards what was added without `--permanent`,
+ * which may be the port of SSH or of the agent.
+ */
 import type { KernelAccess } from '../access.ts';
 import { firewallCmd } from './read.ts';
 
-/** The option that adds an item to each one-line list of a zone. */
+/** For each one-line list in the listing of a firewalld zone, the option of `firewall-cmd` that adds an item to it. */
 const listOptions: Readonly<Record<string, string>> = {
   sources: '--add-source',
   services: '--add-service',

@@ -9,7 +9,10 @@ import type { KernelInputs } from '../state.ts';
 import { routableView } from '../takeover.ts';
 import type { RouteMode } from './mode.ts';
 
-/** Reserve is never exported: it moves while its owner's agent is down, and the stale announcement could win. */
+/**
+ * The route mode in which a routing daemon announces this node's blocks. Reserve is never exported: it can move while
+ * its owner's agent is down, and the stale announcement could win.
+ */
 export const exportMode: RouteMode = {
   name: 'export',
   writesRoutes: true,

@@ -2,7 +2,7 @@
 import type { RouteMode } from './mode.ts';
 import { peerRouting } from './peerRouting.ts';
 
-/** Needs all hosts on one link. */
+/** The route mode in which the owner's host is the next hop for each remote prefix. All hosts must be on one link. */
 export const hostGw: RouteMode = {
   name: 'host-gw',
   writesRoutes: true,

@@ -9,7 +9,9 @@ export interface RouteMode {
   /** The agent writes the routes to other members, so it can also route a probe to a former one. */
   readonly routesToPeers: boolean;
   readonly hasTunnel: boolean;
-  /** A routing daemon announces the blackholes, so a block is unreachable until it has one. */
+  /**
+   * True if a routing daemon announces this node's blackhole routes, so that a block is unreachable until it has one.
+   */
   readonly exportsBlocks: boolean;
   desired(inputs: KernelInputs): RoutingState;
 }

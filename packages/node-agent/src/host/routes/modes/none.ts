@@ -10,7 +10,7 @@ export const noRouting: RoutingState = {
   blackholes: { table: blackholeTable, prefixes: [] },
 };
 
-/** Removes what another mode wrote. */
+/** The route mode in which another program connects the hosts. The agent only removes what another mode wrote. */
 export const none: RouteMode = {
   name: 'none',
   writesRoutes: false,

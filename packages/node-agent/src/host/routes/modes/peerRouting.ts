@@ -17,7 +17,7 @@ function blackholesOf({ holdings, pools, fenced }: KernelInputs): Blackholes | u
   const prefixes = holdings?.flatMap(({ pool: name, prefix, use }) => {
     const pool = pools.find((each) => each.name === name);
     if (pool === undefined || pool.routes === 'none' || use === 'resting') return [];
-    // Excluded addresses, and those of an allocator that is being replaced, may be live behind the router.
+    // Add no blackhole during a migration or for excluded addresses, because machines behind the router may use them.
     if (fenced.includes(name)) return [];
     return subtract(prefixOf(prefix), (pool.exclude ?? []).map(prefixOf)).map(formatPrefix);
   });

@@ -12,7 +12,7 @@ import { vpnGuard } from '../vpn.ts';
 import type { RouteMode } from './mode.ts';
 import { peerRouting } from './peerRouting.ts';
 
-/** Needs one UDP port between the hosts. */
+/** The route mode in which routes lead through a VXLAN tunnel. It needs one open UDP port between the hosts. */
 export const vxlan: RouteMode = {
   name: 'vxlan',
   writesRoutes: true,
@@ -55,7 +55,10 @@ function deviceOf({
   };
 }
 
-/** The addresses that other members announce, and those of former members that a hold-down probe is waiting for. */
+/**
+ * Returns the hosts that may send to the tunnel: the addresses that other members announce, and those of forgotten
+ * members whose containers are being probed before a hold-down ends.
+ */
 function sendersOf(
   { members, self, isAdmitted, isGone }: KernelInputs,
   routes: readonly Route[],
