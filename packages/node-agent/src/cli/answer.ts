@@ -62,7 +62,7 @@ export function withoutTokens(text: string): string {
   return text.replace(wholeToken, '<token>');
 }
 
-/** The arguments, with each wrapped token as one word. No command takes an argument after a token. */
+/** Rejoins the arguments of a token that line wrapping has split. This is safe because no argument follows a token. */
 export function withWholeTokens(args: readonly string[]): readonly string[] {
   const words: string[] = [];
   for (const word of args) {

@@ -95,7 +95,8 @@ export async function publish(
   return ok(undefined);
 }
 
-// Passphrases come from a file or a hidden prompt, and never from an argument, which other users can read.
+// The context for reading a passphrase. It comes from a file or a hidden prompt, and never from an argument, which
+// other users can read.
 
 type Asking = Pick<CommandContext, 'command' | 'io'>;
 
@@ -142,7 +143,10 @@ export async function newPassphrase({ command, io }: Asking): Promise<Result<str
   return refuse('passphrase', 'The passphrases do not match. Nothing was changed.');
 }
 
-/** Earlier versions took a byte order mark as part of the passphrase. `opens` recognizes a key that was sealed that way. */
+/**
+ * Reads a passphrase from the first line of a file. Earlier versions kept a byte order mark in the passphrase, so that
+ * form is returned if `opens` says that it decrypts the key.
+ */
 function passphraseIn(file: string, opens?: (passphrase: string) => boolean): Result<string> {
   try {
     const bytes = readInputBytes(file, 'passphrase file');
@@ -159,9 +163,11 @@ function passphraseIn(file: string, opens?: (passphrase: string) => boolean): Re
   }
 }
 
-// An authority key from standard input or a pipe, so that it need not be stored on a member.
 
-/** A stream can be read only once, and a command may sign several times. */
+/**
+ * Caches an authority key that was piped in, so that it need not be stored on a member. A stream can be read only once,
+ * but a command may sign several times.
+ */
 const keys = new WeakMap<Command, Promise<Result<AgentKey>>>();
 
 const isStandardInput = (path: string): boolean => path === '-' || path === '/dev/stdin';
@@ -225,12 +231,17 @@ export async function admission(
   return signAdmission(signer, { ...body, sequence, salt: randomBytes(16).toString('hex') });
 }
 
-// Orders to forget a member or make it leave. An operator's agent signs its own; other nodes need an authority's.
 
-/** An order as the API takes it, or nothing. */
+/**
+ * An authority's order to forget a member or make it leave, encoded for the API. It may be absent on an operator, whose
+ * agent signs its own orders.
+ */
 type Said = Result<{ readonly order?: Encoded<Order> }>;
 
-/** Signs the order with the key that `--authority-key` names. Without that flag, the result has no order. */
+/**
+ * Signs an order to forget a member or make it leave, with the key that `--authority-key` names. Without that flag, the
+ * result has no order.
+ */
 export async function orderOf(
   context: CommandContext,
   member: string,
@@ -242,7 +253,7 @@ export async function orderOf(
   return signer.ok ? orderBy(signer.value, config.run, member, what) : signer;
 }
 
-/** The order of this authority, for the cluster of the agent that runs here. */
+/** Signs an order as this authority, for the cluster of the local agent. */
 export async function orderBy(
   signer: Signer,
   runDir: string,

@@ -7,7 +7,7 @@ import { namesIn } from '../support/files.ts';
 import { readInputText } from '../support/inputFile.ts';
 import { placeFile } from './placeFile.ts';
 
-/** Where the plugins go. */
+/** The host on which CNI plugins are installed. */
 interface Host {
   readonly binDir: string;
   /** The host's root directory; undefined if this process cannot see it. */
@@ -26,8 +26,8 @@ const triplet = `${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux-gnu`;
 const libraryDirs = [`lib/${triplet}`, 'lib64', 'lib'].flatMap((dir) => [`usr/${dir}`, dir]);
 
 /**
- * Copies the plugins beside `own` that the directory lacks. Leaves out those that need a newer glibc than the host has, and
- * refuses, before any change, if the network needs one of them. Code: `install`.
+ * Copies the standard CNI plugins that `binDir` lacks from the directory of `own`. Leaves out those that need a newer
+ * glibc than the host has, and refuses, before any change, if the network needs one of them. Code: `install`.
  */
 export function placeStandard(own: string, { binDir, root, needed }: Host): Result<Placed> {
   const bundled = readdirSync(dirname(own)).filter((name) => !name.startsWith('hedgerow'));
@@ -63,7 +63,10 @@ export function placeStandard(own: string, { binDir, root, needed }: Host): Resu
   return ok({ files, warnings });
 }
 
-/** A link counts wherever it leads: k3s links its plugins to a directory that a container does not see. */
+/**
+ * True if `binDir` has the plugin. Even a broken link counts, because k3s links its plugins to a directory that a
+ * container does not see.
+ */
 function hasPlugin(binDir: string, name: string): boolean {
   return lstatSync(join(binDir, name), { throwIfNoEntry: false }) !== undefined;
 }
@@ -89,12 +92,14 @@ function newestGlibc(file: Buffer): number {
   return Math.max(0, ...Array.from(versions, ([, minor]) => Number(minor)));
 }
 
-// Paths of the host, for a process in a container that sees the host's root directory elsewhere.
 
 /** The most symbolic links that Linux follows in one path. */
 const mostLinks = 40;
 
-/** Where `path` leads below `root`. The kernel would follow an absolute link into this container's own files. */
+/**
+ * Resolves a path of the host from a container that sees the host's root directory at `root`. It follows links itself,
+ * because the kernel would follow an absolute link into the container's own files.
+ */
 function hostPath(root: string, path: string): string {
   const names = path.split('/');
   let [at, links] = ['/', 0];
@@ -120,9 +125,11 @@ function linkAt(path: string): string | undefined {
   }
 }
 
-// Chooses the CNI versions of a network, so that all of its plugins and every runtime can use it.
 
-/** libcni 1.1 (containerd 1.6 and 1.7) rejects newer results, and ignores `cniVersions`. Later versions use the newest one listed there. */
+/**
+ * The newest CNI version that every runtime accepts. libcni 1.1 (containerd 1.6 and 1.7) rejects newer results, and
+ * ignores `cniVersions`. Later releases of libcni use the newest version listed there.
+ */
 const newestForAllRuntimes = '1.0.0';
 
 interface Plugin {
@@ -150,7 +157,10 @@ export function pluginsOf(contents: Uint8Array): readonly string[] {
   return [...new Set(types.filter((type) => typeof type === 'string'))];
 }
 
-/** The same network with only versions that its plugins in `binDir` support: a plugin fails every container of a newer network. */
+/**
+ * Limits a network file to the CNI versions that its plugins in `binDir` and all runtimes can use. A plugin fails every
+ * container of a network whose version is too new for it.
+ */
 export function agreedNetwork(contents: Uint8Array, binDir: string): Agreed {
   const network = parse(contents);
   const types = pluginsOf(contents);
@@ -161,7 +171,7 @@ export function agreedNetwork(contents: Uint8Array, binDir: string): Agreed {
   if (typeof asked !== 'string') return { contents, warnings };
   const listed = Array.isArray(cniVersions) ? cniVersions.map(String) : [];
   const supported = types.map((type) => versionsOf(join(binDir, type)));
-  // A plugin that does not answer is trusted with `cniVersion`, but with nothing newer.
+  // Assume that a plugin that reports no versions supports `cniVersion`, but nothing newer.
   const works = (version: string): boolean =>
     supported.every((known) => known?.includes(version) ?? byAge(version, asked) <= 0);
   // Only a plugin list can have `cniVersions`.
@@ -186,7 +196,10 @@ function parse(contents: Uint8Array): Network {
   return JSON.parse(Buffer.from(contents).toString());
 }
 
-/** Undefined if the plugin does not answer: it may be missing, or need another C library than this process has. */
+/**
+ * Asks a plugin which CNI versions it supports. Undefined if it does not answer: it may be missing, or need another C
+ * library than this process has.
+ */
 function versionsOf(path: string): readonly string[] | undefined {
   const env = { CNI_COMMAND: 'VERSION' };
   try {

@@ -4,7 +4,7 @@ import { defaultEngine } from '../integrations/docker/places.ts';
 
 type Row = { readonly container: string; readonly pod?: string };
 
-/** How to find a container that has no name here. */
+/** The hint on how to find a Docker container that is listed only by its MAC address. */
 export const dockerHint =
   'note: Docker 28 and older name a container only on its own host. There, run "hedgerow addr ls" or "docker network inspect NETWORK"';
 
@@ -18,7 +18,7 @@ export function isMac(container: string): boolean {
   return /^(\w\w-){5}\w\w$/.test(container);
 }
 
-/** Sets `pod` where Docker answers and knows the container. */
+/** Sets `pod` in each row to the name of its Docker container, if Docker answers and knows that container. */
 export async function withDockerNames<T extends Row & { readonly address?: string }>(
   rows: readonly T[],
 ): Promise<readonly (T & Row)[]> {

@@ -21,7 +21,7 @@ export interface LiveAddress {
   readonly holder: string;
 }
 
-/** Where to look, and the command line that may turn the checks off. */
+/** The node's directories, and the command line that may turn off the checks for live addresses. */
 interface Place {
   readonly config: Pick<CommandContext['config'], 'run' | 'state'>;
   readonly command?: Command | undefined;
@@ -29,7 +29,7 @@ interface Place {
 
 const mostNamed = 8;
 
-/** True when the operator has turned these checks off. */
+/** True if the operator has turned off the checks for live addresses of an earlier cluster. */
 export function ignoresLive(command: Command | undefined): boolean {
   return command?.opts<{ ignoreLiveAddresses?: boolean }>().ignoreLiveAddresses === true;
 }
@@ -55,7 +55,7 @@ export function checkBeforeInit({ config, command }: Place, pools: readonly Pool
  */
 export function checkBeforeJoin({ config, command }: Place, token: string): Result<void> {
   const read = decodeToken(token);
-  // The join itself refuses a malformed token, after it has looked at the state directory.
+  // Let a malformed token pass. The join itself refuses it, after checking the state directory.
   if (!read.ok) return ok(undefined);
   const earlier = earlierCluster(config.run);
   if (isExempt({ config, command }) || earlier === read.value.invitation.network)
@@ -72,7 +72,10 @@ export function checkBeforeJoin({ config, command }: Place, token: string): Resu
   );
 }
 
-/** Warns of containers on this machine that have addresses of new pools, whoever allocated them. Also of those that cannot be inspected. */
+/**
+ * Warns of containers on this machine that have addresses in the new pools, from any allocator. It also warns of
+ * containers that it cannot inspect.
+ */
 export async function liveWarnings(pools: readonly Pool[]): Promise<readonly string[]> {
   const { addresses, unseen } = await addressesSeen();
   const live = addresses.map(({ address, path }) => ({ address, holder: path ?? 'a container' }));
@@ -114,12 +117,17 @@ export function liveText(live: readonly LiveAddress[]): string {
   return listed(named, mostNamed);
 }
 
-/** A state directory that has a member is checked elsewhere: `init` and `join` refuse it, and `memberIn` looks for its containers. */
+/**
+ * True if the check for live addresses is turned off, or the state directory has a member. `init` and `join` refuse
+ * such a directory anyway, and `memberIn` looks for its containers.
+ */
 function isExempt({ config, command }: Place): boolean {
   return ignoresLive(command) || !checkUnused(config.state).ok;
 }
 
-/** An allocation counts as live unless its namespace was seen once and has since been removed. */
+/**
+ * Lists the allocations in the run directory, except those whose namespace was seen once and has since been removed.
+ */
 function liveAllocations(runDir: string): Result<readonly LiveAddress[]> {
   const place = runPlace(runDir, readBootId());
   if (place === undefined) return ok([]);

@@ -1,7 +1,7 @@
 /** The exit codes of commands. docs/reference/cli.md shows this table. */
 import type { Refusal } from '@hedgerow/core';
 
-/** By name, with what each means. */
+/** The exit codes of commands by name, each with its meaning. */
 export const exitCodes = {
   done: { code: 0, means: 'success, including requested help' },
   failed: {

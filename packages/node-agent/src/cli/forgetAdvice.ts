@@ -47,7 +47,7 @@ export async function checkQuorum(
   const { preview } = report;
   const { yes, authorityKey } = context.command.opts<{ yes?: boolean; authorityKey?: string }>();
   if (preview === undefined || preview.forceWith.length === 0) return ok(undefined);
-  // A script may start a `forget` that waits for the guardians to return.
+  // Do not refuse with `--yes`, because a script may start a `forget` that waits for the guardians to return.
   if (yes && preview.hasGuardians) return ok(undefined);
   const isKeyStored = (await storedKeyPath(context)) !== undefined;
   const command = forceCommand(preview.forceWith, isKeyStored);
@@ -55,7 +55,7 @@ export async function checkQuorum(
   return refusedBecause(why, isKeyStored || authorityKey ? '' : `${keyNeeded}\n`);
 }
 
-/** Refuses what the agent predicts that it would refuse. The agent predicts this only for a single member. */
+/** Refuses a `forget` for which the agent's preview reports an obstacle. The preview covers only a single member. */
 export function checkPreview(
   [report, ...others]: readonly ForgetReport[],
   { unsafe, releaseDurable }: { readonly unsafe: boolean; readonly releaseDurable?: number },
@@ -69,7 +69,10 @@ export function checkPreview(
   );
 }
 
-/** Refuses early what the agent would refuse after the confirmation. If the agent does not say who may order, it decides later. */
+/**
+ * Refuses, before the confirmation, if this node may not order a `forget`. If the agent does not report the roles, the
+ * check passes, and the agent decides later.
+ */
 export async function checkOperator(
   { config }: CommandContext,
   lost: string,
@@ -89,7 +92,10 @@ export async function checkOperator(
   return refusedBecause(notForgotten('not-operator', { operators }));
 }
 
-/** Refuses a signer that is not a current authority. If the agent does not list them, it decides later. */
+/**
+ * Refuses a signer that is not a current authority. If the agent does not list the authorities, the check passes, and
+ * the agent decides later.
+ */
 export async function checkAuthority(
   { config }: Caller,
   signer: string | undefined,

@@ -30,7 +30,7 @@ const flags: Readonly<Record<string, string>> = {
   against: '--against',
 };
 
-/** The text with flags in place of options that stand in backquotes. */
+/** Replaces each library option that a message names in backquotes, such as `stateDir`, with its flag. */
 export function inFlags(text: string): string {
   return text.replace(/`(\w+)`/g, (word, name: string) => flags[name] ?? word);
 }

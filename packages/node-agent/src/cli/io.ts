@@ -8,7 +8,7 @@ import { readInputStream, readStreamBytes } from '../support/inputFile.ts';
 /** The environment, standard streams, prompts and signals of a command. */
 export interface Io {
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Standard output takes colours. */
+  /** True if standard output supports colours. */
   readonly colour: boolean;
   /** The terminal's width in columns. Absent if standard output is not a terminal. */
   readonly width?: number;
@@ -62,7 +62,7 @@ function redraw(text: string): void {
   process.stdout.write(`\u001b[H${lines.join('')}\u001b[J`);
 }
 
-/** The real process. */
+/** Returns the `Io` of the real process. */
 export function processIo(): Io {
   return {
     env: process.env,

@@ -83,10 +83,11 @@ export function waitMsOf(command: Command): Result<number> {
   return refuse('usage', `--wait must be a duration, such as 10m, not "${wait}".`);
 }
 
-// A token can come from standard input or a file as well as from an argument, because every user of the machine can
-// read arguments in the process list.
 
-/** Where a token may come from: exactly one of them. */
+/**
+ * The sources of a join token, of which exactly one must be given. Standard input and files are offered because every
+ * user of the machine can read arguments in the process list.
+ */
 interface Given {
   /** The token, or `-` for standard input. */
   readonly word: string | undefined;
@@ -155,8 +156,8 @@ function tokenIn(file: string, io: Io): Result<string> {
   }
 }
 
-// `agent --rejoin FILE`: once this node is forgotten and no container uses its addresses, the agent exits, and its next
-// start joins as a new member. The service manager only has to restart it.
+// The code below implements `agent --rejoin FILE`. Once this node is forgotten and no container uses its addresses, the
+// agent exits, and its next start joins as a new member. The service manager only has to restart it.
 
 /** How often a forgotten node checks whether its containers have ended. */
 const lookMs = 2_000;

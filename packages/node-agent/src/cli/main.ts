@@ -1,5 +1,5 @@
 #!/usr/bin/env -S node --disable-warning=ExperimentalWarning
-/** The executable. */
+/** The entry point of the `hedgerow` executable. */
 import { unsupportedNode } from '../support/nodeVersion.ts';
 import { processIo } from './io.ts';
 import { runCli } from './runCli.ts';
@@ -15,7 +15,7 @@ process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
   );
 });
 
-// An installed package may be run with any version of Node.
+// Check Node's version first, because an installed package may be run with any version.
 const problem = unsupportedNode(process.versions.node);
 if (problem === undefined) {
   const status = await runCli(process.argv.slice(2), processIo());

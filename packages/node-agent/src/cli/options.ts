@@ -11,13 +11,13 @@ import {
 } from './config/index.ts';
 import type { Io } from './io.ts';
 
-/** Adds options of the table. */
+/** Adds a flag to the command for each of these configuration options. */
 export function addOptions(command: Command, options: readonly OptionSpec[]): Command {
   for (const spec of options) command.addOption(flagOf(spec));
   return command;
 }
 
-/** Adds what all commands take. */
+/** Adds the flags that all commands take. */
 export function addCommonOptions(command: Command): Command {
   command.option('--config <file>', `configuration file (default: ${defaultConfigFile})`);
   return addOptions(command, commonOptions);

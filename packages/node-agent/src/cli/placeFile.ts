@@ -17,7 +17,7 @@ import { fileErrorText } from '../support/fileErrorText.ts';
 
 /** Writes a temporary file and renames it to `target`. A refusal changes nothing. Code: `install`. */
 export function placeFile(target: string, contents: Uint8Array, mode: number): Result<void> {
-  // The global loads Node's crypto when it is used; an import would load it for every command.
+  // Use the global `crypto`, which Node loads on first use. An import would load it for every command.
   const unique = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).toString('hex');
   const beside = join(dirname(target), `.${basename(target)}.${unique}`);
   try {

@@ -7,7 +7,10 @@ import { automaticIn, countSpans, usableBlocks } from '@hedgerow/core/internal/p
 import type { Pool } from '@hedgerow/core/pool';
 import { smallPool } from './text/scattered.ts';
 
-/** With this many addresses per node, more than most nodes use, those stranded in open blocks do not matter. */
+/**
+ * The number of addresses per node from which free addresses in other nodes' open blocks no longer matter. It is more
+ * than most nodes use.
+ */
 const plenty = 256;
 /** With this many blocks per node, few addresses are stranded in partly used blocks. */
 const fineBlocks = 32;
@@ -26,7 +29,10 @@ function measure({ disabled: _, ...pool }: Pool): Record<'addresses' | 'blocks' 
   };
 }
 
-/** At most one warning for each pool; none when `members` is unknown. */
+/**
+ * Warns of each pool that is too small, or has too few blocks, for this many members. Returns no warning if `members`
+ * is unknown.
+ */
 export function crowdWarnings(
   pools: readonly Pool[],
   members: number | undefined,
@@ -56,7 +62,10 @@ export function crowdWarnings(
   });
 }
 
-/** How many addresses the blocks of a small pool can strand. Nothing for a large pool, or for single-address blocks. */
+/**
+ * Notes how many free addresses of a small pool can be stuck in other nodes' open blocks. There is no note for a large
+ * pool, or for single-address blocks.
+ */
 export function strandingNotes(pools: readonly Pool[]): readonly string[] {
   return pools.flatMap((pool) => {
     const { addresses, blocks, size } = measure(pool);

@@ -27,8 +27,8 @@ const groups: Readonly<Record<string, string>> = {
 type Screen = Pick<Io, 'out' | 'err' | 'width'>;
 
 /**
- * All commands, each carried out by `run`. Throws `WrongUsage` while it parses. With `firstWord`, the first word of the command line,
- * it leaves out the commands that the parser cannot reach.
+ * Builds the parser for all commands, each of which calls `run`. The parser throws `WrongUsage` for bad input. Given
+ * `firstWord` of the command line, it omits the commands that cannot match.
  */
 export function createProgram(
   io: Screen,
@@ -71,7 +71,10 @@ export function createProgram(
   return asGroup(program);
 }
 
-/** Defining every command takes a tenth of a short run. Help and suggestions need them all. */
+/**
+ * Selects the commands that begin with this word, because defining all takes a tenth of a short run. If none matches,
+ * it returns all, which help and suggestions need.
+ */
 function reachableFrom(firstWord: string | undefined): readonly CommandSpec[] {
   if (firstWord === '--version' || firstWord === '-V') return [];
   const named = commands.filter(({ group, usage }) => (group ?? usage.split(' ')[0]) === firstWord);
@@ -127,7 +130,7 @@ function helpOf(program: Command, words: readonly string[]): never {
   return found.help();
 }
 
-// Usage errors, with suggestions. They replace commander's messages.
+// The code below replaces commander's usage errors with messages that include suggestions.
 
 /** A usage error. It is an exception, because commander offers no other way to abort parsing. */
 export class WrongUsage extends Error {

@@ -9,8 +9,8 @@ import { parseDuration } from './config/index.ts';
 const mostReasons = 3;
 
 /**
- * Also waits for an agent that does not answer yet, because it may be starting. An agent with --rejoin can become ready after
- * its node was removed, so only `unlessRemoved` ends the wait then. Codes: `usage`, `timeout`, `forgotten`.
+ * Waits until the node can allocate, even if its agent does not answer yet. The node's removal ends the wait only with
+ * `unlessRemoved`, because an agent with `--rejoin` can still become ready. Codes: `usage`, `timeout`, `forgotten`.
  */
 export async function waitUntilReady(
   runDir: string,

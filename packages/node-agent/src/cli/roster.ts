@@ -14,10 +14,12 @@ export interface Roster {
   readonly unreachable: readonly MemberReport[];
 }
 
-/** A busy member may miss a request. */
+/** How often to ask before a member counts as unreachable. A busy member may miss a request. */
 const tries = 3;
 
-/** Asks each connected member, because a connection outlasts a power cut for a while. */
+/**
+ * Lists the members, and which are unreachable. It asks even connected ones, since a connection outlasts a power cut.
+ */
 export async function readRoster(runDir: string): Promise<Result<Roster>> {
   const all = await callAgent(runDir, 'GET /v1/members');
   if (!all.ok) return all;

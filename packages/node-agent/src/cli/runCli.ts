@@ -39,7 +39,8 @@ async function runCommand(
   const config = configOf(command, spec.options ?? [], io);
   if (!config.ok) return complain(config.error, io, isJson);
   const result = await spec.run({ config: config.value, command, io }).catch(async (error) => {
-    // Answers of an agent are not checked field by field, and one of another version may lack some. Anything else is our bug.
+    // Report a TypeError as a version mismatch if the agent has another version, since its answers may lack fields. Any
+    // other exception is a bug.
     const same = await checkAgentVersion(config.value.run);
     if (same.ok || !(error instanceof TypeError)) throw error;
     return same;

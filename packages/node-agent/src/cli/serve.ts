@@ -79,8 +79,8 @@ async function serveMap(
   return ui;
 }
 
-// Returns memory to the system after a busy period. V8 collects old objects only when it needs room, which an idle
-// agent never does, so the garbage from many joins or messages would otherwise stay for hours.
+// The code below returns memory to the system after a busy period. V8 collects old objects only when it needs room,
+// which an idle agent never does, so the garbage from many joins or messages would otherwise stay for hours.
 
 /** The interval between checks of the heap. Milliseconds. */
 const lookMs = 20_000;
@@ -90,7 +90,7 @@ const growth = 1.2;
 const idleGrowth = 2;
 /** An agent that used more than this share of a CPU is busy. A collection would only make it compile and grow again. */
 const busyShare = 0.01;
-/** An agent that stays busy may still collect once in this many checks. */
+/** An agent that stays busy may still collect garbage once in this many checks of the heap. */
 const mostLooks = 30;
 
 /** The kind of collection that also releases emptied pages, which an ordinary one keeps. */
@@ -124,7 +124,7 @@ type Collect = (how: typeof thoroughly) => void;
 function exposeCollector(): Collect {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as Collect;
-  // V8 accepts a code cache only under the flags with which it was written.
+  // Restore the flag, because V8 accepts a code cache only under the flags with which it was written.
   setFlagsFromString('--no-expose-gc');
   return collect;
 }

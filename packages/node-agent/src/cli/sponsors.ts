@@ -7,13 +7,14 @@ import { callAgent } from '../api/index.ts';
 import type { MemberReport } from '../contract/members.ts';
 import { nameOrId } from '../support/text.ts';
 
-/** A busy sponsor may miss one request. */
+/** How often to ask before concluding that no sponsor answers. A busy sponsor may miss one request. */
 const tries = 3;
 const mostAsked = 8;
 
 /**
- * Refuses a token for any node if no sponsor answers now. An authority can sign such a token on any member, but only a sponsor can
- * admit by it. The agent itself refuses where no sponsor is a member any more. Codes: `not-allowed`, and those of the agent.
+ * Refuses to create a token that names no particular node if no sponsor answers now. An authority can sign such a token
+ * on any member, but only a sponsor can admit with it. If no sponsor is left at all, the agent itself refuses. Codes:
+ * `not-allowed`, and those of the agent.
  */
 export async function checkSponsorAnswers(
   run: string,
@@ -30,7 +31,7 @@ export async function checkSponsorAnswers(
     if (!nodes.ok) return nodes;
     const theirs = nodes.value.filter((node) => asked.some(({ member }) => member === node.member));
     if (theirs.some(({ told }) => told !== undefined)) return ok(undefined);
-    // In a large cluster, this request connects to a member.
+    // In a large cluster, request the alarms of unconnected sponsors, only to make the agent connect to them.
     const apart = theirs.filter(({ state }) => state === 'apart');
     await Promise.all(apart.map(({ member }) => callAgent(run, 'GET /v1/node/alarms', { member })));
   }
@@ -45,7 +46,7 @@ export async function checkSponsorAnswers(
   );
 }
 
-/** Only a founder admits sponsors and operators. */
+/** True if this member may admit a node in the role `admitted`. Only a founder admits sponsors and operators. */
 function mayAdmit({ role, by }: MemberReport, admitted: Role): boolean {
   return admitted === 'member' ? role !== 'member' : by === undefined;
 }

@@ -7,10 +7,16 @@ import { shellWord } from '../support/text.ts';
 import { commonOptions, nodeOptions } from './config/index.ts';
 import { camelCase, valuesOf } from './options.ts';
 
-/** `pod` and `container` see their own file system, not the host's. `host` has an init system other than systemd. */
+/**
+ * The kind of system that a command runs in. `pod` and `container` see their own file system, not the host's. `host`
+ * has an init system other than systemd.
+ */
 type Surroundings = 'systemd' | 'pod' | 'container' | 'host';
 
-/** Uses the test of sd_booted(3), a variable of the kubelet, and the variable `container`, which our image and Podman set. */
+/**
+ * Detects the kind of system that this process runs in. It uses the test of sd_booted(3), a variable of the kubelet,
+ * and the variable `container`, which our image and Podman set.
+ */
 export function surroundingsOf(
   env: Readonly<Record<string, string | undefined>>,
   exists: (path: string) => boolean = existsSync,
@@ -25,8 +31,6 @@ export function isContained(surroundings: Surroundings): boolean {
   return surroundings === 'pod' || surroundings === 'container';
 }
 
-// The start command that `init` and `join` print repeats their flags. The agent stores none of them, and other members
-// dial the addresses that they named.
 
 /** Where the packages put the unit of the agent. */
 const units = ['/usr/lib/systemd/system', '/lib/systemd/system'];
@@ -52,7 +56,10 @@ export function startAdvice(
   return { start: words.map(shellWord).join(' '), routes: hint('--routes host-gw') };
 }
 
-/** `hedgerow agent` with the flags of `command` that it takes too. */
+/**
+ * Returns the `hedgerow agent` command line that repeats the applicable flags of `init` or `join`. The agent stores
+ * none of them, and other members dial the addresses that they named.
+ */
 function agentWords(command: Command): readonly string[] {
   const words = ['hedgerow', 'agent'];
   const values = valuesOf(command);
@@ -67,12 +74,14 @@ function agentWords(command: Command): readonly string[] {
   return words;
 }
 
-// Finds the installed copy of a runbook, so that `hedgerow status` prints a path that opens on this machine.
 
 /** Where `docs/` is, relative to the program's bundle: in the Debian package, archive and image, and in the npm package. */
 const places = ['../../share/doc/hedgerow', '..'];
 
-/** The full path of a runbook such as `docs/runbooks/clone.md#steps`. Unchanged if the page is not installed. */
+/**
+ * Returns the installed path of a runbook such as `docs/runbooks/clone.md#steps`, so that `hedgerow status` prints a
+ * path that opens on this machine. The path is unchanged if the page is not installed.
+ */
 export function runbookPath(runbook: string, bundleDir: string = import.meta.dirname): string {
   const paths = places.map((place) => join(bundleDir, place, runbook));
   return paths.find((path) => existsSync(path.replace(/#[\w-]*$/, ''))) ?? runbook;

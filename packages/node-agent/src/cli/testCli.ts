@@ -23,7 +23,10 @@ export function envIn(folder: string): {
   };
 }
 
-/** Runs one command. `typed`: what somebody types at the terminal; else there is none. `piped`: a key on standard input. Default: nobody stops it. */
+/**
+ * Runs one command in this process. `typed` is the user's input; without it there is no terminal. `piped` is a key on
+ * standard input. By default, the command gets no signal to stop.
+ */
 export async function runCommand(
   args: readonly string[],
   env: Io['env'],

@@ -53,7 +53,7 @@ const addrLs: CommandSpec = {
       const mayLackName = addresses.some(isUnnamed) || (name && addresses.length === 0);
       if (mayLackName && !context.config.json) context.io.err(dockerHint);
       if (missing.length === 0) return ok(undefined);
-      // A script must not take a partial list for the whole.
+      // Fail for a partial list, and warn with `--json`, so that a script cannot take it for the whole.
       if (context.config.json)
         for (const each of printable(missing)) context.io.err(`warning: ${missingText(each)}`);
       return refuse(alreadySaid, 'The list is incomplete.');
@@ -67,7 +67,7 @@ const addrLs: CommandSpec = {
   },
 };
 
-/** All pages as one, in address order. */
+/** Fetches all pages of the cluster's addresses, and joins them in address order. */
 async function listCluster(run: string, name?: string): Promise<Result<AddressPage>> {
   const pages: AddressPage[] = [];
   do {
@@ -108,7 +108,7 @@ const addrShow: CommandSpec = {
     }
     if (detail.ok) return say(context, detail.value, addressText);
     if (!['not-found', 'agent-version'].includes(detail.error.code)) return detail;
-    // An agent of an earlier release knows only its own containers.
+    // Fall back to the local query, because an agent of an earlier release knows only its own containers.
     return show(context, callAgent(run, 'GET /v1/address', { address }), addressText);
   },
 };
@@ -167,7 +167,7 @@ const addrGc: CommandSpec = {
   },
 };
 
-/** Who has an address, for messages: `lab/web-1 (pods/8f1c:eth0)`, or the latter alone. */
+/** Names the holder of an address for messages: `lab/web-1 (pods/8f1c:eth0)`, or only the attachment. */
 export function containerText(
   each: Pick<AddressReport, 'network' | 'container' | 'interface' | 'pod'>,
 ): string {
@@ -232,14 +232,14 @@ function allocationText({
   if (holder !== undefined)
     return `${holder.network}/${holder.container}, interface ${holder.interface}`;
   if (missing) return `unknown: ${missingText(missing)}`;
-  // A container of the forgotten member may still have it.
+  // During a hold-down, do not call the address unused: a container of the forgotten member may still have it.
   if (holdDownLeftMs !== undefined || holdDownExtended) return 'no container of its present owner';
   return owner === undefined || owner.isSelf || reportedBy !== undefined
     ? 'no container'
     : 'no container on this node; run this command on the owner';
 }
 
-/** What keeps an unallocated address from the next container. */
+/** Returns table rows with the reasons why a free address cannot be allocated. */
 function obstacleRows(detail: AddressDetail): readonly (readonly [string, string])[] {
   if (detail.holder !== undefined) return [];
   return [detail.reserved, delayText(detail)].flatMap((text) =>

@@ -18,7 +18,7 @@ interface Words {
   readonly alone?: boolean;
 }
 
-/** Logs to stderr, one JSON object a line. */
+/** `hedgerow agent` runs the agent in the foreground. It logs to stderr, one JSON object per line. */
 export const agent: CommandSpec = {
   usage: 'agent',
   help: 'run the agent of this node in the foreground',
@@ -33,7 +33,7 @@ export const agent: CommandSpec = {
   },
   async run(context) {
     const { config, command, io } = context;
-    // Loading takes two turns of the event loop, so that neither is long.
+    // Load the modules in two turns of the event loop, so that neither turn is long.
     await nextTurn();
     await import('../../store/index.ts');
     await nextTurn();
@@ -42,7 +42,7 @@ export const agent: CommandSpec = {
       import('../../api/socket.ts'),
       import('../createLog.ts'),
     ]);
-    // Before anything is written: two agents in one run directory would undo each other's work.
+    // Check for a running agent before writing anything: two agents in one run directory would undo each other's work.
     const free = await clearSocket(apiSocketPath(config.run));
     if (!free.ok) return free;
     const member = await joinAgain(config, io);
@@ -68,7 +68,7 @@ async function runUntilEnd(
   running.on('ready', () => {
     const { messages } = running.counts();
     log.info({ afterMs: Math.round(performance.now()), messages }, 'ready to allocate addresses');
-    // The bundle's loader, scripts/build/start.mjs, writes its code cache now.
+    // This event tells the bundle's loader, scripts/build/start.mjs, to write its code cache.
     (process as NodeJS.EventEmitter).emit('hedgerow:started');
   });
   const free = untilFree(running, config);

@@ -14,7 +14,7 @@ const checkpointTake: CommandSpec = {
     const body = { id: context.command.args[0] ?? '' };
     const call = callAgent(context.config.run, 'POST /v1/checkpoint/take', body);
     const shown = await show(context, call, takenText);
-    // A malformed id is a wrong command line, which has its own exit code.
+    // Report a malformed checkpoint id as a usage error, which has its own exit code.
     return !shown.ok && shown.error.code === 'bad-option'
       ? refuse('usage', shown.error.message)
       : shown;

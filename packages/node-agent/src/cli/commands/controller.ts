@@ -16,7 +16,7 @@ interface Flags {
   readonly events: boolean;
 }
 
-/** Logs to stderr, one JSON object a line. */
+/** `hedgerow controller` runs the Kubernetes controller. It logs to stderr, one JSON object per line. */
 export const controller: CommandSpec = {
   usage: 'controller',
   help: 'forget members whose Kubernetes Nodes were deleted, and report alarms as Events; runs in a pod',

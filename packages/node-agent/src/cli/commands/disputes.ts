@@ -9,7 +9,7 @@ import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { titled } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 
-/** A line names at most this many members. */
+/** The most members to name in one line about a dispute. */
 const maxNamed = 4;
 
 /** Text of `dispute ls`. */

@@ -10,7 +10,7 @@ interface Flags {
   readonly lookEvery: string;
 }
 
-/** Logs to stderr, one JSON object a line. */
+/** `hedgerow docker` runs the IPAM driver for Docker. It logs to stderr, one JSON object per line. */
 export const docker: CommandSpec = {
   usage: 'docker',
   help: 'run the Docker IPAM driver in the foreground; it keeps working while the agent is down',

@@ -18,7 +18,7 @@ function mounted(dirs: readonly string[]): readonly string[] {
   return places.filter((dir) => dir !== '/usr/lib/cni' && existsSync(dir));
 }
 
-/** Fails when something does not work. Needs no agent. */
+/** `hedgerow doctor` checks this host, and fails if it finds a problem. It needs no running agent. */
 export const doctor: CommandSpec = {
   usage: 'doctor',
   help: 'check this host: agent, directories, ports, clocks, forwarding, firewall, routes, runtimes, CNI plugin and networks, and send test packets',

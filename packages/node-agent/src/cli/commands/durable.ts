@@ -12,7 +12,10 @@ import { show } from '../ask.ts';
 import { collect } from '../options.ts';
 import type { CommandSpec } from './types.ts';
 
-/** Node replaces invalid bytes in arguments with U+FFFD, so different names would become one. */
+/**
+ * The refusal of a durable name with U+FFFD. Node replaces invalid bytes in arguments with that character, so different
+ * names would become one.
+ */
 const notUtf8 = refuse('bad-name', 'The name is not valid UTF-8, or contains U+FFFD. Use another.');
 
 /** Waits for an agent that systemd has just started, because scripts request their addresses at boot. */

@@ -21,7 +21,10 @@ import type { CommandContext, CommandSpec } from './types.ts';
 
 const group = 'import';
 const dryRunText = 'Nothing was changed. Add --yes to do this.';
-/** A container that is being removed loses its lease a moment before its interface. */
+/**
+ * The pause before a refused import is planned again. A container that is being removed loses its lease a moment before
+ * its interface.
+ */
 const lookAgainMs = 500;
 
 interface Flags {
@@ -180,7 +183,7 @@ async function carryOut(
   );
 }
 
-/** Import cannot tell which file the runtime reads. It warns of any that runtimes do not read by default. */
+/** Warns if runtimes do not read this network file by default. The import cannot tell which file is really in use. */
 function unreadText(conf: string | undefined): readonly string[] {
   if (conf === undefined) return [];
   const isUsual = dirname(resolve(conf)).endsWith('/net.d') && /\.(conf|conflist|json)$/.test(conf);

@@ -1,4 +1,4 @@
-/** `hedgerow import 623671a`: a cluster of that release becomes one of this version while its containers run. */
+/** `hedgerow import 623671a` converts a cluster of release 0.1.0 to this version while its containers run. */
 import { accessSync, constants } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Result, refuse } from '@hedgerow/core';
@@ -31,7 +31,7 @@ const steps = `1. On every node, with its agent stopped:   hedgerow import 62367
 
 const notYet = 'Nothing was changed: add --yes to run this step.';
 
-/** Each of its three steps may be repeated. */
+/** `hedgerow import 623671a` converts a cluster of release 0.1.0. Each of its three steps may be repeated. */
 export const import623671a: CommandSpec = {
   group: 'import',
   usage: '623671a [token]',

@@ -18,7 +18,7 @@ import { crowdWarnings, hostWarnings, strandingNotes } from '../poolWarnings.ts'
 import { startAdvice, surroundingsOf } from '../surroundings.ts';
 import type { Caller, CommandContext, CommandSpec } from './types.ts';
 
-/** Prints what was made, and a join token as the last line. */
+/** `hedgerow init` creates a cluster and describes it, with a join token as the last line. */
 export const init: CommandSpec = {
   usage: 'init',
   help: 'create a cluster with this node as its first member',
@@ -54,7 +54,7 @@ interface KeyChoice {
 
 interface FoundingOptions {
   readonly migrating?: boolean;
-  /** Called after the checks, because it may prompt. */
+  /** Reads the authority key. It may prompt, so it is called only after the other checks have passed. */
   readonly readKey?: () => Promise<Result<KeyChoice>>;
 }
 
@@ -119,7 +119,7 @@ async function keyChoice(context: CommandContext): Promise<Result<KeyChoice>> {
   return ok({ authorityKey, passphrase: passphrase.value });
 }
 
-/** Adds the flag that turns off the checks of `earlierCluster.ts`. */
+/** Adds the flag that turns off the check for containers that still have addresses of an earlier cluster. */
 export function ignoreLiveOption(command: Command): void {
   command.option(
     '--ignore-live-addresses',
@@ -127,7 +127,7 @@ export function ignoreLiveOption(command: Command): void {
   );
 }
 
-/** The token is the last line, so that a script finds it. */
+/** Describes the new cluster. The join token is the last line, so that a script can find it. */
 function madeText(
   { config, command, io }: CommandContext,
   { member, network, authorityKey, token }: Founded & { readonly token: string },
@@ -163,7 +163,7 @@ export function parsePools(specs: readonly string[]): Result<readonly Pool[]> {
 function readFounders(file: string | undefined): Result<readonly Founder[]> {
   if (file === undefined) return ok([]);
   try {
-    // The genesis checks every field; here it only has to be a list.
+    // The founders only have to be a list here, because creating the genesis checks every field.
     const founders: unknown = parseYaml(readInputText(file, 'founders file'));
     if (Array.isArray(founders)) return ok(founders as readonly Founder[]);
     return refuse('founders', `${file} must be a list of {member, prefixes: [{pool, prefix}]}.`);

@@ -30,12 +30,14 @@ interface Flags {
 /** A file to install. */
 interface Place {
   readonly to: string;
-  /** Undefined for a network file, which is installed after the programs that it names. */
+  /** The program to install. Undefined for a network file, which is installed after the programs that it names. */
   readonly program?: keyof typeof programs;
   read(): Result<Uint8Array>;
 }
 
-/** Installs the network file last, because the runtime calls the plugin as soon as that file exists. */
+/**
+ * `hedgerow install` writes the network file last, because the runtime calls the plugin as soon as that file exists.
+ */
 const install: CommandSpec = {
   usage: 'install',
   help: 'install the CNI plugin, the Podman driver and a network configuration for a container runtime',
@@ -78,8 +80,8 @@ const install: CommandSpec = {
 };
 
 /**
- * Removes the network file first, so that no runtime calls a missing plugin. Keeps a program that other networks use,
- * because their containers need it to release their addresses.
+ * `hedgerow uninstall` removes the network file first, so that no runtime calls a missing plugin. It keeps a program
+ * that other networks use, because their containers need it to release their addresses.
  */
 const uninstall: CommandSpec = {
   usage: 'uninstall',
@@ -113,7 +115,7 @@ const uninstall: CommandSpec = {
   },
 };
 
-/** Does what `--standard` asks for, and returns the paths that it wrote. */
+/** With `--standard`, installs the bundled standard CNI plugins. Returns the paths that it wrote. */
 function installStandard(
   { command, io }: CommandContext,
   contents: ReadonlyMap<Place, Uint8Array>,
@@ -194,7 +196,7 @@ function readProgram(name: keyof typeof programs): Result<Uint8Array> {
   const built = builtAt(name);
   if (built !== undefined) {
     const content = readFileSync(built);
-    // A script finds Node and its bundle relative to its own path, so a copy would not run.
+    // Install a wrapper instead of a copy, because the script finds Node and its bundle relative to its own path.
     const forward = `#!/bin/sh\nexec '${built.replaceAll("'", "'\\''")}' "$@"\n`;
     return ok(isScript(content) ? Buffer.from(forward) : content);
   }

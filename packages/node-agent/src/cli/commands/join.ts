@@ -19,7 +19,7 @@ interface Flags {
   readonly tokenFile?: string;
 }
 
-/** Needs a member that answers at the token's addresses. */
+/** `hedgerow join` makes this node a member. A sponsor must answer at one of the token's addresses. */
 export const join: CommandSpec = {
   usage: 'join [token]',
   help: 'join a cluster with a token; pass - to read the token from standard input',
@@ -48,7 +48,7 @@ export const join: CommandSpec = {
   },
 };
 
-/** Joins, unless this node is a member of the token's cluster. Retries for `waitMs`, and prints only why it does. */
+/** Joins, unless this node is a member of the token's cluster. Retries for `waitMs`, and prints only why it retries. */
 export async function joinIfNeeded(
   context: Caller,
   token: string,
@@ -70,7 +70,7 @@ export async function joinIfNeeded(
 interface Admission {
   token(): Promise<Result<string>>;
   readonly isFile: boolean;
-  /** Replaces a member that has left. */
+  /** If true, the join may replace the state of a member that has left. */
   readonly ifNeeded: boolean;
   readonly waitMs: number;
 }
@@ -157,9 +157,11 @@ async function otherCluster(
   );
 }
 
-// `hedgerow rejoin TOKEN`: readmits a machine that was forgotten, has left, or has a damaged database.
 
-/** Safe to run at every boot, because it does nothing on a current member. */
+/**
+ * `hedgerow rejoin TOKEN` readmits a machine that was forgotten, has left, or has a damaged database. It is safe to run
+ * at every boot, because it does nothing on a current member.
+ */
 export const rejoin: CommandSpec = {
   usage: 'rejoin [token]',
   help: 'join as a new member after forget, leave or damage to the database, and archive the old state; pass - to read the token from standard input',

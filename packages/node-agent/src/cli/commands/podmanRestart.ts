@@ -13,7 +13,10 @@ const exec: Exec = async (program, ...args) => {
   return refuse('install', `"${program} ${args[0]}" failed: ${why}`);
 };
 
-/** Logs to stderr, one JSON object a line. Ends when no container waits for an address. */
+/**
+ * `hedgerow podman-restart` starts Podman's containers after a boot, and ends when none waits for an address. It logs
+ * to stderr, one JSON object per line.
+ */
 export const podmanRestart: CommandSpec = {
   usage: 'podman-restart',
   help: 'after a boot, start the Podman containers that have a restart policy, once this node can allocate',

@@ -26,7 +26,7 @@ interface Flags {
   readonly migrating?: boolean;
 }
 
-/** Publishes the authority's request, and waits until the pool exists. */
+/** `hedgerow pool add` publishes an authority's request for a new pool, and waits until the pool exists. */
 export const poolAdd: CommandSpec = {
   group: 'pool',
   usage: 'add <pool>',
@@ -62,7 +62,7 @@ export const poolAdd: CommandSpec = {
     const { pool } = addition;
     const warnings = [...poolWarnings([pool]), ...(await hostWarnings([pool], migrating))];
     const { liveWarnings } = await import('../earlierCluster.ts');
-    // These warnings need no confirmation, because that would stop scripts.
+    // Only warn of live addresses in the pool. Asking for confirmation would stop scripts.
     const live = migrating ? [] : await liveWarnings([pool]);
     for (const note of strandingNotes([pool])) io.err(`note: ${note}`);
     for (const warning of [...rangeWarnings(pool), ...warnings, ...live])
@@ -93,13 +93,13 @@ export const poolAdd: CommandSpec = {
   },
 };
 
-/** All members confirm the fence before the pool exists, so none ever allocates there without it. */
+/** Fences a pool that is about to be added. All members confirm the fence first, so that none allocates without it. */
 function fence(run: string, { name, prefix }: Pool): Promise<Result<unknown>> {
   const step: MigrationStep = { pool: name, step: 'begin', range: [prefix], isNewPool: true };
   return callAgent(run, 'POST /v1/migrations', step);
 }
 
-/** Publishes the request of the authority, and waits until the pool has grown. */
+/** `hedgerow pool grow` publishes an authority's request to widen a pool, and waits until the pool has grown. */
 export const poolGrow: CommandSpec = {
   group: 'pool',
   usage: 'grow <pool> <cidr>',
@@ -145,7 +145,10 @@ export function newParts({ addition, after }: GrowthPlan): readonly Pool[] {
   }));
 }
 
-/** Signs and publishes the plan, unless that was done, and waits for the result. Codes: `timeout`, `superseded`, and those of the agent. */
+/**
+ * Signs and publishes the growth of a pool, unless that was done already, and waits for the result. Codes: `timeout`,
+ * `superseded`, and those of the agent.
+ */
 export async function grow(
   config: Config,
   signer: Signer,

@@ -36,7 +36,7 @@ const poolLs: CommandSpec = {
     const nodes = isDraining ? await callAgent(run, 'GET /v1/nodes') : ok([]);
     if (!nodes.ok) return nodes;
     const counted = await callAgent(run, 'GET /v1/cluster/totals');
-    // An agent of an earlier release has no totals.
+    // Tolerate `not-found`, because an agent of an earlier release reports no totals.
     if (!counted.ok && counted.error.code !== 'not-found') return counted;
     const listed = pools.value.map((pool): ListedPool => {
       const totals = counted.ok && counted.value.find((each) => each.pool === pool.name);
@@ -255,7 +255,7 @@ function withRemainder(pool: PoolReport, nodes: readonly NodeReport[]): ListedPo
 
 /** A pool in the output of `pool ls`. */
 interface ListedPool extends PoolReport {
-  /** Present for a disabled pool. */
+  /** What is still in use of the pool. It is present only for a disabled pool. */
   readonly remaining?: PoolRemainder;
   readonly totals?: PoolTotals;
 }

@@ -8,14 +8,16 @@ import type { CommandContext, CommandSpec } from './types.ts';
 
 const word = 'accept-loss';
 
-/** Access to the loss report: through the agent or, while that is stopped, through its state directory. */
+/**
+ * Access to the report on blocks that a wipe lost: through the agent or, while that is stopped, its state directory.
+ */
 interface Source {
   report(): Promise<Result<LossReport>>;
   accept(ignoreBlind: boolean): Promise<Result<LossReport>>;
   close(): void;
 }
 
-/** Prints what was lost, asks for confirmation, and makes those blocks usable again. */
+/** `hedgerow run-dir accept-loss` lists the lost blocks, asks for confirmation, and makes them usable again. */
 export const acceptLoss: CommandSpec = {
   group: 'run-dir',
   usage: 'accept-loss',

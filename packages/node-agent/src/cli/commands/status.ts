@@ -23,7 +23,7 @@ interface Flags {
   readonly timeout: string;
 }
 
-/** Exits with 0 in any state of the node, unless `--wait` is given. */
+/** `hedgerow status` describes this node. It exits with 0 in any state of the node, unless `--wait` is given. */
 export const status: CommandSpec = {
   usage: 'status',
   help: 'show the state of this node, its alarms, pools and blocks, and all known members',
@@ -42,7 +42,8 @@ export const status: CommandSpec = {
   },
   async run(context) {
     const { verbose, wait, watch = false, timeout } = context.command.opts<Flags>();
-    // Check it even without `--wait`, so that a typo fails now instead of in a script that adds that flag later.
+    // Check `--timeout` even without `--wait`, so that a typo fails now instead of in a script that adds that flag
+    // later.
     if (parseDuration(timeout) === undefined) return badTimeout(timeout);
     if (wait !== undefined && wait !== 'ready')
       return refuse('usage', `--wait takes "ready", not "${wait}".`);
@@ -76,7 +77,7 @@ async function watchStatus({ config, command, io }: CommandContext): Promise<Res
   }
 }
 
-/** Drawn as wide as the terminal. */
+/** `hedgerow map` draws which member owns each part of the pools, as wide as the terminal. */
 export const map: CommandSpec = {
   usage: 'map',
   help: 'draw the address space: which member owns each part, and how full it is',
@@ -115,7 +116,7 @@ function follow(context: CommandContext, known: readonly JournalEntry[]): Promis
   return followEvents(context.config.run, first, (entry) => print(context, entry));
 }
 
-/** With --json one object a line, so that a pipe can read them one by one. */
+/** Prints one event. With `--json` it is one object on one line, so that a pipe can read events one by one. */
 function print({ config, io }: CommandContext, entry: JournalEntry): void {
   io.out(config.json ? JSON.stringify(entry) : entryText(entry));
 }

@@ -18,7 +18,7 @@ import type { CommandContext, CommandSpec } from './types.ts';
 /** How long the agent may take to store an admission. */
 const storeMs = 10_000;
 
-/** Undefined for a node that has not joined, or that is gone. */
+/** Looks up the member with this id. Undefined for a node that has not joined, or has departed. */
 async function existingMember(
   { run }: Config,
   id: string | undefined,
@@ -247,7 +247,7 @@ async function prepared(context: CommandContext, wish: TokenWish): Promise<Resul
   const issuer = { network, signer: signer.value, counter, nowMs: Date.now() };
   const signed = Buffer.from(invite(issuer, key.member, wish)).toString('base64');
   if (member === undefined) {
-    // No member answers a revoked node. Its agent refuses the token, and says why.
+    // Skip the sponsor check on a revoked node, which no member answers. Its agent refuses the token, and says why.
     const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');
     const usable = isRevoked ? ok(undefined) : await checkSponsorAnswers(config.run, counter, role);
     if (!usable.ok) return usable;

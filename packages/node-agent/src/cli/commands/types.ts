@@ -17,12 +17,12 @@ export type Caller = Pick<CommandContext, 'config' | 'io'> & { readonly command?
 
 /** A command. Refusals with code `usage` are wrong usage, all others failures. */
 export interface CommandSpec {
-  /** `token` in `hedgerow token create`. */
+  /** The command's group, such as `token` in `hedgerow token create`. */
   readonly group?: string;
   /** Name and arguments, as commander writes them. */
   readonly usage: string;
   readonly help: string;
-  /** Options from the table, beside the common ones. */
+  /** The configuration options that the command takes, in addition to `commonOptions`. */
   readonly options?: readonly OptionSpec[];
   /** Options that only this command has. */
   readonly setUp?: (command: Command) => void;

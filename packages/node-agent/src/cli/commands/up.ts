@@ -11,7 +11,7 @@ import type { CommandSpec } from './types.ts';
 /** The options that `up` stores unless the user sets them. */
 const upDefaults: Readonly<Record<string, string>> = { routes: modeOfUp.name, forwarding: 'on' };
 
-/** Succeeds only if the host is ready for containers. */
+/** `hedgerow up` sets up this host. It succeeds only if the host is ready for containers. */
 export const up: CommandSpec = {
   usage: 'up [token]',
   help: 'set up this host: create a cluster or join one with a token, start the agent, and create a network for each container runtime',
@@ -27,7 +27,7 @@ export const up: CommandSpec = {
   run: async (context) => (await import('./up/index.ts')).bringUp(context),
 };
 
-/** Refuses while containers have addresses. */
+/** `hedgerow down` undoes `up`. It refuses while containers have addresses. */
 export const down: CommandSpec = {
   usage: 'down',
   help: 'leave the cluster, and remove the networks, firewall rules and files that `up` created',

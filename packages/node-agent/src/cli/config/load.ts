@@ -21,7 +21,9 @@ interface ConfigSources {
   /** Values of flags by option key; an absent flag is absent here. */
   readonly flags: Readonly<Record<string, unknown>>;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** `--config`. Without it HEDGEROW_CONFIG, then `defaultConfigFile`, which may be missing. */
+  /**
+   * The file that `--config` names. The default is HEDGEROW_CONFIG, and then `defaultConfigFile`, which may be missing.
+   */
   readonly file?: string | undefined;
 }
 
@@ -92,16 +94,17 @@ function readLayer(
 
 /** Parses the text of a configuration file into values by option key. Refusals: `config`. */
 export function parseConfigFile(text: string, path: string): Result<Raw> {
-  // The parser takes no bare CR for a line end, so a first comment would hide the whole file. Web pages add no-break spaces.
+  // Replace bare CRs, which the parser does not take for line ends, so that a first comment cannot hide the whole file.
+  // Also replace the no-break spaces of text that was copied from a web page.
   const yaml = text.replace(/\r(?!\n)/g, '\n').replace(/(?<=^\s*-?|:)\u00a0/gm, ' ');
   let data: unknown;
   let literal: Raw;
   try {
     data = parse(yaml);
-    // YAML reads `zone: 01` and `name: 1.10` as numbers, which lose digits. Its failsafe schema has only strings.
+    // Also parse with the failsafe schema, which has only strings. As numbers, `zone: 01` and `name: 1.10` lose digits.
     literal = parse(yaml, { schema: 'failsafe', logLevel: 'error' });
   } catch (error) {
-    // The lines after the first quote the file, which could be a secret that was named by mistake.
+    // Keep only the error's first line. The others quote the file, which could be a secret that was named by mistake.
     const [detail] = (error instanceof Error ? error.message : String(error)).split(/:?\n/);
     return refuse('config', `${path} is not valid YAML: ${detail}.`);
   }
@@ -124,7 +127,7 @@ export function parseConfigFile(text: string, path: string): Result<Raw> {
   return ok(raw);
 }
 
-/** `log-level`, `log_level` and `logLevel` are the same key. */
+/** Normalizes an option's key, so that `log-level`, `log_level` and `logLevel` are the same. */
 function plain(key: string): string {
   return key.toLowerCase().replace(/[-_]/g, '');
 }
@@ -173,7 +176,10 @@ function lower(text: string): string {
   return text.toLowerCase();
 }
 
-/** Commas are split later, for all sources. A space separates two pools only before `NAME=`, and not after a comma. */
+/**
+ * Splits the text of a list option at the spaces between pools: those before `NAME=` that follow no comma. Commas are
+ * split later, for all sources.
+ */
 function entriesOf({ separator }: OptionSpec, text: string): readonly string[] {
   if (separator === undefined) return /[^\s,]/.test(text) ? [text] : [];
   return text
@@ -188,7 +194,7 @@ function validate(merged: ReadonlyMap<string, Typed>): Result<Config> {
     const typed = merged.get(option.key);
     if (typed) values[option.key] = canonicalValue(option, typed.value, values['listen']);
   }
-  // Generating a parser costs more than it saves in one call.
+  // Use `jitless`, because generating a parser costs zod more than it saves in one call.
   const parsed = fileSchema.safeParse(values, { error: issueText, jitless: true });
   if (parsed.success) return ok(toConfig(parsed.data));
   const lines = parsed.error.issues.map(({ path, message }) => {

@@ -15,7 +15,9 @@ function schemaOf(row: OptionSpec): z.ZodType {
   return value === undefined ? schema.optional() : schema.default(value);
 }
 
-/** The options by their file keys. Unknown keys are found before this is applied. */
+/**
+ * The schema of all options, by their keys in the configuration file. Unknown keys are refused before it is applied.
+ */
 export const fileSchema: z.ZodType<Values> = z
   .strictObject(Object.fromEntries(rows.map((row) => [row.key, schemaOf(row)])))
   .superRefine((file, context) => {

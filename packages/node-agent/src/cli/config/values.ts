@@ -16,7 +16,7 @@ export interface ValueType<T> {
   readonly schema: z.ZodType<T>;
   /** Rewrites a string for the schema. Undefined turns the option off. */
   readonly spelling?: (text: string) => string | undefined;
-  /** Between the entries of a list in an environment variable. Default: a comma. */
+  /** The separator between the entries of a list in an environment variable. Default: a comma. */
   readonly separator?: string;
 }
 
@@ -28,7 +28,7 @@ const agentPort = '4710';
 /** The shortest hold-down. Half of it must exceed the second between an agent's heartbeats in the run directory. */
 const minRestMs = 4_000;
 
-/** A socket path has at most 108 bytes with its final NUL (unix(7)). The agent's is `api.sock` in the run directory. */
+/** The longest path of a run directory. With `/api.sock` and a NUL, it must fit a socket's 108 bytes (unix(7)). */
 const maxRunBytes = 107 - '/api.sock'.length;
 
 function tooLongText({ input }: { readonly input?: unknown }): string {
@@ -53,14 +53,14 @@ export const multiaddr: z.ZodType<string> = z
     isMultiaddr,
     'must be HOST:PORT or a multiaddr, such as 192.0.2.1:4710, [2001:db8::1]:4710 or /ip4/192.0.2.1/tcp/4710',
   );
-/** Yields the canonical form. */
+/** The schema of an IP address, which yields its canonical form. */
 export const address: z.ZodType<string> = z.string().transform((text, context) => {
   const parsed = parseAddress(text);
   if (parsed.ok) return formatAddress(parsed.value);
   context.addIssue('must be an IP address without a prefix length');
   return z.NEVER;
 });
-/** Without a host it means all interfaces. */
+/** The schema of a host and port to listen on. A port without a host means all interfaces. */
 const endpoint = z
   .string()
   .regex(
@@ -68,7 +68,7 @@ const endpoint = z
     'must be HOST:PORT (such as 127.0.0.1:9470), :PORT for all interfaces, or off',
   )
   .refine((text) => !(Number(text.split(':').at(-1)) > 65_535), 'must have a port from 0 to 65535');
-/** Yields milliseconds. */
+/** The schema of a duration such as `5s`, which yields milliseconds. */
 const duration = z.string('must be a duration, such as 5s').transform((text, context) => {
   const ms = parseDuration(text);
   if (ms !== undefined && ms >= 1000) return ms;
@@ -150,7 +150,7 @@ function onOrOff(text: string): string {
   return isOn === undefined ? text : isOn ? 'on' : 'off';
 }
 
-/** The spelling of an option that `off` turns off. */
+/** Returns the text, or undefined if it is a word such as `off`, which turns the option off. */
 export function unlessOff(text: string): string | undefined {
   return truthOf(text) === false && text !== '0' ? undefined : text;
 }
@@ -175,7 +175,7 @@ function canonicalList(
   return entries.flatMap((entry) => {
     if (typeof entry !== 'string' || separator !== undefined) return [entry];
     const texts = entry.split(/[\s,]+/).filter((text) => text !== '');
-    // An empty argument is usually an unset shell variable: the schema rejects it.
+    // Keep an empty argument, so that the schema rejects it. It is usually an unset shell variable.
     if (texts.length === 0) return [entry];
     if (key === 'listen') return texts.flatMap(listenAddresses);
     if (key === 'peer') return texts.map((text) => multiaddrOf(text, agentPort));
@@ -190,14 +190,17 @@ function endpointOf(text: string): string | undefined {
   return text.replace(/^http:\/\/(.*?)\/?$/i, '$1');
 }
 
-/** A port without a host means all interfaces. */
+/** Converts a value of `listen` to multiaddrs. A port without a host means all interfaces. */
 function listenAddresses(text: string): readonly string[] {
   const port = /^:?(\d+)$/.exec(text)?.[1];
   if (port !== undefined) return [`/ip4/0.0.0.0/tcp/${port}`, `/ip6/::/tcp/${port}`];
   return [multiaddrOf(text.replace(/^localhost(?=:)/, '127.0.0.1'), agentPort)];
 }
 
-/** `HOST:PORT`, or an IP address alone. IPv6 needs brackets: the end of `fd00::1:4710` may or may not be a port. */
+/**
+ * Converts `HOST:PORT`, or an IP address alone, to a multiaddr. IPv6 needs brackets, because the end of `fd00::1:4710`
+ * may or may not be a port.
+ */
 function multiaddrOf(text: string, defaultPort: string): string {
   const [, inBrackets, bare, port] =
     /^(?:tcp:\/\/)?(?:\[([^\]]+)\]|([\w.-]+))(?::(\d+))?$/.exec(text) ?? [];

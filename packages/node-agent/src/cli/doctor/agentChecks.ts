@@ -55,7 +55,10 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
   return [...(troubles.length > 0 ? troubles : [well]), ...disabled];
 }
 
-/** `doctor` prints no steps, so the finding has a risk only if its message names the command. */
+/**
+ * Turns a waiting entry into a finding. `doctor` does not print the entry's steps, so it shows a risk only if the
+ * message itself names the risky command.
+ */
 function waitingFinding({ risk: _, ...entry }: Status['waiting'][number]): Finding {
   const risk = riskOf('waiting', entry);
   return reported('warning', {
@@ -164,7 +167,7 @@ function outages(status: Status, { unconfirmed }: AgentFacts): readonly Finding[
     .map(({ pool = '' }) => fault('no-allocation', 'no-address', { pool, hasPlan }));
 }
 
-/** The space of members that are due to be forgotten. */
+/** Reports the space that is still owned by members that the recovery plan says to forget. */
 function heldSpace({ recovery = [] }: Status, { nodes = [] }: AgentFacts): readonly Finding[] {
   const due = new Set(
     recovery.flatMap(({ action, members }) =>

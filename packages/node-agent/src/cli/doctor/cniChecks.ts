@@ -12,7 +12,7 @@ function notMounted(what: string, flag: string): readonly Finding[] {
 
 /** Checks that the plugin is installed where runtimes look, and that it runs. */
 export function checkPlugin({ cni, version, runtimes }: Facts): readonly Finding[] {
-  // Docker needs no CNI plugin.
+  // The CNI plugin may be missing if Docker is the only usable runtime, because Docker does not call it.
   const isUnused = runtimes?.every(({ id, obstacle }) => id === 'docker' || obstacle);
   if (isUnused && cni.networks.length === 0) return [];
   if (cni.binDirs.length === 0) return notMounted('CNI plugin', '--bin-dir');
@@ -33,7 +33,8 @@ export function checkNetworks({
   runtimes,
   pluginAdvice,
 }: Facts): readonly Finding[] {
-  // After `up`, the check of the runtimes knows which of them need a file.
+  // On a host that `up` has set up, leave missing network files to `checkRuntimes`, which knows which runtimes need
+  // one.
   if (runtimes !== undefined && cni.networks.length === 0) return [];
   if (cni.confDirs.length === 0) return notMounted('CNI network', '--conf-dir');
   if (cni.networks.length === 0) return [fault('network', 'none', { directories: cni.confDirs })];

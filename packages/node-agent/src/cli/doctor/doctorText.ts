@@ -1,4 +1,4 @@
-/** A diagnosis for people. */
+/** Formats the result of `hedgerow doctor` as text. */
 
 import { plural } from '../../support/text.ts';
 import { recoveryLines } from '../text/healthText.ts';

@@ -10,12 +10,12 @@ import type { NetworkLink, Runtime } from '../system/runtime.ts';
 import type { ForwardChain } from './firewall/chains.ts';
 import type { MainPlugin, PacketFacts } from './packets/types.ts';
 
-/** Everything that checks look at. */
+/** All facts about a host that the checks of `hedgerow doctor` use. */
 export interface Facts {
   readonly config: Pick<Config, 'state' | 'run' | 'routes'>;
   /** The version of this program. */
   readonly version: string;
-  /** True if `up` wrote its first file, but not its last. */
+  /** True if `up` began to set up this host and did not finish. */
   readonly isHalfUp?: boolean;
   /** True if the configuration sets neither `offline-blocks` nor an option that rules them out. */
   readonly isOfflineUndecided?: boolean;
@@ -30,7 +30,7 @@ export interface Facts {
   readonly overlaps: readonly Notice[];
   /** Sysctl values by name, such as `net.ipv4.ip_forward`. A missing one is ''. */
   readonly switches: Readonly<Record<string, string>>;
-  /** Undefined where the firewall cannot be read. */
+  /** The firewall chains that filter forwarded packets. Undefined if the firewall cannot be read. */
   readonly firewall: readonly ForwardChain[] | undefined;
   /** The number of routes to other nodes, or why they cannot be listed. */
   readonly routes: { readonly count: number; readonly problem?: string };
@@ -40,7 +40,7 @@ export interface Facts {
   /** Attempts to reach members that are not connected. */
   readonly tries: readonly TryFacts[];
   readonly cni: CniFacts;
-  /** Undefined unless `up` has set up this host. */
+  /** The installed container runtimes. Undefined unless `up` has set up this host. */
   readonly runtimes?: readonly RuntimeFacts[] | undefined;
   /** The kernel modules that this host needs and lacks. */
   readonly modules?: readonly MissingModule[];
@@ -52,12 +52,14 @@ export interface Facts {
 /** An installed container runtime. */
 export interface RuntimeFacts extends Pick<Runtime, 'id' | 'name' | 'obstacle'> {
   readonly hasNetwork: boolean;
-  /** True if it had a network after the last `up`. */
+  /** True if the runtime had a Hedgerow network after the last `up`. */
   readonly wasConfigured: boolean;
-  /** The pools of the network that it stores. */
+  /** The pools of the Hedgerow network that the runtime stores. */
   readonly pools: readonly string[];
   readonly link?: NetworkLink | undefined;
-  /** Present for a Docker that uses iptables. `restart` is the command that restarts it. */
+  /**
+   * Whether Docker's iptables chains exist, and the command that restarts Docker. Absent unless Docker uses iptables.
+   */
   readonly iptables?: { readonly hasChains: boolean; readonly restart: string } | undefined;
 }
 
@@ -75,7 +77,7 @@ export interface AgentFacts {
 /** A directory of the agent. */
 export interface DirectoryFacts {
   readonly isThere: boolean;
-  /** What is wrong with it, and what to do. */
+  /** What is wrong with the directory, and what to do. */
   readonly problem?: string;
   readonly disk?: { readonly freeBytes: number; readonly freeFiles: number };
 }
@@ -95,7 +97,7 @@ export interface TryFacts {
   readonly problem?: string;
 }
 
-/** What container runtimes find here. */
+/** The CNI plugins and network files that container runtimes find on this host. */
 export interface CniFacts {
   /** Where plugins were looked for. Like `confDirs`, it is empty in a container that does not see the host's directories. */
   readonly binDirs: readonly string[];
@@ -108,14 +110,14 @@ export interface CniFacts {
 export interface PluginFacts {
   readonly path: string;
   readonly version?: string;
-  /** Why it does not run. */
+  /** Why this copy of the plugin does not run. */
   readonly problem?: string;
 }
 
 /** A network whose addresses come from our plugin, or a file that cannot be parsed. */
 export interface NetworkFacts {
   readonly file: string;
-  /** Why it cannot be read. */
+  /** Why the network file cannot be read. */
   readonly problem?: string;
   readonly pools: readonly string[];
   readonly runDir?: string;

@@ -105,7 +105,10 @@ async function gatherNode(config: Config, places: CniPlaces, host: Host): Promis
   };
 }
 
-/** The usual message also advises a new host, which would mislead a member. Any other message has the reason for a failure. */
+/**
+ * Describes an agent that does not answer. On a member whose agent is merely stopped, it adds the start command,
+ * because the usual message also has misleading advice for new hosts. Any other message already gives its reason.
+ */
 function withoutAgent(run: string, host: Host, problem: string): AgentFacts {
   const usual = refusal('agent-down', 'not-running', { socket: apiSocketPath(run) });
   if (problem !== usual.error.message || !host.node.hasState()) return { problem };

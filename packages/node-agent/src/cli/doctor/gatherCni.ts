@@ -44,7 +44,7 @@ export async function gatherCni({ binDirs, confDirs }: CniPlaces): Promise<CniFa
   return { binDirs, confDirs, plugins, networks: networks.flatMap((each) => each ?? []) };
 }
 
-/** Without a CNI command, the plugin prints its version. */
+/** Runs a copy of the plugin without a CNI command, which makes it print its version. */
 async function aboutPlugin(path: string): Promise<PluginFacts> {
   const { stderr, problem } = await runPlugin(path, {}, '');
   const version = / v(\S+)/.exec(stderr)?.[1];
@@ -59,7 +59,7 @@ function networkFiles(directory: string): readonly string[] {
   return names.map((name) => join(directory, name));
 }
 
-/** Undefined for a network that does not use hedgerow-ipam. */
+/** Inspects one CNI network file. Returns undefined if the network does not use hedgerow-ipam. */
 async function aboutNetwork(
   file: string,
   binDirs: readonly string[],
@@ -103,7 +103,10 @@ async function statusOf(path: string, name: string, main: Plugin): Promise<strin
   return details === '' ? msg : `${msg}: ${details}`;
 }
 
-/** `problem`: why the plugin did not run, or did not end within 5 s. A failing exit status is no problem here. */
+/**
+ * Runs the plugin. `problem` says why it did not start, or did not end within 5 s. A failing exit status does not set
+ * it.
+ */
 async function runPlugin(
   path: string,
   env: NodeJS.ProcessEnv,

@@ -42,7 +42,7 @@ function diskOf(path: string): NonNullable<DirectoryFacts['disk']> {
   let there = path;
   while (!existsSync(there)) there = dirname(there);
   const { bavail, bsize, files, ffree } = statfsSync(there);
-  // Some file systems make inodes as they are needed, and count none.
+  // A total of 0 inodes means no limit, because some file systems create inodes on demand.
   return { freeBytes: bavail * bsize, freeFiles: files === 0 ? Number.MAX_SAFE_INTEGER : ffree };
 }
 
@@ -82,7 +82,8 @@ export async function overlapsOf(pools: readonly FencedPool[]): Promise<Facts['o
     const networks = near.networks.filter((one) => !pools.some((pool) => isPodBridge(one, pool)));
     const migrating = pools.flatMap(({ name, fenced }) => (fenced === undefined ? [] : [name]));
     const overlaps = overlapWarnings(pools, { ...near, networks }, await hostRoutes(), migrating);
-    // Without the pools, this cluster's routes would look like another cluster's.
+    // Warn of other clusters' routes only if the pools are known. Otherwise this cluster's own routes would be
+    // reported.
     return pools.length === 0 ? overlaps : [...overlaps, ...(await strayWarnings(pools))];
   } catch {
     return [];

@@ -65,7 +65,7 @@ export function checkRoutes({
   return [fault('routing', 'not-restarted', { mode: config.routes })];
 }
 
-/** The rule that limits the tunnel to members, where the agent cannot write its own. */
+/** Suggests a firewall rule that limits the tunnel to members, if the agent cannot write its own. */
 function judgeFilter({ status, nodes = [] }: Facts['agent']): Finding[] {
   if (status?.tunnel?.warning === undefined) return [];
   const barred = new Set(
@@ -88,7 +88,7 @@ function judgeProbe(
   paths: readonly Paths[],
 ): Finding[] {
   const { name, addresses } = probe;
-  // A container without a default route answers other containers, but not this host.
+  // Also count answers to the packet probe: a container without a default route answers containers, but not this host.
   const answered = [probe, ...paths.flatMap(({ members }) => members)].flatMap(
     (each) => each.answered,
   );

@@ -7,7 +7,7 @@ import { type Finding, fault, fine } from './findings.ts';
 /** The time in which a running agent repairs a difference. */
 const repairMs = 2_000;
 
-/** Containers keep their traffic without these parts. */
+/** The parts of the kernel state that only add protection. Container traffic still flows without them. */
 const safeguards: readonly PartName[] = [
   'tunnel filter',
   'pool filter',
@@ -15,7 +15,10 @@ const safeguards: readonly PartName[] = [
   'nftables rules',
 ];
 
-/** Omits what a running agent is about to repair. Undefined if the agent manages nothing in the kernel. */
+/**
+ * Lists how the kernel differs from the agent's desired state, except for what a running agent is about to repair.
+ * Undefined if the agent manages nothing in the kernel.
+ */
 export async function gatherKernel(
   runDir: string,
   isRunning: boolean,
@@ -26,7 +29,7 @@ export async function gatherKernel(
   return kernelDifferences(runDir);
 }
 
-/** One finding for each part that differs, unless the check of the routes explains it. */
+/** Reports each part of the kernel state that is not as desired, unless `checkRoutes` explains the difference. */
 export function checkKernel({ kernel, agent: { status } }: Facts): readonly Finding[] {
   if (kernel === undefined) return [];
   if (kernel.length === 0) return [fine("the kernel has all of the agent's routes and rules")];

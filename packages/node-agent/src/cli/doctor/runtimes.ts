@@ -7,7 +7,7 @@ import type { Facts, RuntimeFacts } from './facts.ts';
 import { type Finding, fault, fine } from './findings.ts';
 import { fateOf, outsidePrefix } from './firewall/chains.ts';
 
-/** Calls no runtime that the last `up` skipped. */
+/** Inspects the installed container runtimes, without calling any that the last `up` skipped. */
 export async function gatherRuntimes(
   host: Host,
   pools: readonly Pool[],
@@ -27,7 +27,10 @@ export async function gatherRuntimes(
   return Promise.all(gathered);
 }
 
-/** Undefined if Docker does not use iptables, or if the rules cannot be read. */
+/**
+ * Checks whether Docker's iptables chains exist. Undefined if Docker does not use iptables, or the rules are
+ * unreadable.
+ */
 async function dockerRules(host: Host): Promise<RuntimeFacts['iptables']> {
   const settings = [
     '/etc/docker/daemon.json',
@@ -36,7 +39,7 @@ async function dockerRules(host: Host): Promise<RuntimeFacts['iptables']> {
   ].map((path) => host.read(path));
   const optsOut = /\biptables\W+(false|0)|firewall-backend\W+nftables/;
   if (settings.some((text) => optsOut.test(text))) return undefined;
-  // Docker may use another backend of iptables than the host's default.
+  // Try every backend of iptables, because Docker may not use the host's default.
   const programs = ['iptables-save', 'iptables-nft-save', 'iptables-legacy-save'];
   const saved = await Promise.all(programs.map((program) => host.exec(program)));
   if (!saved.some(({ ok }) => ok)) return undefined;
@@ -50,7 +53,7 @@ function dockerRestart(host: Host): string {
   return hasService(host) ? 'systemctl restart docker' : 'service docker restart';
 }
 
-/** At least one finding for each runtime. */
+/** Checks that each container runtime has a usable Hedgerow network. Returns at least one finding for each. */
 export function checkRuntimes({ runtimes = [], firewall }: Facts): readonly Finding[] {
   return runtimes.flatMap((runtime) => [judgeNetwork(runtime), ...judgeRules(runtime, firewall)]);
 }
@@ -67,7 +70,8 @@ function judgeRules({ iptables }: RuntimeFacts, firewall: Facts['firewall']): re
   const forwardsAll = firewall
     ?.filter(({ families }) => families.includes(4))
     .every((chain) => fateOf(chain, outsidePrefix[4]) === 'accepted');
-  // Docker also leaves the policy alone if forwarding was on before it started, which may be intended.
+  // While Docker's chains exist, an open FORWARD policy is only advice. Docker leaves the policy alone if forwarding
+  // was on before it started, which may be intended.
   const level = iptables.hasChains ? 'ok' : 'warning';
   const policy: Finding = { ...fault('runtime', 'forward-policy', {}), level };
   return [

@@ -3,7 +3,10 @@ import { type Diagnosis, diagnose } from './diagnose.ts';
 import type { Facts } from './facts.ts';
 import type { Diagnosed } from './findings.ts';
 
-/** Problems and warnings. A full pool is only a warning, because the host is set up correctly. */
+/**
+ * Returns the problems and warnings that `up` reports. A full pool is only a warning, since the host is set up
+ * correctly.
+ */
 export function diagnoseSetUp(facts: Facts): Diagnosis {
   const all = diagnose(facts);
   const findings = all.findings
@@ -13,7 +16,7 @@ export function diagnoseSetUp(facts: Facts): Diagnosis {
   return { ...all, findings, problems, warnings: findings.length - problems };
 }
 
-/** `up` reports membership and unusable runtimes itself. */
+/** True for a finding that `up` reports in its own words: one about operators, or about an unusable runtime. */
 function hasOwnLine({ check, code, cause }: Diagnosed): boolean {
   return check === 'operators' || (code === 'runtime' && cause === 'unusable');
 }

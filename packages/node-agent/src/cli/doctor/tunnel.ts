@@ -6,7 +6,7 @@ import { type Finding, fault, fine } from './findings.ts';
 /** The most endpoints that `doctor` prints. */
 const mostListed = 8;
 
-/** Has no findings without a running agent that has a tunnel. */
+/** Reports where the tunnel sends, and why its packets may not arrive. It needs a running agent that has a tunnel. */
 export function checkTunnel({
   agent,
   probes,
@@ -26,7 +26,7 @@ export function checkTunnel({
       (probe) => probe.name === name && probe.addresses.length > 0 && probe.answered.length === 0,
     );
     const connected = connectedAt.find((each) => isIP(each) === isIP(address));
-    // Following this advice would take the tunnel out of a VPN.
+    // Suggest another endpoint only for a silent member, and never with a VPN, because the tunnel would then bypass it.
     if (!isSilent || vpn.length > 0) continue;
     if (connected !== undefined && !connectedAt.includes(address))
       findings.push(fault('routing', 'other-endpoint', { name, address, connected }));

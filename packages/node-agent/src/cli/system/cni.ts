@@ -12,10 +12,10 @@ import { binDir, commonVersion, findPlugin, standardPlugins } from './standardPl
 /** The network file is valid in these versions of CNI. The standard plugins support the second from their release 0.8. */
 const cniVersions = ['1.0.0', '0.4.0'];
 
-/** The image in the examples. */
+/** The container image in the example commands that `up` prints. */
 export const image = 'docker.io/library/busybox:latest';
 
-/** containerd and Nomad. With `isOnly`, a host that has neither still gets a network file. */
+/** Finds containerd and Nomad. With `isOnly`, a host that has neither still gets a CNI network file. */
 export async function findCni(
   host: Host,
   files: CniFiles,
@@ -40,7 +40,7 @@ export async function findCni(
 
 function containerdExample(host: Host, hasOtherNetworks: boolean): string {
   if (host.isInstalled('nerdctl')) return `nerdctl run --rm -it --network ${networkName} busybox`;
-  // ctr can use only the default network.
+  // Suggest ctr only if there is no other network, because it can use only the default one.
   if (host.isInstalled('ctr') && !hasOtherNetworks)
     return `ctr image pull ${image} && ctr run --rm -t --cni ${image} test`;
   return `with containerd, use the CNI network ${networkName}`;
@@ -107,7 +107,7 @@ export function pluginLink(host: Host): Record<string, Content> {
   return link(host, join(binDir, 'hedgerow-ipam'), host.programPath('hedgerow-ipam'));
 }
 
-/** Links follow package upgrades, which copies would not. */
+/** Describes a symbolic link to `target`, unless `path` exists. Unlike a copy, a link follows package upgrades. */
 export function link(
   host: Host,
   path: string,

@@ -4,19 +4,21 @@ import { fileErrorText } from '../../support/fileErrorText.ts';
 import type { Host } from './host.ts';
 import { rangesIn, type UsedRange } from './ranges.ts';
 
-/** The networks of containerd, and of Podman on its CNI backend. */
+/** The directory with the network files of containerd, and of Podman on its CNI backend. */
 export const confDir = '/etc/cni/net.d';
 
-/** The networks of Nomad. */
+/** The directory with Nomad's network files. */
 export const nomadDir = '/opt/cni/config';
 
-/** The file of `up`. It sorts last, because containerd makes the first file the default network. */
+/**
+ * The name of the network file that `up` writes. It sorts last, because containerd makes the first file its default.
+ */
 export const fileName = 'zz-hedgerow.conflist';
 
 interface CniNetwork {
   readonly path: string;
   readonly name: string | undefined;
-  /** The plugins that it calls, including allocators and delegates. */
+  /** The plugins that the network calls, including allocators and delegates. */
   readonly plugins: readonly string[];
   readonly usesHedgerow: boolean;
   /** The ranges of another allocator. */
@@ -29,7 +31,7 @@ export interface CniFiles {
   readonly unreadable: readonly { readonly path: string; readonly why: string }[];
 }
 
-/** Reads both directories. */
+/** Reads the user's CNI network files in `confDir` and `nomadDir`. */
 export function readCniFiles(host: Pick<Host, 'list' | 'readNetworkFile'>): CniFiles {
   const paths = [confDir, nomadDir].flatMap((directory) =>
     host
@@ -43,7 +45,7 @@ export function readCniFiles(host: Pick<Host, 'list' | 'readNetworkFile'>): CniF
     try {
       networks.push(networkOf(path, JSON.parse(host.readNetworkFile(path))));
     } catch (error) {
-      // The parser's message quotes the file, which may hold credentials.
+      // Omit the parser's message, because it quotes the file, which may hold credentials.
       const why = error instanceof SyntaxError ? 'it is not valid JSON' : fileErrorText(error);
       unreadable.push({ path, why });
     }
@@ -73,7 +75,7 @@ function stringsAt(json: unknown, keys: readonly string[]): readonly string[] {
   );
 }
 
-/** Keys are in lower case, because the JSON parser of Go plugins ignores case. */
+/** Lists the fields of a JSON object with lower-case keys, because the JSON parser of Go plugins ignores case. */
 function fieldsOf(json: unknown): readonly (readonly [string, unknown])[] {
   if (typeof json !== 'object' || json === null) return [];
   return Object.entries(json).map(([key, value]) => [key.toLowerCase(), value]);

@@ -31,7 +31,10 @@ const snapCommand = '/snap/bin/docker';
 const snapAdvice =
   'The confinement of the Docker snap may keep it from reaching the IPAM driver. Replace the snap with a Docker package ("apt install docker.io" on Ubuntu), or pass --skip docker.';
 
-/** The command `docker` alone may be Podman, which also makes Docker's socket a link to its own. */
+/**
+ * True if Docker's daemon is installed. The command `docker` does not prove that: it may be Podman, which also makes
+ * Docker's socket a link to its own.
+ */
 function hasDaemon(host: Host): boolean {
   if (host.isInstalled('dockerd') || ['/run/docker.pid', snapCommand].some(host.exists))
     return true;
@@ -44,7 +47,7 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
   const listed = await inspectNetworks(host);
   const networks = listed.ok ? rowsOf<Network>(listed.value) : [];
   const others = networks.filter(({ IPAM }) => IPAM.Driver !== 'hedgerow');
-  // A second bridge for one pool would not be reachable.
+  // Reuse any bridge network that has Hedgerow's driver, because a second bridge for one pool would be unreachable.
   const existing = networks.find((each) => each.Driver === 'bridge' && !others.includes(each));
   const subnets = existing ? rangesOf(existing) : [];
   const clash = others.some(({ Name }) => Name === networkName) ? nameTaken : undefined;
@@ -97,7 +100,7 @@ async function installDriver(host: Host): Promise<Result<unknown>> {
   const address = `unix://${defaultSocket}\n`;
   const written = writeOwn(host, {
     ...(!isKnown && { [spec]: address }),
-    // The snap has an /etc/docker of its own.
+    // Write a second copy for Docker's snap, which has an /etc/docker of its own.
     ...(host.exists(snapCommand) && { [`/var/snap/docker/current${spec}`]: address }),
   });
   if (!written.ok) return written;

@@ -26,7 +26,10 @@ export async function checkBackend(
   );
 }
 
-/** A client older than 28 cannot print the backend, so the daemon's table decides then. */
+/**
+ * True if Docker uses its nftables backend. A client older than 28 cannot report that, so this then looks for Docker's
+ * nftables table.
+ */
 async function usesNftables(host: Host): Promise<boolean> {
   const backend = await host.exec('docker', 'info', '--format={{.FirewallBackend.Driver}}');
   if (backend.ok) return backend.value.startsWith('nftables');

@@ -8,15 +8,15 @@ import type { PoolReport } from '../../contract/pools.ts';
 /** The text of a file, or the target of a symbolic link. */
 export type Content = string | { readonly link: string };
 
-/** `end` is set if it has left, or was forgotten or revoked. */
+/** This host's member. `end` is set if it has left, or was forgotten or revoked. */
 export type Member = Born & { readonly end?: string | undefined };
 
-/** The machine. */
+/** The files and programs of the machine that `up` and `down` work on. */
 export interface Host {
   readonly node: LocalNode;
   /** Prints a warning or a note. */
   tell(line: string): void;
-  /** The output of a program. Code: `install`. */
+  /** Runs a program and returns its output. Code: `install`. */
   exec(program: string, ...args: string[]): Promise<Result<string>>;
   isInstalled(program: string): boolean;
   /** The path of one of Hedgerow's own programs. */
@@ -27,15 +27,15 @@ export interface Host {
   exists(path: string): boolean;
   /** The sorted names in a directory; none if it cannot be read. */
   list(directory: string): readonly string[];
-  /** Empty if the file cannot be read. */
+  /** Returns a file's text, or '' if it cannot be read. */
   read(path: string): string;
   /** What is at this path, without following a link. */
   contentAt(path: string): Content | undefined;
-  /** Empty if the file is missing. Code: `config`. */
+  /** Reads the options in a configuration file. A missing file has none. Code: `config`. */
   readConfig(path: string): Result<Record<string, unknown>>;
-  /** Throws if the file cannot be read, or is too large. */
+  /** Returns the text of a CNI network file. Throws if it cannot be read, or is too large. */
   readNetworkFile(path: string): string;
-  /** Also creates the directory. Code: `install`. */
+  /** Writes a file or a link, and creates its directory if necessary. Code: `install`. */
   write(path: string, content: Content): Result<void>;
   remove(path: string): void;
 }
@@ -44,7 +44,7 @@ export interface Host {
 export interface LocalNode {
   /** The member, unless it has left. Needs no agent. Code: `revoked`. */
   currentMember(): Promise<Result<Born | undefined>>;
-  /** The member, also one that has ended. Needs no agent. */
+  /** Returns this host's member, even if it has left or was removed. Needs no agent. */
   lastMember(): Promise<Result<Member | undefined>>;
   hasState(): boolean;
   hasRunSinceBoot(): boolean;
@@ -55,7 +55,7 @@ export interface LocalNode {
   clusterId(): Promise<Result<string>>;
   /** The number of other members. Undefined if the agent does not answer. */
   peerCount(): Promise<number | undefined>;
-  /** 0 if the agent does not answer. */
+  /** Counts this node's durable allocations. Returns 0 if the agent does not answer. */
   durableCount(): Promise<number>;
   /** The names of the containers that have addresses. Needs no agent. */
   containers(): Promise<readonly string[]>;
@@ -63,21 +63,21 @@ export interface LocalNode {
   join(token: string, waitMs: number): Promise<Result<unknown>>;
   /** Fails with `cannot-leave` if a leave would not finish. It needs the agent, and changes nothing. */
   checkLeave(): Promise<Result<unknown>>;
-  /** Code: `alone` if the node knows no other member. */
+  /** Makes this node leave the cluster. Code: `alone` if the node knows no other member. */
   leave(durable: { readonly releaseDurable?: number }): Promise<Result<unknown>>;
   /** Returns when the agent answers, or after the timeout. */
   waitUntilRunning(): Promise<void>;
-  /** Codes: `timeout`, and with `unlessRemoved`, `forgotten`. */
+  /** Waits until the node can allocate. Codes: `timeout`, and with `unlessRemoved`, `forgotten`. */
   waitUntilReady(options?: { readonly unlessRemoved: boolean }): Promise<Result<unknown>>;
   /** Returns when the kernel has the agent's firewall rules and forwarding settings. Code: `install`. */
   waitForForwarding(): Promise<Result<unknown>>;
-  /** Applies the empty state. */
+  /** Removes the routes, tunnel and firewall rules of this cluster from the kernel. */
   removeRouting(cluster: Born['network']): Promise<unknown>;
   /** Removes the run directory, and moves the keys and the state into this directory. */
   archive(directory: string): Result<unknown>;
 }
 
-/** `su` and cron leave these directories out of PATH. */
+/** The standard program directories. They are always searched, because `su` and cron leave some out of PATH. */
 const systemPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /** Where the host's programs are looked for. */

@@ -24,10 +24,12 @@ const trials: readonly (readonly [module: string, use: ModuleUse, command: strin
   ['xt_MASQUERADE', 'forwarding', 'iptables -w -t nat -A POSTROUTING -j MASQUERADE'],
 ];
 
-/** Other failures, such as a lack of privileges, say nothing about the module. */
+/** Matches the errors that mean a missing kernel module. Others, such as a lack of privileges, say nothing about it. */
 const unsupported = /Unknown device type|not supported|Couldn't load|No chain\/target\/match/;
 
-/** Empty also if the trials cannot run. */
+/**
+ * Finds missing kernel modules by using each in an empty network namespace. Returns none if it cannot run these tests.
+ */
 export async function missingModules(host: Host): Promise<readonly MissingModule[]> {
   const tried = trials.map(async ([module, use, command]) => {
     const result = await host.exec('unshare', '--net', ...command.split(' '));

@@ -7,7 +7,10 @@ import { hash } from 'node:crypto';
 import { ok, type Result } from '@hedgerow/core';
 import type { Content, Host } from './host.ts';
 
-/** One line for each version of a file: a SHA-256 of its text or link target, and its path. */
+/**
+ * Lists the files that `up` wrote. Each version of a file has a line with its SHA-256 (of text or link target) and
+ * path.
+ */
 const recordFile = '/etc/hedgerow/up.sums';
 
 function lineOf(path: string, content: Content): string {
@@ -43,7 +46,7 @@ export function writeOwn(host: Host, files: Readonly<Record<string, Content>>): 
   return ok(undefined);
 }
 
-/** Removes these files unless the user has edited them, and then the record. */
+/** Removes these files unless the user has edited them, and then `recordFile`, the list of what `up` wrote. */
 export function removeOwn(host: Host, paths: readonly string[]): void {
   for (const path of paths) if (!keeps(host, path)) host.remove(path);
   host.remove(recordFile);

@@ -8,7 +8,7 @@ interface Manager {
   readonly names: Readonly<Record<string, string>>;
 }
 
-/** Any other program is in the package of its own name. */
+/** The usual package name for each requirement. A program that is not listed is in the package of its own name. */
 const usualNames: Manager['names'] = {
   ip: 'iproute2',
   nft: 'nftables',

@@ -16,11 +16,13 @@ import type { Host } from './host.ts';
 /** A range that something other than Hedgerow uses. */
 export interface UsedRange {
   readonly prefix: Prefix;
-  /** Such as `the Docker network web`. */
+  /** What uses the range, for messages, such as `the Docker network web`. */
   readonly user: string;
   /** The subcommand of `hedgerow import` that takes it over. */
   readonly importer?: string | undefined;
-  /** A route through a router, such as one for all of 10.0.0.0/8. A pool that the user chose may lie inside it. */
+  /**
+   * True for a route through a router, such as one for all of 10.0.0.0/8. A pool that the user chose may lie inside it.
+   */
   readonly isRemote?: boolean;
 }
 
@@ -33,7 +35,10 @@ export function rangesIn(text: string, user: string, importer?: string): readonl
   });
 }
 
-/** The routes of all tables, which include the host's addresses; its name servers; flannel; and running containers. */
+/**
+ * Lists the ranges that this host already uses: its addresses, the routes of all tables, its name servers, flannel's
+ * network and running containers.
+ */
 export async function hostRanges(host: Host): Promise<Result<readonly UsedRange[]>> {
   const listed = await host.exec('ip', '-json', 'route', 'show', 'table', 'all');
   if (!listed.ok) return listed;
@@ -44,7 +49,7 @@ export async function hostRanges(host: Host): Promise<Result<readonly UsedRange[
         isRemote: gateway !== undefined,
       })),
     )
-    // VPN clients split the default route into halves.
+    // Ignore very wide routes, because VPN clients split the default route into halves.
     .filter(({ prefix }) => prefix.length >= 8);
   const servers = host.read('/etc/resolv.conf').match(/(?<=^nameserver\s+)\S+/gm) ?? [];
   const addresses = await host.containerAddresses();
@@ -63,13 +68,16 @@ function asCidr(text: string): string {
   return text.includes('/') ? text : `${text}/${text.includes(':') ? 128 : 32}`;
 }
 
-/** The later ones serve hosts that route all of 10.0.0.0/8. Docker's own pools begin at 172.17.0.0. */
+/**
+ * The prefixes that `up` tries for its default pool. The later ones serve hosts that route all of 10.0.0.0/8. Docker's
+ * own pools begin at 172.17.0.0.
+ */
 const candidates = [
   ...Array.from({ length: 10 }, (_, at) => `10.${244 + at}.0.0/16`),
   ...['172.16.0.0/16', '172.30.0.0/16', '100.96.0.0/16', '198.18.0.0/16'],
 ];
 
-/** The first candidate that overlaps none of the ranges. Code: `usage`. */
+/** Chooses the default pool: the first of `candidates` that overlaps none of the ranges. Code: `usage`. */
 export function freePool(used: readonly UsedRange[]): Result<string> {
   const free = candidates.find(
     (cidr) => !used.some(({ prefix }) => overlaps(prefix, prefixOf(cidr))),
@@ -88,7 +96,7 @@ export function checkFree(
   outcome: string,
 ): Result<void> {
   for (const pool of pools) {
-    // A pool without routes is meant to lie in a network of the host.
+    // A pool with `routes=none` is meant to lie in a network of the host, so only other allocators conflict with it.
     const relevant = used.filter(
       ({ importer, isRemote }) => importer || (pool.routes !== 'none' && !isRemote),
     );

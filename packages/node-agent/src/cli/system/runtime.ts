@@ -21,18 +21,18 @@ interface StoredNetwork {
   uses(pool: Pick<PoolReport, 'name' | 'prefix'>): boolean;
   /** The command that removes it. */
   readonly removal: string;
-  /** Undefined if the packet probe cannot imitate it. */
+  /** How the network connects containers to the host. Undefined if the packet probe of `doctor` cannot imitate that. */
   readonly link?: NetworkLink | undefined;
 }
 
 /** A runtime that is installed on this host. */
 export interface Runtime {
-  /** Its name in `--skip`. `cni` stands for a runtime that `up` does not know. */
+  /** The runtime's name in `--skip`. `cni` stands for a runtime that `up` does not know. */
   readonly id: 'docker' | 'podman' | 'containerd' | 'nomad' | 'cni';
   readonly name: string;
-  /** The ranges of its other networks. */
+  /** The address ranges of the runtime's other networks. */
   readonly ranges: readonly UsedRange[];
-  /** Why it cannot get a network, and what to do. */
+  /** Why `up` cannot create a network for this runtime, and what to do. */
   readonly obstacle?: string | undefined;
   /** How to start a container on the network. */
   readonly example: string;
@@ -41,9 +41,9 @@ export interface Runtime {
   readonly hasFile?: boolean;
   /** Creates the network unless it exists. `pools` has at most one pool of each family, IPv4 first. */
   create(host: Host, pools: readonly PoolReport[]): Promise<Result<unknown>>;
-  /** Present if the runtime itself stores a network that `up` created. */
+  /** Removes the network that `up` created. It is present only if the runtime itself stores such a network. */
   readonly remove?: (host: Host) => Promise<Result<unknown>>;
 }
 
-/** The obstacle of a runtime in which the name is not free. */
+/** The reason why `up` cannot set up a runtime that already has another network of the same name. */
 export const nameTaken: string = `it has a network named ${networkName} that uses another allocator. Rename or remove that network`;

@@ -4,10 +4,10 @@ import type { Host } from './host.ts';
 import { writeOwn } from './ownFiles.ts';
 import type { Runtime } from './runtime.ts';
 
-/** Each line has an outcome and the id of a runtime. */
+/** Records what `up` did for each runtime. Each line has `configured` or `skipped`, and the runtime's id. */
 const recordFile = '/etc/hedgerow/up.runtimes';
 
-/** Replaces the record. Code: `install`. */
+/** Stores which runtimes `up` configured and which it skipped, in place of the earlier list. Code: `install`. */
 export function recordRuntimes(
   host: Host,
   runtimes: readonly Runtime[],
@@ -20,7 +20,9 @@ export function recordRuntimes(
   return writeOwn(host, { [recordFile]: lines.join('') });
 }
 
-/** The ids of the runtimes with this outcome. Releases up to 0.2.1 wrote no record. */
+/**
+ * Returns the ids of the runtimes that the last `up` configured, or skipped. Releases up to 0.2.1 did not store them.
+ */
 export function recordedRuntimes(host: Host, outcome: 'configured' | 'skipped'): readonly string[] {
   const lines = host.read(recordFile).split('\n');
   return lines.flatMap((line) => (line.startsWith(`${outcome} `) ? line.split(' ').slice(1) : []));

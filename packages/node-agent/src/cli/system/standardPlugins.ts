@@ -16,7 +16,10 @@ export function findPlugin(host: Host, name: string): string | undefined {
   return directories.map((directory) => join(directory, name)).find(host.exists);
 }
 
-/** The first of `wanted` that all standard plugins support. A refusal's message is a runtime's obstacle. Code: `install`. */
+/**
+ * Returns the first CNI version in `wanted` that all standard plugins support. The message of a refusal is worded for
+ * `Runtime.obstacle`. Code: `install`.
+ */
 export async function commonVersion(
   host: Host,
   wanted: readonly string[],

@@ -20,7 +20,9 @@ const maxVerbose = 8;
 
 type Paragraph = readonly [title: string, tone: Tone, lines: readonly string[]];
 
-/** The paragraphs below the state. Without `isVerbose`, a healthy node has none. */
+/**
+ * The paragraphs of `hedgerow status` on what is wrong and what to do. Without `isVerbose`, a healthy node has none.
+ */
 export function healthText(status: Status, colour: boolean, isVerbose: boolean): readonly string[] {
   const { host, membership } = noticesOf(status);
   const notices = [...host, ...membership];
@@ -55,7 +57,7 @@ function causeAndNextStep(status: Status): readonly Paragraph[] {
   ];
 }
 
-/** False for an entry that normally clears without action. */
+/** True for a status entry that needs an operator, and false for one that normally clears without action. */
 function isFault({ severity }: StatusAdvice): boolean {
   return severity !== 'info';
 }
@@ -64,14 +66,15 @@ function nextLines(
   { alarms, recovery = [] }: Status,
   causes: Status['waiting'],
 ): readonly string[] {
-  // This node may be the one that is cut off. Removing members is then safe only as part of the whole plan.
+  // Show only the harmless steps if this node may be the one that is cut off. Removing members is then safe only as
+  // part of the whole recovery plan.
   if (recovery.some(({ action }) => action === 'check-others')) {
     const harmless = recovery.filter(({ risk }) => risk === undefined);
     const rest =
       '  If that fails, read all recovery steps and their risks: hedgerow status --verbose';
     return [...recoveryLines(harmless), rest];
   }
-  // An alarm has its own steps.
+  // Add no general advice to a recovery plan or an alarm, which have their own steps.
   if (recovery.length > 0 || alarms.length > 0) return recoveryLines(recovery);
   const [command] = causes.filter(isFault).flatMap((each) => nextCommand(each) ?? []);
   return command === undefined ? [] : [`  ${command}`];

@@ -16,7 +16,7 @@ import type {
 import { amount, plural, shortId } from '../../support/text.ts';
 import { paint, type Screen, table, tint } from './terminal.ts';
 
-/** What a picture is drawn from. */
+/** The data from which `hedgerow map` draws the pools. */
 export interface Drawn extends MapReport {
   /** The members' reports. Absent with an older agent, in which case no usage is shown. */
   readonly nodes?: readonly NodeReport[];
@@ -37,14 +37,14 @@ const signs: Readonly<Record<string, string>> = {
   '!': 'disputed: granted to two members',
 };
 
-/** The picture, ready to print, without a final newline. */
+/** Draws the output of `hedgerow map`, without a final newline. */
 export function mapText(report: Drawn, screen: Screen): string {
   const badges = badgesFor(report);
   const pools = report.pools.map((pool) => poolText(pool, report, badges, screen));
   return pools.length === 0 ? 'no such pool' : pools.join('\n\n');
 }
 
-/** A pool's letters on one line, without usage, for live displays. */
+/** Draws a pool on one line for live displays, with a letter for each cell's owner and without usage. */
 export function mapLine(report: Drawn, pool: PoolMap, { colour }: Screen): string {
   const badges = badgesFor(report);
   const cells = cellsOf(pool, Math.min(blocksOf(pool), lineColumns));
@@ -151,9 +151,8 @@ function shareRow(
   ];
 }
 
-// Divides a pool into equal cells, each with its owner and usage.
 
-/** One cell of a picture. */
+/** One character of a pool's map, which stands for an equal share of the pool, with its owner and usage. */
 interface Cell {
   /** The member that owns most of the cell. Undefined if it is excluded, or its owner is unknown. */
   readonly owner: MemberId | undefined;
@@ -161,7 +160,10 @@ interface Cell {
   /** The allocated addresses in the cell's open blocks. `usable` is the capacity of those blocks. */
   readonly used: number;
   readonly usable: number;
-  /** Containers have addresses there that are not allocated automatically. Their blocks count in neither number. */
+  /**
+   * True if containers have addresses in the cell that are not allocated automatically. The blocks of such addresses
+   * count in neither `used` nor `usable`.
+   */
   readonly isWithheld: boolean;
   /** Part of the cell is in hold-down. */
   readonly rests: boolean;

@@ -1,4 +1,4 @@
-/** A migration for people: what is fenced, why, and what to run next. */
+/** Formats a migration as text: what is fenced, why, and what to run next. */
 import type { MigratingMember, MigrationReport } from '../../contract/migrations.ts';
 import { amount, listed, nameOrId } from '../../support/text.ts';
 import { table } from './terminal.ts';

@@ -3,7 +3,7 @@ import type { NodeReport, PeerStatus, Status } from '../../contract/status.ts';
 import { plural, shortId, timeText } from '../../support/text.ts';
 import { type Screen, tint, titled } from './terminal.ts';
 
-/** The table shows at most this many members. `member ls` lists all. */
+/** The most members that `hedgerow status` lists. `member ls` lists all. */
 const maxRows = 20;
 
 const order = ['gone', 'silent', 'here', 'connected', 'apart'];
@@ -89,7 +89,7 @@ function useText(node: NodeReport): string {
   const use = usedBy(node);
   if (use === undefined) return '';
   const blocks = node.told?.pools.flatMap((pool) => pool.blocks) ?? [];
-  // A disabled or static pool has no free address, and is not full.
+  // Do not report a disabled or static pool as full, although it has no free address.
   const isWithheld =
     use.free === 0 &&
     blocks.length > 0 &&

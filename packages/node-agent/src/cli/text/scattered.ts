@@ -15,10 +15,10 @@ export function scatteredText(pool: string, nodes: readonly NodeReport[] = []): 
   if (living.length < 2 || uses.length < living.length) return undefined;
   if (uses.some(({ blocks }) => blocks.some(({ use, usable }) => use === 'reserve' && usable > 0)))
     return undefined;
-  // Nothing is used up in a pool that allocates nothing automatically.
+  // Print no note for a pool that allocates nothing automatically, because its space is not used up.
   if (uses.every(({ blocks }) => blocks.length > 0 && blocks.every(({ usable }) => usable === 0)))
     return undefined;
-  // A starting node reports no blocks until its register is confirmed.
+  // Print no note while an owner reports no blocks, as a starting node does until its register is confirmed.
   if (living.some((node) => owns(node, pool) && !reportsBlocks(node, pool))) return undefined;
   const isPartial = nodes.some((node) => !living.includes(node) && owns(node, pool));
   const none = isPartial ? 'no connected node' : 'no node';
@@ -37,7 +37,7 @@ function reportsBlocks({ told }: NodeReport, name: string): boolean {
   return told?.pools.some(({ pool, blocks }) => pool === name && blocks.length > 0) === true;
 }
 
-/** Stranded addresses are reported only for a pool with fewer usable addresses than this. */
+/** Free addresses in other nodes' blocks are reported only for a pool with fewer usable addresses than this. */
 export const smallPool = 4000;
 
 /** How many free addresses of a small pool this node cannot get, because containers on other nodes use their blocks. */

@@ -4,7 +4,7 @@ import type { JournalEntry } from '../../contract/journal.ts';
 /** The capabilities of the terminal. */
 export interface Screen {
   readonly colour: boolean;
-  /** Columns. */
+  /** The terminal's width in columns. */
   readonly width?: number;
 }
 

@@ -22,7 +22,7 @@ import { type Setting, tokenKey } from './setting.ts';
 /** The cluster that the Secret's token belongs to. */
 interface Settled {
   readonly network: NetworkId;
-  /** This node has just become its first member. */
+  /** True if this node has just become the cluster's first member. */
   readonly isFirst: boolean;
 }
 
@@ -58,10 +58,12 @@ export async function ensureCluster(
     : written;
 }
 
-/** Refuses while agents run: their cluster exists, although its token is lost. Code: `cluster-exists`. */
+/**
+ * Refuses to create a cluster while agent pods run: theirs exists, although its token is lost. Code: `cluster-exists`.
+ */
 async function checkNoAgents({ client, joinSecret }: Setting): Promise<Result<void>> {
   const nodes = await readAgentNodes(client);
-  // `checkNoPods` reports manifests that do not grant this right.
+  // Ignore a missing permission to list pods here, because `checkNoPods` reports it.
   if (!nodes.ok) return nodes.error.code === 'forbidden' ? ok(undefined) : nodes;
   const [node] = nodes.value;
   if (node === undefined) return ok(undefined);
@@ -87,7 +89,7 @@ async function checkNoPods(
   const pods = await readPodAddresses(client);
   if (!pods.ok) {
     const blind = `Cannot list the pods to check that none has an address of the pools: ${pods.error.message}`;
-    // Manifests of earlier versions do not grant this right, and a first installation with them must still work.
+    // Only warn on a first installation. It must work with earlier manifests, which do not permit listing pods.
     if (earlierCluster(context.config.run) === undefined) {
       context.io.err(`warning: ${blind}`);
       return ok(undefined);
@@ -144,7 +146,10 @@ async function found(
   });
 }
 
-/** If the token's cluster was founded on this node, the node becomes its first member. Any other attempt here is discarded. */
+/**
+ * Makes this node the first member if it created the token's cluster. Discards any other cluster that it began to
+ * create.
+ */
 async function settle({ config }: CommandContext, text: string): Promise<Result<Settled>> {
   const [{ settleFounding }, { decodeToken }] = await Promise.all([
     import('../../../agent/index.ts'),

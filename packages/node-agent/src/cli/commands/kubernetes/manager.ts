@@ -37,7 +37,10 @@ const pauseMs = 5_000;
 /** The longer pause after the refusal `live-addresses`, because each such round lists all pods. */
 const livePauseMs = 30_000;
 
-/** Runs until the process is told to stop. After each round, `statusFile` has one line: `ok`, or what is wrong. */
+/**
+ * Runs the rounds of `hedgerow kubernetes manage` until the process is told to stop. After each round, `statusFile` has
+ * one line: `ok`, or what is wrong.
+ */
 export async function manage(
   manager: Manager,
   statusFile: string | undefined,
@@ -137,12 +140,14 @@ async function renewToken(manager: Manager, self: string): Promise<Result<unknow
   return written;
 }
 
-// Adds, grows and changes pools until the cluster has those of the configuration.
 
-/** An addition takes milliseconds, unless the node that adds pools is unreachable. */
+/** How long to wait for a pool to be added. It takes milliseconds, unless the keystone's owner is unreachable. */
 const additionMs = 5_000;
 
-/** `signer` is undefined while the authority key is not in its Secret. */
+/**
+ * Adds, grows and changes pools until the cluster has those of the configuration. `signer` is undefined while the
+ * authority key is not in its Secret.
+ */
 async function applyPools(manager: Manager, signer: Signer | undefined): Promise<Result<void>> {
   const { client, joinSecret, context } = manager;
   let secret = await readSecret(client, joinSecret);
@@ -162,7 +167,8 @@ async function applyPools(manager: Manager, signer: Signer | undefined): Promise
     applied.set(step.pool.name, step.spec);
     const annotations = { [appliedKey]: [...applied.values()].join('\n') };
     secret = await updateSecret(client, secret.value, { annotations });
-    // Update the backup immediately, because a rollback could replace the Secret at any moment.
+    // Update the backup Secret immediately, because rolling back the deployment could replace the join Secret at any
+    // moment.
     if (secret.ok) secret = await syncSecrets(manager);
     if (!secret.ok) return secret;
   }
@@ -181,7 +187,8 @@ async function change(
 ): Promise<Result<unknown>> {
   if (changes.length === 0) return ok(undefined);
   const { config } = manager.context;
-  // Planning needs only an authority's name, and tells whether anything differs.
+  // Plan the change even without the private key. That needs only an authority's id, and shows whether anything
+  // differs.
   const known = await callAgent(config.run, 'GET /v1/authorities');
   if (!known.ok) return known;
   const writer = signer?.member ?? known.value.authorities[0]?.key ?? '';

@@ -27,7 +27,7 @@ export function isRenewalDue(
   nowMs: number,
 ): boolean {
   if (invitation.expiresAtMs - nowMs < ttlMs - Math.min(hourMs, ttlMs / 2)) return true;
-  // A member without a name has not announced its addresses yet.
+  // Skip members without a name, because they have not announced their addresses yet.
   const sponsors = others.filter(
     ({ role, connected, isGone, name }) => role !== 'member' && connected && !isGone && name !== '',
   );

@@ -20,7 +20,9 @@ import { appliedKey, offlineKey, type Setting, tokenKey } from './setting.ts';
 /** The data key in the Secret. It equals the file name that `hedgerow init` uses. */
 const fileName = 'authority.key';
 
-/** Runs `work` with the path of a file that has the key, or undefined where the Secret has none. */
+/**
+ * Runs `work` with the path of a temporary file that has the authority key, or with undefined if its Secret has none.
+ */
 export async function withKey<T>(
   client: KubernetesClient,
   name: string,
@@ -50,9 +52,11 @@ export async function ensureKey(client: KubernetesClient, name: string): Promise
   return written.ok || written.error.code !== 'conflict' ? written : ok(undefined);
 }
 
-// An empty authority Secret is an accident, such as a reinstallation, unless an annotation says that the key is kept elsewhere.
 
-/** For a Secret without a key. Code: `key-missing`, unless the Secret is annotated. */
+/**
+ * Refuses an empty authority Secret, unless an annotation says that the key is kept elsewhere. Without that, the key
+ * was lost by accident, as in a reinstallation. Code: `key-missing`.
+ */
 export async function checkKeyOffline({
   client,
   authoritySecret,
@@ -69,15 +73,17 @@ export async function checkKeyOffline({
   );
 }
 
-// Keeps a copy of the join token and the authority key in a third Secret, which no manifest contains. The manifests have the other
-// two without data, so a tool that replaces objects empties them. The manager then restores them from the copy.
+// The code below keeps a copy of the join token and the authority key in a backup Secret, which no manifest contains.
+// The manifests declare the join and authority Secrets without data, so a tool that replaces objects empties them. The
+// manager then restores them from the backup.
 
 /** The annotation on a Secret that has a backup. Replacing the Secret removes it, but editing the data does not. */
 const backupKey = 'hedgerow.dev/backup';
 
 /**
- * Restores both Secrets where needed, and updates the copy. Returns the join Secret, which has a token if the copy had one.
- * Codes: those of the client; `conflict` means that a Secret changed meanwhile.
+ * Restores the join and authority Secrets from the backup Secret where needed, and updates the backup. Returns the join
+ * Secret, which has a token if the backup had one. Codes: those of the client; `conflict` means that a Secret changed
+ * meanwhile.
  */
 export async function syncSecrets(setting: Setting): Promise<Result<Secret>> {
   const { client, joinSecret, authoritySecret } = setting;
@@ -85,7 +91,7 @@ export async function syncSecrets(setting: Setting): Promise<Result<Secret>> {
   if (!join.ok) return join;
   const backup = await openSecret(client, `${authoritySecret}-backup`);
   if (!backup.ok) {
-    // Manifests of earlier releases do not grant this right, and must still work.
+    // Continue without the backup Secret if access to it is forbidden, as it is with the manifests of earlier releases.
     if (backup.error.code !== 'forbidden') return backup;
     setting.warnOnce(
       `The authority key has no backup, so replacing its Secret would lose it. Apply the current manifests. ${backup.error.message}`,
@@ -107,7 +113,7 @@ export async function syncSecrets(setting: Setting): Promise<Result<Secret>> {
 
 type Fields = Parameters<typeof updateSecret>[2];
 
-/** What one Secret and the backup must have under its data key and its annotation. */
+/** Computes what a Secret and its backup must each have under `dataKey` and in the annotation `noteKey`. */
 function reconcile(
   live: Secret,
   backup: Secret,
@@ -120,7 +126,8 @@ function reconcile(
   const note =
     annotations[noteKey] ?? (isReplaced ? backup.metadata.annotations?.[noteKey] : undefined);
   const isOffline = noteKey === offlineKey && note === 'offline';
-  // An operator may empty the key's Secret first and annotate it next. The key must not return in between.
+  // Restore the authority key only if its Secret was replaced. An operator may empty the Secret first and annotate it
+  // next, and the key must not return in between.
   const mayRestore = dataKey === tokenKey || (isReplaced && annotations[noteKey] !== 'offline');
   const value = live.data?.[dataKey] || (mayRestore ? saved : undefined);
   const copy = value || (isOffline ? undefined : saved);

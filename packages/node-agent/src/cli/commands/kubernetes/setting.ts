@@ -8,9 +8,9 @@ import type { CommandContext } from '../types.ts';
 
 /** The key of the join token in its Secret, and the name of the file that pods see. */
 export const tokenKey = 'token';
-/** On the join Secret: the last applied declaration of each pool, one per line. */
+/** The annotation on the join Secret that has the last applied declaration of each pool, one per line. */
 export const appliedKey = 'hedgerow.dev/applied-pools';
-/** On the authority Secret: `offline` says that the key is kept elsewhere. */
+/** The annotation on the authority Secret whose value `offline` says that the key is kept elsewhere. */
 export const offlineKey = 'hedgerow.dev/key';
 
 interface Flags {
@@ -19,7 +19,7 @@ interface Flags {
   readonly ttl: string;
 }
 
-/** The parsed flags, and the client. */
+/** The parsed flags of a `hedgerow kubernetes` command, and its API client. */
 export interface Setting extends Flags {
   readonly client: KubernetesClient;
   readonly ttlMs: number;
@@ -27,13 +27,13 @@ export interface Setting extends Flags {
   readonly warnOnce: (message: string) => void;
 }
 
-/** What the manager's duties work with. */
+/** The context that the tasks of `hedgerow kubernetes manage` share. */
 export interface Manager extends Setting {
   readonly context: CommandContext;
   readonly log: Log;
 }
 
-/** Adds the flags. */
+/** Adds the flags that name the Kubernetes Secrets. */
 export function secretOptions(command: Command): void {
   command
     .option(
@@ -49,7 +49,7 @@ export function secretOptions(command: Command): void {
     .option('--ttl <time>', 'how long the token is valid', '30d');
 }
 
-/** Codes: `usage`, `no-pod`. */
+/** Parses the flags that name the Secrets, and opens the Kubernetes client. Codes: `usage`, `no-pod`. */
 export function settingOf({ command, io }: CommandContext): Result<Setting> {
   const flags = command.opts<Flags>();
   const ttlMs = parseDuration(flags.ttl);

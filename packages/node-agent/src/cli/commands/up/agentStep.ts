@@ -6,7 +6,10 @@ import type { Runtime } from '../../system/runtime.ts';
 import { removed } from './membership.ts';
 import type { Step } from './runner.ts';
 
-/** Without the systemd service, the user starts the agent, and Docker's driver if one of the runtimes needs it. */
+/**
+ * Returns the step of `up` that starts the agent and waits until it can allocate. Without the systemd service, the user
+ * must start the agent, and Docker's driver if a runtime needs it.
+ */
 export function agentStep(hasService: boolean, runtimes: readonly Runtime[]): Step {
   if (hasService)
     return {

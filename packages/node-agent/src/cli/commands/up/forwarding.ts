@@ -9,10 +9,13 @@ import { isUsers, ownPaths, writeOwn } from '../../system/ownFiles.ts';
 import type { Step } from './runner.ts';
 import type { SettingsFacts } from './settings.ts';
 
-/** Runs the script at boot. */
+/** The systemd unit that runs the firewall script of 0.2.0 at boot. */
 const scriptUnit = 'hedgerow-forwarding.service';
 
-/** `option` is the value of `forwarding` with which the agent will run. Code: `install`. */
+/**
+ * Returns the step of `up` that waits for the agent's forwarding rules, and removes the firewall script of 0.2.0.
+ * `option` is the value of `forwarding` with which the agent will run. Code: `install`.
+ */
 export function forwardingStep(option: unknown, { script }: SettingsFacts): Step {
   if (option === undefined && script === 'edited') {
     return {
@@ -24,7 +27,7 @@ export function forwardingStep(option: unknown, { script }: SettingsFacts): Step
       },
     };
   }
-  // Without the option, the script is what asks the agent for forwarding.
+  // Keep the script of 0.2.0 if `forwarding` is unset, because only the script then makes the agent manage forwarding.
   const isRetiring = option !== undefined && script === 'unedited';
   const isOff = truthOf(String(option)) === false;
   const rules = isOff
@@ -47,7 +50,10 @@ function markDone(host: Host): Result<void> {
   return writeOwn(host, { [upDoneFile]: '"hedgerow up" has finished on this host.\n' });
 }
 
-/** The script goes last, so that a repeated run comes here again. It stays if an edited unit needs it. */
+/**
+ * Removes the firewall script of 0.2.0 and its unit. The script is removed last, so that an interrupted run is
+ * repeated. It stays if an edited unit needs it.
+ */
 async function retireScript(host: Host): Promise<Result<unknown>> {
   const unitFiles = ownPaths(host).filter((path) => basename(path) === scriptUnit);
   if (unitFiles.some((path) => isUsers(host, path))) {
@@ -62,7 +68,7 @@ async function retireScript(host: Host): Promise<Result<unknown>> {
   return reloaded;
 }
 
-/** Has the script, if there is one, remove its rules. Those of the agent stay. */
+/** Makes the firewall script of 0.2.0, if there is one, remove its rules. The agent's rules stay. */
 export async function removeScriptRules(host: Host): Promise<Result<unknown>> {
   return host.exists(scriptFile) ? host.exec('sh', scriptFile, 'stop') : ok(undefined);
 }

@@ -10,7 +10,7 @@ import { abandonedRanges } from './abandon.ts';
 import type { UpRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
 
-/** Ends the refusal of a pool on a host that is a member. */
+/** The end of the message with which `up` refuses a pool on a host that is already a member. */
 export const memberOutcome =
   'This host is a member, and no network was created. Repeat "hedgerow up" afterwards, or leave with "hedgerow down".';
 
@@ -36,7 +36,7 @@ export interface MembershipFacts {
   readonly abandoned?: readonly UsedRange[];
 }
 
-/** Works whether or not the agent runs. Code: `revoked`. */
+/** Finds out whether this host is a member, and of which cluster. It needs no running agent. Code: `revoked`. */
 export async function gatherMembership(host: Host): Promise<Result<MembershipFacts>> {
   const { node } = host;
   const member = await node.currentMember();
@@ -55,7 +55,9 @@ export async function gatherMembership(host: Host): Promise<Result<MembershipFac
   });
 }
 
-/** `used`: the ranges that the pools must not overlap. */
+/**
+ * Plans whether `up` creates a cluster, joins one or stays a member. The pools must not overlap the ranges in `used`.
+ */
 export function planMembership(
   { token, waitMs, pools, flags, missedToken }: UpRequest,
   facts: MembershipFacts,
@@ -113,7 +115,9 @@ async function joinWith(host: Host, token: string, waitMs: number): Promise<Resu
   );
 }
 
-/** A token does not list the pools, so a host learns them only by joining. */
+/**
+ * Checks after a join that the cluster's pools do not overlap `used`. A token does not list them for an earlier check.
+ */
 function checkStoredPools(host: Host, used: readonly UsedRange[]): Result<unknown> {
   const pools = host.node.genesisPools();
   if (!pools.ok) return pools;

@@ -4,10 +4,13 @@ import type { Io } from '../../io.ts';
 
 type Read = (path: string) => string;
 
-/** A few shells may stand between sudo and this process. */
+/** How many parent processes to search for sudo. A few shells may stand between it and this process. */
 const mostAncestors = 4;
 
-/** Returns what went wrong, or undefined if nothing suggests a join. Call it only if there is no token. */
+/**
+ * Explains how a token that was meant for `up` got lost. Undefined if nothing suggests that the user wanted to join.
+ * Call it only if there is no token.
+ */
 export function missedToken(env: Io['env'], read: Read = textOrEmpty): string | undefined {
   if (env['HEDGEROW_TOKEN'] !== undefined) return 'HEDGEROW_TOKEN is set, but empty';
   const similar = Object.keys(env).find((name) => /^HEDGEROW_.*TOKEN/i.test(name));
@@ -16,7 +19,10 @@ export function missedToken(env: Io['env'], read: Read = textOrEmpty): string | 
   return 'HEDGEROW_TOKEN is set, but sudo passes it on only as "sudo -E"';
 }
 
-/** Looks only for the variable's name. Using its value would bypass the policy of sudo. */
+/**
+ * True if sudo removed HEDGEROW_TOKEN from the environment. It looks only for the variable's name, because using the
+ * value would bypass the policy of sudo.
+ */
 function isDroppedBySudo(read: Read): boolean {
   let pid = 'self';
   for (let depth = 0; depth < mostAncestors; depth++) {

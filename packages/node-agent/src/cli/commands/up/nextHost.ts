@@ -6,10 +6,10 @@ import { decodeToken } from '../../../identity/token/index.ts';
 import { nameOrId } from '../../../support/text.ts';
 import { isFounder, type Roster } from '../../roster.ts';
 
-/** Ownership is replicated from this many members up. They all become operators. */
+/** The number of members from which ownership is replicated. `up` makes this many hosts operators. */
 export const safeSize = 3;
 
-/** Only a token for operators has `uses`. */
+/** The join token that `up` prints for the next host. `uses` is set only if the token admits operators. */
 export interface NextHost {
   readonly token?: string;
   readonly uses?: number;
@@ -25,7 +25,10 @@ export function runningOperators({ members, unreachable }: Roster): readonly Mem
   return members.filter((each) => each.role === 'operator' && !unreachable.includes(each));
 }
 
-/** Only the founder creates and accepts operator tokens. While it runs, the second host passes on the one that it was `given`. */
+/**
+ * Chooses the join token for the next host. Only the founder creates and accepts tokens for operators, so while the
+ * founder runs, the second host passes on the token that it was `given`.
+ */
 export async function nextToken(
   roster: Roster,
   create: CreateToken,

@@ -8,7 +8,7 @@ type Options = Readonly<Record<string, unknown>>;
 export const offlineText =
   'With offline blocks, this host starts its containers even if it boots alone, except in small pools. "--offline-blocks 0" turns them off';
 
-/** True unless the options decide about offline blocks, or would make them unsafe or useless. */
+/** True if `up` may turn on offline blocks: the options neither set them, nor make them unsafe or useless. */
 export function suitsOfflineBlocks(options: Options): boolean {
   if ('offline-blocks' in options) return false;
   if (parseDuration(String(options['forget-after']))) return false;

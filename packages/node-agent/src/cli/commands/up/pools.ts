@@ -24,7 +24,10 @@ export function networkPools(all: Pools): Result<Pools> {
   return refuse('install', `No routed pool serves this host. ${advice}.`);
 }
 
-/** Refuses networks that cannot start a container. Replacing them would break their stopped containers. Code: `install`. */
+/**
+ * Refuses if a runtime has a Hedgerow network that cannot start containers. `up` does not replace such a network,
+ * because that would break its stopped containers. Code: `install`.
+ */
 export function checkStored(host: Host, found: readonly Runtime[], all: Pools): Result<void> {
   const removals = found.flatMap(({ name, stored }) => {
     if (stored === undefined) return [];

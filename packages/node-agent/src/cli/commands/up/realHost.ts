@@ -14,7 +14,10 @@ import { builtAt } from '../install.ts';
 import type { Caller } from '../types.ts';
 import { realNode } from './realNode.ts';
 
-/** `timeout` limits each wait for the agent, such as `2m`, and `programMs` the run time of each program. */
+/**
+ * Returns the `Host` for this machine. `timeout`, such as `2m`, limits each wait for the agent. `programMs` limits the
+ * run time of each program.
+ */
 export function realHost(caller: Caller, timeout: string, programMs = 120_000): Host {
   return {
     node: realNode(caller, timeout),
@@ -41,7 +44,7 @@ export function hostToDiagnose(caller: Caller): Host {
   return realHost(caller, '0s', 30_000);
 }
 
-/** The program gets no variable that could point it at the runtime of another host. */
+/** Runs a program, without any environment variable that could point it at the container runtime of another host. */
 async function exec(
   program: string,
   args: readonly string[],

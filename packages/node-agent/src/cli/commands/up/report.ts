@@ -27,10 +27,10 @@ const settleMs = 15_000;
 const hiddenTokenNote =
   'With a token from a file or HEDGEROW_TOKEN, "up" prints none, because its output may be logged.';
 
-/** The report waits this many milliseconds for an agent that restarts. */
+/** How long the final report of `up` waits for an agent that restarts, in milliseconds. */
 const restartMs = 60_000;
 
-/** Fails if `doctor` finds a problem, or if no runtime got a network. */
+/** Prints the final report of `up`. Fails if `doctor` finds a problem, or if no runtime got a network. */
 export async function report(
   context: CommandContext,
   facts: UpFacts,
@@ -134,7 +134,10 @@ function clusterText(
   return `This host founded a new cluster, ${cluster}\nIf you meant to add it to an existing one, run "hedgerow down", then the line that "hedgerow up" prints there.`;
 }
 
-/** A hidden token is never repeated, and only a program that asks for JSON then gets a new one. */
+/**
+ * Returns the join token that `up` prints. If the user kept a token off the command line, that token is never printed,
+ * and a new one is created only for `--json`.
+ */
 async function tokenToShow(
   { config }: Caller,
   roster: Roster,
@@ -145,7 +148,10 @@ async function tokenToShow(
   return nextToken(roster, (options) => callAgent(config.run, 'POST /v1/tokens', options), given);
 }
 
-/** The wait starts after the first examination, which on a busy host can take all of `settleMs` and time out its probes. */
+/**
+ * Repeats the checks of `doctor` while other members install their routes. `settleMs` counts from the end of the first
+ * run, which on a busy host can take that long and time out its probes.
+ */
 async function examineUntilSettled(
   context: CommandContext,
   status: Status,

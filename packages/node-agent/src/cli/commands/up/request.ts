@@ -11,7 +11,7 @@ import { valuesOf } from '../../options.ts';
 import type { CommandContext } from '../types.ts';
 import { missedToken } from './missedToken.ts';
 
-/** The flags that both commands have. */
+/** The flags that `up` and `down` share. */
 interface CommonFlags {
   readonly timeout: string;
   /** The ids of the runtimes to leave alone. */
@@ -25,7 +25,7 @@ export interface UpRequest {
   readonly token?: { readonly text: string; readonly cluster: string };
   /** This is true if the token came from a file, standard input or the environment, so that the output must not show one. */
   readonly hidesToken?: boolean;
-  /** This says why a token seems to have been meant, although none arrived. */
+  /** If no token arrived although the user seems to have passed one, the explanation of what went wrong. */
   readonly missedToken?: string | undefined;
   /** How long to retry a join. */
   readonly waitMs: number;
@@ -45,7 +45,10 @@ export interface DownRequest {
 
 const skippable = ['docker', 'podman', 'containerd', 'nomad'];
 
-/** Also checks that the command may manage this host. Codes: `usage`, `install`. */
+/**
+ * Reads the flags that `up` and `down` share, and checks that the command may manage this host. Codes: `usage`,
+ * `install`.
+ */
 export function readCommonFlags(context: CommandContext): Result<CommonFlags> {
   const {
     timeout,
@@ -63,7 +66,7 @@ export function readCommonFlags(context: CommandContext): Result<CommonFlags> {
   return ok({ timeout, skip, yes, dryRun });
 }
 
-/** May read the token from a file or from standard input. */
+/** Reads what the user asks of `up`. The token may come from a file or from standard input. */
 export async function readUpRequest({
   config,
   command,
@@ -94,7 +97,10 @@ export async function readUpRequest({
   });
 }
 
-/** The units and drivers expect the default directories, which only root can read. Codes: `usage`, `install`. */
+/**
+ * Checks that the command runs as root with the default directories. The systemd units and drivers expect those, and
+ * only root can read them. Codes: `usage`, `install`.
+ */
 function checkPlaces({ config, command, io }: CommandContext): Result<void> {
   const name = `"hedgerow ${command.name()}"`;
   const file = valuesOf(command)['config'] ?? io.env['HEDGEROW_CONFIG'] ?? defaultConfigFile;

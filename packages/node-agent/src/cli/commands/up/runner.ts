@@ -4,7 +4,7 @@ import { confirm } from '../../answer.ts';
 import type { Io } from '../../io.ts';
 import type { Host } from '../../system/host.ts';
 
-/** Running a step again, also after a kill in its middle, has the same effect as running it once. */
+/** One step of `up` or `down`. Running it again, even after it was killed, has the same effect as running it once. */
 export interface Step {
   /** Announces the step when it starts. */
   readonly title: string;
@@ -28,7 +28,7 @@ export interface RunOptions {
   readonly mustConfirm: boolean;
 }
 
-/** With `json`, progress goes to standard error. */
+/** Prints a plan, asks for confirmation, and runs its steps until one fails. With `json`, progress goes to stderr. */
 export async function runPlan(
   host: Host,
   { notices, steps }: Plan,
@@ -55,7 +55,7 @@ export async function runPlan(
   return ok('done');
 }
 
-/** A failed system call becomes a refusal. Any other exception is a bug. */
+/** Runs one step, and turns a failed system call into a refusal. Any other exception is a bug. */
 async function runStep(host: Host, step: Step): Promise<Result<unknown>> {
   try {
     return await step.run(host);

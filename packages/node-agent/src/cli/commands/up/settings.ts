@@ -20,7 +20,7 @@ const stored = [
 
 type Settings = Readonly<Record<string, unknown>>;
 
-/** The two configuration files. */
+/** What `up` knows of the user's config.yaml and of its own up.yaml. */
 export interface SettingsFacts {
   /** The options in config.yaml. */
   readonly users: Settings;
@@ -35,7 +35,7 @@ export interface SettingsFacts {
   readonly script: ScriptState;
 }
 
-/** Code: `config`. */
+/** Reads config.yaml, up.yaml and the state of the firewall script of 0.2.0. Code: `config`. */
 export function gatherSettings(host: Host): Result<SettingsFacts> {
   const earlier = host.readConfig(upConfigFile);
   if (!earlier.ok) return earlier;
@@ -51,7 +51,10 @@ export function gatherSettings(host: Host): Result<SettingsFacts> {
   });
 }
 
-/** `up` cannot add `forwarding` to an up.yaml of the user. An unedited script asks the agent for the same, as after an upgrade. */
+/**
+ * Turns on forwarding where `up` cannot add that option, because the user edited up.yaml. It writes an empty firewall
+ * script, which makes the agent manage forwarding, as after an upgrade from 0.2.0.
+ */
 const emptyScriptStep: Step = {
   title: `Write ${scriptFile}`,
   detail: `, which asks the agent for forwarding, because you edited ${upConfigFile}`,
@@ -63,7 +66,7 @@ const emptyScriptStep: Step = {
     ),
 };
 
-/** No step if the stored options are current. */
+/** Returns the steps that store the agent's options in up.yaml. There are none if the stored options are current. */
 export function settingsSteps(settings: Settings, facts: SettingsFacts): readonly Step[] {
   const isUndecided = !('forwarding' in { ...settings, ...facts.users });
   if (isUndecided && facts.script === 'absent') return [emptyScriptStep];
@@ -82,7 +85,7 @@ export function settingsSteps(settings: Settings, facts: SettingsFacts): readonl
 }
 
 async function writeSettings(host: Host, path: string, text: string): Promise<Result<unknown>> {
-  // The agent stops first: after a kill, the next run could not tell that it still has the old options.
+  // Stop the agent before writing. Otherwise, after a kill, the next `up` could not tell that it has the old options.
   const stopped = await systemctl(host, 'stop', 'hedgerow');
   if (!stopped.ok) return stopped;
   const written = writeOwn(host, { [path]: text });
@@ -94,7 +97,9 @@ async function writeSettings(host: Host, path: string, text: string): Promise<Re
   );
 }
 
-/** The options of earlier runs with those of this one. Refuses one that a file of the user would defeat. */
+/**
+ * Merges the options of this `up` into those of earlier runs. Refuses an option that a file of the user would override.
+ */
 export function settingsOf(
   { flags, env }: UpRequest,
   { users, earlier, isEdited, script, isNewHost }: SettingsFacts,
@@ -121,7 +126,7 @@ export function settingsOf(
   return ok(settings);
 }
 
-/** The same options give the same text, whether they came from flags or from the file. */
+/** Returns the text of up.yaml. The same options give the same text, whether they came from flags or from the file. */
 function settingsText(settings: Settings): string {
   const entries = stored
     .filter(({ key }) => key in settings)

@@ -12,7 +12,7 @@ import type { UpRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
 import { settingsOf, settingsSteps } from './settings.ts';
 
-/** A refusal comes before any change to the host. */
+/** Plans the steps of `hedgerow up`. It changes nothing, so a refusal leaves the host as it was. */
 export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
   const { runtimes, cni, missingPrograms: missing } = facts;
   if (missing.length > 0)
@@ -56,7 +56,10 @@ function warnings({ cni, runtimes }: UpFacts): readonly string[] {
   ];
 }
 
-/** Only a running agent knows the pools, so these steps choose and check them. */
+/**
+ * Returns the steps that create each runtime's network. They choose and check the pools when they run, because only a
+ * running agent knows the pools.
+ */
 function networkSteps(runtimes: readonly Runtime[], used: readonly UsedRange[]): readonly Step[] {
   return runtimes.map((runtime, at) => ({
     title: `Create the ${runtime.name} network ${networkName}`,
@@ -67,7 +70,7 @@ function networkSteps(runtimes: readonly Runtime[], used: readonly UsedRange[]):
       const pools = networkPools(all.value);
       if (!pools.ok) return pools;
       if (at === 0) {
-        // One refusal names the networks of all runtimes.
+        // Check the existing networks of all runtimes in the first step, so that one refusal names them all.
         const usable = checkStored(host, runtimes, all.value);
         if (!usable.ok) return usable;
       }

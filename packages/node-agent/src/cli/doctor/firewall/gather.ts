@@ -6,7 +6,7 @@ import type { ForwardChain } from './chains.ts';
 import { parseIptables } from './iptables.ts';
 import { parseNftables } from './nftables.ts';
 
-/** Undefined where no program shows any rules: none is installed, or this is not root. */
+/** Reads the chains that filter forwarded packets. Undefined if no firewall program is installed, or without root. */
 export async function gatherFirewall(): Promise<readonly ForwardChain[] | undefined> {
   const [four, six, native] = await Promise.all([
     ofIptables('iptables', 'ip_tables_names'),
@@ -15,7 +15,7 @@ export async function gatherFirewall(): Promise<readonly ForwardChain[] | undefi
   ]);
   const shown = [...four, ...six];
   if (shown.length === 0) return native;
-  // nft also lists the chains of iptables-nft, but cannot show their extensions.
+  // Skip the chains that iptables-nft has shown. nft lists them too, but cannot show their extensions.
   const isShown = (label: string): boolean =>
     shown.some(({ program, families }) => {
       const same = `${families[0] === 4 ? 'ip' : 'ip6'} filter FORWARD`;
@@ -29,12 +29,12 @@ async function ofIptables(name: string, loadedTables: string): Promise<readonly 
     const text = await outputOf(program, ['-w', '-S']);
     return text === undefined ? [] : [parseIptables(program, text)];
   };
-  // Listing a legacy table would create it.
+  // Check first whether the legacy table is loaded, because listing it would create it.
   const loaded = await readFile(`/proc/net/${loadedTables}`, 'utf8').catch(() => '');
   const modern = await read(`${name}-nft`);
   if (!/^filter$/m.test(loaded)) return modern;
   const legacy = await read(`${name}-legacy`);
-  // Before version 1.8 there is one backend, and its program has no suffix.
+  // Fall back to the plain name: before version 1.8, iptables has one backend, and its program has no suffix.
   return modern.length + legacy.length === 0 ? read(name) : [...modern, ...legacy];
 }
 
@@ -43,12 +43,12 @@ async function ofNftables(): Promise<readonly ForwardChain[] | undefined> {
   try {
     return text === undefined ? undefined : parseNftables(text);
   } catch {
-    // Some versions print broken JSON for the extensions of iptables.
+    // Treat the rules as unreadable. Some versions of nft print broken JSON for the extensions of iptables.
     return undefined;
   }
 }
 
-/** Undefined if the program is missing, fails or takes over 5 s. */
+/** Runs a program and returns its output. Undefined if it is missing, fails or takes over 5 s. */
 async function outputOf(program: string, args: readonly string[]): Promise<string | undefined> {
   const env = { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
   const { error, stdout } = await runProgram(program, args, { env, timeout: 5000 });

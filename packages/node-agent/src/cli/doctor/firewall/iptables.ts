@@ -32,7 +32,10 @@ export function parseIptables(program: string, text: string): ForwardChain {
   };
 }
 
-/** The target comes last, and iptables prints all chains before the first rule. */
+/**
+ * Parses one iptables rule, whose target comes last. `chains` is complete, because iptables prints them before any
+ * rule.
+ */
 function ruleOf(words: readonly string[], chains: ReadonlyMap<string, unknown>): readonly Rule[] {
   const end = words.findLastIndex((word) => word === '-j' || word === '-g');
   if (end < 0) return [];

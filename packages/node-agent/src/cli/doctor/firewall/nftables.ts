@@ -63,7 +63,7 @@ export function parseNftables(text: string): readonly ForwardChain[] {
   });
 }
 
-/** One rule, none if it has no verdict, or one for each element of a verdict map. */
+/** Converts an nftables rule. It yields no `Rule` without a verdict, and one for each element of a verdict map. */
 function rulesOf(statements: readonly Statement[]): readonly Rule[] {
   const conditions = statements.slice(0, -1).map(conditionOf);
   const last = statements.at(-1) ?? {};

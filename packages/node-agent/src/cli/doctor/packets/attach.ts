@@ -15,7 +15,7 @@ import { linkOf } from './links.ts';
 import { type Namespace, onHost } from './namespace.ts';
 import type { MainPlugin, ProbedNetwork } from './types.ts';
 
-/** The probe's interface. */
+/** The name of the interface in the packet probe's namespace. */
 export const device = 'eth0';
 
 /** The CNI error code for "try again later", which the plugin returns for a full pool. */
@@ -27,7 +27,7 @@ export interface Places {
   readonly binDirs: readonly string[];
 }
 
-/** Returns the namespace's addresses. Codes: `no-address`, `failed`. */
+/** Connects the packet probe's namespace to a network, and returns its addresses. Codes: `no-address`, `failed`. */
 export function attach(
   namespace: Namespace,
   network: ProbedNetwork,
@@ -53,7 +53,7 @@ async function attachByPlugin(
     CNI_IFNAME: device,
     CNI_PATH: binDirs.join(':'),
   };
-  // The firewall rules of these two options would remain after a kill.
+  // Turn off these two options, because their firewall rules would remain if `doctor` were killed.
   const withoutRules = { ...plugin, ipMasq: false, macspoofchk: false };
   const ipam = { ...plugin.ipam, runDir, waitMs: 0 };
   const input = JSON.stringify({ ...withoutRules, name: probeNetwork, ipam });
@@ -79,7 +79,10 @@ function parseReply(text: string): Reply {
   }
 }
 
-/** Docker attaches only containers, which need an image. This makes the same port on its bridge. */
+/**
+ * Connects the namespace to Docker's bridge as Docker would. Docker itself attaches only containers, which need an
+ * image.
+ */
 async function attachToBridge(
   namespace: Namespace,
   { bridge = '', pools }: ProbedNetwork,
@@ -118,7 +121,7 @@ export async function detach(
 ): Promise<void> {
   const removed = await namespace.exec(['ip', 'link', 'delete', device]);
   if (!removed.ok) return;
-  // The next container with this address must not inherit the probe's MAC address.
+  // Delete the bridge's neighbour entries, so that the next container on this address does not inherit the probe's MAC.
   if (bridge !== undefined)
     for (const address of addresses)
       await onHost.exec(['ip', 'neigh', 'delete', address, 'dev', bridge]);

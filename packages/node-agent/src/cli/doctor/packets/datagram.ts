@@ -8,7 +8,7 @@ export interface Datagram {
   readonly waitMs: number;
 }
 
-/** True if the answer is "port unreachable". Never rejects. */
+/** Sends one UDP packet, and resolves to true if the answer is "port unreachable". Never rejects. */
 export function isRefused({ address, port, bytes, waitMs }: Datagram): Promise<boolean> {
   const type = address.includes(':') ? 'udp6' : 'udp4';
   const socket = process.getBuiltinModule('node:dgram').createSocket(type);

@@ -13,11 +13,16 @@ const smallSize = 100;
 const headerSize = { 4: 28, 6: 48 } as const;
 const traceroutePort = 33434;
 
-/** Linux sends one ICMP error a second to each address, so the attempts must span more than that. */
+/**
+ * How many UDP packets to try. They must span over a second, because Linux sends one ICMP error a second to an address.
+ */
 const udpAttempts = 3;
 const udpWaitMs = 600;
 
-/** Returns the first method by which a small packet is answered. `ping` is the host's command, if it has one. */
+/**
+ * Finds a way to get answers from an address, by trying a small ping and a UDP packet. `ping` is the host's ping
+ * command, if it has one.
+ */
 export async function findEcho(
   origin: Origin,
   address: string,
@@ -64,7 +69,9 @@ export function ignoreRejections(
   return namespace.exec(['nft', `table inet probe { ${chain} }`]);
 }
 
-/** The largest size that arrives, if `fullSize` does not. Undefined also if the losses do not depend on the size. */
+/**
+ * Finds the largest packet size that arrives. Undefined if `fullSize` arrives, or if losses do not depend on the size.
+ */
 export async function sizeLimit(echo: Echo, fullSize: number): Promise<number | undefined> {
   if (await echo(fullSize)) return undefined;
   let [arrives, isLost] = [smallSize, fullSize];

@@ -11,9 +11,9 @@ import { type Datagram, isRefused } from './datagram.ts';
 
 /** A place from which packets are sent: the host, or a probe's namespace. */
 export interface Origin {
-  /** Runs a program of the host there, and returns its output. */
+  /** Runs a program of the host in this network namespace, and returns its output. */
   exec(command: readonly string[], input?: string): Promise<Result<string>>;
-  /** Sends a UDP packet from there. True if the answer is "port unreachable". */
+  /** Sends a UDP packet from this network namespace. True if the answer is "port unreachable". */
   isRefused(datagram: Datagram): Promise<boolean>;
 }
 
@@ -42,7 +42,7 @@ process.on('message', async ({ serial, datagram }) => {
   process.send({ serial, answer: datagram && (await (${isRefused})(datagram)) });
 });`;
 
-/** Needs root and `unshare`. Rejects if the namespace cannot be created. */
+/** Creates a network namespace for the packet probe, or rejects. It needs root and `unshare`. */
 export async function openNamespace(): Promise<Namespace> {
   const id = randomBytes(5).toString('hex');
   const server = createServer().listen(probeSocket(id));
@@ -64,7 +64,10 @@ export async function openNamespace(): Promise<Namespace> {
   };
 }
 
-/** Each request resolves to the holder's answer, and rejects if the holder has ended. */
+/**
+ * Returns a function that sends a request to the process that holds the probe's namespace. Each call resolves to the
+ * answer, or rejects if that process has ended.
+ */
 function requestsTo(holder: ChildProcess): (message: object, server?: Server) => Promise<unknown> {
   const replies: ((answer: unknown) => void)[] = [];
   holder.on('message', ({ serial, answer }: { serial: number; answer: unknown }) =>

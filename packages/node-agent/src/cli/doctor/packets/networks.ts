@@ -8,7 +8,7 @@ import type { Facts, RuntimeFacts } from '../facts.ts';
 import { bridgeSwitches } from '../hostChecks.ts';
 import type { ProbedNetwork } from './types.ts';
 
-/** Each network costs a process and an address for some seconds. */
+/** The most networks to probe. Each costs a process and an address for some seconds. */
 const maxNetworks = 4;
 
 /** The valid networks with routed pools. Of several with the same configuration, only the first is probed. */
@@ -49,7 +49,7 @@ function storedBy(runtime: RuntimeFacts, routed: readonly Pool[]): readonly Prob
 function inFiles({ cni, config, switches }: Facts): readonly ProbedNetwork[] {
   return cni.networks.flatMap(({ file, pools, plugin, bridge, missing, refusal, runDir }) => {
     const isValid = missing.length === 0 && !refusal && (runDir ?? config.run) === config.run;
-    // The plugin would leave behind a bridge that it had to create.
+    // Probe a bridge network only if its bridge exists, because the plugin would create one and leave it behind.
     const hasBridge = bridge !== undefined && Boolean(switches[bridgeSwitches(bridge).arp]);
     if (!isValid || !(plugin?.type === 'ptp' || hasBridge)) return [];
     const repair = `correct ${file} or the plugin. If "hedgerow up" wrote the file, remove it and repeat that command`;

@@ -9,7 +9,7 @@ import { defaultRoute, linkOf, routeTo } from './links.ts';
 import { type Origin, onHost } from './namespace.ts';
 import type { MemberPath, Paths, WayOut } from './types.ts';
 
-/** Duplicate address detection normally takes up to 2 s. */
+/** How long to wait for IPv6 duplicate address detection, which normally takes up to 2 s. */
 const settleMs = 5_000;
 
 /** Where to send packets, and how. */
@@ -21,7 +21,10 @@ export interface Targets {
   readonly ping: readonly string[] | undefined;
 }
 
-/** Contacts only members, their containers and the default gateway. Rejects if `nft` fails in the namespace. */
+/**
+ * Sends test packets from the probe's namespace, only to members, their containers and the default gateway. Rejects if
+ * `nft` fails in the namespace.
+ */
 export async function tracePaths(
   namespace: Origin,
   source: string,
@@ -46,7 +49,7 @@ export async function tracePaths(
   return { source, hasDefaultRoute, members: paths, wayOut };
 }
 
-/** A new link carries IPv6 only after duplicate address detection has ended on both sides. */
+/** Waits until duplicate address detection has ended on both sides of a new link, which carries no IPv6 before that. */
 async function untilAddressesSettle(namespace: Origin, source: string): Promise<void> {
   const { dev = '' } = (await routeTo(onHost, source)) ?? {};
   const isSettled = async (): Promise<Result<boolean>> => {
@@ -76,7 +79,7 @@ async function traceMember(
   ping: Targets['ping'],
 ): Promise<MemberPath> {
   const echoes = await Promise.all(addresses.map((each) => findEcho(namespace, each, ping)));
-  // A member lists its tunnel's address first, so the last answer is a container's if there is one.
+  // Take the last address that answers, to prefer a container. A member lists its tunnel's address first.
   const echo = echoes.findLast(Boolean);
   const toCompare = echo ? [] : addresses.filter((each) => answeredHost.includes(each));
   const fromHost = await Promise.all(toCompare.map((each) => findEcho(onHost, each, ping)));

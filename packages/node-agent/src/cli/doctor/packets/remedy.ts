@@ -34,12 +34,14 @@ export function forwardingRemedy(
   return `run this now and at each boot: ${commands.join(' && ')}`;
 }
 
-/** Packets are known to be lost, so a rule that drops only some of them counts too. */
+/**
+ * True if the chain may drop the pool's packets. They are known to be lost, so a rule that drops only some counts too.
+ */
 function canDrop(chain: ForwardChain, pool: string, towards: 'members' | 'outside'): boolean {
-  // The agent rewrites its tables, so a rule inserted there would not last.
+  // Skip the agent's own tables: it rewrites them, so a rule that the user inserts there would not last.
   if (chain.label.includes('hedgerow')) return false;
   const prefix = prefixOf(pool);
-  // The chain of firewalld always ends with a rejection.
+  // firewalld's chain always ends with a rejection, so blame it only if it does not accept the pool before that.
   if (firewalldCommand(chain, pool)) return fateOf(chain, prefix) !== 'accepted';
   const own = [...chain.rules, ...(chain.chains.get('DOCKER-USER') ?? [])];
   if (own.some(({ action }) => action === 'drop')) return true;

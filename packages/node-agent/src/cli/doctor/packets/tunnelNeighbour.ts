@@ -9,10 +9,13 @@ interface Neighbour {
   readonly state?: readonly string[];
 }
 
-/** The kernel repeats its request once in this time. */
+/** How long to wait for an ARP or NDP answer. The kernel repeats its request once in this time. */
 const answerMs = 1_500;
 
-/** `address` is that of the member's tunnel device. No route uses the entry that this creates, and after a kill it expires. */
+/**
+ * True if the member's tunnel device, which has `address`, answers ARP or NDP. The test creates a neighbour entry that
+ * no route uses, and that expires if this process is killed.
+ */
 export async function answersInTunnel(device: string, address: string): Promise<boolean> {
   const entryOf = (neighbour: string): Promise<Neighbour | undefined> =>
     firstRow(onHost, 'neigh', 'show', neighbour, 'dev', device);

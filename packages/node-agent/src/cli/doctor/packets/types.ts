@@ -14,7 +14,7 @@ export interface ProbedNetwork {
   readonly pools: readonly string[];
   readonly plugin?: MainPlugin | undefined;
   readonly bridge?: string | undefined;
-  /** What to do if it cannot attach a container. */
+  /** What the user should do if the network cannot attach a container. */
   readonly repair: string;
 }
 
@@ -25,7 +25,7 @@ export interface MemberPath {
   /** Those of `addresses` that belong to containers. */
   readonly containers: readonly string[];
   readonly answered: readonly string[];
-  /** True if only the host itself gets an answer. */
+  /** True if the member answers packets from this host, but not those from the probe's namespace. */
   readonly answersOnlyHost: boolean;
   /** The host's interface towards the member. */
   readonly device: string;
@@ -49,7 +49,7 @@ export interface Paths {
   readonly source: string;
   readonly hasDefaultRoute: boolean;
   readonly members: readonly MemberPath[];
-  /** Undefined unless the agent manages outbound traffic. */
+  /** The result of the packets for the default gateway. Undefined unless the agent manages outbound traffic. */
   readonly wayOut?: WayOut | undefined;
 }
 
