@@ -94,7 +94,7 @@ async function requestAdmission(
   });
 }
 
-/** Says that this node is a member from now on, and how it is started. */
+/** Prints that this node is now a member, and how to start its agent. */
 function sayJoined(context: CommandContext, born: Born): Result<unknown> {
   const { start, routes } = startAdvice(context.command, surroundingsOf(context.io.env));
   return say(

@@ -7,7 +7,7 @@ import type { Io } from '../io.ts';
 /** What a command works with. */
 export interface CommandContext {
   readonly config: Config;
-  /** For the command's own options and arguments. */
+  /** The parsed command line, with the command's own options and arguments. */
   readonly command: Command;
   readonly io: Io;
 }

@@ -38,7 +38,7 @@ const otherVariables = ['HEDGEROW_CONFIG', 'HEDGEROW_TOKEN'];
 
 type Raw = Record<string, unknown>;
 
-/** A value as it was typed, and where. */
+/** An option's value as the user typed it, and the source that it came from. */
 interface Typed {
   readonly value: unknown;
   readonly place: string;

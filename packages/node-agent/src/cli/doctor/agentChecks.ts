@@ -8,7 +8,7 @@ import { plural, timeText } from '../../support/text.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
 import { type Finding, fault, fine, reported, skipped } from './findings.ts';
 
-/** With less free space than this, a busy node stops within hours. */
+/** `doctor` reports less free disk space than this, because a busy node would then stop within hours. */
 const leastBytes = 100 * 1024 * 1024;
 const leastFiles = 10_000;
 

@@ -121,7 +121,7 @@ export interface NetworkFacts {
   readonly problem?: string;
   readonly pools: readonly string[];
   readonly runDir?: string;
-  /** Types of its plugins that are not installed. */
+  /** The plugins that the network names and that are not installed. */
   readonly missing: readonly string[];
   /** The device, if the network uses the `bridge` plugin. */
   readonly bridge?: string;

@@ -49,7 +49,7 @@ export function isGone({ confirmFromMs, seenAtMs }: Machine, nowMs: number): boo
   return confirmFromMs !== undefined || nowMs - seenAtMs >= rememberMs;
 }
 
-/** True if it is time to ask the machine again. */
+/** True if it is time to probe this foreign machine again. */
 export function isDue(machine: Machine, askedAtMs: number, nowMs: number): boolean {
   const everyMs = machine.confirmFromMs === undefined ? recheckMs : confirmMs;
   return Math.abs(nowMs - Math.max(askedAtMs, machine.seenAtMs)) >= everyMs;

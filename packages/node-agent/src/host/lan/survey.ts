@@ -56,7 +56,7 @@ const answerMs = 100;
 const silentMs = 4_000;
 /** The interval between reads of the IPv6 neighbour table, in milliseconds. Each is costly because it starts `ip`. */
 const fullLookMs = 10_000;
-/** The most addresses to probe at once. Each creates a neighbour entry, and by default the table holds 1,024. */
+/** The most addresses to probe at once. Each takes one of the neighbour table's 1,024 default entries. */
 export const maxProbes = 256;
 
 interface Question extends Target {

@@ -32,7 +32,7 @@ export interface NamedClaim {
   readonly pool: string;
   /** When the claim was made, by the wall clock. */
   readonly madeMs: number;
-  /** The name of its pod or container, if the runtime supplied one. */
+  /** The name of the claim's pod or container, if the runtime supplied one. */
   readonly pod?: string;
 }
 

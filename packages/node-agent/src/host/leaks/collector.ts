@@ -288,7 +288,10 @@ function leakReport(
   };
 }
 
-/** Returns why this address may still be in use, or undefined. The claim of an unfinished ADD has no address. */
+/**
+ * Returns why a claim's address may still be in use, or undefined if it is unused. `address` is undefined for the claim
+ * of an unfinished ADD.
+ */
 type Living = (address: string | undefined) => Promise<string | undefined>;
 
 /** Creates a check for whether any namespace has an address. It inspects the machine only once, at the first call. */

@@ -10,7 +10,7 @@ export interface KernelAccess {
   run(program: string, args: readonly string[], input?: string): Promise<IpOutput>;
   /** Lists addresses or main-table routes with `ip`, from a cache while they are unchanged. */
   readonly readIp: RunIp;
-  /** Empty if the file cannot be read. */
+  /** Returns a file's text, or '' if it cannot be read. */
   readFile(path: string): string;
   writeFile(path: string, text: string): void;
 }

@@ -30,7 +30,10 @@ interface Unroutable {
   readonly prefix: string;
   readonly owner: MemberId;
   readonly reason: string;
-  /** Its owner has not announced itself yet, so a route from before this cluster was imported may still be right. */
+  /**
+   * Set if the prefix's owner has not announced itself yet. A route from before this cluster was imported may then
+   * still be right.
+   */
   readonly isUnannounced?: true;
   /** Set if every address that the owner announced belongs to this host or to another member. */
   readonly isAddressTaken?: true;

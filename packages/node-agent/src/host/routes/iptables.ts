@@ -30,7 +30,7 @@ export interface FirewallRule {
   readonly isOptional?: true;
 }
 
-/** The desired rules. */
+/** The rules that iptables and firewalld should have. */
 export interface Firewall {
   readonly rules: readonly FirewallRule[];
   /** The prefixes whose packets firewalld should forward. */

@@ -37,7 +37,7 @@ export interface FailedChange {
   readonly reason: string;
 }
 
-/** Our routes in the main table. Both calls reject when `ip` itself cannot run. */
+/** Lists and changes Hedgerow's routes in the main routing table. Both methods reject if `ip` cannot run. */
 export interface RouteTable {
   list(): Promise<readonly Route[]>;
   /** Applies all changes in order, and resolves to those that the kernel refused. */

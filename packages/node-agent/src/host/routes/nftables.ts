@@ -10,7 +10,9 @@ import type { Repair } from './repair.ts';
 export interface NftTable {
   readonly name: string;
   readonly chains: readonly NftChain[];
-  /** For a name that another cluster may use: the table is ours only if it contains one of these strings. */
+  /**
+   * Protects another cluster's nftables table of the same name: a table is ours only if it has one of these strings.
+   */
   readonly onlyWith?: readonly string[];
 }
 

@@ -21,7 +21,7 @@ export interface TunnelSettings {
   readonly source?: string | undefined;
   /** Keeps `source` while the host lacks it, because it belongs to a VPN that may be down. */
   readonly keepsSource?: boolean;
-  /** The pool addresses of the device. */
+  /** The pool addresses of the VXLAN device. */
   readonly addresses: readonly string[];
 }
 
@@ -164,7 +164,7 @@ export async function endpointsInKernel(
   return found;
 }
 
-/** Compares the device's forwarding and neighbour entries with those that the routes need. Rejects if the device is missing. */
+/** Plans the forwarding and neighbour entries that the routes need on the VXLAN device. Rejects if it is missing. */
 export async function planPeers(
   kernel: KernelAccess,
   network: string,

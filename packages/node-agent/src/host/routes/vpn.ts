@@ -53,8 +53,9 @@ export function isInside({ prefix }: InterfaceAddress, address: string): boolean
 }
 
 /**
- * The VPN interfaces that carry the tunnel, including remembered ones that are down. A configured source address decides. Without
- * one, an interface counts if its network has a working endpoint of another member.
+ * Selects the VPN interfaces that carry the tunnel, including remembered ones that are down. If a source address is
+ * configured, that is the interface which has it. Otherwise it is each one whose network has a working endpoint of
+ * another member.
  */
 export function vpnInUse(
   { vpn, plain }: HostInterfaces,

@@ -15,12 +15,12 @@ export interface Seen {
 
 /** One network, as an import needs it. */
 export interface DockerNetwork {
-  /** The name of its IPAM driver. */
+  /** The name of the network's IPAM driver. */
   readonly driver: string;
   readonly subnets: readonly Prefix[];
   /** Where Docker picks addresses: each subnet's `--ip-range`, or all of it. */
   readonly space: readonly Prefix[];
-  /** Its gateways and auxiliary addresses. */
+  /** The network's gateways and auxiliary addresses. */
   readonly reserved: readonly string[];
   readonly endpoints: readonly {
     readonly address: string;
@@ -166,13 +166,13 @@ function addTo(addresses: Set<string>, texts: readonly (string | undefined)[]): 
 export interface Container {
   readonly id: string;
   readonly name: string;
-  /** True if it does not run, and Docker is neither restarting nor removing it. */
+  /** True if the container does not run, and Docker is neither restarting nor removing it. */
   readonly isIdle: boolean;
-  /** Why its last start failed, or '' if that succeeded. */
+  /** Why the container's last start failed, or '' if that succeeded. */
   readonly error: string;
   readonly restartPolicy: string;
   readonly networkMode: string;
-  /** The names of its networks. */
+  /** The names of the container's networks. */
   readonly networks: readonly string[];
 }
 

@@ -8,7 +8,7 @@ import { type InputKind, readInputText } from '../../support/inputFile.ts';
 import { badFile, type Fields, isFields } from './goJson.ts';
 import { type KeyPath, parseYaml, withScalar, type Yaml } from './kubectlYaml.ts';
 
-/** One object of a file. */
+/** One object in a JSON or YAML file that an import reads. */
 export interface Item {
   readonly fields: Fields;
   /** The text of the whole file with this item's `spec.config` replaced. */

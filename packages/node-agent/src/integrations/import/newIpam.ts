@@ -27,7 +27,7 @@ import { type Range, shifted, spaceOf } from './ranges.ts';
 /** The rewritten network. */
 export interface NewNetwork {
   readonly ipam: Fields;
-  /** The whole new file. */
+  /** The full text of the rewritten network file. */
   readonly text: string;
   /** The gateways that new containers get. */
   readonly gateways: readonly string[];

@@ -18,7 +18,7 @@ export interface Facts {
   readonly here: ReadonlyMap<string, string>;
   /** Finds the sandbox of a lease whose address is on no interface. Missing where the old allocator lists running containers only. */
   readonly locate?: Locate;
-  /** Its keys are the addresses that two containers have. */
+  /** A message for each address that two containers have, by address. */
   readonly duplicates?: ReadonlyMap<string, string>;
   /** Addresses that must not become an allocation of their listed owner, each with the reason. */
   readonly doubts?: ReadonlyMap<string, string>;

@@ -13,7 +13,7 @@ export interface Foreign {
   /** The id of the container that has the address, or '' if it is unknown. */
   readonly container: string;
   readonly interface: string;
-  /** The name of its pod or container. */
+  /** The name of the pod or container that has the address. */
   readonly name?: string;
 }
 
@@ -39,7 +39,7 @@ export interface Step extends Foreign {
   readonly stickyName?: string;
   /** For an address that is on no interface: the sandboxes that may use it. */
   readonly sandboxes?: readonly Sandbox[];
-  /** It is not known that any of `sandboxes` belongs to this container. */
+  /** Set if none of `sandboxes` is known to belong to this container. */
   readonly isUncertain?: true;
 }
 
@@ -56,7 +56,7 @@ export interface Plan {
   readonly file?: { readonly path: string; readonly text: string; readonly ipam: object };
   /** Reasons why the network cannot switch to Hedgerow. */
   readonly objections: readonly string[];
-  /** Settings that change their meaning, and data that was not found. */
+  /** Notes for the operator on settings whose meaning the import changes, and on data that it did not find. */
   readonly notes: readonly string[];
   readonly ranges: readonly PoolRange[];
   /** Addresses of routers and other devices that the pools must exclude permanently. */
@@ -94,7 +94,7 @@ export interface Source {
    * - `unknown`: other nodes have ranges that cannot be seen from here, and they may overlap this one.
    */
   readonly ranges: 'per-node' | 'shared' | 'unknown';
-  /** True when the plan also lists the addresses of other machines. */
+  /** True if the import plan also lists the addresses of other machines. */
   readonly listsAllNodes?: boolean;
   /** Reads the present state and changes nothing. */
   plan(): Promise<Result<Plan>>;

@@ -46,7 +46,7 @@ interface Returned {
   readonly notes: readonly string[];
 }
 
-/** How an undo is to run. */
+/** The options of `hedgerow import --undo`. */
 export interface UndoOptions {
   /** True to carry out the undo, and false to only report what it would do. */
   readonly isReal: boolean;

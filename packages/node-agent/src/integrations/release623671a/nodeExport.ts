@@ -32,7 +32,7 @@ export interface NodeExport {
   readonly pools: readonly OldPool[];
   readonly member: string;
   readonly name: string;
-  /** Blocks in which it has live addresses, or may allocate without an agent. */
+  /** The blocks in which the node has live addresses, or may allocate without an agent. */
   readonly blocks: readonly Part[];
   /** Space of forgotten members that is in hold-down here. */
   readonly holdDown: readonly Part[];
@@ -72,7 +72,7 @@ const exportShape: z.ZodType<NodeExport> = z.strictObject({
   members: z.array(z.strictObject({ member: z.string(), name: z.string(), isGone: z.boolean() })),
 });
 
-/** Reads and checks an export. Code: `input`. */
+/** Reads and checks the export file of a 0.1.0 node. Code: `input`. */
 export function readExport(path: string): Result<NodeExport> {
   let why: string;
   try {

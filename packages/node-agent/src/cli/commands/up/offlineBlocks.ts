@@ -4,7 +4,7 @@ import { parseDuration } from '@hedgerow/core/pool';
 /** The options of a configuration file. */
 type Options = Readonly<Record<string, unknown>>;
 
-/** The sentence in the plan of a host that gets offline blocks. */
+/** The sentence with which `up` announces that it turns on offline blocks. */
 export const offlineText =
   'With offline blocks, this host starts its containers even if it boots alone, except in small pools. "--offline-blocks 0" turns them off';
 

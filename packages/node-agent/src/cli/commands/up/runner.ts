@@ -20,7 +20,7 @@ export interface Plan {
   readonly steps: readonly Step[];
 }
 
-/** How to run a plan. */
+/** The options for running the steps of `up` or `down`. */
 export interface RunOptions {
   readonly io: Io;
   readonly json: boolean;

@@ -9,7 +9,7 @@ export interface MainPlugin {
 
 /** A network to which the probe attaches: through `plugin` if it has one, and otherwise as a port of `bridge`. */
 export interface ProbedNetwork {
-  /** Its name in messages, such as "the Docker network". */
+  /** The network's name in messages, such as "the Docker network". */
   readonly label: string;
   readonly pools: readonly string[];
   readonly plugin?: MainPlugin | undefined;
