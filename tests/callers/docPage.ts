@@ -9,6 +9,8 @@ export interface Page {
   after(end: string): string;
   /** The file below the line that is nothing but this path in backquotes and a colon. */
   file(path: string): string;
+  /** The sample output below the paragraph that ends so. */
+  output(end: string): string;
   /** Scripts that no test has asked for yet, except those that the page marks as not run. */
   untyped(): readonly string[];
 }
@@ -36,6 +38,7 @@ export function openPage(name: string): Page {
       return script;
     },
     file: (path) => below(`\n\`${path}\`:\n\n\`\`\``),
+    output: (end) => below(`${end}\n\n\`\`\`text\n`),
     untyped: () => scripts.filter((script) => !typed.has(script)),
   };
 }

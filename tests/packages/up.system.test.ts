@@ -1,7 +1,8 @@
 // `hedgerow up` and `down` from the Debian package, on three bare hosts behind a router that drops container addresses.
-// The tests share the hosts, in order. They run the quick start of README.md and the end of docs/getting-started.md.
+// The tests share the hosts, in order. They run the quick start of README.md and the end of docs/getting-started.md,
+// and check the sample output of `up`, `status` and `doctor` in the docs.
 
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { shellWord } from '../../packages/node-agent/src/support/text.ts';
 import { openPage } from '../callers/docPage.ts';
 import { createCleanup } from '../support/cleanup.ts';
@@ -12,6 +13,7 @@ import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { type BareHost, createBareHost } from './bareHost.ts';
 import { builtPackage } from './builtPackage.ts';
+import { expectSample } from './sampleOutput.ts';
 
 const [readme, tutorial] = [openPage('../README.md'), openPage('getting-started.md')];
 const needs = {
@@ -51,7 +53,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
   afterAll(() => cleanup.run(), timeout);
   let subnets: Subnets;
   let [alder, birch, cedar] = [] as unknown as [BareHost, BareHost, BareHost];
-  let [bare, token, web] = ['', '', ''];
+  let [bare, first, token, web] = ['', '', '', ''];
 
   beforeAll(async () => {
     const home = createHome(cleanup);
@@ -99,7 +101,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
 
   it('leads to a ping by the README, without restarting Docker', async () => {
     const dockerd = await alder.sh('cat /run/docker.pid');
-    const first = await alder.sh(readme.after('host with Docker:').replace(install, ''));
+    first = await alder.sh(readme.after('host with Docker:').replace(install, ''));
     expect(first).toMatch(/loss of the first host: add 2 more hosts.*authority.key/);
     web = lastLine(first);
     const script = readme.after('On the second host:').replace(install, '');
@@ -119,6 +121,20 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     expect(tokenIn(repeated)).toBe('none');
     expect(await alder.sh('cat /run/docker.pid')).toBe(dockerd);
     expect(await alder.sh('iptables -S FORWARD')).toContain('-P FORWARD DROP');
+  });
+
+  it('prints what the docs show for up, status and doctor', async () => {
+    expectSample(first, openPage('how-to/install.md'), '(the token is shortened):');
+    for (const [command, page] of [
+      ['hedgerow status', 'how-to/monitoring.md'],
+      ['hedgerow doctor', 'reference/doctor.md'],
+    ] as const) {
+      // The second host's usage and addresses reach the first with a delay.
+      await vi.waitFor(
+        async () => expectSample(await alder.sh(command), openPage(page), 'hosts, it prints:'),
+        { timeout: 120_000, interval: 1000 },
+      );
+    }
   });
 
   it('refuses a joined pool that another allocator uses, and resumes after a kill at each step', async () => {
