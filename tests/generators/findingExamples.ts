@@ -70,6 +70,7 @@ export const findingExamples: Examples<FindingArguments> = {
     'not-forwarded': [{ network, name, device: 'eth0', remedy }],
     'containers-silent': [{ network, name, addresses: ['10.244.1.2'] }],
     mtu: [{ network, name, fullSize: 1450, mtu: 1350, remedy }],
+    'gateway-blocked': [{ network, gateway: '192.0.2.1', chain: 'FORWARD of iptables' }],
     'no-way-out': [{ network, gateway: '192.0.2.1', device: 'eth0', remedy }],
   },
   runtime: {

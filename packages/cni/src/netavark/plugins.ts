@@ -57,6 +57,6 @@ function missingText(type: string): string {
   const from =
     type === 'hedgerow-ipam'
       ? 'install it with `hedgerow install --bin-dir /opt/cni/bin`'
-      : 'install the standard CNI plugins (Debian: `apt install containernetworking-plugins`)';
+      : 'install the standard CNI plugins (the package containernetworking-plugins with apt or dnf, otherwise cni-plugins)';
   return `There is no plugin ${type} in ${folders.join(', ')}: ${from}.`;
 }

@@ -16,6 +16,7 @@ export interface ContainerFindingArguments {
     'not-forwarded': Network & Named & Remedied & { readonly device: string };
     'containers-silent': Network & Named & { readonly addresses: readonly string[] };
     mtu: Network & Named & Remedied & { readonly fullSize: number; readonly mtu: number };
+    'gateway-blocked': Network & { readonly gateway: string; readonly chain: string };
     'no-way-out': Network & Remedied & { readonly gateway: string; readonly device: string };
   };
   runtime: {
@@ -61,6 +62,11 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
       mtu: ({ network, name, fullSize, mtu, remedy }) => ({
         message: `only small packets from ${network} reach ${name}: the MTU is ${fullSize}, but the path between the hosts drops packets above ${mtu} bytes`,
         remedy,
+      }),
+      'gateway-blocked': ({ network, gateway, chain }) => ({
+        message: `a rule in ${chain} blocks the address of the gateway ${gateway}, so the way out of ${network} is untested`,
+        remedy: 'if that rule is intended, test an outside address from a container',
+        severity: 'warning',
       }),
       'no-way-out': ({ network, gateway, device, remedy }) => ({
         message: `the gateway ${gateway} answers this host, but not a container of ${network}: this host does not forward or masquerade its packets to ${device}`,

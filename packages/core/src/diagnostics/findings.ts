@@ -277,7 +277,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       unreachable: ({ target, detail }) => ({
         message: `${target} cannot be reached: ${detail}`,
         remedy:
-          'start the agent there, or open its TCP port in the firewalls between the two hosts',
+          'start the agent there, or open its TCP port in the firewalls between the two hosts. If that host is permanently off, replace it: see docs/how-to/membership.md#replace-a-dead-host',
       }),
       'not-connected': ({ target, detail }) => ({
         message: `${target} answers, but is not connected`,

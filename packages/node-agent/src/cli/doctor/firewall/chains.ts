@@ -96,8 +96,32 @@ export function interfaceMatch(name: string, not: boolean): Match {
   return isOffTheWay ? negated('no', not) : 'maybe';
 }
 
+/** Returns true if a rule drops packets for this address or its network, and spares other outside addresses. */
+export function singlesOut(chain: ForwardChain, address: string): boolean {
+  const target = prefixOf(withLength(address));
+  if (!chain.families.includes(target.family)) return false;
+  const namesTarget = (condition: Condition): boolean =>
+    matchOf(condition, target) === 'yes' &&
+    matchOf(condition, outsidePrefix[target.family]) === 'no';
+  return [chain.rules, ...chain.chains.values()]
+    .flat()
+    .some(
+      ({ action, conditions }) =>
+        action === 'drop' && !conditions.includes('no') && conditions.some(namesTarget),
+    );
+}
+
 /** The command that admits a pool, if firewalld owns the chain. It refuses or discards rules that others insert. */
-export function firewalldCommand({ label }: ForwardChain, pool: string): string | undefined {
+export function firewalldCommand(
+  { label, chains }: ForwardChain,
+  pool: string,
+): string | undefined {
   if (!label.startsWith('inet firewalld ')) return undefined;
-  return `firewall-cmd --permanent --zone=trusted --add-source=${pool} && firewall-cmd --reload`;
+  const [ownPolicy] = /hedgerow[\da-f]{6}-out/.exec([...chains.keys()].join(' ')) ?? [];
+  // The agent's policy accepts the pool, so it only has to run before the policy that drops it.
+  // A source can be in only one zone, so `--add-source` would fail for a pool that already has one.
+  const change = ownPolicy
+    ? `--policy=${ownPolicy} --set-priority=-1000`
+    : `--zone=trusted --change-source=${pool}`;
+  return `firewall-cmd --permanent ${change} && firewall-cmd --reload`;
 }

@@ -4,6 +4,7 @@ import { routingLimits } from '../../../contract/routing.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import type { Facts } from '../facts.ts';
 import { type Finding, fault, fine, skipped } from '../findings.ts';
+import { singlesOut } from '../firewall/chains.ts';
 import { forwardingRemedy } from './remedy.ts';
 import type { MemberPath, Paths, WayOut } from './types.ts';
 
@@ -89,6 +90,11 @@ function judgeWayOut(facts: Facts, { network, pool }: Sender, wayOut: WayOut): F
   const { outcome, gateway, device } = wayOut;
   if (outcome === 'silent') return skipped(`${untested}: the gateway ${gateway} ignores probes`);
   if (outcome === 'answers') return fine(`packets from ${network} reach the gateway ${gateway}`);
+  const blocker = facts.firewall?.find((chain) => singlesOut(chain, gateway));
+  if (blocker !== undefined) {
+    const chain = `${blocker.label} of ${blocker.program}`;
+    return fault('packet-path', 'gateway-blocked', { network, gateway, chain });
+  }
   const remedy = forwardingRemedy(facts, pool, 'outside');
   return fault('packet-path', 'no-way-out', { network, gateway, device, remedy });
 }

@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import type { Facts } from '../facts.ts';
+import { parseIptables } from '../firewall/iptables.ts';
+import { checkPackets } from './check.ts';
+
+/** Judges a host with these rules, whose gateway answers only the host. */
+function judge(rules: string, label = 'FORWARD'): unknown {
+  const wayOut = { outcome: 'answers-only-host', gateway: '192.0.2.1', device: 'eth0' };
+  const paths = [{ source: '10.244.0.2', hasDefaultRoute: true, members: [], wayOut }];
+  const facts = {
+    pools: [{ prefix: '10.244.0.0/16' }],
+    firewall: [{ ...parseIptables('iptables', rules), label }],
+    packets: [{ label: 'pods', paths }],
+  };
+  return checkPackets(facts as unknown as Facts)[0];
+}
+
+it.each([
+  '-A FORWARD -d 192.0.2.1/32 -j DROP',
+  '-A FORWARD -j DOCKER-USER\n-A DOCKER-USER -s 10.244.0.0/16 -d 192.0.2.0/24 -j REJECT',
+])('only warns of a gateway that is blocked by %j', (rules) => {
+  expect(judge(rules)).toMatchObject({ cause: 'gateway-blocked', level: 'warning' });
+});
+
+it.each([
+  '-P FORWARD ACCEPT',
+  '-A FORWARD -o eth0 -j DROP',
+  '-A FORWARD ! -d 10.244.0.0/16 -j DROP',
+  '-A FORWARD -d 198.51.100.0/24 -j DROP',
+])('reports no way out with %j', (rules) => {
+  expect(judge(rules)).toMatchObject({ cause: 'no-way-out', level: 'problem' });
+});
+
+it.each([
+  ['filter_FWD_public', '--zone=trusted --change-source=10.244.0.0/16'],
+  ['filter_FWD_policy_hedgerow12ab34-out_allow', '--policy=hedgerow12ab34-out --set-priority'],
+])('adds a pool to no second zone of firewalld with the chain %s', (chain, advice) => {
+  const rules = `-P FORWARD DROP\n-A ${chain} -j ACCEPT`;
+  expect(judge(rules, 'inet firewalld filter_FORWARD')).toMatchObject({
+    todo: expect.stringContaining(advice),
+  });
+});
