@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { FreeHint, Message, Tuning } from '../contract/index.ts';
 import { hear } from '../reducer/happenings.ts';
+import { phaseOf } from '../reducer/report.ts';
 import { announced, granted, network, pieceOf, pool } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
 import { textsOf } from '../reducer/testTexts.ts';
@@ -113,6 +114,16 @@ describe('who has nothing left asks', () => {
 });
 
 describe('a round without success', () => {
+  it('does not keep a node joining if the pool is full', () => {
+    const node = newcomer(['a']);
+    expect(phaseOf(node.turn().state, 2)).toBe('joining');
+    for (let round = 0; round < 30; round += 1) {
+      node.hears('a', refusal());
+      node.waits(500);
+    }
+    expect(phaseOf(node.turn().state, 2)).toBe('ready');
+  });
+
   it('is followed by a pause, each twice as long up to the longest', () => {
     const node = newcomer(['a'], { roundPauseMs: 1_000, roundPauseMaxMs: 4_000 });
     const pauses: number[] = [];

@@ -17,6 +17,7 @@ async function serve({
   dead = '',
   role = 'operator',
   json = false,
+  pools = [] as object[],
 } = {}): Promise<Caller> {
   const folder = mkdtempSync(join(tmpdir(), 'hg-report-'));
   const members = names.map((name, at) => ({
@@ -25,7 +26,7 @@ async function serve({
     ...(at === 0 ? { role: 'operator' } : { role, by: names[0] }),
   }));
   const agent = {
-    status: () => ({ member: 'birch', name: 'birch', network: 'c1', routes: 'vxlan', pools: [] }),
+    status: () => ({ member: 'birch', name: 'birch', network: 'c1', routes: 'vxlan', pools }),
     members: () => members,
     pools: () => [],
     nodes: async () =>
@@ -116,4 +117,13 @@ it('says how to promote this host if no operator answers', async () => {
 it('sends a plain member to an operator, which needs no key to forget', async () => {
   const caller = await serve({ names: three, dead: 'cedar', role: 'member' });
   expect(await printed(caller, 'member')).toMatch(/run on alder.*\n {2}hedgerow forget cedar\n/);
+});
+
+it('succeeds with a full pool, and names it', async () => {
+  const pools = [
+    { name: 'full', free: { committed: 0, reserve: 0 } },
+    { name: 'roomy', free: { committed: 0, reserve: 64 } },
+  ];
+  const text = await printed(await serve({ pools }), 'new', { token });
+  expect(text.match(/no free address of pool \w+/g)).toEqual(['no free address of pool full']);
 });

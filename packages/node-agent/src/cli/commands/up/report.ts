@@ -75,6 +75,7 @@ export async function printClosingLines(
     isReady
       ? await upText(config.run, roster.status)
       : 'This host is not ready for containers. Fix the problems above, and repeat "hedgerow up".',
+    ...emptyPoolLines(roster.status),
     ...(routeModeOf({ routes }).hasTunnel ? [tunnelText(roster.status)] : []),
     ...(hasService || scriptState(config.state) !== 'edited'
       ? []
@@ -118,6 +119,19 @@ async function upText(runDir: string, { pools }: Status): Promise<string> {
   const chosen = networkPools(known.ok ? known.value : []);
   const used = chosen.ok ? chosen.value.map(({ name }) => name).join(' and ') : 'none';
   return `This host is up. Pools: ${pools.map(({ name, prefix }) => `${name}=${prefix}`).join(', ')}. The networks that "up" creates here use ${used}.`;
+}
+
+/** A node is ready even without a free address, and `doctor` does not report that for a small pool. */
+function emptyPoolLines({ pools }: Status): readonly string[] {
+  return pools
+    .filter(
+      ({ free, disabled, outsideZone }) =>
+        !disabled && !outsideZone && free.committed + free.reserve === 0,
+    )
+    .map(
+      ({ name }) =>
+        `This host has no free address of pool ${name}, so a container starts only if another host can spare a block. If the pool is full, remove containers or run "hedgerow pool grow ${name} CIDR".`,
+    );
 }
 
 function clusterText(
