@@ -46,10 +46,12 @@ export interface LocalNode {
   currentMember(): Promise<Result<Born | undefined>>;
   /** Returns this host's member, even if it has left or was removed. Needs no agent. */
   lastMember(): Promise<Result<Member | undefined>>;
+  /** Returns the member if its database is corrupt or missing. Its cluster id is empty unless an agent has run since the boot. */
+  damagedMember(): Member | undefined;
   hasState(): boolean;
   hasRunSinceBoot(): boolean;
   isRunning(): Promise<boolean>;
-  /** The pools that the cluster was created with. The agent must be stopped. */
+  /** The pools that the cluster was created with. The agent must be stopped. If the database is damaged, the run directory supplies them. */
   genesisPools(): Result<readonly Pool[]>;
   pools(): Promise<Result<readonly PoolReport[]>>;
   clusterId(): Promise<Result<string>>;

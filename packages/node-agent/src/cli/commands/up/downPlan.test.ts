@@ -2,6 +2,7 @@
 import { must, ok, refuse } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
 import { beforeEach, expect, it } from 'vitest';
+import { gatherDownFacts } from './facts.ts';
 import {
   down,
   downPlan,
@@ -145,3 +146,16 @@ it('refuses --force while any address may be live', async () => {
   host.state.containers = ['web'];
   expect(await forced()).toContain('addresses: web.');
 });
+
+it.each(['cluster-a', ''])(
+  'needs --force for a damaged database of the cluster %j',
+  async (network) => {
+    host.state.agent = undefined;
+    host.node.lastMember = async () => refuse('storage-corrupt', 'The database is damaged.');
+    host.node.damagedMember = () => ({ member: 'member-12345678', network });
+    expect(refusalOf(await gatherDownFacts(host, []))).toContain('hedgerow down --force');
+    must(await down(host, { force: true }));
+    expect(host.state).toMatchObject({ history: ['join', 'archive'], hasRouting: network === '' });
+    expect(host.err.join().includes('cluster id was lost')).toBe(network === '');
+  },
+);

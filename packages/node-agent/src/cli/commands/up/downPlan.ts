@@ -154,6 +154,9 @@ function isAlone(left: Result<unknown>): boolean {
   return !left.ok && left.error.code === 'alone';
 }
 
+const unknownCluster =
+  'warning: the cluster id was lost with the database, so a tunnel and its rules may stay until the next boot. If firewalld has a policy or a zone whose name begins with "hedgerow", delete it.';
+
 function retireStep(member: Member): Step {
   const archive = archiveOf(member);
   return {
@@ -167,7 +170,8 @@ function retireStep(member: Member): Step {
       // A container may have started since the plan was made.
       const idle = checkIdle(await host.node.containers());
       if (!idle.ok) return idle;
-      await host.node.removeRouting(member.network);
+      if (member.network === '') host.tell(unknownCluster);
+      else await host.node.removeRouting(member.network);
       // The plugin allocates without an agent, for as long as the run directory has open blocks.
       const stillIdle = checkIdle(await host.node.containers());
       if (!stillIdle.ok) return stillIdle;

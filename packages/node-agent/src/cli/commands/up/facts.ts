@@ -1,5 +1,5 @@
 /** What the plans know about the host. Gathering it changes nothing. */
-import { ok, type Result } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Host, hasService, type Member } from '../../system/host.ts';
 import { type MissingModule, missingModules } from '../../system/kernelModules.ts';
 import { gatherNetworks, type NetworkFacts } from '../../system/networks.ts';
@@ -64,7 +64,7 @@ export async function gatherDownFacts(
   force = false,
 ): Promise<Result<DownFacts>> {
   const networks = await gatherNetworks(host, skip);
-  const member = await host.node.lastMember();
+  const member = await memberToRemove(host, force);
   if (!member.ok) return member;
   const containers = await host.node.containers();
   const isIdle = containers.length === 0;
@@ -78,4 +78,15 @@ export async function gatherDownFacts(
     peerCount: await host.node.peerCount(),
     ownPaths: ownPaths(host),
   });
+}
+
+/** A member with a damaged database cannot leave, so only `force` removes it. */
+async function memberToRemove({ node }: Host, force: boolean): Promise<Result<Member | undefined>> {
+  const member = await node.lastMember();
+  if (member.ok) return member;
+  const damaged = node.damagedMember();
+  if (damaged === undefined) return member;
+  if (force) return ok(damaged);
+  const { code, message } = member.error;
+  return refuse(code, `${message} To clean up this host alone, run "hedgerow down --force".`);
 }

@@ -11,7 +11,7 @@ import {
   type PartName,
   publishedState,
 } from '../../../host/routes/index.ts';
-import { checkUnused, moveState, openState } from '../../../store/index.ts';
+import { checkUnused, damagedState, moveState, openState, setAside } from '../../../store/index.ts';
 import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';
 import { answers } from '../../../support/sockets.ts';
 import { acrossRestart, waitFor } from '../../ask.ts';
@@ -35,10 +35,14 @@ export function realNode({ config, io }: Caller, timeout: string): LocalNode {
   return {
     currentMember: () => acrossRestart(() => memberHere({ config, io }), timeoutMs),
     lastMember: () => acrossRestart(() => lastMember(config), timeoutMs),
+    damagedMember() {
+      const damaged = damagedState(state);
+      return damaged && { member: damaged.member, network: earlierCluster(run) ?? '' };
+    },
     hasState: () => !checkUnused(state).ok,
     hasRunSinceBoot: () => earlierCluster(run) !== undefined,
     isRunning,
-    genesisPools: () => genesisPools(state),
+    genesisPools: () => genesisPools(config),
     pools: () => acrossRestart(() => callAgent(run, 'GET /v1/pools'), timeoutMs),
     async clusterId() {
       const status = await acrossRestart(() => callAgent(run, 'GET /v1/status'), timeoutMs);
@@ -109,9 +113,9 @@ async function lastMember({ state, run }: Config): Promise<Result<Member | undef
   return ok({ ...node.value, end: removalOf(node.value) });
 }
 
-function genesisPools(stateDir: string): Result<readonly Pool[]> {
+function genesisPools({ state: stateDir, run }: Config): Result<readonly Pool[]> {
   const state = openState(stateDir);
-  if (!state.ok) return state;
+  if (!state.ok) return damagedState(stateDir) ? ok(poolsIn(run)) : state;
   const genesis = decodeGenesis(state.value.store.identity.genesis);
   state.value.store.close();
   return genesis.ok ? ok(genesis.value.pools) : genesis;
@@ -130,5 +134,6 @@ function archive({ run, state }: Config, directory: string): Result<unknown> {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const key = authorityKeyPath(state);
   if (existsSync(key)) renameSync(key, authorityKeyPath(directory));
-  return moveState(state, directory);
+  const damaged = damagedState(state);
+  return damaged ? setAside(state, { ...damaged, folder: directory }) : moveState(state, directory);
 }

@@ -77,6 +77,7 @@ export class FakeHost implements Host {
     currentMember: async () =>
       ok(this.state.member?.end === 'left' ? undefined : this.state.member),
     lastMember: async () => ok(this.state.member),
+    damagedMember: () => undefined,
     hasState: () => this.state.member !== undefined,
     hasRunSinceBoot: () => this.state.hasRouting,
     isRunning: async () => this.state.agent !== undefined,
