@@ -220,7 +220,8 @@ export const refusalExamples: Examples<RefusalArguments> = {
   'cannot-leave': {
     'no-recipient': [{ members: ['birch'] }],
     guardians: [{ members: ['birch', 'cedar'] }],
-    needed: [{ members: ['birch'] }],
+    needed: [{ members: ['birch'] }, { members: ['birch'], node: 'cedar' }],
+    migration: [{ addresses: ['10.244.1.1'] }],
     'hold-down': [{ time: '23 h' }],
     'hold-down-extended': [{}],
     'not-ready': [{ state: 'joining' }],

@@ -46,8 +46,9 @@ export interface RefusalArguments {
   alone: { leave: None };
   'cannot-leave': {
     'no-recipient': Members;
-    guardians: Members;
-    needed: Members;
+    guardians: Members & Leaver;
+    needed: Members & Leaver;
+    migration: Leaver & { readonly addresses: readonly string[] };
     'hold-down': { readonly time: string };
     'hold-down-extended': None;
     'not-ready': { readonly state: string };
@@ -64,6 +65,9 @@ export interface RefusalArguments {
     ended: None;
   };
 }
+
+/** `node` names the member that would leave, unless it is this node. */
+type Leaver = { readonly node?: string };
 
 const startOrForget =
   'Start each or repair the network. If one is permanently off, run `hedgerow forget NAME` first.';
@@ -171,10 +175,12 @@ export const refusals: Catalogue<RefusalArguments> = {
     messages: {
       'no-recipient': ({ members }) =>
         `This node cannot leave, because no member that could take its space answers: ${names(members)}. ${startOrForget}`,
-      guardians: ({ members }) =>
-        `This node cannot leave, because it has no quorum without these unreachable guardians: ${names(members)}. ${startOrForget}`,
-      needed: ({ members }) =>
-        `This node cannot leave, because it guards a register or has an unfinished grant of these unreachable members: ${names(members)}. ${startOrForget}`,
+      guardians: ({ members, node = 'This node' }) =>
+        `${node} cannot leave, because it has no quorum without these unreachable guardians: ${names(members)}. ${startOrForget}`,
+      needed: ({ members, node = 'This node' }) =>
+        `${node} cannot leave, because it guards a register or has an unfinished grant of these unreachable members: ${names(members)}. ${startOrForget}`,
+      migration: ({ addresses, node = 'This node' }) =>
+        `${node} cannot leave while addresses of the old allocator are in use on it: ${names(addresses)}. Remove the containers or interfaces that have them. \`hedgerow migration status\` lists them all.`,
       'hold-down': ({ time }) =>
         `This node cannot leave until the hold-down of a forgotten member's addresses ends, in ${time}. Repeat the command then.`,
       'hold-down-extended': () =>

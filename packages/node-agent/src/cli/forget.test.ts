@@ -287,3 +287,49 @@ test.each([
   expect(err).toContain(expected);
   expect(err).not.toContain('Type birch');
 });
+
+describe('after a power cut', () => {
+  const silent = (contactLeftMs: number): ForgetReport => ({
+    ...plan,
+    preview: { forceWith: [], hasGuardians: true, obstacle: 'it is still running', contactLeftMs },
+  });
+
+  test.each([
+    ['forget birch', 'birch'],
+    ['forget birch --yes --wait', undefined],
+  ])('%s waits before it gives the order', async (args, typed) => {
+    const asked = await serve({ forgets: [silent(90_000), silent(1), plan, done].map(ok) });
+    expect(await hedgerow(args, typed)).toMatchObject({
+      code: 0,
+      err: expect.stringMatching(/^waiting: birch/),
+    });
+    expect(asked.indexOf('forget 12D3b')).toBe(3);
+  });
+
+  test('new contact ends the wait with a refusal', async () => {
+    const back = { ...silent(240_000), isConnected: true };
+    const asked = await serve({ forgets: [ok(silent(90_000)), ok(back)] });
+    expect(await hedgerow('forget birch --yes --wait')).toMatchObject({ code: 1 });
+    expect(asked).not.toContain('forget 12D3b');
+  });
+
+  test('a script without --wait is refused at once', async () => {
+    await serve({ forgets: [ok(silent(90_000)), ok(refused)] });
+    expect(await hedgerow('forget birch --yes')).toMatchObject({
+      code: 1,
+      err: expect.not.stringContaining('waiting'),
+    });
+  });
+});
+
+test('a force-forget names the remaining members before its confirmation', async () => {
+  writeKey(join(base, 'lies-elsewhere.key'), authority);
+  const members = [{ member: '12D3a', name: 'alder' }, plan, { member: '12D3c', isGone: true }];
+  await serve({
+    forgets: [ok(plan)],
+    more: { members: () => members as unknown as MemberReport[] },
+  });
+  expect((await hedgerow(`forget birch --unsafe ${keyFlag()}`, 'no')).err).toMatch(
+    /knows: alder \(12D3a\)\.\nSTOP if a host is missing.*Type birch/s,
+  );
+});

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkLeave } from './leaveCheck.ts';
+import { checkLeave, checkLeaveOf } from './leaveCheck.ts';
 import type { Roster } from './roster.ts';
 
 /** Each letter is a member, `a` is this node, and a capital does not answer. From three up, all guard each other. */
@@ -22,8 +22,13 @@ function rosterOf(letters: string, more: object = {}): Roster {
 }
 
 const holdDown = { pools: [{ holdDownLeftMs: 86_400_000 }] };
+const heldOn = (member: string): object => ({
+  migrations: [{ members: [{ member, held: ['10.0.0.1'] }] }],
+});
 
 it.each([
+  ['ab', heldOn('a'), '10.0.0.1', '10.0.0.1'],
+  ['ab', heldOn('b'), 'may leave', 'may leave'],
   ['a', holdDown, 'may leave', 'may leave'],
   ['ab', {}, 'may leave', 'may leave'],
   ['aB', {}, 'answers: B.', 'answers: B.'],
@@ -43,4 +48,15 @@ it.each([
   };
   expect(verdict('leave')).toContain(leave);
   expect(verdict('down')).toContain(down);
+});
+
+it.each([
+  ['ab', heldOn('a'), /may leave/],
+  ['ab', heldOn('b'), /^b cannot leave.*10.0.0.1/],
+  ['abC', {}, /^b cannot leave.*members: C/],
+  ['abCD', {}, /^b cannot leave.*guardians: C, D/],
+  ['abcdE', {}, /may leave/],
+])('judges an order to b in the cluster %s with %j', (letters, more, verdict) => {
+  const checked = checkLeaveOf(rosterOf(letters, more), 'b');
+  expect(checked.ok ? 'may leave' : checked.error.message).toMatch(verdict);
 });

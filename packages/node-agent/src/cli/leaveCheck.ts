@@ -70,7 +70,39 @@ export function checkLeave(roster: Roster, command: Command): Result<void> {
   // With enough members, `leave` hands over its space at once and ends by itself later. `down` cannot wait that long.
   if (dependants.length > 0 && (command === 'down' || staying.length < leastGuardians))
     return blockedBy('needed', dependants);
+  const addresses = heldByMigration(status, status.member);
+  if (addresses.length > 0) return refusal('cannot-leave', 'migration', { addresses });
   return checkHoldDowns(status);
+}
+
+/** Checks another member's leave from this node's view, which lacks that member's hold-downs and unfinished grants. */
+export function checkLeaveOf(
+  { status, members, unreachable }: Roster,
+  member: string,
+): Result<void> {
+  const leaver = members.find((each) => each.member === member);
+  // The agent itself refuses an order that it cannot deliver.
+  if (leaver === undefined || unreachable.includes(leaver)) return ok(undefined);
+  const node = nameOrId(leaver);
+  const { members: guardians = [], quorum = 0 } = leaver.guardians ?? {};
+  const missing = unreachable.filter((each) => guardians.includes(each.member));
+  if (missing.length > 0 && guardians.length - missing.length < quorum)
+    return refusal('cannot-leave', 'guardians', { node, members: missing.map(nameOrId) });
+  const staying = members.filter(
+    (each) => each !== leaver && each.name !== '' && !unreachable.includes(each),
+  );
+  const dependants = unreachable.filter((each) => each.guardians?.members.includes(member));
+  if (dependants.length > 0 && staying.length < leastGuardians)
+    return refusal('cannot-leave', 'needed', { node, members: dependants.map(nameOrId) });
+  const addresses = heldByMigration(status, member);
+  if (addresses.length > 0) return refusal('cannot-leave', 'migration', { node, addresses });
+  return ok(undefined);
+}
+
+function heldByMigration({ migrations = [] }: Status, member: string): readonly string[] {
+  return migrations
+    .flatMap(({ members }) => members)
+    .flatMap((each) => (each.member === member ? each.held : []));
 }
 
 function blockedBy(

@@ -41,6 +41,8 @@ export interface ForgetReport {
     readonly forceWith: readonly string[];
     /** This is false if only the member's own disk stores its register. */
     readonly hasGuardians: boolean;
+    /** Without new contact, a guardian may count the member as running for this many more milliseconds. */
+    readonly contactLeftMs?: number;
   };
   /** The hold-down that the heir applies to the forgotten member's blocks. */
   readonly restMs: number;

@@ -107,6 +107,18 @@ export function mayLive(turn: Turn, member: MemberId): boolean {
   return silentMs(turn, member) < silentHeartbeats * tuning.heartbeatMs;
 }
 
+/**
+ * Estimates how much longer any guardian counts a member as running, unless the member closed its connection. Another
+ * guardian's last contact can be one heartbeat later than this node's.
+ */
+export function contactLeftMs(turn: Turn, member: MemberId): number {
+  const { peers, tuning } = turn.state;
+  const { connected, isSilent } = peers.get(member) ?? {};
+  if (!connected && !isSilent) return 0;
+  const limitMs = (silentHeartbeats + 1) * tuning.heartbeatMs;
+  return Math.max(0, Math.ceil(limitMs - silentMs(turn, member)));
+}
+
 /** The longest pause before a member that lost another one dials it again. Milliseconds. */
 export const redialMs = 30_000;
 

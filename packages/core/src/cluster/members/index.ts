@@ -8,6 +8,7 @@ export { announce, onAnnounce, onMembership } from './announce.ts';
 export { durableDueMs } from './durable.ts';
 export {
   answerMs,
+  contactLeftMs,
   contactWith,
   isInReach,
   isMissedFor,

@@ -7,7 +7,13 @@ import { notForgotten } from '../../diagnostics/index.ts';
 import { quorumOf } from '../../register/index.ts';
 import { censusProblem } from '../census/index.ts';
 import type { Env } from '../contract/index.ts';
-import { hasSynchronized, knownMembers, mayLive, seemsAlive } from '../members/index.ts';
+import {
+  contactLeftMs,
+  hasSynchronized,
+  knownMembers,
+  mayLive,
+  seemsAlive,
+} from '../members/index.ts';
 import { forgetProblem, guardiansKnown } from '../recovery/index.ts';
 import { guardiansOf, isStuck } from '../register/index.ts';
 import { type NodeState, stateOf, type Turn } from '../state/index.ts';
@@ -22,6 +28,8 @@ interface ForgetPreview {
   readonly forceWith: readonly MemberId[];
   /** This is false if only the member's own disk stores its register. */
   readonly hasGuardians: boolean;
+  /** A guardian may count the member as running for this many more milliseconds. */
+  readonly contactLeftMs: number;
 }
 
 /** Predicts the answer for a member that has neither left nor been forgotten. */
@@ -33,6 +41,7 @@ export function previewForget(state: NodeState, env: Env, member: MemberId): For
     forceObstacle: censusProblem(turn, [member]),
     forceWith: membersToForce(turn, member),
     hasGuardians: guardians.some((guardian) => guardian !== member),
+    contactLeftMs: contactLeftMs(turn, member),
   };
 }
 

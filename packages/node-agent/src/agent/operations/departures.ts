@@ -96,7 +96,7 @@ export function aboutForget(parts: DepartureNeeds, text: string): Result<ForgetR
 
 function previewOf(parts: DepartureNeeds, member: MemberId): NonNullable<ForgetReport['preview']> {
   const { shell, env } = parts;
-  const { obstacle, forceObstacle, forceWith, hasGuardians } = previewForget(
+  const { obstacle, forceObstacle, forceWith, hasGuardians, contactLeftMs } = previewForget(
     shell.state,
     env,
     member,
@@ -106,6 +106,7 @@ function previewOf(parts: DepartureNeeds, member: MemberId): NonNullable<ForgetR
     ...(forceObstacle && { forceObstacle: withNames(parts, forceObstacle) }),
     forceWith: forceWith.map((each) => commandLineName(env.replica.members, each)),
     hasGuardians,
+    ...(contactLeftMs > 0 && { contactLeftMs }),
   };
 }
 

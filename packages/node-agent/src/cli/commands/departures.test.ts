@@ -28,7 +28,7 @@ describe('before a member is forgotten', () => {
   });
 
   test('both prompts warn of offline blocks', () => {
-    for (const text of [forgetPlanText(report, false), unsafePlanText([report], false)])
+    for (const text of [forgetPlanText(report, false), unsafePlanText([report], false, 'alder')])
       expect(text).toMatch(/--offline-blocks .*cannot boot again/);
   });
 

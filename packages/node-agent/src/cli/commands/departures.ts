@@ -5,7 +5,14 @@ import type { GiveUpOrder } from '@hedgerow/core/entries';
 import { identityOf, refusal } from '@hedgerow/core/internal/diagnostics';
 import { type Call, callAgent, type Encoded } from '../../api/index.ts';
 import type { ForgetReport, LeaveReport } from '../../contract/departures.ts';
-import { addressCount, nameOrId, plural, shortId, timeText } from '../../support/text.ts';
+import {
+  addressCount,
+  nameOrId,
+  plural,
+  printable,
+  shortId,
+  timeText,
+} from '../../support/text.ts';
 import { confirm, say } from '../answer.ts';
 import { badTimeout, waitFor } from '../ask.ts';
 import { authorityOf, inText, orderOf, withAuthorityKey } from '../authority.ts';
@@ -20,7 +27,9 @@ import {
   keyNeeded,
   storedKeyPath,
 } from '../forgetAdvice.ts';
-import { waitUntilAbleToLeave } from '../leaveCheck.ts';
+import { waitOutContact } from '../forgetWait.ts';
+import { checkLeaveOf, waitUntilAbleToLeave } from '../leaveCheck.ts';
+import { readRoster } from '../roster.ts';
 import { leaveWarning } from '../sponsors.ts';
 import type { Caller, CommandContext, CommandSpec } from './types.ts';
 
@@ -62,8 +71,12 @@ function heardText({ lastHeardMs, triedMs, isRevoked, answers }: ForgetReport): 
   return `Its last contact with this node was ${timeText(lastHeardMs)} ago.`;
 }
 
-/** Describes what a force-forget of these members will do. */
-export function unsafePlanText(reports: readonly ForgetReport[], now: boolean): string {
+/** Describes what a force-forget of these members will do. `remaining` names the members that stay. */
+export function unsafePlanText(
+  reports: readonly ForgetReport[],
+  now: boolean,
+  remaining: string,
+): string {
   const [first] = reports;
   const who = reports.map(whoText).join(', ');
   const rows = reports.map((each) => {
@@ -81,9 +94,21 @@ export function unsafePlanText(reports: readonly ForgetReport[], now: boolean): 
     'A member that answers rejects their grants and stops guarding their registers. This cannot be undone after the',
     `first answer. ${first === undefined ? '' : restText(first, now)}`,
     'Addresses can be duplicated if one of them still runs, or if a running member is unknown to this node.',
+    `The remaining members that this node knows: ${remaining}.`,
+    'STOP if a host is missing, such as one that joined while this node was off. Wait until "hedgerow member ls" lists it here.',
     'This node may be the one that is cut off: check on those machines that they are off.',
     offlineRisk,
   ].join('\n');
+}
+
+/** Names every member that stays, without shortening the list, so that the operator can notice a missing one. */
+async function remainingText({ config }: Caller, lost: readonly ForgetReport[]): Promise<string> {
+  const members = await callAgent(config.run, 'GET /v1/members');
+  if (!members.ok) return 'see "hedgerow member ls"';
+  return printable(members.value)
+    .filter(({ member, isGone }) => !isGone && !lost.some((each) => each.member === member))
+    .map(whoText)
+    .join(', ');
 }
 
 function restText({ restMs }: ForgetReport, now: boolean): string {
@@ -146,6 +171,10 @@ const forget: CommandSpec = {
         '--unsafe',
         'force-forget members whose guardians have lost their quorum, by polling all remaining members',
       )
+      .option(
+        '--wait',
+        'first wait until a member that has just lost power can be forgotten; the default when asking on a terminal',
+      )
       .option(...durableFlag)
       .option('--timeout <time>', 'how long to wait for the result, such as 30s or 5m', '1m');
     withAuthorityKey(command, 'authority key; on an operator node, only --unsafe needs it');
@@ -175,7 +204,11 @@ const forget: CommandSpec = {
     for (const warning of late) io.err(warning);
     if (unsafe || !first.isGone) {
       const isNow = now && late.length < plans.value.length;
-      io.err(unsafe ? unsafePlanText(plans.value, isNow) : forgetPlanText(first, isNow));
+      io.err(
+        unsafe
+          ? unsafePlanText(plans.value, isNow, await remainingText(context, plans.value))
+          : forgetPlanText(first, isNow),
+      );
       const meant = yes ? ok(undefined) : await confirm(io, plans.value.map(nameOrId).join(' '));
       if (!meant.ok) return meant;
     }
@@ -246,12 +279,14 @@ async function ordersOf(
 }
 
 async function plansOf(
-  { config }: CommandContext,
+  context: CommandContext,
   members: readonly string[],
 ): Promise<Result<Reports>> {
   const plans: ForgetReport[] = [];
   for (const text of members) {
-    const plan = await findLost(config.run, text);
+    const found = await findLost(context.config.run, text);
+    if (!found.ok) return found;
+    const plan = await waitOutContact(context, found.value);
     if (!plan.ok) return plan;
     plans.push(plan.value);
   }
@@ -308,7 +343,7 @@ const leave: CommandSpec = {
     command.option(...durableFlag);
     command.option(
       '--force',
-      'begin even if this node cannot finish now; it allocates nothing while it waits',
+      'begin even if the node cannot finish now; it allocates nothing while it waits',
     );
     command.option('--yes', 'do not ask for confirmation on a terminal while containers run');
     withAuthorityKey(
@@ -386,6 +421,8 @@ async function leaveThere(context: CommandContext, text: string): Promise<Result
   const { member } = found.value;
   const order = await orderOf(context, member, 'leave');
   if (!order.ok) return order;
+  const able = await checkOrder(context, member);
+  if (!able.ok) return able;
   const lost = await rightsLost(context, member);
   const meant = await confirmLeave(context, lost, member);
   if (!meant.ok) return meant;
@@ -396,6 +433,22 @@ async function leaveThere(context: CommandContext, text: string): Promise<Result
     const who = name || shortId(member);
     return `${who} was ordered to leave. It allocates no new addresses, hands over its blocks as its containers end, and then stops.`;
   });
+}
+
+/** Refuses to order a leave that could not finish. The order itself reports any failure of the agent. */
+async function checkOrder(
+  { config, command }: CommandContext,
+  member: string,
+): Promise<Result<void>> {
+  if (command.opts<{ force?: boolean }>().force) return ok(undefined);
+  const roster = await readRoster(config.run);
+  if (!roster.ok) return ok(undefined);
+  const able = checkLeaveOf(roster.value, member);
+  if (able.ok) return able;
+  return refuse(
+    able.error.code,
+    `${able.error.message} Nothing was changed. With --force, it stops allocating now and leaves once that is possible.`,
+  );
 }
 
 /** Asks on a terminal if containers run on the member, by default this node. Scripts are never asked. `lost`: see `rightsLost`. */

@@ -29,7 +29,10 @@ export async function lostHosts(
     if (forceWith.length > 0) continue;
     const isShared = members.some((each) => each.name === name && each.member !== member);
     const word = isShared ? member : memberWord(name, member);
-    plain.push(`hedgerow forget ${word}${operators.length > 0 ? '' : ' --authority-key FILE'}`);
+    const wait = report.value.preview?.contactLeftMs ? ' --wait' : '';
+    plain.push(
+      `hedgerow forget ${word}${wait}${operators.length > 0 ? '' : ' --authority-key FILE'}`,
+    );
   }
   const commands = forced.size > 0 ? [...plain, forceCommand([...forced], isKeyStored)] : plain;
   if (commands.length === 0) return { commands, lines: [] };
@@ -37,12 +40,10 @@ export async function lostHosts(
   const isElsewhere =
     plain.length > 0 && operator !== undefined && operator.member !== status.member;
   const place = isElsewhere ? `on ${nameOrId(operator)}` : 'here';
-  const delay =
-    plain.length > 0 ? ', three heartbeats (3 minutes by default) after a power cut' : '';
   const lines = [
     `\nNo answer from ${listed(unreachable.map(nameOrId))}. A host that will return needs no command.`,
     ...(forced.size > 0 && !isKeyStored ? [keyNeeded] : []),
-    `To replace a dead host, make sure that it stays off, or its addresses can be duplicated. Then run ${place}${delay}:`,
+    `To replace a dead host, make sure that it stays off, or its addresses can be duplicated. Then run ${place}:`,
     ...commands.map((command) => `  ${command}`),
   ];
   return { commands, lines };

@@ -1,0 +1,48 @@
+/** Lets `forget` wait after a power cut, until the guardians no longer count the member as running. */
+import { ok, type Result } from '@hedgerow/core';
+import { callAgent } from '../api/index.ts';
+import type { ForgetReport } from '../contract/departures.ts';
+import { nameOrId, timeText } from '../support/text.ts';
+import { waitFor } from './ask.ts';
+import type { CommandContext } from './commands/types.ts';
+import { readRoster } from './roster.ts';
+
+/**
+ * Returns the member's report after the wait, which any new contact ends. A script waits only with `--wait`, because
+ * the refusal is its only sign that the member may merely be cut off.
+ */
+export async function waitOutContact(
+  { config, command, io }: CommandContext,
+  first: ForgetReport,
+): Promise<Result<ForgetReport>> {
+  const { wait, yes } = command.opts<{ wait?: boolean; yes?: boolean }>();
+  const mayWait = wait || (!yes && io.ask !== undefined);
+  let leftMs = contactLeftMs(first);
+  if (!mayWait || leftMs === 0 || (await isAnswering(config.run, first))) return ok(first);
+  io.err(
+    `waiting: ${nameOrId(first)} has only just stopped answering, and counts as running for up to ${timeText(leftMs)} more. Check meanwhile that it is off.`,
+  );
+  const isOver = (report: ForgetReport): boolean => {
+    const beforeMs = leftMs;
+    leftMs = contactLeftMs(report);
+    return leftMs === 0 || leftMs > beforeMs;
+  };
+  const { member } = first;
+  return waitFor(() => callAgent(config.run, 'GET /v1/forget', { member }), isOver, leftMs);
+}
+
+function contactLeftMs({ preview, isConnected }: ForgetReport): number {
+  // A force-forget asks no guardian, so only the connection must time out.
+  if (preview?.forceWith.length && !isConnected && !preview.forceObstacle) return 0;
+  return preview?.contactLeftMs ?? 0;
+}
+
+/** Asks the member itself, because its connection outlasts a power cut for a while. */
+async function isAnswering(
+  runDir: string,
+  { member, isConnected }: ForgetReport,
+): Promise<boolean> {
+  if (!isConnected) return false;
+  const roster = await readRoster(runDir);
+  return !roster.ok || !roster.value.unreachable.some((each) => each.member === member);
+}
