@@ -17,7 +17,7 @@ function judge(rules: string, label = 'FORWARD'): unknown {
 
 it.each([
   '-A FORWARD -d 192.0.2.1/32 -j DROP',
-  '-A FORWARD -j DOCKER-USER\n-A DOCKER-USER -s 10.244.0.0/16 -d 192.0.2.0/24 -j REJECT',
+  '-N DOCKER-USER\n-A FORWARD -j DOCKER-USER\n-A DOCKER-USER -s 10.244.0.0/16 -d 192.0.2.0/24 -j REJECT',
 ])('only warns of a gateway that is blocked by %j', (rules) => {
   expect(judge(rules)).toMatchObject({ cause: 'gateway-blocked', level: 'warning' });
 });
@@ -35,7 +35,7 @@ it.each([
   ['filter_FWD_public', '--zone=trusted --change-source=10.244.0.0/16'],
   ['filter_FWD_policy_hedgerow12ab34-out_allow', '--policy=hedgerow12ab34-out --set-priority'],
 ])('adds a pool to no second zone of firewalld with the chain %s', (chain, advice) => {
-  const rules = `-P FORWARD DROP\n-A ${chain} -j ACCEPT`;
+  const rules = `-P FORWARD DROP\n-N ${chain}`;
   expect(judge(rules, 'inet firewalld filter_FORWARD')).toMatchObject({
     todo: expect.stringContaining(advice),
   });
