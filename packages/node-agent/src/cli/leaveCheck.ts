@@ -22,7 +22,9 @@ const alternatives: Readonly<Record<Command, string>> = {
   down: 'To clean up this host alone, run "hedgerow down --force".',
 };
 
-/** Waits for an obstacle that may clear within `timeoutMs`. It fails with `cannot-leave`, or with the agent's error. */
+/**
+ * Waits up to `timeoutMs` until this node could finish a leave. Fails with `cannot-leave`, or with the agent's error.
+ */
 export async function waitUntilAbleToLeave(
   { config, io }: Caller,
   command: Command,
@@ -51,7 +53,7 @@ export async function waitUntilAbleToLeave(
 export function checkLeave(roster: Roster, command: Command): Result<void> {
   const { status, members, unreachable } = roster;
   const { state, guardians } = status;
-  // In these states `leave` begins nothing: it only waits, or the agent refuses it.
+  // Skip the check in these states, in which `leave` begins nothing: it only waits, or the agent refuses it.
   if (command === 'leave' && ['leaving', 'quarantined'].includes(state)) return ok(undefined);
   if (removalOf(status)) return ok(undefined);
   const others = members.filter(({ member, name }) => member !== status.member && name !== '');

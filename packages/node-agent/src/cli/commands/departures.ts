@@ -33,7 +33,7 @@ import { readRoster } from '../roster.ts';
 import { leaveWarning } from '../sponsors.ts';
 import type { Caller, CommandContext, CommandSpec } from './types.ts';
 
-/** The plan lists at most this many prefixes. */
+/** The most prefixes that `forget` lists before it asks for confirmation. */
 const maxRows = 8;
 
 const offlineRisk =
@@ -140,7 +140,7 @@ interface Flags {
   readonly timeout: string;
 }
 
-/** The flag of all commands that end a member. */
+/** The flag with which commands that remove a member confirm the release of its durable allocations. */
 export const durableFlag = [
   '--release-durable <count>',
   'confirm that this many durable addresses are released',
@@ -222,7 +222,7 @@ const forget: CommandSpec = {
       ended.push(done.value);
       if (!config.json) say(context, done.value, forgottenText);
     }
-    // One document, also for several members.
+    // Print one JSON document, even for several members.
     if (config.json) return say(context, unsafe ? ended : ended[0], () => '');
     if (!first.isGone && existsSync(upDoneFile))
       io.err(
@@ -234,7 +234,10 @@ const forget: CommandSpec = {
 
 type Orders = Pick<Call<'POST /v1/forget'>[0], 'order' | 'unsafe'>;
 
-/** Checks and signs before the confirmation, so that the operator confirms no command that is known to fail. */
+/**
+ * Checks a `forget` and signs its orders before the prompt, so that the operator never confirms a command that must
+ * fail.
+ */
 async function prepare(
   context: CommandContext,
   lost: Reports,
@@ -253,7 +256,7 @@ async function prepare(
     const allowed = await checkOperator(context, first.member);
     if (!allowed.ok) return allowed;
   }
-  // Without a confirmation, the agent's own answer comes just as early, and is more complete.
+  // With `--yes`, skip the other checks: there is no prompt, and the agent's own refusal is more complete.
   if (yes) return orders;
   const trusted = unsafe ? await checkAuthority(context, signer) : ok(undefined);
   if (!trusted.ok) return trusted;
@@ -366,7 +369,7 @@ const leave: CommandSpec = {
       );
     if (other !== undefined) return leaveThere(context, other);
     const able = force ? ok(undefined) : await waitUntilAbleToLeave(context, 'leave', timeoutMs);
-    // The request to leave reports any failure of the agent itself.
+    // Ignore other errors here. If the agent itself fails, the request to leave reports that.
     if (!able.ok && able.error.code === 'cannot-leave') return able;
     const lost = await rightsLost(context);
     const meant = await confirmLeave(context, lost);
@@ -451,7 +454,10 @@ async function checkOrder(
   );
 }
 
-/** Asks on a terminal if containers run on the member, by default this node. Scripts are never asked. `lost`: see `rightsLost`. */
+/**
+ * Asks for confirmation on a terminal if containers run on the leaving member, by default this node. Scripts are never
+ * asked. `lost` is the warning that no other member may admit or forget.
+ */
 async function confirmLeave(
   { config, command, io }: CommandContext,
   lost: string | undefined,

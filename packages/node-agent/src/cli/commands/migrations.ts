@@ -113,7 +113,10 @@ function take(context: CommandContext, step: MigrationStep): Promise<Result<unkn
   return show(context, callAgent(context.config.run, 'POST /v1/migrations', step), migrationText);
 }
 
-/** The pool that `end` means where none is named: the only one with anything fenced, or the only one that had a migration. */
+/**
+ * Chooses the pool for a `migration end` that names none: the only pool with fenced addresses, or else the only one
+ * that had a migration.
+ */
 async function onlyPool({ config }: CommandContext): Promise<Result<string>> {
   const all = await callAgent(config.run, 'GET /v1/migrations');
   if (!all.ok) return all;

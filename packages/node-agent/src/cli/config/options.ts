@@ -293,14 +293,14 @@ export const daemonOptions: readonly OptionSpec[] = [
   {
     key: 'ui',
     ...types.listener,
-    // The live map prints its URL, which needs a host.
+    // Add a host to a bare port, because the agent prints the URL of the live map.
     spelling: (text) => types.listener.spelling?.(text)?.replace(/^:(?=\d+$)/, '0.0.0.0:'),
     help: 'serve the live map on this address (such as 127.0.0.1:4711), or off; the agent logs its secret URL',
     field: 'ui',
   },
   {
     key: 'low-free',
-    // With 0, a node would open its first block only on request, and so never be ready.
+    // The minimum is 1. With 0, a node would open its first block only on request, and so never be ready.
     ...types.count(1, highestWatermarks.lowFree),
     help: 'open another block when fewer addresses of a pool are free; overrides the pool property',
     otherwise: `${defaultTuning.lowFree}`,

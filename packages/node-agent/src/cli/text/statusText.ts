@@ -24,7 +24,9 @@ import { nodesText } from './nodesText.ts';
 import { scatteredText, strandedText } from './scattered.ts';
 import { type Screen, type Tone, table, tint } from './terminal.ts';
 
-/** For each use, the most prefixes to list separately. More are summarized in one row. */
+/**
+ * The most open blocks, reserve prefixes and prefixes in hold-down to list separately. More are summarized in one row.
+ */
 const maxRows = { committed: 8, reserve: 4, resting: 4 } as const;
 
 const tones: Readonly<Record<Status['state'], Tone>> = {
@@ -36,7 +38,7 @@ const tones: Readonly<Record<Status['state'], Tone>> = {
   stopped: 'quiet',
 };
 
-/** Text of a status, ready to print, without a final newline. `nodes`: from an agent that tells of all members. */
+/** Formats a status, without a final newline. `nodes` has the reports of all members, if the agent provides them. */
 export function statusText(
   status: Status & { readonly nodes?: readonly NodeReport[] },
   screen: Screen,
@@ -202,7 +204,10 @@ function termText({ state, until }: OfflineStatus): string {
 
 const maxNamed = 20;
 
-/** The paragraph of `status`. There is none before the first checkpoint, unless that is offered, or is due and waits for members. */
+/**
+ * The paragraph on checkpoints in `hedgerow status`. There is none before the first checkpoint, unless that is offered,
+ * or is due and waits for members.
+ */
 export function checkpointText(report: CheckpointReport | undefined): readonly string[] {
   if (report === undefined) return [];
   const { generation, id, entries, dueAt, waitsFor, offered } = report;

@@ -14,7 +14,10 @@ import { removeScriptRules } from './forwarding.ts';
 import type { DownRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
 
-/** Only a running agent knows that it is the last. Without systemd, the user stops it between two runs. */
+/**
+ * Returns the path of a file which records that this member is the last. Only a running agent knows that, and without
+ * systemd the user stops the agent between two runs of `down`.
+ */
 function lastMarker({ member }: Member): string {
   // The marker lies outside the run directory, which is removed before the state is archived.
   return `${defaultRunDir}-last-node-${member.slice(-8)}`;
@@ -25,7 +28,9 @@ export function archiveOf({ member }: Member): string {
   return join(defaultStateDir, `down-${member.slice(-8)}`);
 }
 
-/** Has no steps for a host that is down. Codes: `in-use`, `durable`, `cannot-leave`. */
+/**
+ * Plans the steps of `hedgerow down`: none for a host that is already down. Codes: `in-use`, `durable`, `cannot-leave`.
+ */
 export function planDown(request: DownRequest, facts: DownFacts): Result<Plan> {
   const { member, runtimes, ownPaths, cni } = facts;
   const idle = checkIdle(facts.containers);
@@ -67,7 +72,10 @@ function checkIdle(names: readonly string[]): Result<void> {
   );
 }
 
-/** Refuses before any network is removed. If the agent does not answer now, `checkStep` refuses. */
+/**
+ * Refuses `down`, before any network is removed, unless the user has confirmed the release of the durable allocations.
+ * If the agent does not answer now, `checkStep` makes this check later.
+ */
 function checkDurable(
   { releaseDurable, force }: DownRequest,
   { member, durableCount: count }: Pick<DownFacts, 'member' | 'durableCount'>,
@@ -136,13 +144,13 @@ async function leave(
 ): Promise<Result<unknown>> {
   const { node } = host;
   if (await hasEnded(host, member)) return ok(undefined);
-  // An agent that was started after the plan may have learned that its node was removed.
+  // Read the membership again, because an agent that started after the plan may have learned that its node was removed.
   const current = await node.lastMember();
   if (current.ok && current.value?.end) return ok(undefined);
   const request = releaseDurable === undefined ? {} : { releaseDurable };
   const first = await node.leave(request);
   if (!isAlone(first)) return first;
-  // A node that has only just joined knows no other member either, until it is ready.
+  // Wait and try again before concluding that this node is the last: a new member knows no others until it is ready.
   const ready = await node.waitUntilReady();
   if (!ready.ok) return ready;
   const second = await node.leave(request);
@@ -167,12 +175,12 @@ function retireStep(member: Member): Step {
       if (!stopped.ok) return stopped;
       if (await host.node.isRunning())
         return refuse('agent-runs', 'Stop "hedgerow agent", and repeat "hedgerow down" to finish.');
-      // A container may have started since the plan was made.
+      // Check for containers again, because one may have started since the plan was made.
       const idle = checkIdle(await host.node.containers());
       if (!idle.ok) return idle;
       if (member.network === '') host.tell(unknownCluster);
       else await host.node.removeRouting(member.network);
-      // The plugin allocates without an agent, for as long as the run directory has open blocks.
+      // Check for containers once more: the plugin allocates without an agent while the run directory has open blocks.
       const stillIdle = checkIdle(await host.node.containers());
       if (!stillIdle.ok) return stillIdle;
       const archived = host.node.archive(archive);

@@ -1,4 +1,4 @@
-/** What the plans know about the host. Gathering it changes nothing. */
+/** Gathers the facts about the host from which `up` and `down` plan their steps. It changes nothing. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Host, hasService, type Member } from '../../system/host.ts';
 import { type MissingModule, missingModules } from '../../system/kernelModules.ts';
@@ -19,7 +19,10 @@ export interface UpFacts extends NetworkFacts {
   readonly missingModules: readonly MissingModule[];
   readonly settings: SettingsFacts;
   readonly membership: MembershipFacts;
-  /** Empty once the member's agent has run, because the host's routes and containers then include its own. */
+  /**
+   * The address ranges that the host already uses. It is empty once the member's agent has run, because the host's
+   * routes and containers then include Hedgerow's own.
+   */
   readonly hostRanges: readonly UsedRange[];
 }
 
@@ -34,7 +37,7 @@ export interface DownFacts extends NetworkFacts {
   readonly ownPaths: readonly string[];
 }
 
-/** `skip`: the ids of runtimes that must not be called. */
+/** Inspects the host for `planUp`, without calling the runtimes whose ids are in `skip`. */
 export async function gatherUpFacts(host: Host, skip: readonly string[]): Promise<Result<UpFacts>> {
   const networks = await gatherNetworks(host, skip);
   const missingPrograms = ['ip', 'nft', 'iptables'].filter((name) => !host.isInstalled(name));
@@ -57,7 +60,7 @@ export async function gatherUpFacts(host: Host, skip: readonly string[]): Promis
   });
 }
 
-/** `skip`: the ids of runtimes that must not be called. */
+/** Inspects the host for `planDown`, without calling the runtimes whose ids are in `skip`. */
 export async function gatherDownFacts(
   host: Host,
   skip: readonly string[],

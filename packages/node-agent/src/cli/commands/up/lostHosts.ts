@@ -7,7 +7,7 @@ import type { Roster } from '../../roster.ts';
 import type { Caller } from '../types.ts';
 import { runningOperators } from './nextHost.ts';
 
-/** "hedgerow doctor" has the steps for a larger loss. */
+/** The most unreachable hosts for which `up` prints a `forget` command. `hedgerow doctor` covers a larger loss. */
 const mostHosts = 8;
 
 /** Returns the `forget` commands, and the lines that present them. Both are empty if all hosts answer. */
@@ -22,7 +22,7 @@ export async function lostHosts(
   const forced = new Set<string>();
   for (const { member, name } of unreachable.slice(0, mostHosts)) {
     const report = await callAgent(caller.config.run, 'GET /v1/forget', { member });
-    // A member whose agent refuses the connection is running.
+    // Skip a member whose agent refuses the connection, because that shows that it still runs.
     if (!report.ok || report.value.answers !== undefined) continue;
     const forceWith = report.value.preview?.forceWith ?? [];
     for (const each of forceWith) forced.add(each);

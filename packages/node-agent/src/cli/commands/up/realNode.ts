@@ -27,7 +27,7 @@ import { foundCluster } from '../init.ts';
 import { joinIfNeeded, memberHere } from '../join.ts';
 import type { Caller } from '../types.ts';
 
-/** `timeout` limits each wait for the agent, such as `2m`. */
+/** Returns the `LocalNode` for this machine. `timeout`, such as `2m`, limits each wait for the agent. */
 export function realNode({ config, io }: Caller, timeout: string): LocalNode {
   const { run, state } = config;
   const isRunning = (): Promise<boolean> => answers(apiSocketPath(run));
@@ -72,7 +72,10 @@ export function realNode({ config, io }: Caller, timeout: string): LocalNode {
   };
 }
 
-/** Longer than the agent's periodic round, for a host on which it gets no kernel events. */
+/**
+ * How long `up` waits for the agent's firewall rules. It exceeds the interval at which the agent checks the kernel,
+ * because some hosts deliver no kernel events.
+ */
 const forwardingWaitMs = 40_000;
 const forwardingParts: readonly PartName[] = [
   'IPv4 firewall rules',
@@ -128,7 +131,10 @@ async function containerNames(runDir: string): Promise<readonly string[]> {
   return (await withDockerNames(rows)).map(({ pod, name }) => pod ?? name);
 }
 
-/** The state moves last: until then, a repeated run finds the member and comes here again. */
+/**
+ * Removes the run directory, and moves the keys and state into `directory`. The state moves last, so that after an
+ * interruption the next `down` still finds the member and repeats this step.
+ */
 function archive({ run, state }: Config, directory: string): Result<unknown> {
   rmSync(run, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true, mode: 0o700 });

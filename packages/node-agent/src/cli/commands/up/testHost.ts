@@ -24,7 +24,7 @@ const agentDown = refuse('agent-down', 'No agent answers.');
 /** A token of the cluster that a fake host joins. */
 export const token = { text: 'secret', cluster: 'cluster-a' };
 
-/** Everything that outlives a command. */
+/** The state of a fake host that persists from one command to the next. */
 class State {
   files = new Map<string, Content>([
     ['/run/systemd/system', ''],
@@ -54,7 +54,7 @@ class State {
   history: string[] = [];
 }
 
-/** Like the real programs, it refuses to create a member or a network twice. */
+/** An in-memory `Host` for tests. Like the real programs, it refuses to create a member or a network twice. */
 export class FakeHost implements Host {
   readonly state = new State();
   readonly out: string[] = [];
@@ -234,7 +234,7 @@ export function run(
   });
 }
 
-/** Throws if the plan itself refuses. */
+/** Plans and runs `up` on a fake host. Throws if the planning is refused. */
 export async function up(
   host: FakeHost,
   request: Partial<UpRequest> = {},
@@ -242,7 +242,7 @@ export async function up(
   return run(host, must(await upPlan(host, request)));
 }
 
-/** Throws if the plan itself refuses. */
+/** Plans and runs `down` on a fake host. Throws if the planning is refused. */
 export async function down(host: FakeHost, request: DownRequest = {}): Promise<Result<string>> {
   return run(host, must(await downPlan(host, request)));
 }

@@ -5,25 +5,27 @@
 import { covers, overlaps, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import { withLength } from '../../../support/addresses.ts';
 
-/** Whether a condition holds for all such packets, for none, or for some. */
+/**
+ * Whether a firewall condition holds for all, none or some of the packets that open a connection between containers.
+ */
 export type Match = 'yes' | 'no' | 'maybe';
 
 /** A test of the source or destination address, or a condition that does not depend on the pool. */
 export type Condition = Match | { readonly prefixes: readonly string[]; readonly not: boolean };
 
-/** A rule without effect on the packet's fate, such as one that logs, is left out. */
+/** A firewall rule that can decide what happens to a packet. Other rules, such as those that only log, are left out. */
 export interface Rule {
   readonly conditions: readonly Condition[];
   readonly action: 'accept' | 'drop' | 'return' | 'jump' | 'goto';
-  /** For `jump` and `goto`. */
+  /** The target chain of a `jump` or `goto`. */
   readonly chain?: string;
 }
 
 /** A chain on the forward hook. A packet must pass all such chains, whichever program wrote them. */
 export interface ForwardChain {
-  /** `nft`, or the variant of iptables that shows it. */
+  /** The program that lists this chain: `nft`, or a variant of iptables. */
   readonly program: string;
-  /** As that program names it: `FORWARD`, `inet filter forward`. */
+  /** The chain's name as `program` shows it, such as `FORWARD` or `inet filter forward`. */
   readonly label: string;
   readonly families: readonly (4 | 6)[];
   readonly policy: 'accept' | 'drop';
@@ -38,7 +40,10 @@ export const outsidePrefix: Readonly<Record<4 | 6, Prefix>> = {
   6: prefixOf('2001:db8:ffff::/128'),
 };
 
-/** `doubtful`: dropped unless one of the uncertain rules accepts it. Rules that drop only some packets are taken as intended. */
+/**
+ * Predicts whether a chain forwards the pool's packets. `doubtful` means that it drops them unless a rule with an
+ * unknown condition accepts them. Rules that drop only some packets are taken as intended.
+ */
 export function fateOf(chain: ForwardChain, pool: Prefix): 'accepted' | 'doubtful' | 'dropped' {
   const known = new Map<string, ReadonlySet<Outcome>>();
   const enter = (name = ''): ReadonlySet<Outcome> => {
@@ -54,7 +59,9 @@ export function fateOf(chain: ForwardChain, pool: Prefix): 'accepted' | 'doubtfu
 
 type Outcome = 'accept' | 'drop' | 'return';
 
-/** The kernel refuses loops of chains, so this ends. */
+/**
+ * Lists what a chain may do with a packet, following its jumps. The recursion ends, because the kernel refuses loops.
+ */
 function outcomesOf(
   rules: readonly Rule[],
   pool: Prefix,
@@ -85,12 +92,12 @@ function negated(match: 'yes' | 'no', not: boolean): Match {
   return (match === 'yes') === not ? 'no' : 'yes';
 }
 
-/** A test of the connection state: the first packet is `new`. */
+/** Evaluates a rule's test of the connection state for the first packet of a connection, whose state is `new`. */
 export function stateMatch(states: readonly string[], not: boolean): Match {
   return negated(states.some((state) => state.toLowerCase() === 'new') ? 'yes' : 'no', not);
 }
 
-/** A test of an interface. Docker's own bridges are never on the way between nodes. */
+/** Evaluates a rule's test of an interface for traffic between nodes, which never passes Docker's own bridges. */
 export function interfaceMatch(name: string, not: boolean): Match {
   const isOffTheWay = /^(lo|docker0|docker_gwbridge|br-[\da-f]{12})$/.test(name);
   return isOffTheWay ? negated('no', not) : 'maybe';

@@ -14,7 +14,7 @@ interface Sender {
   readonly pool: string;
 }
 
-/** For each network, one finding for each probed member and one for the way out. */
+/** Judges the packet probe. Each network gets one finding for each probed member, and one for outbound traffic. */
 export function checkPackets(facts: Facts): readonly Finding[] {
   return (facts.packets ?? []).flatMap(
     ({ label: network, skipped: why, failure, repair, paths }) => {
@@ -60,7 +60,7 @@ function judgeMember(facts: Facts, { network, pool }: Sender, path: MemberPath):
   const answersHost = facts.probes.some((probe) =>
     probe.answered.some((each) => addresses.includes(each)),
   );
-  // The check of the routes reports a member that answers nothing at all.
+  // Skip a member that answers nothing at all, because `checkRoutes` reports it.
   if (answered.length === 0 && !answersHost) return [];
   if (containers.length > 0 && !containers.some((each) => answered.includes(each)))
     return [fault('packet-path', 'containers-silent', { network, name, addresses: containers })];

@@ -13,7 +13,10 @@ import type { PacketFacts, ProbedNetwork } from './types.ts';
 
 type Outcome = Partial<PacketFacts>;
 
-/** `facts` has the results of all other sources. Never rejects. */
+/**
+ * Sends test packets through each network, as a container would. `facts` has all else that `doctor` gathered. Never
+ * rejects.
+ */
 export function gatherPackets(facts: Facts, host: Host): Promise<readonly PacketFacts[]> {
   const places = { runDir: facts.config.run, binDirs: facts.cni.binDirs };
   const targets = {
@@ -39,7 +42,7 @@ function obstacleTo(network: ProbedNetwork, facts: Facts, host: Host): string | 
   const missing = ['unshare', 'nsenter', 'ip', 'nft'].filter((name) => !host.isInstalled(name));
   if (missing.length > 0)
     return `the packet probe needs ${missing.join(' and ')}; ${installAdvice(host, missing)}`;
-  // The standard plugins would turn forwarding on.
+  // Do not probe while forwarding is off, because the standard CNI plugins would turn it on.
   const isOff = facts.pools
     .filter(({ name }) => network.pools.includes(name))
     .some(({ prefix }) => facts.switches[forwardingSwitches[familyOf(prefix)]] === '0');
