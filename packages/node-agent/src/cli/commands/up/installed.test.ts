@@ -4,8 +4,8 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { Facts } from '../../doctor/facts.ts';
 import { parseIptables } from '../../doctor/firewall/iptables.ts';
 import { checkRuntimes, gatherRuntimes } from '../../doctor/runtimes.ts';
-import { recordRuntimes } from '../../system/runtimeRecord.ts';
 import { gatherNetworks } from '../../system/networks.ts';
+import { recordRuntimes } from '../../system/runtimeRecord.ts';
 import { FakeHost, linesOf, refusalOf, up, upPlan } from './testHost.ts';
 
 let host: FakeHost;
