@@ -81,8 +81,8 @@ export function fromPromises<V, C>(
 }
 
 /**
- * Picks the cell that a proposing guardian continues from, and builds the proof for it. That is `cell`, the highest
- * that counts in the current promises, unless `seen` has newer evidence.
+ * Picks the cell that a proposing guardian continues from, and builds the proof for it. That is `cell`, which the
+ * current round's promises yield, unless the proposer has kept signed votes or promises for a later cell in `seen`.
  */
 function startOf<V, C>(
   { set, seen }: ProposerState<V, C>,

@@ -86,7 +86,7 @@ export function answeredAs(
   return typeof read === 'string' ? undefined : { key: read.target.split(':')[1] };
 }
 
-/** Removes the outcome links among `names`, a listing of the attachment's directory. */
+/** Removes the links that record whether an ADD was answered or undone. `names` lists the attachment's directory. */
 export function removeEndings(
   files: Files,
   place: RunPlace,

@@ -88,7 +88,8 @@ function isCutOff(state: NodeState): boolean {
 
 /**
  * Opens the offline blocks, and returns true if any is open. Returns false at once if an earlier start left other
- * blocks in the run directory: a new time limit would apply to those too, and they must keep their old one.
+ * blocks in the run directory. Opening offline blocks sets the time until which plugins may allocate, and that time
+ * would wrongly apply to the other blocks too.
  */
 function openMarked(turn: Turn): boolean {
   const { state, env } = turn;

@@ -120,7 +120,7 @@ export interface RunDir {
       isAsking?: boolean;
     },
   ): readonly number[] | undefined;
-  /** @internal Agent: the used and released addresses of pools that follow names. The built-in model knows no names. */
+  /** @internal Lists for the agent the used and released addresses in pools whose sticky names move between nodes. */
   seenNames?(): readonly SeenName[];
   /** @internal Agent: sets the addresses that each pool keeps for names that move between nodes. */
   setNames?(lists: ReadonlyMap<string, NameList>): void;
