@@ -41,7 +41,13 @@ export const findingExamples: Examples<FindingArguments> = {
   },
   clock: { skewed: [{ offsets: ['birch is 5 min behind'], isOwn: false }] },
   'forwarding-off': { sysctl: [{ family: 4, setting: 'net.ipv4.ip_forward' }] },
-  firewall: { drops: [dropped], 'may-drop': [dropped] },
+  firewall: {
+    drops: [dropped],
+    'may-drop': [dropped],
+    'rule-drops': [
+      { ...dropped, chain: 'DOCKER-USER of iptables', rule: '-d 10.244.0.0/16 -j DROP' },
+    ],
+  },
   'kernel-state': {
     differs: [
       { ...difference, detail: undefined },
@@ -54,6 +60,7 @@ export const findingExamples: Examples<FindingArguments> = {
     unreadable: [{ detail }],
     off: [{}],
     'not-restarted': [{ mode: 'host-gw' }],
+    'ufw-blocks': [{ name: 'birch', port: 4710 }],
     'vpn-down': [{ device: 'wg0', address: '10.8.0.1' }],
     'other-endpoint': [{ name, address: '172.31.0.7', connected: '198.51.100.2' }],
     'modes-differ': [{ name, mode: 'host-gw', ownMode: 'vxlan on UDP port 4789' }],

@@ -40,7 +40,11 @@ export interface FindingArguments extends ContainerFindingArguments {
   };
   clock: { skewed: { readonly offsets: readonly string[]; readonly isOwn: boolean } };
   'forwarding-off': { sysctl: { readonly family: number; readonly setting: string } };
-  firewall: { drops: Dropped; 'may-drop': Dropped };
+  firewall: {
+    drops: Dropped;
+    'may-drop': Dropped;
+    'rule-drops': Dropped & { readonly rule: string };
+  };
   'kernel-state': {
     /** `changes`: what a repair would do. `detail`: why the agent's repair failed. */
     differs: {
@@ -55,6 +59,7 @@ export interface FindingArguments extends ContainerFindingArguments {
     unreadable: Detail;
     off: None;
     'not-restarted': { readonly mode: string };
+    'ufw-blocks': { readonly name: string; readonly port: number };
     'vpn-down': { readonly device: string; readonly address: string };
     'other-endpoint': {
       readonly name: string;
@@ -322,6 +327,10 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         message: `the chain ${chain} drops packets of pool ${pool}: its containers cannot reach those of other nodes`,
         remedy: `run this now and at each boot: ${command}`,
       }),
+      'rule-drops': ({ chain, rule, pool, command }) => ({
+        message: `the rule "${rule}" in the chain ${chain} drops packets of pool ${pool}: its containers cannot reach those of other nodes`,
+        remedy: `narrow the rule, or delete it, also from any file that restores it: ${command}`,
+      }),
       'may-drop': ({ chain, pool, command }) => ({
         message: `the chain ${chain} drops packets of pool ${pool} unless a rule for certain interfaces, ports or addresses accepts them`,
         remedy: `if containers cannot reach other nodes, run this now and at each boot: ${command}`,
@@ -393,6 +402,10 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       'modes-differ': ({ name, mode, ownMode }) => ({
         message: `${name} has routes: ${mode}, but this node has ${ownMode}`,
         remedy: 'give all agents the same routes and tunnel-port, and restart them',
+      }),
+      'ufw-blocks': ({ name, port }) => ({
+        message: `no answer from ${name} through the tunnel: ufw on this host blocks UDP port ${port}`,
+        remedy: `delete any ufw rule that denies the port, and run on this host: ufw allow ${port}/udp`,
       }),
       'no-answer': ({ name, addresses, mode, hint }) => ({
         message: `no answer from ${addresses.join(', ')} on ${name} through ${mode}`,

@@ -452,3 +452,29 @@ test('neither a full pool nor a member that is off makes up fail', () => {
   expect(diagnose(facts).problems).toBe(1);
   expect(diagnoseSetUp(facts)).toMatchObject({ problems: 0, warnings: 4 });
 });
+
+test.each([
+  ['-A FORWARD -j DOCKER-USER', 'iptables -D DOCKER-USER -d 10.0.0.0/16 -j DROP'],
+  ['', 'iptables -I FORWARD'],
+])('blames a rule only if packets reach it: %j', (jump, advice) => {
+  const rules = `-P FORWARD DROP\n-N DOCKER-USER\n${jump}\n-A DOCKER-USER -d 10.0.0.0/16 -j DROP`;
+  const { findings } = diagnose({ ...well, firewall: [parseIptables('iptables', rules)] });
+  expect(findings[0]?.todo).toContain(advice);
+});
+
+test.each([
+  ['DROP', '-p tcp -m tcp --dport 4710 -j ACCEPT', 'ufw-blocks'],
+  ['ACCEPT', '-p udp -m udp --dport 4710 -j DROP', 'ufw-blocks'],
+  ['ACCEPT', '-s 192.0.2.9/32 -j DROP', 'no-answer'],
+  ['DROP', '-p udp -m multiport --dports 53,4000:5000 -j ACCEPT', 'no-answer'],
+  ['DROP', '-s 192.0.2.0/24 -j ACCEPT', 'no-answer'],
+])('explains a silent tunnel behind ufw with policy %s and %s', (policy, rule, cause) => {
+  const rules = `-P INPUT ${policy}\n-N ufw-user-input\n-A ufw-user-input ${rule}`;
+  const findings = checks['routes']?.({
+    ...well,
+    agent: { status: { ...status, routes: 'vxlan', tunnel: { port: 4710 } as TunnelStatus } },
+    probes: [{ name: 'birch', mode: 'vxlan', port: 4710, addresses: ['10.0.1.2'], answered: [] }],
+    firewall: [parseIptables('iptables', rules)],
+  });
+  expect(findings).toMatchObject([{ cause }]);
+});

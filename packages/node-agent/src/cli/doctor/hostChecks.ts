@@ -12,6 +12,8 @@ import { plural, shellWord } from '../../support/text.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, fault, fine, reported, skipped } from './findings.ts';
 import { type ForwardChain, fateOf, firewalldCommand } from './firewall/chains.ts';
+import { blockingRestriction } from './firewall/restrictions.ts';
+import { ufwBlocks } from './firewall/ufw.ts';
 import type { Paths } from './packets/types.ts';
 
 /** The names of the sysctls for a bridge's proxy ARP and its delay. */
@@ -41,6 +43,7 @@ export function checkRoutes({
   routes,
   probes,
   packets = [],
+  firewall = [],
 }: Facts): readonly Finding[] {
   if (routes.problem !== undefined)
     return [fault('routing', 'unreadable', { detail: routes.problem })];
@@ -51,7 +54,7 @@ export function checkRoutes({
   const found = [
     ...missing.map((entry) => reported('problem', entry)),
     ...judgeFilter(agent),
-    ...(status ? probes.flatMap((probe) => judgeProbe(status, probe, paths)) : []),
+    ...(status ? probes.flatMap((probe) => judgeProbe(status, probe, paths, firewall)) : []),
   ];
   if (found.length > 0) return found;
   if (others?.length !== 0 && (routeModeOf(status ?? config).writesRoutes || routes.count > 0)) {
@@ -86,6 +89,7 @@ function judgeProbe(
   { routes, tunnel }: Status,
   probe: Facts['probes'][number],
   paths: readonly Paths[],
+  firewall: readonly ForwardChain[],
 ): Finding[] {
   const { name, addresses } = probe;
   // Also count answers to the packet probe: a container without a default route answers containers, but not this host.
@@ -104,9 +108,13 @@ function judgeProbe(
   if (tunnel) hint = `allow UDP port ${tunnel.port} between the hosts, in both directions`;
   if (routeModeOf({ routes }).exportsBlocks)
     hint = `check on both hosts that BIRD or FRR runs, announces kernel table ${defaultExportTable} (or your export-table), and installs the routes that it learns`;
+  const underlay = tunnel?.endpoints?.some(({ address }) => isIP(address) === 6) ? 6 : 4;
+  const chains = firewall.filter(({ families }) => families.includes(underlay));
   return [...Map.groupBy(addresses, isIP).values()].map((tried) => {
     const reached = tried.find((address) => answered.includes(address));
     if (reached !== undefined) return fine(`${reached} on ${name} answers through ${own}`);
+    if (tunnel && chains.some((chain) => ufwBlocks(chain, tunnel.port)))
+      return fault('routing', 'ufw-blocks', { name, port: tunnel.port });
     return fault('routing', 'no-answer', { name, addresses: tried, mode: own, hint });
   });
 }
@@ -155,6 +163,8 @@ function judgeChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly
   const prefix = prefixOf(text);
   const fate = chain.families.includes(prefix.family) ? fateOf(chain, prefix) : 'accepted';
   if (fate === 'accepted') return [];
+  const restriction = fate === 'dropped' ? blockingRestriction(chain, prefix) : undefined;
+  if (restriction) return [fault('firewall', 'rule-drops', { ...restriction, pool: name })];
   const { program, label, policy } = chain;
   const where = `${label} of ${program}${policy === 'drop' ? ' (policy DROP)' : ''}`;
   const ip = prefix.family === 4 ? 'ip' : 'ip6';

@@ -19,6 +19,8 @@ export interface Rule {
   readonly action: 'accept' | 'drop' | 'return' | 'jump' | 'goto';
   /** The target chain of a `jump` or `goto`. */
   readonly chain?: string;
+  /** The arguments that identify the rule within its chain: its options for iptables, or its handle for nft. */
+  readonly text?: string;
 }
 
 /** A chain on the forward hook. A packet must pass all such chains, whichever program wrote them. */
@@ -29,6 +31,8 @@ export interface ForwardChain {
   readonly label: string;
   readonly families: readonly (4 | 6)[];
   readonly policy: 'accept' | 'drop';
+  /** True if the policy of INPUT in the same iptables table is DROP. */
+  readonly dropsInput?: boolean;
   readonly rules: readonly Rule[];
   /** The chains of its table, by name. */
   readonly chains: ReadonlyMap<string, readonly Rule[]>;
@@ -80,7 +84,8 @@ function outcomesOf(
   return found.add('return');
 }
 
-function matchOf(condition: Condition, pool: Prefix): Match {
+/** Evaluates a condition for packets whose source and destination are both in the pool. */
+export function matchOf(condition: Condition, pool: Prefix): Match {
   if (typeof condition === 'string') return condition;
   const parsed = condition.prefixes.map(withLength).map(parsePrefix);
   if (parsed.some((one) => one.ok && covers(one.value, pool))) return negated('yes', condition.not);

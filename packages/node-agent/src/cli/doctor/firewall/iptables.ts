@@ -27,6 +27,7 @@ export function parseIptables(program: string, text: string): ForwardChain {
     label: 'FORWARD',
     families: [program.startsWith('ip6') ? 6 : 4],
     policy: /^-P FORWARD DROP/m.test(text) ? 'drop' : 'accept',
+    dropsInput: /^-P INPUT DROP/m.test(text),
     rules: chains.get('FORWARD') ?? [],
     chains,
   };
@@ -45,7 +46,7 @@ function ruleOf(words: readonly string[], chains: ReadonlyMap<string, unknown>):
   });
   const target = words[end + 1] ?? '';
   const verdict = verdicts.get(target);
-  if (verdict !== undefined) return [{ conditions, action: verdict }];
+  if (verdict !== undefined) return [{ conditions, action: verdict, text: words.join(' ') }];
   const action = words[end] === '-g' ? 'goto' : 'jump';
   return chains.has(target) ? [{ conditions, action, chain: target }] : [];
 }

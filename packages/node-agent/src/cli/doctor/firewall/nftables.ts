@@ -18,7 +18,11 @@ interface Item {
     readonly hook?: string;
     readonly policy?: string;
   };
-  readonly rule?: InTable & { readonly chain: string; readonly expr: readonly Statement[] };
+  readonly rule?: InTable & {
+    readonly chain: string;
+    readonly handle: number;
+    readonly expr: readonly Statement[];
+  };
 }
 
 interface Key {
@@ -53,7 +57,7 @@ export function parseNftables(text: string): readonly ForwardChain[] {
     for (const { rule } of items) {
       if (rule?.family !== chain.family || rule.table !== chain.table) continue;
       const rules = chains.get(rule.chain) ?? [];
-      rules.push(...rulesOf(rule.expr));
+      rules.push(...rulesOf(rule.expr).map((each) => ({ ...each, text: `handle ${rule.handle}` })));
       chains.set(rule.chain, rules);
     }
     const label = `${chain.family} ${chain.table} ${chain.name}`;

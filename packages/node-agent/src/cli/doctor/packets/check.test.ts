@@ -40,3 +40,11 @@ it.each([
     todo: expect.stringContaining(advice),
   });
 });
+
+it.each([
+  ['-d 10.244.0.0/16 -j DROP', /: iptables -D DOCKER-USER -d 10.244.0.0\/16 -j DROP$/],
+  ['-i eth0 -j DROP', /^check whether the rule "-i eth0 -j DROP" in the chain DOCKER-USER/],
+])("names the user's rule %s instead of bypassing it", (rule, advice) => {
+  const rules = `-N DOCKER-USER\n-A FORWARD -j DOCKER-USER\n-A DOCKER-USER ${rule}`;
+  expect(judge(rules)).toMatchObject({ todo: expect.stringMatching(advice) });
+});

@@ -2,6 +2,7 @@
 import { prefixOf } from '@hedgerow/core/address';
 import type { Facts } from '../facts.ts';
 import { type ForwardChain, fateOf, firewalldCommand, outsidePrefix } from '../firewall/chains.ts';
+import { blockingRestriction, restrictions } from '../firewall/restrictions.ts';
 
 /** Names the forward chains that can drop the packets. If there are none, it says how to list the other rules. */
 export function forwardingRemedy(
@@ -9,7 +10,8 @@ export function forwardingRemedy(
   pool: string,
   towards: 'members' | 'outside',
 ): string {
-  const { family } = prefixOf(pool);
+  const prefix = prefixOf(pool);
+  const { family } = prefix;
   const suspects = firewall.filter(
     (chain) => chain.families.includes(family) && canDrop(chain, pool, towards),
   );
@@ -18,13 +20,31 @@ export function forwardingRemedy(
     const fault = towards === 'members' ? 'drops them' : 'drops them or prevents masquerading';
     return `look for a rule that ${fault}: ${save} -c; nft list ruleset; ip -${family} rule`;
   }
+  const blocking = suspects.flatMap((chain) => blockingRestriction(chain, prefix) ?? []);
+  const named =
+    blocking.length > 0
+      ? blocking
+      : suspects
+          .filter((chain) => fateOf(chain, prefix) === 'accepted')
+          .flatMap((chain) => restrictions(chain, prefix));
+  if (named.length > 0) {
+    const rules = named.map(({ rule, chain }) => `the rule "${rule}" in the chain ${chain}`);
+    if (blocking.length === 0)
+      return `check whether ${rules.join(' or ')} drops these packets or their replies, and narrow it`;
+    return `narrow or delete ${rules.join(' and ')}: ${named.map(({ command }) => command).join(' && ')}`;
+  }
   const commands = suspects.flatMap((chain) => {
     const { program, label } = chain;
     const ofFirewalld = firewalldCommand(chain, pool);
     if (ofFirewalld !== undefined) return ofFirewalld;
     const ip = family === 4 ? 'ip' : 'ip6';
-    if (program !== 'nft')
-      return `${program} -I FORWARD -s ${pool}${towards === 'members' ? ` -d ${pool}` : ''} -j ACCEPT`;
+    if (program !== 'nft') {
+      const options =
+        towards === 'members'
+          ? [`-s ${pool} -d ${pool}`]
+          : [`-s ${pool}`, `-d ${pool} -m conntrack --ctstate RELATED,ESTABLISHED`];
+      return options.map((each) => `${program} -I FORWARD ${each} -j ACCEPT`);
+    }
     const matches =
       towards === 'members'
         ? [`saddr ${pool} ${ip} daddr ${pool}`]

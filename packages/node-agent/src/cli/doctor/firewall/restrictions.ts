@@ -1,0 +1,69 @@
+/**
+ * Finds the rules with which the user restricts a pool. Accepting the pool ahead of such a rule would bypass all of the
+ * user's restrictions, so `doctor` names the rule instead.
+ */
+import type { Prefix } from '@hedgerow/core/address';
+import { type ForwardChain, fateOf, matchOf, type Rule } from './chains.ts';
+
+/** A rule that drops packets of a pool. */
+interface Restriction {
+  readonly chain: string;
+  readonly rule: string;
+  /** The command that deletes the rule. */
+  readonly command: string;
+}
+
+/** Returns a restriction that drops all packets within the pool, if no earlier rule accepts them. */
+export function blockingRestriction(forward: ForwardChain, pool: Prefix): Restriction | undefined {
+  const [first] = restrictions(forward, pool, (rule) => isReached(forward, pool, rule));
+  return first;
+}
+
+/** Lists the rules that may drop packets of the pool, and either name the pool or are in DOCKER-USER. */
+export function restrictions(
+  forward: ForwardChain,
+  pool: Prefix,
+  isWanted: (rule: Rule) => boolean = () => true,
+): readonly Restriction[] {
+  // Skip the tables of firewalld and of the agent, which would restore a deleted rule.
+  if (/firewalld|hedgerow/.test(forward.label)) return [];
+  return [...forward.chains].flatMap(([name, rules]) =>
+    rules
+      .filter((rule) => isRestriction(name, rule, pool) && isWanted(rule))
+      .map((rule) => describe(forward, name, rule)),
+  );
+}
+
+function isRestriction(chain: string, { action, conditions, text }: Rule, pool: Prefix): boolean {
+  if (action !== 'drop' || /--comment "?hedgerow/.test(text ?? '')) return false;
+  if (conditions.some((each) => matchOf(each, pool) === 'no')) return false;
+  const namesPool = conditions.some(
+    (each) => typeof each !== 'string' && !each.not && matchOf(each, pool) === 'yes',
+  );
+  return namesPool || chain === 'DOCKER-USER';
+}
+
+/** True if the pool's packets would still be dropped if the policy and every other dropping rule accepted them. */
+function isReached(forward: ForwardChain, pool: Prefix, suspect: Rule): boolean {
+  const relax = (rules: readonly Rule[]): readonly Rule[] =>
+    rules.map((rule) =>
+      rule.action === 'drop' && rule !== suspect ? { ...rule, action: 'accept' } : rule,
+    );
+  const chains = new Map([...forward.chains].map(([name, rules]) => [name, relax(rules)]));
+  return (
+    fateOf({ ...forward, policy: 'accept', rules: relax(forward.rules), chains }, pool) !==
+    'accepted'
+  );
+}
+
+function describe(
+  { program, label }: ForwardChain,
+  name: string,
+  { text = '' }: Rule,
+): Restriction {
+  if (program !== 'nft')
+    return { chain: `${name} of ${program}`, rule: text, command: `${program} -D ${name} ${text}` };
+  const [family, table] = label.split(' ');
+  const path = `${family} ${table} ${name}`;
+  return { chain: `${path} of nft`, rule: text, command: `nft delete rule ${path} ${text}` };
+}
