@@ -58,6 +58,7 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
       name: 'Docker',
       ranges: others.flatMap(rangesOf),
       obstacle: listed.ok ? clash : '"docker network ls" fails. Start Docker',
+      isUnreachable: !listed.ok,
       example: `docker run --rm -it --network ${existing?.Name ?? networkName} busybox`,
       stored: existing && {
         uses: (pool) => subnets.some(({ prefix }) => overlaps(prefix, prefixOf(pool.prefix))),

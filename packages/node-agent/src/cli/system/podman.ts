@@ -35,11 +35,11 @@ export async function findPodman(host: Host, files: CniFiles): Promise<readonly 
     'info',
     '--format={{.Host.NetworkBackend}} {{.Version.Version}}',
   );
-  if (!info.ok) return [withDriver([], `${info.error.message}. Fix this`)];
+  if (!info.ok) return [unreachable(info.error.message)];
   const [backend, version = ''] = info.value.split(' ');
   if (backend === 'cni') return [await cniRuntime(host, files, about)];
   const listed = await host.exec('podman', 'network', 'ls', '--format=json');
-  if (!listed.ok) return [withDriver([], `${listed.error.message}. Fix this`)];
+  if (!listed.ok) return [unreachable(listed.error.message)];
   const networks = rowsOf<PodmanNetwork>(listed.value);
   if (/^4\.[0-4]\./.test(version)) return [withDriver(networks, tooOld)];
   const isTaken = networks.some(
@@ -48,6 +48,10 @@ export async function findPodman(host: Host, files: CniFiles): Promise<readonly 
   if (isTaken) return [withDriver(networks, nameTaken)];
   const plugins = await commonVersion(host, ['1.0.0']);
   return [withDriver(networks, plugins.ok ? undefined : plugins.error.message)];
+}
+
+function unreachable(why: string): Runtime {
+  return { ...withDriver([], `${why}. Fix this`), isUnreachable: true };
 }
 
 function withDriver(networks: readonly PodmanNetwork[], obstacle: string | undefined): Runtime {

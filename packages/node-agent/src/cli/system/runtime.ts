@@ -34,6 +34,8 @@ export interface Runtime {
   readonly ranges: readonly UsedRange[];
   /** Why `up` cannot create a network for this runtime, and what to do. */
   readonly obstacle?: string | undefined;
+  /** True if the runtime did not list its networks. `obstacle` then says why. */
+  readonly isUnreachable?: boolean;
   /** How to start a container on the network. */
   readonly example: string;
   readonly stored?: StoredNetwork | undefined;

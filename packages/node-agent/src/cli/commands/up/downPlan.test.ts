@@ -2,6 +2,7 @@
 import { must, ok, refuse } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
 import { beforeEach, expect, it } from 'vitest';
+import { tunnelDevice } from '../../../host/routes/index.ts';
 import { gatherDownFacts } from './facts.ts';
 import {
   down,
@@ -159,3 +160,43 @@ it.each(['cluster-a', ''])(
     expect(host.err.join().includes('cluster id was lost')).toBe(network === '');
   },
 );
+
+it.each([false, true])('names stopped containers before any step (force: %s)', async (force) => {
+  host.state.stopped = { docker: ['web'], podman: ['db'] };
+  host.changesLeft = 0;
+  expect(refusalOf(await downPlan(host, { force }))).toMatch(
+    /^in-use.*web: run "docker rm.*db: run "podman rm/s,
+  );
+});
+
+it('does not ask for CNI plugins', async () => {
+  host.remove('/usr/lib/cni/loopback');
+  host.remove('/opt/cni/bin/loopback');
+  expect(must(await upPlan(host)).notices.join()).toContain('plugins are missing');
+  expect(must(await downPlan(host)).notices).toEqual([]);
+});
+
+it.each([false, true])('cleans up after firewalld (bridge remains: %s)', async (hasBridge) => {
+  const backup = `/etc/firewalld/zones/${tunnelDevice('cluster-a')}.xml.old`;
+  host.write(backup, '');
+  host.write('/etc/firewalld/zones/public.xml.old', '');
+  host.write('/proc/self/net/dev', hasBridge ? 'hedgerow0: 0' : 'lo: 0');
+  host.state.programs.add('firewall-cmd');
+  host.state.savedRules = '-A FORWARD -o hedgerow0 -j DOCKER\n-A FORWARD -i hedgerow0 -j DROP';
+  const exec = host.exec.bind(host);
+  const changes: string[] = [];
+  host.exec = async (program, ...args) => {
+    if (program !== 'iptables' && program !== 'firewall-cmd') return exec(program, ...args);
+    if (args[0]?.startsWith('--get-zone')) return ok('docker');
+    expect(host.state.hasRouting).toBe(false);
+    changes.push(args.join(' '));
+    return ok('');
+  };
+  must(await down(host));
+  expect(host.list('/etc/firewalld/zones')).toEqual(['public.xml.old']);
+  expect(changes).toEqual(
+    hasBridge
+      ? []
+      : ['--zone=docker --remove-interface=hedgerow0', '-w -D FORWARD -o hedgerow0 -j DOCKER'],
+  );
+});

@@ -10,6 +10,7 @@ import { removeOwn } from '../../system/ownFiles.ts';
 import { networkName } from '../../system/runtime.ts';
 import { recordPools } from './abandon.ts';
 import type { DownFacts } from './facts.ts';
+import { removeFirewalldLeftovers } from './firewalldLeftovers.ts';
 import { removeScriptRules } from './forwarding.ts';
 import type { DownRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
@@ -35,11 +36,13 @@ export function planDown(request: DownRequest, facts: DownFacts): Result<Plan> {
   const { member, runtimes, ownPaths, cni } = facts;
   const idle = checkIdle(facts.containers);
   if (!idle.ok) return idle;
+  const detached = checkDetached(facts);
+  if (!detached.ok) return detached;
   const confirmed = checkDurable(request, facts);
   if (!confirmed.ok) return confirmed;
   if (facts.canLeave?.ok === false) return facts.canLeave;
-  const notices = runtimes.flatMap(({ name, obstacle }) =>
-    obstacle
+  const notices = runtimes.flatMap(({ name, obstacle, isUnreachable }) =>
+    isUnreachable
       ? `warning: a ${name} network may remain: ${obstacle}, and repeat "hedgerow down"`
       : [],
   );
@@ -69,6 +72,20 @@ function checkIdle(names: readonly string[]): Result<void> {
   return refuse(
     'in-use',
     `Containers on this host still have addresses: ${listed(names)}. Remove them, and repeat "hedgerow down". "hedgerow addr ls" lists them.`,
+  );
+}
+
+/** Refuses while a network has stopped containers, which could not start again without it. */
+function checkDetached({ attached }: DownFacts): Result<void> {
+  if (attached.length === 0) return ok(undefined);
+  const lines = attached.map(
+    ({ program, names }) =>
+      `  ${listed(names)}: run "${program} rm NAME", or keep one with "${program} network disconnect ${networkName} NAME"`,
+  );
+  const reason = `Stopped containers still use the network ${networkName}, and could not start without it:`;
+  return refuse(
+    'in-use',
+    [reason, ...lines, 'Then repeat "hedgerow down". Nothing was changed.'].join('\n'),
   );
 }
 
@@ -180,6 +197,7 @@ function retireStep(member: Member): Step {
       if (!idle.ok) return idle;
       if (member.network === '') host.tell(unknownCluster);
       else await host.node.removeRouting(member.network);
+      await removeFirewalldLeftovers(host, member.network);
       // Check for containers once more: the plugin allocates without an agent while the run directory has open blocks.
       const stillIdle = checkIdle(await host.node.containers());
       if (!stillIdle.ok) return stillIdle;

@@ -6,6 +6,7 @@ import { gatherNetworks, type NetworkFacts } from '../../system/networks.ts';
 import { ownPaths } from '../../system/ownFiles.ts';
 import { installAdvice } from '../../system/packages.ts';
 import { hostRanges, type UsedRange } from '../../system/ranges.ts';
+import { networkName, type Runtime } from '../../system/runtime.ts';
 import { liveAddresses } from './abandon.ts';
 import { gatherMembership, type MembershipFacts } from './membership.ts';
 import { gatherSettings, type SettingsFacts } from './settings.ts';
@@ -26,10 +27,18 @@ export interface UpFacts extends NetworkFacts {
   readonly hostRanges: readonly UsedRange[];
 }
 
+/** The containers that one runtime has on the network of `up`. */
+interface Attached {
+  readonly program: string;
+  readonly names: readonly string[];
+}
+
 /** The input of `planDown`. `LocalNode` describes the node's facts. */
 export interface DownFacts extends NetworkFacts {
   readonly member: Member | undefined;
   readonly containers: readonly string[];
+  /** The containers, running or not, on each network that `down` would remove. */
+  readonly attached: readonly Attached[];
   readonly durableCount: number;
   readonly peerCount: number | undefined;
   /** This says whether a leave would finish. It is undefined if the agent was not asked. */
@@ -70,12 +79,15 @@ export async function gatherDownFacts(
   const member = await memberToRemove(host, force);
   if (!member.ok) return member;
   const containers = await host.node.containers();
+  const attached = await attachedContainers(host, networks.runtimes);
+  if (!attached.ok) return attached;
   const isIdle = containers.length === 0;
   const mustAsk = isIdle && !force && !member.value?.end && (await host.node.isRunning());
   return ok({
     ...networks,
     member: member.value,
     containers: isIdle && force ? await liveAddresses(host) : containers,
+    attached: attached.value,
     canLeave: mustAsk ? await host.node.checkLeave() : undefined,
     durableCount: await host.node.durableCount(),
     peerCount: await host.node.peerCount(),
@@ -92,4 +104,28 @@ async function memberToRemove({ node }: Host, force: boolean): Promise<Result<Me
   if (force) return ok(damaged);
   const { code, message } = member.error;
   return refuse(code, `${message} To clean up this host alone, run "hedgerow down --force".`);
+}
+
+async function attachedContainers(
+  host: Host,
+  runtimes: readonly Runtime[],
+): Promise<Result<readonly Attached[]>> {
+  const attached: Attached[] = [];
+  for (const { id: program } of runtimes.filter(({ remove }) => remove)) {
+    const listed = await host.exec(
+      program,
+      'ps',
+      '--all',
+      `--filter=network=${networkName}`,
+      '--format={{.Names}}',
+    );
+    if (!listed.ok)
+      return refuse(
+        'install',
+        `${listed.error.message}. Fix this, or pass --skip ${program}. Nothing was changed.`,
+      );
+    const names = listed.value.split('\n').filter(Boolean);
+    if (names.length > 0) attached.push({ program, names });
+  }
+  return ok(attached);
 }

@@ -39,6 +39,7 @@ class State {
   unknownLinks: string[] = [];
   routes: object[] = [];
   containers: string[] = [];
+  stopped: Record<'docker' | 'podman', string[]> = { docker: [], podman: [] };
   member: Member | undefined;
   pools: readonly Pool[] = [];
   peers = 0;
@@ -172,6 +173,7 @@ export class FakeHost implements Host {
   private engine(program: 'docker' | 'podman', args: readonly string[]): Result<string> {
     const { networks, podmanInfo } = this.state;
     const [noun, verb] = args;
+    if (noun === 'ps') return ok(this.state.stopped[program].join('\n'));
     if (noun === 'info') return ok(podmanInfo);
     if (verb === 'ls' || verb === 'inspect') return ok(JSON.stringify(networks[program]));
     const others = networks[program].filter((network) => !('args' in network));
