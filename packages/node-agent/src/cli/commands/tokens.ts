@@ -13,6 +13,7 @@ import { admission, countingAuthority, publish, withAuthorityKey } from '../auth
 import { type Config, parseDuration } from '../config/index.ts';
 import { checkSponsorAnswers } from '../sponsors.ts';
 import { table } from '../text/terminal.ts';
+import { findTokenTarget } from '../tokenTarget.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 /** How long the agent may take to store an admission. */
@@ -47,8 +48,7 @@ async function roleOutcome(
   );
   if (!after.ok || after.value?.role !== role)
     return `warning: ${who} does not have the role ${role} yet. Check "hedgerow member ls", and repeat the command if it does not change.`;
-  const unneeded = before.name === '' ? '' : ' It does not need the token.';
-  return `${who} now has the role ${role} (was ${before.role}).${unneeded}`;
+  return `${who} now has the role ${role} (was ${before.role}).`;
 }
 
 const group = 'token';
@@ -64,6 +64,15 @@ interface Flags {
   readonly authorityKey?: string;
 }
 
+/** Returns the flags of `token create`, with a full member id in `for`. */
+async function resolvedFlags({ command, config, io }: CommandContext): Promise<Result<Flags>> {
+  const flags = command.opts<Flags>();
+  if (flags.for === undefined || memberShape.test(flags.for)) return ok(flags);
+  const members = await callAgent(config.run, 'GET /v1/members');
+  const found = await findTokenTarget(members.ok ? members.value : [], flags.for, io);
+  return found.ok ? ok({ ...flags, for: found.value }) : found;
+}
+
 /** `hedgerow token create` */
 const tokenCreate: CommandSpec = {
   group,
@@ -75,7 +84,7 @@ const tokenCreate: CommandSpec = {
       .option('--uses <n>', 'how many nodes may join with the token (default: 1,024)')
       .option(
         '--for <member>',
-        'admit only the node with this member id, which "hedgerow key" prints on that node',
+        'admit only the node with this member id, which "hedgerow key" prints on that node; for a member, also its name or id in "member ls"',
       )
       .option(
         '--role <role>',
@@ -89,7 +98,9 @@ const tokenCreate: CommandSpec = {
   },
   async run(context) {
     const { maxTokenTtlMs, tokenWarnings } = await import('../../identity/token/index.ts');
-    const wish = wishOf(context.command.opts<Flags>(), maxTokenTtlMs);
+    const flags = await resolvedFlags(context);
+    if (!flags.ok) return flags;
+    const wish = wishOf(flags.value, maxTokenTtlMs);
     if (!wish.ok) return wish;
     const { config, io, command } = context;
     const isByAuthority = command.opts<Flags>().authorityKey !== undefined;
@@ -103,6 +114,10 @@ const tokenCreate: CommandSpec = {
     if (!admitted.ok) return admitted;
     if (before.value !== undefined)
       io.err(await roleOutcome(config, before.value, wish.value.role ?? 'member', isByAuthority));
+    // Print no token after a change of role. A member without a name has not joined yet, and still needs one.
+    const isRoleChange =
+      isByAuthority && before.value?.name && before.value.role !== flags.value.role;
+    if (isRoleChange && !config.json) return made;
     for (const warning of tokenWarnings(made.value.token)) io.err(`warning: ${warning}`);
     return say(context, made.value, ({ token }) => token);
   },
@@ -201,12 +216,6 @@ function wishOf({ ttl, uses, for: member, role }: Flags, maxTtlMs: number): Resu
   }
   if (uses !== undefined && !/^[1-9]\d{0,4}$/.test(uses)) {
     return refuse('usage', `--uses must be a whole number from 1 to 99999, not "${uses}".`);
-  }
-  if (member !== undefined && !memberShape.test(member)) {
-    return refuse(
-      'usage',
-      `--for must be the full member id that "hedgerow key" prints on the joining node, not "${member}".`,
-    );
   }
   if (!roles.includes(role)) {
     return refuse('usage', `--role must be one of ${roles.join(', ')}, not "${role}".`);
