@@ -277,7 +277,8 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       isolated: () => ({
         message:
           'this node is isolated: it allocates from its open blocks, but may be unable to get more',
-        remedy: 'start the other members, or repair the network to them',
+        remedy:
+          'start the other members, or repair the network to them. To replace a dead host that "up" set up, run "hedgerow up" here: it prints the steps',
       }),
       unreachable: ({ target, detail }) => ({
         message: `${target} cannot be reached: ${detail}`,
@@ -464,7 +465,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       none: ({ directories }) => ({
         message: `no network in ${directories.join(', ')} uses hedgerow-ipam`,
         remedy:
-          'write one as docs/how-to/cni-runtimes.md shows, or specify its directory with --conf-dir',
+          'on a new host, run "hedgerow up". For a manual setup, write one as docs/how-to/cni-runtimes.md shows, or specify its directory with --conf-dir',
         severity: 'warning',
       }),
       unreadable: ({ path, detail }) => ({ message: `${path} cannot be read: ${detail}` }),

@@ -7,12 +7,13 @@ import type { ForgetReport } from '../contract/departures.ts';
 import { nameOrId } from '../support/text.ts';
 import type { Caller, CommandContext } from './commands/types.ts';
 
-/** This opens every message about a force-forget on a host that lacks the authority key. */
-export const keyNeeded: string = [
-  'This host has no authority key, and a force-forget needs it. It was created as authority.key in the state directory of the first host: pass a copy with --authority-key FILE.',
-  'If the key was lost with that host, the dead member can never be forgotten, and its addresses stay unusable. The cluster still works with the rest, and "hedgerow up" prints the line for a new host.',
-  'To get a new key and a whole pool, remove the containers and run "hedgerow down --force" on every host, then start again with "hedgerow up".',
-].join('\n');
+/** Every message about a force-forget includes this on a host that lacks the authority key. */
+export const keyNeeded: string =
+  'This host has no authority key, and a force-forget needs it: pass your saved copy of authority.key, from the first host, with --authority-key FILE.';
+
+/** This says what still works if no copy of the authority key exists. */
+export const keyLost: string =
+  "If the key was lost, the cluster continues without the dead host's addresses, and can still add hosts: see docs/how-to/membership.md#replace-a-dead-host.";
 
 /** Returns the path of the authority key, if the state directory has one. */
 export async function storedKeyPath({ config }: Caller): Promise<string | undefined> {
@@ -52,7 +53,11 @@ export async function checkQuorum(
   const isKeyStored = (await storedKeyPath(context)) !== undefined;
   const command = forceCommand(preview.forceWith, isKeyStored);
   const why = notForgotten('needs-force', { member: nameOrId(report), command });
-  return refusedBecause(why, isKeyStored || authorityKey ? '' : `${keyNeeded}\n`);
+  if (isKeyStored || authorityKey) return refusedBecause(why);
+  return refuse(
+    'refused',
+    `The member was not forgotten. ${keyNeeded}\n${why}. Nothing was changed.\n${keyLost}`,
+  );
 }
 
 /** Refuses a `forget` for which the agent's preview reports an obstacle. The preview covers only a single member. */
@@ -108,6 +113,6 @@ export async function checkAuthority(
   );
 }
 
-function refusedBecause(why: string, preface = ''): Result<never> {
-  return refuse('refused', `${preface}The member was not forgotten: ${why}. Nothing was changed.`);
+function refusedBecause(why: string): Result<never> {
+  return refuse('refused', `The member was not forgotten: ${why}. Nothing was changed.`);
 }

@@ -24,6 +24,7 @@ import {
   checkPreview,
   checkQuorum,
   findLost,
+  keyLost,
   keyNeeded,
   storedKeyPath,
 } from '../forgetAdvice.ts';
@@ -271,7 +272,7 @@ async function ordersOf(
 ): Promise<Result<{ readonly unsafe: { readonly orders: readonly Encoded<GiveUpOrder>[] } }>> {
   const signer = await authorityOf(context);
   if (!signer.ok && signer.error.code === 'key-missing')
-    return refuse('key-missing', `${keyNeeded}\nNothing was changed.`);
+    return refuse('key-missing', `Nothing was changed. ${keyNeeded}\n${keyLost}`);
   if (!signer.ok) return signer;
   const status = await callAgent(context.config.run, 'GET /v1/status');
   if (!status.ok) return status;

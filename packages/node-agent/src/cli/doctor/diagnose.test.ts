@@ -478,3 +478,15 @@ test.each([
   });
   expect(findings).toMatchObject([{ cause }]);
 });
+
+test('up reports the warning about an unusable runtime', () => {
+  const runtime = {
+    id: 'containerd',
+    name: 'containerd',
+    obstacle: 'no plugins',
+    hasNetwork: false,
+    wasConfigured: false,
+    pools: [],
+  } as const;
+  expect(diagnoseSetUp({ ...well, runtimes: [runtime] }).warnings).toBe(1);
+});

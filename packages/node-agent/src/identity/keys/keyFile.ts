@@ -35,9 +35,10 @@ const ofNode: Use = {
 
 const ofAuthority: Use = {
   missing:
-    ' "hedgerow init" wrote the authority key to authority.key in the state directory of the first ' +
+    ' "hedgerow up" or "hedgerow init" wrote the authority key to authority.key in the state directory of the first ' +
     'node: specify its current path with `authorityKey`.',
-  malformed: 'Specify the file that "hedgerow init" wrote, or a copy of it, with `authorityKey`.',
+  malformed:
+    'Specify the file that "hedgerow up" or "hedgerow init" wrote, or a copy of it, with `authorityKey`.',
   seen: 'other users may have read it, and could admit or revoke members of this cluster. If none did, repair it with:',
 };
 

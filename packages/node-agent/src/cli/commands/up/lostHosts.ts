@@ -2,7 +2,7 @@
 import { memberWord } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../../api/index.ts';
 import { listed, nameOrId } from '../../../support/text.ts';
-import { forceCommand, keyNeeded, storedKeyPath } from '../../forgetAdvice.ts';
+import { forceCommand, keyLost, keyNeeded, storedKeyPath } from '../../forgetAdvice.ts';
 import type { Roster } from '../../roster.ts';
 import type { Caller } from '../types.ts';
 import { runningOperators } from './nextHost.ts';
@@ -42,7 +42,7 @@ export async function lostHosts(
   const place = isElsewhere ? `on ${nameOrId(operator)}` : 'here';
   const lines = [
     `\nNo answer from ${listed(unreachable.map(nameOrId))}. A host that will return needs no command.`,
-    ...(forced.size > 0 && !isKeyStored ? [keyNeeded] : []),
+    ...(forced.size > 0 && !isKeyStored ? [keyNeeded, keyLost] : []),
     `To replace a dead host, make sure that it stays off, or its addresses can be duplicated. Then run ${place}:`,
     ...commands.map((command) => `  ${command}`),
   ];

@@ -127,3 +127,9 @@ it('succeeds with a full pool, and names it', async () => {
   const text = await printed(await serve({ pools }), 'new', { token });
   expect(text.match(/no free address of pool \w+/g)).toEqual(['no free address of pool full']);
 });
+
+it('does not suggest ending the cluster during an outage', async () => {
+  const text = await printed(await serve({ dead: 'alder' }), 'member');
+  expect(text).toContain('pass your saved copy');
+  expect(text).not.toContain('down --force');
+});
