@@ -1,0 +1,66 @@
+/** The types and methods for exporting and importing durable allocations. */
+import type { Refusal, Result } from '@hedgerow/core';
+
+/** The argument of `Agent.exportDurable`. */
+export interface DurableExportOptions {
+  /** Default: `json`. */
+  readonly format?: 'json' | 'csv' | undefined;
+  /** Default: all pools. */
+  readonly pools?: readonly string[] | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The options of `Agent.importDurable`. */
+export interface DurableImportOptions {
+  /** The pools that the file may use; any other address is a conflict. Default: all pools. */
+  readonly pools?: readonly string[] | undefined;
+  /** Confirms that the named devices are the ones that already use these addresses. See `DurableRequest.adopt`. */
+  readonly adopt?: boolean | undefined;
+  /** Checks the file and changes nothing. */
+  readonly dryRun?: boolean | undefined;
+  /** The encoding of bytes that are neither UTF-8 nor UTF-16, such as `windows-1252`. */
+  readonly encoding?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The result of an import. */
+export interface DurableImportReport {
+  /** How many addresses were allocated or, with `dryRun`, would be. */
+  readonly added: number;
+  /** How many addresses their names already had. */
+  readonly unchanged: number;
+}
+
+/** A row of a file that cannot be imported. */
+export interface DurableConflict {
+  /** The row as a spreadsheet numbers it, or the position in the JSON list. The first is 1. */
+  readonly row: number;
+  readonly name: string;
+  readonly address: string;
+  readonly message: string;
+}
+
+/** Why an import failed. */
+export interface DurableImportRefusal extends Refusal {
+  /** With the code `conflict`, every row that cannot be imported. */
+  readonly conflicts?: readonly DurableConflict[];
+}
+
+/** The agent's methods for files of durable allocations. */
+export interface DurableFileMethods {
+  /**
+   * Returns the text of a file with the allocations that `listDurable` reports, sorted by pool and address. It never exports a stale
+   * list. Codes: those of `listDurable`, and `unknown-pool`.
+   */
+  exportDurable(options?: DurableExportOptions): Promise<Result<string>>;
+  /**
+   * Allocates each address of a JSON or CSV file to its name, and releases nothing. `data` is the file's content.
+   *
+   * Codes: `bad-file` and `conflict`, after which nothing was changed, and those of `allocateDurable`, after which some rows may have
+   * been imported. The call is safe to repeat.
+   */
+  importDurable(
+    data: string | Uint8Array,
+    options?: DurableImportOptions,
+  ): Promise<Result<DurableImportReport, DurableImportRefusal>>;
+}
