@@ -46,7 +46,14 @@ export type {
   Unsafe,
 } from './contract/departures.ts';
 export type { DisputeReport, DisputesReport, RulingPlan } from './contract/disputes.ts';
-export type { DurableAllocation, DurableRequest, DurableSelector } from './contract/durable.ts';
+export type {
+  DurableAllocation,
+  DurableEvent,
+  DurableList,
+  DurableQuery,
+  DurableRequest,
+  DurableSelector,
+} from './contract/durable.ts';
 export type { EntryCode, JournalEntry } from './contract/journal.ts';
 export type { Log } from './contract/log.ts';
 export type {

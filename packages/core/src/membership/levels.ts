@@ -18,9 +18,10 @@ import type { Pool, Properties, PropertyName } from '../pool/types.ts';
 
 /**
  * The level of this build. 0 is release 0.1.1. 1 adds migration fences, further pool properties and growing pools; 2
- * adds checkpoints; 3 adds handovers and the zones of pools.
+ * adds checkpoints; 3 adds handovers and the zones of pools; 4 adds `durable=only` pools, and durable addresses that
+ * outlive their node.
  */
-export const featureLevel = 3;
+export const featureLevel = 4;
 
 /** The feature level needed to read a register that records a handover. */
 export const handoverLevel = 3;
@@ -49,6 +50,7 @@ const fixedFields: Readonly<Record<Exclude<keyof Pool, PropertyName>, number>> =
   prefix: 0,
   blockLength: 0,
   subnet: 0,
+  durable: 4,
   ownsExcluded: 1,
   grownFrom: growthLevel,
 };

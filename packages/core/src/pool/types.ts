@@ -9,6 +9,8 @@ export interface Pool {
   readonly blockLength: number;
   /** Whether containers get the prefix length and gateway of the pool, or those of their block. */
   readonly subnet: 'pool' | 'block';
+  /** With `only`, the pool serves no containers, and its durable names belong to the cluster instead of a node. It never changes. */
+  readonly durable?: 'only';
   /**
    * Nodes also own the small blocks that `exclude` covers, so those exclusions can be lifted. `pool add` sets it if the
    * automatic block size would otherwise make an exclusion permanent. It never changes.
@@ -55,7 +57,7 @@ export interface Pool {
 /** The fields of a pool that can be changed while it is in use. */
 export type PropertyName = Exclude<
   keyof Pool,
-  'name' | 'prefix' | 'blockLength' | 'subnet' | 'ownsExcluded' | 'grownFrom'
+  'name' | 'prefix' | 'blockLength' | 'subnet' | 'durable' | 'ownsExcluded' | 'grownFrom'
 >;
 
 /** New values for some properties of a pool. Each replaces the old value entirely, and `null` unsets it. */

@@ -134,6 +134,7 @@ export const testAgent: AgentHandle = {
   allocateDurable: async () => ok([]),
   releaseDurable: async () => ok([]),
   listDurable: async () => ok([]),
+  findDurable: async () => ok({ allocations: [], stale: false }),
   dropName: (address) => ok({ address, pool: 'default', wasInUse: false }),
   releaseAddress: (address, force = false) =>
     force || address !== '10.0.0.66'

@@ -10,7 +10,7 @@ import type { CheckpointMethods } from './checkpoints.ts';
 import type { ClusterViewMethods } from './clusterView.ts';
 import type { DepartureMethods } from './departures.ts';
 import type { DisputeMethods } from './disputes.ts';
-import type { DurableMethods } from './durable.ts';
+import type { DurableEvent, DurableMethods } from './durable.ts';
 import type { JournalEntry } from './journal.ts';
 import type { Log } from './log.ts';
 import type { MemberMethods } from './members.ts';
@@ -105,6 +105,8 @@ export interface AgentEvents {
   members: [members: readonly MemberBody[]];
   /** An authority changed these pools. The argument has their new properties. */
   pools: [pools: readonly Pool[]];
+  /** Names of a `durable=only` pool were allocated or released, on any replica. A replica that was far behind reports only the net changes. */
+  durable: [changes: readonly DurableEvent[]];
   alarm: [alarm: Alarm];
   /** An event for operators. The same line goes to the log. */
   entry: [entry: JournalEntry];

@@ -7,10 +7,12 @@ import type { AddressWish, Allocation } from './allocator.ts';
  * up to 12 times the default, as long as the node makes progress.
  */
 export interface DurableRequest extends AddressWish {
-  /** Any string of 1 to 256 bytes of UTF-8. Each node has its own names. */
+  /** Any string of 1 to 256 bytes of UTF-8. The names of a `durable=only` pool belong to the cluster; in other pools, each node has its own. */
   readonly name: string;
   /** The name gets one address from each pool. If a pool has none, or excludes this node's zone, the name gets no new address. */
   readonly pools: readonly string[];
+  /** Records a device that already uses the `requested` addresses. Default: false. */
+  readonly adopt?: boolean;
 }
 
 /** Selects the durable allocations that match all given fields. `name` or `address` is required. */
@@ -18,12 +20,34 @@ export interface DurableSelector {
   readonly name?: string | undefined;
   readonly pools?: readonly string[] | undefined;
   readonly address?: string | undefined;
+  /** Cancels the wait. A release that was already sent may still take effect. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The argument of `Agent.findDurable`. Without `name` and `address`, it selects all allocations of the pools. */
+export interface DurableQuery extends DurableSelector {
+  /** Without a quorum, answer from this replica's last state instead of refusing. Default: false. */
+  readonly allowStale?: boolean | undefined;
+}
+
+/** The answer of `Agent.findDurable`. */
+export interface DurableList {
+  readonly allocations: readonly DurableAllocation[];
+  /** True if no quorum confirmed the list, so it may lack recent changes. */
+  readonly stale: boolean;
+}
+
+/** A change of a durable allocation that this node has learned of. */
+export interface DurableEvent extends DurableAllocation {
+  readonly type: 'allocated' | 'released';
 }
 
 /** An address that a name holds until it is released. */
 export interface DurableAllocation extends Allocation {
   /** The holder's name. After a restore of the disk from before the allocation, it is absent until requested again. */
   readonly name?: string;
+  /** Present in a list that no quorum confirmed. The name may have been released since. */
+  readonly stale?: true;
 }
 
 /** The agent's methods for allocations that outlast reboots. */
@@ -40,4 +64,9 @@ export interface DurableMethods {
   releaseDurable(selector: DurableSelector): Promise<Result<readonly DurableAllocation[]>>;
   /** The durable allocations of this node. Code: `not-ready`, if it has not confirmed its register within 5 s. */
   listDurable(): Promise<Result<readonly DurableAllocation[]>>;
+  /**
+   * Looks up durable allocations. In a `durable=only` pool, the answer includes every change that any replica confirmed before the
+   * call. Codes: `not-ready`, `aborted`, `unknown-pool`, `bad-name`, `bad-request`.
+   */
+  findDurable(query?: DurableQuery): Promise<Result<DurableList>>;
 }

@@ -23,7 +23,7 @@ const released = (n: number) => started(n, { versions: [version9] });
 const receivedBy = ({ messages }: Peer) => messages.map(({ message }) => message);
 
 it('speaks the versions of the releases', () => {
-  expect(directVersions.map(({ version }) => version)).toEqual([12, 11, 10, 9]);
+  expect(directVersions.map(({ version }) => version)).toEqual([13, 12, 11, 10, 9]);
 });
 
 it('sends an agent of 43d9bbca no message of a later version', () => {

@@ -145,11 +145,20 @@ export const version11: DirectVersion = {
   decode: decodeReleased,
 };
 
-/** The current version, with all messages. The older encoders must remove any field that it adds to their messages. */
+/** The direct protocol of 0.2.1. */
 const version12: DirectVersion = { version: 12, encode: encodeMessage, decode: decodeMessage };
+
+/** The current version, with all messages. The older encoders must remove any field that it adds to their messages. */
+const version13: DirectVersion = { version: 13, encode: encodeMessage, decode: decodeMessage };
 
 /** At least one version, the newest first. */
 export type DirectVersions = readonly [DirectVersion, ...DirectVersion[]];
 
 /** The versions that this program speaks. */
-export const directVersions: DirectVersions = [version12, version11, version10, version9];
+export const directVersions: DirectVersions = [
+  version13,
+  version12,
+  version11,
+  version10,
+  version9,
+];

@@ -67,11 +67,13 @@ const requestKinds: OptionKinds<DurableRequest> = {
   ...wishKinds,
   name: 'a text',
   pools: 'a list of texts',
+  adopt: 'true or false?',
 };
 const selectorKinds: OptionKinds<DurableSelector> = {
   name: 'a text?',
   pools: 'a list of texts?',
   address: 'a text?',
+  signal: 'an AbortSignal?',
 };
 
 const notReady =
@@ -83,7 +85,10 @@ const unconfirmed =
 export function durableMethods({ parts, ending }: Binding, tasks: Callees): DurableMethods {
   async function run(
     work: (call: Call) => Outcome,
-    { waitMs = defaultWaitMs, signal: own = ending }: Partial<DurableRequest> = {},
+    {
+      waitMs = defaultWaitMs,
+      signal: own = ending,
+    }: Pick<DurableRequest, 'waitMs'> & Pick<DurableSelector, 'signal'> = {},
   ): Outcome {
     if (waitMs < 0) return refuse('bad-option', `\`waitMs\` must be 0 or more, not ${waitMs}.`);
     const signal = AbortSignal.any([own, ending]);
@@ -111,9 +116,20 @@ export function durableMethods({ parts, ending }: Binding, tasks: Callees): Dura
     },
     async releaseDurable(selector) {
       const given = checkExactly(selector, selectorKinds);
-      return given.ok ? run((call) => release(call, selector)) : given;
+      return given.ok ? run((call) => release(call, selector), selector) : given;
     },
     listDurable: () => run(list),
+    async findDurable(query = {}) {
+      const all = await run(list, query);
+      if (!all.ok) return all;
+      const allocations = all.value.filter(
+        ({ name, pool, address }) =>
+          name === (query.name ?? name) &&
+          address === (query.address ?? address) &&
+          (query.pools?.includes(pool) ?? true),
+      );
+      return ok({ allocations, stale: false });
+    },
   };
 }
 

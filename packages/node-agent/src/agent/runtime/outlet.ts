@@ -12,6 +12,7 @@ const names: Readonly<Record<keyof AgentEvents, true>> = {
   ownership: true,
   members: true,
   pools: true,
+  durable: true,
   alarm: true,
   entry: true,
   forgotten: true,
