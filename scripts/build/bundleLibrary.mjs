@@ -31,8 +31,9 @@ const options = {
   metafile: true,
   plugins: [sharedResult, ...common.plugins],
   // Dependencies written for CommonJS call `require`. An old Node without `getBuiltinModule` must get as far as the version check.
+  // They load only Node's own modules, so any base path works. `import.meta` is empty once a program bundles this as CommonJS.
   banner: {
-    js: "import { createRequire as makeRequire } from 'node:module'; const require = makeRequire(import.meta.url), loadBuiltin = require;",
+    js: "import { createRequire as makeRequire } from 'node:module'; const require = makeRequire(process.execPath), loadBuiltin = require;",
   },
   define: { 'process.getBuiltinModule': 'loadBuiltin' },
   // A program that also imports Yjs, directly or through core, must get the same copy: Yjs reports a second one as an error.

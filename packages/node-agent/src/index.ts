@@ -7,7 +7,6 @@ import './requireNode.ts';
 
 export { must, type Refusal, RefusalError, type Result } from '@hedgerow/core';
 // Export directly, because the declarations of agent/index.ts need libp2p's types, which the package does not install.
-export { createAgent } from './agent/createAgent.ts';
 export type { Born } from './agent/setup/born.ts';
 export { type Founded, type InitOptions, initCluster } from './agent/setup/initCluster.ts';
 export { type JoinOptions, joinCluster } from './agent/setup/joinCluster.ts';
@@ -92,3 +91,4 @@ export type {
   TunnelStatus,
 } from './contract/status.ts';
 export type { Prepared, TokenReport, TokenWish } from './contract/tokens.ts';
+export { createAgent } from './library/createAgent.ts';

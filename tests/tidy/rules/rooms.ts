@@ -64,7 +64,7 @@ export const houses: readonly House[] = [
       ['allocator'],
       ['agent'],
       ['api'],
-      ['integrations'],
+      ['integrations', 'library'],
       ['cli', 'testing'],
     ],
   },

@@ -92,6 +92,9 @@ const optionKinds: OptionKinds<Wish> = {
   netns: 'a text?',
 };
 
+/** The options that `Allocator.allocate` accepts. */
+export const allocateOptions: readonly string[] = Object.keys(optionKinds);
+
 /** See `Allocator.allocate`. */
 export async function allocate(
   ground: Ground,

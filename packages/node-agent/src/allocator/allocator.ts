@@ -13,7 +13,8 @@ import {
 } from '@hedgerow/core/claims';
 import type { Allocator, AllocatorOptions } from '../contract/allocator.ts';
 import { checkAbsolute } from '../support/absolute.ts';
-import { allocate } from './allocate.ts';
+import { warnOfUnknown } from '../support/unknownOptions.ts';
+import { allocate, allocateOptions } from './allocate.ts';
 import { type Ground, nodeHost } from './ground.ts';
 import { holderOf, list, locate, poolInfos, probe, release } from './held.ts';
 import { createAsker, sleepOn } from './ticket.ts';
@@ -31,6 +32,7 @@ export function openAllocator(
     isAdopting: 'true or false?',
   });
   if (!given.ok) return given;
+  warnOfUnknown('openAllocator', options, ['network', 'runDir', 'isAdopting']);
   const { network, runDir = defaultRunDir, isAdopting = false } = options;
   const name = checkNetworkName(network);
   if (!name.ok) return name;
@@ -39,8 +41,15 @@ export function openAllocator(
   const ground = { host: nodeHost, root: root.value, network, isAdopting };
   return ok({
     runDir: root.value,
-    allocate: (wish) => allocate(ground, wish),
-    release: (held) => release(ground, held),
+    allocate(wish) {
+      warnOfUnknown('allocate', wish, allocateOptions);
+      return allocate(ground, wish);
+    },
+    release(held) {
+      // An entry of `list` is a valid argument, although it has more fields.
+      if (!('cidr' in Object(held))) warnOfUnknown('release', held, ['attachment', 'address']);
+      return release(ground, held);
+    },
     list: () => list(ground),
     holder: (address) => holderOf(ground, address),
     probe: (address) => probe(ground, address),

@@ -5,7 +5,6 @@ import { runInNewContext } from 'node:vm';
 import { ok, type Result } from '@hedgerow/core';
 import type { Agent, Log } from '../agent/index.ts';
 import { nextTurn } from '../support/turns.ts';
-import { version } from '../support/version.ts';
 import type { Config } from './config/index.ts';
 
 /** A service that must be closed before the agent stops. */
@@ -39,19 +38,8 @@ export async function serve(
 }
 
 async function serveNumbers(endpoint: string, running: Agent): Promise<Result<Closable>> {
-  const { startHealth } = await import('../api/health.ts');
-  const { createMetrics } = await import('../api/metrics.ts');
-  const metrics = createMetrics(running, version);
-  const health = await startHealth(endpoint, running, metrics);
-  if (!health.ok) {
-    metrics.stop();
-    return health;
-  }
-  async function close(): Promise<void> {
-    metrics.stop();
-    if (health.ok) await health.value.close();
-  }
-  return ok({ close });
+  const { startMonitoring } = await import('../api/monitoring.ts');
+  return startMonitoring(endpoint, running);
 }
 
 async function serveMap(

@@ -25,6 +25,10 @@ export interface AgentOptions {
   readonly stateDir: string;
   /** Absolute path of the directory that the agent shares with CNI plugins. Default: `/run/hedgerow`. */
   readonly runDir?: string;
+  /** Serves the local API on `api.sock` in `runDir`, so that `hedgerow` commands reach this agent. Default: false. */
+  readonly api?: boolean;
+  /** Serves `/metrics`, `/healthz` and `/readyz` on this `host:port`, without authentication. Default: no listener. */
+  readonly http?: string;
   /** Multiaddrs to listen on. Default: port 4710 on all IPv4 and IPv6 addresses. */
   readonly listen?: readonly string[];
   /** Multiaddrs that other members dial. Default: those of `listen`, with the addresses of the interfaces. */

@@ -18,6 +18,7 @@ import type { Agent } from '../../contract/agent.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { isExcluded } from '../../host/machine/poolAddresses.ts';
 import { inTurns } from '../../support/turns.ts';
+import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import { placeIn } from '../runtime/assemble.ts';
 import { type Held, heldInForce } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -218,6 +219,9 @@ const optionKinds: OptionKinds<Wish> = {
   attachment: 'a text or an object',
 };
 
+/** `Agent.allocate` does not declare these options, but passes them on to the allocator. */
+const containerOptions = ['fallbackPools', 'stickyName', 'pod', 'netns'];
+
 /** See `Agent.allocate`. `ending`: aborted when the agent stops. */
 async function allocate(
   parts: Pick<Parts, 'options' | 'bootId'>,
@@ -226,6 +230,7 @@ async function allocate(
 ): ReturnType<Agent['allocate']> {
   const sound = checkOptions(options, optionKinds);
   if (!sound.ok) return sound;
+  warnOfUnknown('allocate', options, [...Object.keys(optionKinds), ...containerOptions]);
   const { pool, signal = ending, ...wish } = options;
   const given = await allocateOn(groundOf(parts, wish.attachment), {
     ...wish,
@@ -246,6 +251,7 @@ function release(
 ): ReturnType<Agent['release']> {
   const sound = checkOptions(held, { attachment: 'a text or an object' });
   if (!sound.ok) return sound;
+  warnOfUnknown('release', held, ['attachment']);
   const { attachment } = held;
   const freed = releaseOn(groundOf(parts, attachment), { attachment });
   return freed.ok ? ok(undefined) : freed;

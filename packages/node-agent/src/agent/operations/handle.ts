@@ -2,6 +2,7 @@
 
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
+import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import type { Outlet } from '../runtime/outlet.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { givesAddresses } from '../status/readiness.ts';
@@ -45,6 +46,7 @@ export function agentHandle(parts: Parts, { on, off }: Outlet, stop: () => Promi
     ...departureMethods(binding, parts.tasks),
     untilReady: async (options = {}) => {
       const given = checkOptions(options, { signal: 'an AbortSignal?' });
+      warnOfUnknown('untilReady', options, ['signal']);
       return given.ok ? untilReady(agent, ending.signal, given.value.signal) : given;
     },
     on,

@@ -32,6 +32,7 @@ import type {
   MigrationStep,
 } from '../../contract/migrations.ts';
 import { single } from '../../support/addresses.ts';
+import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { migrationOf, migrationsOf } from '../status/migrations.ts';
 import { withNames } from '../status/reports.ts';
@@ -45,6 +46,21 @@ import {
   unreachable,
 } from './migratingMembers.ts';
 
+/** The fields of all kinds of `MigrationStep`. */
+const stepOptions = [
+  'pool',
+  'step',
+  'range',
+  'isPartial',
+  'isImport',
+  'isNewPool',
+  'own',
+  'held',
+  'force',
+  'abandon',
+  'ignoreBlind',
+];
+
 /** Creates the agent's methods for migrations. */
 export function migrationMethods({ parts, ending }: Binding): MigrationMethods {
   return {
@@ -52,6 +68,7 @@ export function migrationMethods({ parts, ending }: Binding): MigrationMethods {
     migrate: async (step) => {
       const given = checkOptions({ step }, { step: 'an object' });
       if (!given.ok) return given;
+      warnOfUnknown('migrate', step, stepOptions);
       const taken = ending.aborted ? stopped() : await migrate(parts, step, ending);
       return ending.aborted && !taken.ok ? stopped() : taken;
     },

@@ -14,6 +14,7 @@ import {
   tokenText,
 } from '../../identity/token/index.ts';
 import type { KnownToken, State, Store, TokenUse } from '../../store/index.ts';
+import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import { listenOf } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { namedIn } from '../status/peers.ts';
@@ -39,6 +40,7 @@ export function createToken(
   prepared?: Prepared,
   nowMs: number = Date.now(),
 ): Result<string> {
+  warnOfUnknown('createToken', wish, ['ttlMs', 'uses', 'role', 'member']);
   const invited = prepared && decodeInvitation(prepared.signed)?.invitation;
   const useless =
     whyUnheard(parts) ??

@@ -27,7 +27,9 @@ export interface Outlet extends Pick<Agent, 'on' | 'off'> {
 }
 
 /** Buffers events from now until `open` is called. */
-export function createOutlet(events: EventEmitter<AgentEvents>): Outlet {
+export function createOutlet(events: {
+  on(name: keyof AgentEvents, listener: (...args: readonly unknown[]) => void): void;
+}): Outlet {
   const outlet = new EventEmitter();
   let waiting: (() => void)[] | undefined = [];
   for (const name of Object.keys(names) as (keyof AgentEvents)[]) {

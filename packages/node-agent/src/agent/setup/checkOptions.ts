@@ -7,10 +7,13 @@ import { forgetAfterProblem } from '../../contract/advice.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { routeModes, routingLimits } from '../../contract/routing.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
+import { warnOfUnknown } from '../../support/unknownOptions.ts';
 
 const optionKinds: OptionKinds<AgentOptions> = {
   stateDir: 'a text',
   runDir: 'a text?',
+  api: 'true or false?',
+  http: 'a text?',
   listen: 'a list of texts?',
   advertise: 'a list of texts?',
   peers: 'a list of texts?',
@@ -39,10 +42,19 @@ const optionKinds: OptionKinds<AgentOptions> = {
   reword: 'a function?',
 };
 
+/** The keys that `tuning` accepts. */
+export const tuningNames: readonly string[] = [
+  ...new Set([...Object.keys(defaultTuning), 'restMs', 'checkpointEntries', 'checkpointMs']),
+];
+
 /** Validates the options of `createAgent`. Codes: `bad-option`, `relative-path`. */
 export function checkAgentOptions(options: AgentOptions): Result<unknown> {
   const given = checkOptions(options, optionKinds);
   if (!given.ok) return given;
+  warnOfUnknown('createAgent', options, Object.keys(optionKinds));
+  warnOfUnknown('`tuning`', options.tuning, tuningNames);
+  const http = checkHttp(options);
+  if (!http.ok) return http;
   const forgetAfter = checkForgetAfter(options);
   if (!forgetAfter.ok) return forgetAfter;
   const offline = checkOfflineBlocks(options);
@@ -57,6 +69,11 @@ export function checkAgentOptions(options: AgentOptions): Result<unknown> {
   const { stateDir, runDir } = options;
   const state = checkAbsolute('stateDir', stateDir);
   return state.ok && runDir !== undefined ? checkAbsolute('runDir', runDir) : state;
+}
+
+function checkHttp({ http }: AgentOptions): Result<void> {
+  if (http === undefined || Number(/^[^/]*:(\d+)$/.exec(http)?.[1]) <= 65_535) return ok(undefined);
+  return refuse('bad-option', `http is "${http}", but must be HOST:PORT, such as 127.0.0.1:9710.`);
 }
 
 function checkRouting(options: AgentOptions): Result<void> {

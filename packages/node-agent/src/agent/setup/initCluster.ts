@@ -19,6 +19,7 @@ import {
 } from '../../identity/keys/index.ts';
 import { birthKey, checkUnused, moveState, prepareStateDirectory } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
+import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import { type Born, beBorn, bornIn } from './born.ts';
 
 /** Options of `initCluster`. */
@@ -71,6 +72,7 @@ const optionKinds: OptionKinds<InitOptions> = {
  * `pools-overlap`, `genesis`, `state-used`, and other codes for the state directory and keys.
  */
 export function initCluster(options: InitOptions): Result<Founded> {
+  warnOfUnknown('initCluster', options, Object.keys(optionKinds));
   return initWithKey(options);
 }
 

@@ -28,6 +28,7 @@ import {
   prepareKey,
 } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
+import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import { askToJoin, type JoinQuestion } from '../../transport/index.ts';
 import { type Born, beBorn } from './born.ts';
 import { settleFounding } from './initCluster.ts';
@@ -55,6 +56,7 @@ const optionKinds: OptionKinds<JoinOptions> = {
 export async function joinCluster(options: JoinOptions): Promise<Result<Born>> {
   const given = checkOptions(options, optionKinds);
   if (!given.ok) return given;
+  warnOfUnknown('joinCluster', options, Object.keys(optionKinds));
   const { stateDir, nowMs = Date.now(), signal } = options;
   const absolute = checkAbsolute('stateDir', stateDir);
   if (!absolute.ok) return absolute;

@@ -1,0 +1,23 @@
+/** Serves the health checks together with the metrics. */
+import { ok, type Result } from '@hedgerow/core';
+import type { Agent } from '../contract/agent.ts';
+import { version } from '../support/version.ts';
+import { startHealth } from './health.ts';
+import { createMetrics } from './metrics.ts';
+import type { ApiServer } from './server.ts';
+
+/** Listens on `host:port`, and collects metrics until the server is closed. Code: `http`. */
+export async function startMonitoring(endpoint: string, agent: Agent): Promise<Result<ApiServer>> {
+  const metrics = createMetrics(agent, version);
+  const health = await startHealth(endpoint, agent, metrics);
+  if (!health.ok) {
+    metrics.stop();
+    return health;
+  }
+  return ok({
+    close() {
+      metrics.stop();
+      return health.value.close();
+    },
+  });
+}
