@@ -1,0 +1,94 @@
+// Decides whether a history is linearizable: whether each call can be placed between its start and its end, so that the sequential
+// model gives the same answers. Lists and shared addresses tie the names together, so the checker cannot split a history by name.
+//
+// The checker walks through time, and keeps every candidate that explains the history so far. When a call ends, each candidate must
+// place it, possibly after other running calls.
+
+import type { Bindings, Completed, History } from './history.ts';
+import { apply, type State } from './model.ts';
+
+/** The first answer that no order of the calls explains. */
+export interface Violation {
+  readonly call: Completed;
+  /** What the allocator may have held when the checker had to place the call. */
+  readonly possible: readonly Bindings[];
+}
+
+interface Candidate {
+  readonly state: State;
+  /** The running calls that this candidate has not placed yet, by their index in the history. */
+  readonly unplaced: ReadonlyMap<number, Completed>;
+}
+
+/** Returns undefined if the history is linearizable. The allocator starts empty. Calls that share an instant count as concurrent. */
+export function findViolation({ completed, unconfirmed }: History): Violation | undefined {
+  const events = [
+    ...unconfirmed.map((change) => ({ type: 'unconfirmed' as const, time: change.start, change })),
+    ...completed.map((call, id) => ({ type: 'start' as const, time: call.start, call, id })),
+    ...completed.map((call, id) => ({ type: 'end' as const, time: call.end, call, id })),
+  ].sort((a, b) => a.time - b.time);
+  let candidates: readonly Candidate[] = [
+    { state: { addresses: new Map(), spare: [] }, unplaced: new Map() },
+  ];
+  for (const event of events) {
+    if (event.type === 'unconfirmed') {
+      candidates = candidates.map(({ state, unplaced }) => ({
+        state: { ...state, spare: [...state.spare, event.change] },
+        unplaced,
+      }));
+    } else if (event.type === 'start') {
+      candidates = candidates.map(({ state, unplaced }) => ({
+        state,
+        unplaced: new Map(unplaced).set(event.id, event.call),
+      }));
+    } else {
+      const next = place(candidates, event.id);
+      if (next.length === 0) {
+        const possible = candidates.map(({ state }) => Object.fromEntries(state.addresses));
+        return { call: event.call, possible };
+      }
+      candidates = next;
+    }
+  }
+  return undefined;
+}
+
+/** Extends the candidates in every way that ends with the given call. */
+function place(candidates: readonly Candidate[], ending: number): readonly Candidate[] {
+  const seen = new Map<string, readonly Candidate[]>();
+  const queue = candidates.map(placeReads);
+  for (const candidate of queue) {
+    const key = JSON.stringify([
+      [...candidate.unplaced.keys()],
+      [...candidate.state.addresses].sort(),
+    ]);
+    const rivals = seen.get(key) ?? [];
+    if (rivals.some((rival) => covers(rival, candidate))) continue;
+    seen.set(key, [...rivals.filter((rival) => !covers(candidate, rival)), candidate]);
+    if (!candidate.unplaced.has(ending)) continue;
+    for (const [id, call] of candidate.unplaced) {
+      const state = apply(candidate.state, call);
+      if (state === undefined) continue;
+      const unplaced = new Map(candidate.unplaced);
+      unplaced.delete(id);
+      queue.push(placeReads({ state, unplaced }));
+    }
+  }
+  return [...seen.values()].flat().filter(({ unplaced }) => !unplaced.has(ending));
+}
+
+/** Places the reads that match the state as it is. They change nothing, so placing them later cannot explain more. */
+function placeReads({ state, unplaced }: Candidate): Candidate {
+  const matches = (call: Completed): boolean =>
+    isRead(call) && apply({ ...state, spare: [] }, call) !== undefined;
+  return { state, unplaced: new Map([...unplaced].filter(([, call]) => !matches(call))) };
+}
+
+function isRead(call: Completed): boolean {
+  return call.method === 'list' || call.method === 'lookup' || call.address === undefined;
+}
+
+/** Of two otherwise equal candidates, one that has all the spare changes of the other can explain whatever the other can. */
+function covers(one: Candidate, other: Candidate): boolean {
+  return other.state.spare.every((change) => one.state.spare.includes(change));
+}
