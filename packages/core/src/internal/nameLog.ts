@@ -1,0 +1,15 @@
+/** The replicated table of the pools with `durable=only`, for the agent. */
+export type {
+  NameBinding,
+  NameChange,
+  NameCommand,
+  NameLogIdentity,
+  NameLogOutput,
+  NameLogStatus,
+  NameLogView,
+  NameOutcome,
+  NameRefusal,
+  NameRequest,
+  NameTableReader,
+} from '../nameLog/index.ts';
+export { maxNames, maxRequests, NameLog, NameLogLoader } from '../nameLog/index.ts';

@@ -1,0 +1,73 @@
+/** Advances a replica's table by a decided entry or a snapshot, and reports the bindings that changed. */
+import { collectAnswers } from './calls.ts';
+import { type Download, type Replica, stepDown } from './replica.ts';
+import { type Entry, entryWeight, type Position, votersIn } from './rows.ts';
+import type { Table } from './table.ts';
+import type { NameBinding, NameChange } from './types.ts';
+
+/** Applies the entry that follows the table. A change of voters ends the term, whose promises came from the old ones. */
+export function applyEntry(replica: Replica, entry: Entry): void {
+  const { storage } = replica;
+  for (const row of entry.rows) {
+    const released = row.kind === 'released' && storage.table.byAddress(row.pool, row.address);
+    if (released) report(replica, 'released', released);
+    if (row.kind === 'bound') report(replica, 'allocated', row);
+    storage.put(storage.head.generation, storage.table, row);
+  }
+  remember(replica, entry);
+  storage.update({ at: { index: entry.index, author: entry.author }, accepted: undefined });
+  if (votersIn(entry.rows)) stepDown(replica);
+  collectAnswers(replica);
+}
+
+/** Applies an entry that another replica has decided, which ends this replica's own campaign or leadership. */
+export function learnEntry(replica: Replica, entry: Entry): void {
+  if (replica.role) stepDown(replica);
+  applyEntry(replica, entry);
+}
+
+/** Replaces the table with a complete snapshot. */
+export function applySnapshot(
+  replica: Replica,
+  { generation, table }: Download,
+  at: Position,
+): void {
+  const { storage } = replica;
+  if (replica.role) stepDown(replica);
+  reportMissing(replica, 'released', storage.table, table);
+  reportMissing(replica, 'allocated', table, storage.table);
+  storage.discard(storage.head.generation, storage.table);
+  storage.table = table;
+  storage.update({ generation, at, accepted: undefined });
+  replica.tail.clear();
+  replica.tailWeight = 0;
+  collectAnswers(replica);
+}
+
+function remember(replica: Replica, entry: Entry): void {
+  const after = replica.storage.head.at;
+  replica.tail.set(after.index, { after, entry });
+  replica.tailWeight += entryWeight(entry);
+  if (replica.tailWeight <= replica.sizes.tailRows) return;
+  for (const [index, oldest] of replica.tail) {
+    if (replica.tailWeight <= replica.sizes.tailRows * 0.75) return;
+    replica.tail.delete(index);
+    replica.tailWeight -= entryWeight(oldest.entry);
+  }
+}
+
+/** Reports each binding that `table` has and `other` lacks. */
+function reportMissing(
+  replica: Replica,
+  type: NameChange['type'],
+  table: Table,
+  other: Table,
+): void {
+  for (const { byAddress } of table.pools.values())
+    for (const row of byAddress.values())
+      if (other.byAddress(row.pool, row.address)?.name !== row.name) report(replica, type, row);
+}
+
+function report(replica: Replica, type: NameChange['type'], binding: NameBinding): void {
+  replica.changes.push({ type, pool: binding.pool, address: binding.address, name: binding.name });
+}

@@ -1,0 +1,76 @@
+/**
+ * Forwards this replica's calls to the leader, one batch at a time. The results come back as a row of the table, so
+ * they survive a change of leader, and a caller is answered only once the local table has its change.
+ */
+import type { MemberId } from '../crypto/types.ts';
+import { maxRequests, retryMs } from './limits.ts';
+import { type Message, sizeOf } from './messages.ts';
+import { contact, type Forwarded, leaderOf, otherMembers, type Replica, send } from './replica.ts';
+import type { NameCommand } from './types.ts';
+
+/** The leader, or else a reachable member that is in contact with it. */
+export function routeToLeader(replica: Replica): MemberId | undefined {
+  return (
+    leaderOf(replica) ?? otherMembers(replica).find((member) => contact(replica, member)?.hasLeader)
+  );
+}
+
+/** Sends the next batch, or repeats the current one. */
+export function forwardDue(replica: Replica): void {
+  const hasWork = replica.forwarded || replica.queue.size > 0 || replica.storage.head.hasForked;
+  if (!hasWork) return;
+  const to = routeToLeader(replica);
+  if (to === undefined) return;
+  replica.forwarded ??= takeBatch(replica);
+  const { id, commands, sent } = replica.forwarded;
+  const { term, at } = replica.storage.head;
+  if (sent?.to === to && sent.term === term && replica.nowMs - sent.atMs < retryMs) return;
+  replica.forwarded.sent = { to, term, atMs: replica.nowMs };
+  const batch = { member: replica.self.member, id, seen: at.index, commands };
+  send(replica, [to], { type: 'forward', batch });
+}
+
+function takeBatch(replica: Replica): Forwarded {
+  const id = `${replica.self.start}/${++replica.serial}`;
+  if (replica.storage.head.hasForked)
+    return { id, calls: [], commands: [{ type: 'suspend' }], awaited: new Set() };
+  const calls: number[] = [];
+  const commands: NameCommand[] = [];
+  let size = 0;
+  for (const [call, command] of replica.queue) {
+    size += sizeOf(command);
+    if (size > maxRequests) break;
+    replica.queue.delete(call);
+    calls.push(call);
+    commands.push(command);
+  }
+  return { id, calls, commands, awaited: new Set(calls) };
+}
+
+/** Queues a batch on the leader. Another replica relays it, unless it was relayed already. */
+export function onForward(replica: Replica, from: MemberId, { batch }: Message<'forward'>): void {
+  const leader = leaderOf(replica);
+  if (replica.role?.type === 'leader') replica.role.batches.set(batch.member, batch);
+  else if (leader && from === batch.member) send(replica, [leader], { type: 'forward', batch });
+}
+
+/** Answers the calls of the current batch if the table has their results. */
+export function collectAnswers(replica: Replica): void {
+  const { forwarded } = replica;
+  const session = replica.storage.table.sessions.get(replica.self.member);
+  if (forwarded === undefined || session?.batch !== forwarded.id) return;
+  replica.forwarded = undefined;
+  if (forwarded.commands[0]?.type === 'suspend') replica.storage.update({ hasForked: false });
+  for (const [place, call] of forwarded.calls.entries()) {
+    const outcome = session.outcomes[place];
+    if (outcome && forwarded.awaited.has(call)) replica.answers.push({ call, outcome });
+  }
+}
+
+/** Stops waiting for a call. Returns false if it was never sent, and thus cannot take effect. */
+export function cancelCall(replica: Replica, call: number): boolean {
+  if (replica.queue.delete(call)) return false;
+  replica.forwarded?.awaited.delete(call);
+  if (replica.forwarded?.awaited.size === 0) replica.forwarded = undefined;
+  return true;
+}

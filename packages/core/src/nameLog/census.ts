@@ -1,0 +1,63 @@
+/**
+ * Creates the table, and recovers it when no majority of its voters can ever answer again. In both cases all members
+ * together replace the voters for one entry. If that may lose a decided change, the entry suspends automatic allocation.
+ */
+import type { MemberId } from '../crypto/types.ts';
+import { maxVoters } from './limits.ts';
+import { contact, type Electorate, type Replica } from './replica.ts';
+import { type Row, votersIn } from './rows.ts';
+import type { Voter } from './types.ts';
+import { isLost, isMajority } from './voters.ts';
+
+/** True if the table has no voters yet, or too few are left for a majority. */
+export function needsCensus(replica: Replica): boolean {
+  return !isMajority(replica.storage.table.voters, (voter) => !isLost(replica, voter));
+}
+
+/** True if the lost voters cannot have decided anything alone, or if an operator has accepted that risk. */
+export function isCensusPermitted(replica: Replica): boolean {
+  const { voters } = replica.storage.table;
+  if (!isMajorityLost(replica, voters)) return true;
+  if (voters.some(({ member }) => replica.view.departure(member) === 'forced')) return true;
+  const waiting = [...replica.queue.values(), ...(replica.forwarded?.commands ?? [])];
+  return waiting.some(({ type }) => type === 'recover');
+}
+
+/** All members with their stores, or undefined while one is unreachable. */
+export function censusElectorate(replica: Replica): Electorate | undefined {
+  const voters: Voter[] = [];
+  for (const member of replica.view.members.toSorted()) {
+    const peer = contact(replica, member);
+    if (peer === undefined) return undefined;
+    voters.push({ member, store: peer.store });
+  }
+  return { voters, isCensus: true };
+}
+
+/** True if a census polls exactly the members that this replica knows. */
+export function agreesOnMembers({ view }: Replica, polled: readonly MemberId[]): boolean {
+  return polled.toSorted().join() === view.members.toSorted().join();
+}
+
+/** The rows of the census's entry. It keeps `inherited`, the rows that the former voters may have decided. */
+export function censusRows(
+  replica: Replica,
+  electorate: Electorate,
+  inherited: readonly Row[],
+): readonly Row[] {
+  const { table, head } = replica.storage;
+  const mayHaveLost =
+    isMajorityLost(replica, table.voters) ||
+    isMajorityLost(replica, votersIn(inherited) ?? []) ||
+    (head.at.index === 0 && replica.view.isCreatorGone);
+  const staying = electorate.voters.filter(({ member }) => !contact(replica, member)?.isLeaving);
+  const voters = (staying.length > 0 ? staying : electorate.voters).slice(0, maxVoters);
+  const rows: Row[] = inherited.filter(({ kind }) => kind !== 'voters' && kind !== 'authors');
+  rows.push({ kind: 'voters', voters, index: head.at.index + 1 });
+  if (mayHaveLost) rows.push({ kind: 'unverified', isSet: true });
+  return rows;
+}
+
+function isMajorityLost(replica: Replica, voters: readonly Voter[]): boolean {
+  return isMajority(voters, (voter) => isLost(replica, voter));
+}

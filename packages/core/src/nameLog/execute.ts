@@ -1,0 +1,135 @@
+/**
+ * The meaning of each command. Only the leader executes commands, and replicas copy the resulting rows, so replicas
+ * need not agree on pool settings. No command binds a name or an address that is already bound.
+ */
+import { contains, parseAddress, prefixOf, quote } from '../address/index.ts';
+import type { AddressText, Prefix } from '../address/types.ts';
+import type { BookPool } from '../book/types.ts';
+import { must, ok, type Result, refuse } from '../result.ts';
+import { chooseAddress } from './choose.ts';
+import type { Draft } from './draft.ts';
+import type { NameBinding, NameCommand, NameOutcome, NameRefusal, NameRequest } from './types.ts';
+
+/** What commands work on. */
+export interface Workspace {
+  readonly draft: Draft;
+  readonly pools: ReadonlyMap<string, BookPool>;
+  /** The most names in one pool. */
+  readonly limit: number;
+}
+
+type Command<Type> = Extract<NameCommand, { type: Type }>;
+type Choice = Result<NameBinding, NameRefusal>;
+
+/** Adds a command's changes to the draft. A refused command adds none. */
+export function execute(space: Workspace, command: NameCommand): NameOutcome {
+  if (command.type === 'allocate') return allocate(space, command);
+  if (command.type === 'release') return release(space, command);
+  if (command.type === 'suspend') space.draft.isUnverified = true;
+  if (command.type === 'resume') space.draft.isUnverified = false;
+  return ok([]);
+}
+
+function allocate(space: Workspace, { requests, exclude = [] }: Command<'allocate'>): NameOutcome {
+  const { draft } = space;
+  const excluded = exclude.map((each) => prefixOf(each));
+  const before = draft.changes.length;
+  const bindings: NameBinding[] = [];
+  for (const request of requests) {
+    const choice = existing(draft, request) ?? bind(space, request, excluded);
+    if (!choice.ok) {
+      draft.rollBack(before);
+      return choice;
+    }
+    bindings.push(choice.value);
+  }
+  return ok(bindings);
+}
+
+function existing(draft: Draft, { name, pools, address }: NameRequest): Choice | undefined {
+  const all = pools.flatMap((pool) => draft.byName(pool, name) ?? []);
+  const held = all.find((each) => each.address === address) ?? all[0];
+  if (held === undefined) return undefined;
+  if (address === undefined || address === held.address)
+    return ok({ pool: held.pool, address: held.address, name });
+  return refuse(
+    'has-other',
+    `${quote(name)} already has ${held.address} in pool ${held.pool}; release it before you request ${address}`,
+  );
+}
+
+/** Binds the name in the first pool that can serve it. If none can, the first pool's refusal counts. */
+function bind(space: Workspace, request: NameRequest, excluded: readonly Prefix[]): Choice {
+  const { name, address } = request;
+  let refusal: Choice | undefined;
+  for (const pool of request.pools.flatMap((each) => space.pools.get(each) ?? [])) {
+    if (address !== undefined && !contains(pool.prefix, must(parseAddress(address)))) continue;
+    const free = freeAddress(space, pool, address, excluded);
+    if (free.ok) {
+      const binding = { pool: pool.name, address: free.value, name };
+      space.draft.put({ kind: 'bound', ...binding });
+      return ok(binding);
+    }
+    refusal ??= free;
+  }
+  return (
+    refusal ??
+    refuse(
+      'outside',
+      `${address} is outside pool ${request.pools[0]}; request another address, or retry if the pool has just grown`,
+    )
+  );
+}
+
+function freeAddress(
+  { draft, limit }: Workspace,
+  pool: BookPool,
+  requested: AddressText | undefined,
+  excluded: readonly Prefix[],
+): Result<AddressText, NameRefusal> {
+  if (pool.isDisabled)
+    return refuse('disabled', `pool ${pool.name} is disabled; enable it, or use another pool`);
+  if (draft.count(pool.name) >= limit)
+    return refuse(
+      'limit',
+      `pool ${pool.name} has reached its limit of ${limit} names; release some, or add another pool`,
+    );
+  if (requested !== undefined) {
+    const holder = draft.byAddress(pool.name, requested);
+    if (holder === undefined) return ok(requested);
+    return refuse(
+      'taken',
+      `${requested} is allocated to ${quote(holder.name)}; release it, or request another address`,
+    );
+  }
+  if (draft.isUnverified)
+    return refuse(
+      'unverified',
+      `pool ${pool.name} may have lost its latest allocations, so devices may use addresses that seem free; compare \`hedgerow addr export\` with your devices, then run \`hedgerow addr import\` with the complete list`,
+    );
+  const address = chooseAddress(draft, pool, excluded);
+  if (address !== undefined) return ok(address);
+  return refuse('full', `pool ${pool.name} has no free address; release some, or grow the pool`);
+}
+
+function release(space: Workspace, { pools, name, address }: Command<'release'>): NameOutcome {
+  const { draft } = space;
+  const released: NameBinding[] = [];
+  for (const pool of pools) {
+    const held =
+      name === undefined ? draft.byAddress(pool, address ?? '') : draft.byName(pool, name);
+    if (held === undefined || (address !== undefined && held.address !== address)) continue;
+    trimReleased(space, pool);
+    draft.put({ kind: 'released', pool, address: held.address, index: draft.index });
+    released.push({ pool, address: held.address, name: held.name });
+  }
+  return ok(released);
+}
+
+/** Drops the oldest released address of a pool that remembers too many. It then waits for the round-robin cursor. */
+function trimReleased({ draft, limit }: Workspace, pool: string): void {
+  const { released } = draft.table.pool(pool);
+  if (released.size < limit) return;
+  for (const address of released.keys())
+    if (!draft.hasChanged(pool, address)) return draft.put({ kind: 'unused', pool, address });
+}

@@ -1,0 +1,21 @@
+/**
+ * The name log: the replicated table behind all pools with `durable=only`. The safety argument is in
+ * `docs/explanation/protocol/name-log.md`.
+ * @module
+ */
+export { maxNames, maxRequests } from './limits.ts';
+export { NameLog } from './nameLog.ts';
+export { NameLogLoader } from './storage.ts';
+export type {
+  NameBinding,
+  NameChange,
+  NameCommand,
+  NameLogIdentity,
+  NameLogOutput,
+  NameLogStatus,
+  NameLogView,
+  NameOutcome,
+  NameRefusal,
+  NameRequest,
+  NameTableReader,
+} from './types.ts';

@@ -1,0 +1,79 @@
+/** The leader's work. It proposes an entry only after the previous one is decided, and batches what arrives meanwhile. */
+import type { MemberId } from '../crypto/types.ts';
+import { Draft } from './draft.ts';
+import { execute } from './execute.ts';
+import { maxEntryRequests, retryMs } from './limits.ts';
+import { type Batch, batchSize } from './messages.ts';
+import { contact, type Leader, otherMembers, type Replica, send, stepDown } from './replica.ts';
+import type { Entry, Row } from './rows.ts';
+import { isQuorum, isReachable, nextVoters } from './voters.ts';
+
+/** How many authors the table remembers, to recognize a replica with another history. */
+const maxAuthors = 64;
+
+/** Proposes the next entry, or repeats the current one. A leader without a reachable quorum steps down. */
+export function leadDue(replica: Replica, leader: Leader): void {
+  if (!isQuorum(leader.electorate, (voter) => isReachable(replica, voter)))
+    return stepDown(replica);
+  const { proposal } = leader;
+  if (proposal === undefined) {
+    const rows = nextRows(replica, leader);
+    if (rows.length > 0) propose(replica, leader, newEntry(replica, rows));
+  } else if (replica.nowMs - proposal.sentMs >= retryMs) {
+    proposal.sentMs = replica.nowMs;
+    const silent = followers(replica).filter((member) => !proposal.votes.has(member));
+    send(replica, silent, { type: 'lead', entry: proposal.entry });
+  }
+}
+
+/** The other members that are reachable. */
+export function followers(replica: Replica): readonly MemberId[] {
+  return otherMembers(replica).filter((member) => contact(replica, member));
+}
+
+/** The entry that follows this replica's table. */
+export function newEntry({ storage, self }: Replica, rows: readonly Row[]): Entry {
+  const { at, term } = storage.head;
+  const position = { index: at.index + 1, author: `${self.start}/${term}` };
+  if (position.author === at.author) return { ...position, rows };
+  const firsts = [...storage.table.authors, position].slice(-maxAuthors);
+  return { ...position, rows: [...rows, { kind: 'authors', firsts }] };
+}
+
+/** Sends an entry to all replicas. The leader votes like any other, so all disks write at the same time. */
+export function propose(replica: Replica, leader: Leader, entry: Entry): void {
+  leader.proposal = { entry, votes: new Set(), sentMs: replica.nowMs };
+  send(replica, [...followers(replica), replica.self.member], { type: 'lead', entry });
+}
+
+function nextRows(replica: Replica, leader: Leader): readonly Row[] {
+  const index = replica.storage.head.at.index + 1;
+  const voters = nextVoters(replica, leader);
+  if (voters) return [{ kind: 'voters', voters, index }];
+  if (leader.batches.size === 0) return [];
+  const draft = new Draft(replica.storage.table, index);
+  const space = { draft, pools: replica.view.pools, limit: replica.sizes.names };
+  const sessions: Row[] = [];
+  let size = 0;
+  for (const [member, batch] of leader.batches) {
+    if (size + batchSize(batch) > maxEntryRequests) break;
+    leader.batches.delete(member);
+    if (mayBeApplied(replica, batch) || !knowsPools(replica, batch)) continue;
+    size += batchSize(batch);
+    const outcomes = batch.commands.map((command) => execute(space, command));
+    sessions.push({ kind: 'session', member, batch: batch.id, index, outcomes });
+  }
+  return [...draft.rows(), ...sessions];
+}
+
+/** True if a batch of the same member, possibly this one, was applied after the member last looked. */
+function mayBeApplied({ storage }: Replica, { member, seen }: Batch): boolean {
+  return (storage.table.sessions.get(member)?.index ?? 0) > seen;
+}
+
+/** A new pool may not have reached the leader yet. The member repeats its batch until it has. */
+function knowsPools({ view }: Replica, { commands }: Batch): boolean {
+  return commands
+    .flatMap((command) => (command.type === 'allocate' ? command.requests : []))
+    .every(({ pools }) => pools.every((pool) => view.pools.has(pool)));
+}

@@ -1,0 +1,31 @@
+/** The sizes and times of the name log. Safety depends on none of the times. */
+
+/** The most names in one pool. A pool also remembers the order of this many released addresses. */
+export const maxNames: number = 65_536;
+/** The most requests in one command, and in one forwarded batch. */
+export const maxRequests: number = 128;
+/** The most requests in one entry. With the longest names, such an entry still fits in one frame. */
+export const maxEntryRequests: number = 256;
+/** The number of voters that a large cluster has. */
+export const maxVoters: number = 5;
+
+/** The sizes that the simulator reduces, so that short runs reach them. */
+export interface Sizes {
+  readonly names: number;
+  /** How many rows of recent entries a replica keeps in memory. A peer that lags further needs a snapshot. */
+  readonly tailRows: number;
+  /** How many rows one catch-up message carries. */
+  readonly chunkRows: number;
+}
+
+/** The sizes of a real node. */
+export const defaultSizes: Sizes = { names: maxNames, tailRows: 32_768, chunkRows: 512 };
+
+/** The interval of heartbeats and probes. */
+export const heartbeatMs: number = 250;
+/** How long a replica waits for an answer before it repeats a request. */
+export const retryMs: number = 500;
+/** After this silence, a peer counts as unreachable. Lower values speed up takeovers, and cause needless elections. */
+export const silenceMs: number = 2000;
+/** After this silence, a spare member replaces a voter, and a snapshot for a peer is discarded. */
+export const absenceMs: number = 30_000;

@@ -1,0 +1,68 @@
+/** The messages between replicas. The connection authenticates the sender, so nothing is signed. */
+import type { MemberId } from '../crypto/types.ts';
+import type { Accepted, Entry, Position, Row } from './rows.ts';
+import type { NameCommand } from './types.ts';
+
+/** The commands that one member forwards together. */
+export interface Batch {
+  readonly member: MemberId;
+  readonly id: string;
+  /** An index at which the member saw that the batch had not been applied. */
+  readonly seen: number;
+  readonly commands: readonly NameCommand[];
+}
+
+/** What every message says about its sender. */
+export interface Header {
+  readonly store: string;
+  readonly term: number;
+  /** The last entry that the sender has applied. */
+  readonly at: Position;
+  readonly isLeaving: boolean;
+  /** True if the sender leads, or is in contact with a leader. */
+  readonly hasLeader: boolean;
+}
+
+/** The content of a message. `docs/explanation/protocol/name-log.md` describes each type. */
+export type Body =
+  | { readonly type: 'probe' }
+  | { readonly type: 'state' }
+  | {
+      readonly type: 'prepare';
+      readonly start: string;
+      readonly census?: readonly MemberId[] | undefined;
+    }
+  | { readonly type: 'promise'; readonly start: string; readonly accepted?: Accepted | undefined }
+  | { readonly type: 'lead'; readonly entry?: Entry | undefined }
+  | { readonly type: 'vote'; readonly entry: Position }
+  | { readonly type: 'decided' }
+  | { readonly type: 'forward'; readonly batch: Batch }
+  | { readonly type: 'fetch'; readonly snapshot?: string | undefined; readonly offset: number }
+  | { readonly type: 'entries'; readonly after: Position; readonly entries: readonly Entry[] }
+  | {
+      readonly type: 'chunk';
+      readonly snapshot: string;
+      readonly of: Position;
+      readonly offset: number;
+      readonly rows: readonly Row[];
+      readonly isLast: boolean;
+    };
+
+/** A whole message, optionally of one type. */
+export type Message<Type = Body['type']> = Header & Extract<Body, { type: Type }>;
+
+/** The size of a command, in requests. Long lists of pools and exclusions count too, because they fill the frame. */
+export function sizeOf(command: NameCommand): number {
+  if (command.type === 'release') return command.pools.length;
+  if (command.type !== 'allocate') return 1;
+  const exclusions = Math.floor((command.exclude?.length ?? 0) / 64);
+  return command.requests.reduce(
+    (sum, { pools }) => sum + Math.ceil(pools.length / 32),
+    exclusions,
+  );
+}
+
+/** The size of a batch, in requests. */
+export function batchSize({ commands }: Pick<Batch, 'commands'>): number {
+  return commands.reduce((sum, command) => sum + sizeOf(command), 0);
+}

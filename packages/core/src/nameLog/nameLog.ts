@@ -1,0 +1,151 @@
+/** The interface of one replica. It releases no promise or vote before the program has stored it. */
+import type { MemberId } from '../crypto/types.ts';
+import { refuse } from '../result.ts';
+import { cancelCall } from './calls.ts';
+import { defaultSizes, heartbeatMs, type Sizes } from './limits.ts';
+import type { Message } from './messages.ts';
+import type { Envelope, Replica } from './replica.ts';
+import { statusOf } from './status.ts';
+import { handle, runDue } from './step.ts';
+import { type NameLogLoader, Storage } from './storage.ts';
+import type {
+  NameCommand,
+  NameLogIdentity,
+  NameLogOutput,
+  NameLogStatus,
+  NameLogView,
+  NameTableReader,
+} from './types.ts';
+import { commandProblem, decodeMessage, encodeMessage } from './wire.ts';
+
+/**
+ * One replica of the names of all pools with `durable=only`. It is deterministic and performs no I/O. Call `flush` after
+ * its other methods, and at least every 100 ms. All times are milliseconds of a monotonic clock.
+ */
+export class NameLog {
+  readonly #replica: Replica;
+  /** The messages that wait for the write in flight, or undefined if there is no such write. */
+  #afterWrite: readonly Envelope[] | undefined;
+  #writtenMs: number;
+
+  /** Takes over the rows of `loaded`, which cannot be used again. */
+  constructor(
+    self: NameLogIdentity,
+    loaded: NameLogLoader,
+    view: NameLogView,
+    nowMs: number,
+    sizes: Sizes = defaultSizes,
+  ) {
+    this.#writtenMs = nowMs;
+    this.#replica = {
+      self,
+      sizes,
+      view,
+      nowMs,
+      storage: new Storage(loaded),
+      peers: new Map(),
+      serial: 0,
+      heartbeatAtMs: nowMs,
+      tail: new Map(),
+      tailWeight: 0,
+      uploads: new Map(),
+      fetchAtMs: nowMs,
+      queue: new Map(),
+      outbox: [],
+      held: new Map(),
+      answers: [],
+      changes: [],
+    };
+  }
+
+  /** The local copy. A snapshot replaces the object, so do not keep it. */
+  get table(): NameTableReader {
+    return this.#replica.storage.table;
+  }
+
+  status(nowMs: number): NameLogStatus {
+    this.#replica.nowMs = nowMs;
+    return statusOf(this.#replica);
+  }
+
+  setView(view: NameLogView): void {
+    const { peers } = this.#replica;
+    this.#replica.view = view;
+    for (const member of peers.keys()) if (!view.members.includes(member)) peers.delete(member);
+  }
+
+  /** Starts a command, and returns the number that its answer will carry. It is retried until `cancel`. */
+  call(command: NameCommand): number {
+    const replica = this.#replica;
+    const call = ++replica.serial;
+    const problem = commandProblem(command);
+    if (problem === undefined) replica.queue.set(call, command);
+    else replica.answers.push({ call, outcome: refuse('bad-request', problem) });
+    return call;
+  }
+
+  /** Stops waiting for a call. Returns true if it may still take effect. */
+  cancel(call: number): boolean {
+    return cancelCall(this.#replica, call);
+  }
+
+  /** Handles a message from an authenticated peer. Drops it if it is invalid, or if the peer is not a current member. */
+  receive(from: MemberId, bytes: Uint8Array, nowMs: number): void {
+    const replica = this.#replica;
+    replica.nowMs = nowMs;
+    if (from === replica.self.member || !replica.view.members.includes(from)) return;
+    const message = decodeMessage(bytes);
+    if (message) handle(replica, from, message);
+  }
+
+  /** Reports that the last write is durable. */
+  stored(): void {
+    this.#replica.outbox.push(...(this.#afterWrite ?? []));
+    this.#afterWrite = undefined;
+  }
+
+  /** Does the work that is due, and returns what the program must do. */
+  flush(nowMs: number): NameLogOutput {
+    const replica = this.#replica;
+    replica.nowMs = nowMs;
+    const outgoing: Envelope[] = [];
+    let writes: NameLogOutput['writes'] | undefined;
+    do {
+      for (const envelope of replica.outbox.splice(0)) {
+        if (envelope.to === replica.self.member) handle(replica, envelope.to, envelope.message);
+        else outgoing.push(envelope);
+      }
+      runDue(replica);
+      if (replica.outbox.length === 0) writes = this.#startWrite();
+    } while (replica.outbox.length > 0);
+    return {
+      sends: encodeAll(outgoing),
+      writes: writes ?? new Map(),
+      answers: replica.answers.splice(0),
+      changes: replica.changes.splice(0),
+    };
+  }
+
+  /** A decided entry is already on a quorum's disks, so its rows can wait for the write of the next vote. */
+  #startWrite(): NameLogOutput['writes'] | undefined {
+    const { held, storage, nowMs } = this.#replica;
+    if (this.#afterWrite !== undefined) return undefined;
+    if (held.size === 0 && nowMs - this.#writtenMs < heartbeatMs) return undefined;
+    this.#writtenMs = nowMs;
+    this.#afterWrite = [...held.values()];
+    held.clear();
+    const writes = storage.takeWrite();
+    if (writes.size === 0) this.stored();
+    return writes;
+  }
+}
+
+/** Encodes a message only once, however many recipients it has. */
+function encodeAll(envelopes: readonly Envelope[]): NameLogOutput['sends'] {
+  const encoded = new Map<Message, Uint8Array>();
+  return envelopes.map(({ to, message }) => {
+    const bytes = encoded.get(message) ?? encodeMessage(message);
+    encoded.set(message, bytes);
+    return { to, bytes };
+  });
+}

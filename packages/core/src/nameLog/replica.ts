@@ -1,0 +1,163 @@
+/** The state of one replica, and the two ways in which it sends a message. */
+import type { MemberId } from '../crypto/types.ts';
+import { type Sizes, silenceMs } from './limits.ts';
+import type { Batch, Body, Header, Message } from './messages.ts';
+import type { Accepted, Entry, Position, Row } from './rows.ts';
+import type { Storage } from './storage.ts';
+import type { Table } from './table.ts';
+import type {
+  NameChange,
+  NameCommand,
+  NameLogIdentity,
+  NameLogView,
+  NameOutcome,
+  Voter,
+} from './types.ts';
+
+/** The last message of a peer. */
+interface Peer extends Header {
+  readonly heardMs: number;
+  /** The last index that the peer has reported as being on its disk. */
+  readonly storedIndex: number;
+}
+
+/** The replicas that decide an entry: a majority of the voters, or all members in a census. */
+export interface Electorate {
+  readonly voters: readonly Voter[];
+  readonly isCensus: boolean;
+}
+
+/** A replica that collects promises. */
+export interface Candidate {
+  readonly type: 'candidate';
+  readonly electorate: Electorate;
+  readonly promises: Map<MemberId, Accepted | undefined>;
+}
+
+/** A replica that proposes entries, one at a time. */
+export interface Leader {
+  readonly type: 'leader';
+  readonly electorate: Electorate;
+  readonly sinceMs: number;
+  /** The batches that wait for the next entry. */
+  readonly batches: Map<MemberId, Batch>;
+  proposal?: { readonly entry: Entry; readonly votes: Set<MemberId>; sentMs: number } | undefined;
+}
+
+/** An entry with the position that it follows. */
+interface Step {
+  readonly after: Position;
+  readonly entry: Entry;
+}
+
+/** A snapshot that this replica sends. */
+export interface Upload {
+  readonly id: string;
+  readonly of: Position;
+  readonly rows: readonly Row[];
+  usedMs: number;
+}
+
+/** A snapshot that this replica receives. */
+export interface Download {
+  readonly id: string;
+  readonly from: MemberId;
+  readonly generation: number;
+  readonly table: Table;
+  offset: number;
+}
+
+/** The batch that this replica is forwarding. */
+export interface Forwarded {
+  readonly id: string;
+  readonly calls: readonly number[];
+  readonly commands: readonly NameCommand[];
+  /** The calls that have not been cancelled. */
+  readonly awaited: Set<number>;
+  sent?: { readonly to: MemberId; readonly term: number; readonly atMs: number } | undefined;
+}
+
+/** A message with its recipient. */
+export interface Envelope {
+  readonly to: MemberId;
+  readonly message: Message;
+}
+
+/** Everything that a replica knows. Only `storage` survives a restart. */
+export interface Replica {
+  readonly self: NameLogIdentity;
+  readonly sizes: Sizes;
+  readonly storage: Storage;
+  readonly peers: Map<MemberId, Peer>;
+  view: NameLogView;
+  nowMs: number;
+  /** Numbers the calls, batches and snapshots of this start. */
+  serial: number;
+
+  role?: Candidate | Leader | undefined;
+  /** The leader that this replica follows, with a proposal that it has not voted for yet. */
+  following?:
+    | { readonly member: MemberId; readonly heardMs: number; proposal: Step | undefined }
+    | undefined;
+  campaignAtMs?: number | undefined;
+  heartbeatAtMs: number;
+
+  /** The latest entries by the index of their predecessor, the oldest first. */
+  readonly tail: Map<number, Step>;
+  tailWeight: number;
+  readonly uploads: Map<MemberId, Upload>;
+  download?: Download | undefined;
+  fetchAtMs: number;
+
+  /** The calls that have not been forwarded yet. */
+  readonly queue: Map<number, NameCommand>;
+  forwarded?: Forwarded | undefined;
+
+  readonly outbox: Envelope[];
+  /** The messages that wait for the next write. A later one replaces one of the same type to the same member. */
+  readonly held: Map<string, Envelope>;
+  readonly answers: { readonly call: number; readonly outcome: NameOutcome }[];
+  readonly changes: NameChange[];
+}
+
+/** The leader with which this replica is in direct contact, which may be itself. */
+export function leaderOf({ role, self, following, nowMs }: Replica): MemberId | undefined {
+  if (role?.type === 'leader') return self.member;
+  return following && nowMs - following.heardMs < silenceMs ? following.member : undefined;
+}
+
+/** What is known of a member that is reachable. A replica always reaches itself. */
+export function contact(replica: Replica, member: MemberId): Header | undefined {
+  if (member === replica.self.member) return headerOf(replica);
+  const peer = replica.peers.get(member);
+  return peer && replica.nowMs - peer.heardMs < silenceMs ? peer : undefined;
+}
+
+/** The members other than this one. */
+export function otherMembers({ view, self }: Replica): readonly MemberId[] {
+  return view.members.filter((member) => member !== self.member);
+}
+
+/** Sends a message that claims nothing about this replica's disk. */
+export function send(replica: Replica, recipients: readonly MemberId[], body: Body): void {
+  const message = { ...headerOf(replica), ...body };
+  for (const to of recipients) replica.outbox.push({ to, message });
+}
+
+/** Sends a message once the replica's present state is on disk. */
+export function sendWhenStored(replica: Replica, to: MemberId, body: Body): void {
+  replica.held.set(`${to} ${body.type}`, { to, message: { ...headerOf(replica), ...body } });
+}
+
+/** Stops leading, campaigning and following. */
+export function stepDown(replica: Replica): void {
+  replica.role = undefined;
+  replica.following = undefined;
+  replica.campaignAtMs = undefined;
+}
+
+function headerOf(replica: Replica): Header {
+  const { term, at } = replica.storage.head;
+  const hasLeader = leaderOf(replica) !== undefined;
+  return { store: replica.self.store, term, at, isLeaving: replica.view.isLeaving, hasLeader };
+}

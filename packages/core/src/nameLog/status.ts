@@ -1,0 +1,52 @@
+/** Describes a replica for its program. */
+import type { MemberId } from '../crypto/types.ts';
+import { routeToLeader } from './calls.ts';
+import { isCensusPermitted, needsCensus } from './census.ts';
+import { maxVoters } from './limits.ts';
+import { contact, leaderOf, otherMembers, type Replica } from './replica.ts';
+import type { NameLogStatus } from './types.ts';
+import { isMajority, isVoter } from './voters.ts';
+
+/** The present condition of a replica. */
+export function statusOf(replica: Replica): NameLogStatus {
+  const { table, head } = replica.storage;
+  const state = stateOf(replica);
+  const needed = neededMembers(replica, state);
+  const votes = isVoter(table.voters, replica.self.member, replica.self.store);
+  return {
+    state,
+    leader: leaderOf(replica),
+    voters: table.voters.map(({ member }) => member),
+    needed,
+    missing: state === 'serving' ? [] : needed.filter((member) => !contact(replica, member)),
+    index: head.at.index,
+    hasJoined: votes || table.voters.length >= maxVoters,
+    mayLeave: replica.view.isLeaving && !votes && areVotersInformed(replica),
+    isUnverified: table.isUnverified,
+  };
+}
+
+function stateOf(replica: Replica): NameLogStatus['state'] {
+  if (routeToLeader(replica) !== undefined) return 'serving';
+  if (!needsCensus(replica)) return 'no-quorum';
+  return isCensusPermitted(replica) ? 'census' : 'lost';
+}
+
+function neededMembers(replica: Replica, state: NameLogStatus['state']): readonly MemberId[] {
+  const others = otherMembers(replica);
+  if (state === 'census' || state === 'lost') return others;
+  const { voters } = replica.storage.table;
+  return others.filter((member) => voters.some((voter) => voter.member === member));
+}
+
+/** True if a majority of the voters has stored its appointment, and none of that majority knows of later entries. */
+function areVotersInformed(replica: Replica): boolean {
+  const { table, head } = replica.storage;
+  return isMajority(table.voters, ({ member, store }) => {
+    const peer = contact(replica, member);
+    const storedIndex = replica.peers.get(member)?.storedIndex ?? 0;
+    return (
+      peer?.store === store && storedIndex >= table.votersIndex && storedIndex <= head.at.index
+    );
+  });
+}

@@ -1,0 +1,126 @@
+/** What the name log and the program that runs it exchange. */
+import type { AddressText, Cidr } from '../address/types.ts';
+import type { BookPool } from '../book/types.ts';
+import type { MemberId } from '../crypto/types.ts';
+import type { Refusal, Result } from '../result.ts';
+
+/** A name with its address in one pool. */
+export interface NameBinding {
+  readonly pool: string;
+  readonly address: AddressText;
+  readonly name: string;
+}
+
+/** A request for one address. */
+export interface NameRequest {
+  readonly name: string;
+  /** Alternatives, in order. If the name has an address in one of them, it keeps that address. */
+  readonly pools: readonly string[];
+  /** Exactly this address, in canonical form. The caller checks that it is neither reserved nor excluded. */
+  readonly address?: AddressText | undefined;
+}
+
+/**
+ * One atomic, linearizable operation.
+ * - `allocate` serves all requests or none, and returns their bindings in order.
+ * - `release` returns the bindings that it removed, which match all given fields.
+ * - `read` returns nothing. After its answer, the local table has every change that was decided before the call.
+ * - `recover` is a `read` that also permits a census which may lose changes.
+ * - `suspend` stops automatic allocation, because changes may have been lost, and `resume` permits it again.
+ */
+export type NameCommand =
+  | {
+      readonly type: 'allocate';
+      readonly requests: readonly NameRequest[];
+      readonly exclude?: readonly Cidr[] | undefined;
+    }
+  | {
+      readonly type: 'release';
+      readonly pools: readonly string[];
+      readonly name?: string | undefined;
+      readonly address?: AddressText | undefined;
+    }
+  | { readonly type: 'read' | 'recover' | 'suspend' | 'resume' };
+
+/** Why a command changed nothing. With `has-other`, the name has an address other than the requested one. */
+export type NameRefusal = Refusal<
+  'bad-request' | 'taken' | 'has-other' | 'outside' | 'disabled' | 'full' | 'limit' | 'unverified'
+>;
+
+/** The result of a command. */
+export type NameOutcome = Result<readonly NameBinding[], NameRefusal>;
+
+/** A decided change of the table. */
+export interface NameChange extends NameBinding {
+  readonly type: 'allocated' | 'released';
+}
+
+/** A member with its database. With a new database, the member is another voter. */
+export interface Voter {
+  readonly member: MemberId;
+  readonly store: string;
+}
+
+/** Identifies one start of one replica. */
+export interface NameLogIdentity extends Voter {
+  /** Up to 64 random characters that are new at each start. */
+  readonly start: string;
+}
+
+/** What a replica knows of the cluster. */
+export interface NameLogView {
+  /** The founders, the members that have announced themselves, and this node, without those that have departed. */
+  readonly members: readonly MemberId[];
+  /** Returns `forced` for a force-forgotten member, and `gone` for one that left, was forgotten or was revoked. */
+  departure(member: MemberId): 'gone' | 'forced' | undefined;
+  /** The pools with `durable=only`, by name. */
+  readonly pools: ReadonlyMap<string, BookPool>;
+  /** True if a first owner of one of these pools has departed, so that a table may have been lost with it. */
+  readonly isCreatorGone: boolean;
+  /** True while this node wants to leave. */
+  readonly isLeaving: boolean;
+}
+
+/** The work that a replica hands to its program. */
+export interface NameLogOutput {
+  /** Messages to send at once, before the write. They may be lost, repeated or reordered. */
+  readonly sends: readonly { readonly to: MemberId; readonly bytes: Uint8Array }[];
+  /** One atomic write, where `undefined` deletes a key. Unless it is empty, call `stored` once it is durable. */
+  readonly writes: ReadonlyMap<string, string | undefined>;
+  readonly answers: readonly { readonly call: number; readonly outcome: NameOutcome }[];
+  readonly changes: readonly NameChange[];
+}
+
+/** A replica's copy of the table. It has only decided changes, but it may be stale unless a `read` precedes its use. */
+export interface NameTableReader {
+  byName(pool: string, name: string): NameBinding | undefined;
+  byAddress(pool: string, address: AddressText): NameBinding | undefined;
+  /** The pool's bindings, in no particular order. */
+  list(pool: string): readonly NameBinding[];
+  count(pool: string): number;
+}
+
+/** The condition of a replica. */
+export interface NameLogStatus {
+  /**
+   * - `serving`: a leader is reachable, directly or through another member.
+   * - `no-quorum`: no leader is reachable.
+   * - `census`: the table is being created or recovered, which needs every member.
+   * - `lost`: a majority of the voters has departed, and recovery waits for a `recover` command.
+   */
+  readonly state: 'serving' | 'no-quorum' | 'census' | 'lost';
+  readonly leader: MemberId | undefined;
+  readonly voters: readonly MemberId[];
+  /** The members to which this node should keep connections. */
+  readonly needed: readonly MemberId[];
+  /** Those of `needed` that are silent, unless the state is `serving`. */
+  readonly missing: readonly MemberId[];
+  /** The number of decided entries that this replica has applied. */
+  readonly index: number;
+  /** True once this node votes, or the table has enough voters without it. */
+  readonly hasJoined: boolean;
+  /** True once this leaving node no longer votes, and a majority of the voters has stored that. */
+  readonly mayLeave: boolean;
+  /** True while automatic allocation is suspended. */
+  readonly isUnverified: boolean;
+}

@@ -1,0 +1,72 @@
+/** Quorums, and how the voters follow the cluster's membership. */
+import type { MemberId } from '../crypto/types.ts';
+import { absenceMs, maxVoters } from './limits.ts';
+import { contact, type Electorate, type Leader, type Replica } from './replica.ts';
+import type { Voter } from './types.ts';
+
+/** How many entries a member may lag and still become a voter. */
+const maxLag = 16;
+
+/** True if more than half of the voters pass the test. */
+export function isMajority(voters: readonly Voter[], test: (voter: Voter) => boolean): boolean {
+  return voters.filter(test).length * 2 > voters.length;
+}
+
+/** True if those that pass the test can decide for the electorate. */
+export function isQuorum(
+  { voters, isCensus }: Electorate,
+  test: (voter: Voter) => boolean,
+): boolean {
+  return isCensus ? voters.every(test) : isMajority(voters, test);
+}
+
+/** True if the member is among the voters with this store. */
+export function isVoter(voters: readonly Voter[], member: MemberId, store: string): boolean {
+  return voters.some((voter) => voter.member === member && voter.store === store);
+}
+
+/** True if the voter is reachable, and still has its store. */
+export function isReachable(replica: Replica, { member, store }: Voter): boolean {
+  return contact(replica, member)?.store === store;
+}
+
+/** True if the voter will never vote again, because its member has departed or has another store. */
+export function isLost({ self, peers, view }: Replica, { member, store }: Voter): boolean {
+  const current = member === self.member ? self.store : peers.get(member)?.store;
+  return view.departure(member) !== undefined || (current !== undefined && current !== store);
+}
+
+/** The voters after the next addition or removal, or undefined if none is due. A majority of them is reachable. */
+export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] | undefined {
+  const { voters } = replica.storage.table;
+  const without = (removed: Voter): readonly Voter[] => voters.filter((each) => each !== removed);
+  const lost = voters.filter((voter) => isLost(replica, voter));
+  const leaving = voters.filter(({ member }) => contact(replica, member)?.isLeaving);
+  const absent = voters.filter((voter) => isAbsent(replica, leader, voter));
+  const options = lost.map(without);
+  if (voters.length > maxVoters) {
+    options.push(...[...leaving, ...absent, ...voters.toReversed()].map(without));
+  } else {
+    const hasVacancy = voters.length - leaving.length - absent.length < maxVoters;
+    if (hasVacancy) options.push(...spares(replica).map((spare) => [...voters, spare]));
+    options.push(...leaving.map(without));
+  }
+  return options.find((option) => isMajority(option, (voter) => isReachable(replica, voter)));
+}
+
+function isAbsent(replica: Replica, { sinceMs }: Leader, voter: Voter): boolean {
+  const heardMs = replica.peers.get(voter.member)?.heardMs ?? sinceMs;
+  return !isReachable(replica, voter) && replica.nowMs - Math.max(heardMs, sinceMs) > absenceMs;
+}
+
+/** The members that do not vote, want to stay, and have a current copy of the table. */
+function spares(replica: Replica): readonly Voter[] {
+  const { table, head } = replica.storage;
+  return replica.view.members.flatMap((member) => {
+    if (table.voters.some((voter) => voter.member === member)) return [];
+    const peer = contact(replica, member);
+    if (peer === undefined || peer.isLeaving) return [];
+    const isCurrent = peer.at.index >= Math.max(1, head.at.index - maxLag);
+    return isCurrent ? [{ member, store: peer.store }] : [];
+  });
+}

@@ -1,0 +1,135 @@
+/**
+ * Encodes and validates messages. A message is JSON in one CBOR string, because the engine's own JSON parser is the
+ * cheapest way to read many small rows.
+ */
+import { decode, encode } from 'cborg';
+import * as z from 'zod';
+import { formatAddress, parseAddress } from '../address/index.ts';
+import { counter, member, nonce, pool, prefix } from '../codec/fields.ts';
+import { maxRequests, maxVoters } from './limits.ts';
+import { type Body, batchSize, type Header, type Message, sizeOf } from './messages.ts';
+import type { Row } from './rows.ts';
+import type { NameCommand } from './types.ts';
+
+const name = z.string().min(1).max(256);
+const id = z.string().max(96);
+const address = z.string().refine(isCanonical, 'not a canonical address');
+const pools = z.array(pool).min(1);
+const position = z.object({ index: counter, author: id });
+const code = z.enum([
+  'bad-request',
+  'taken',
+  'has-other',
+  'outside',
+  'disabled',
+  'full',
+  'limit',
+  'unverified',
+]);
+
+const outcome = z.discriminatedUnion('ok', [
+  z.object({ ok: z.literal(true), value: z.array(z.object({ pool, address, name })) }),
+  z.object({ ok: z.literal(false), error: z.object({ code, message: z.string() }) }),
+]);
+
+const voters = z
+  .array(z.object({ member, store: nonce }))
+  .min(1)
+  .max(maxVoters + 1);
+
+const row: z.ZodType<Row> = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('bound'), pool, address, name }),
+  z.object({ kind: z.literal('released'), pool, address, index: counter }),
+  z.object({ kind: z.literal('unused'), pool, address }),
+  z.object({ kind: z.literal('cursor'), pool, address }),
+  z.object({
+    kind: z.literal('session'),
+    member,
+    batch: id,
+    index: counter,
+    outcomes: z.array(outcome),
+  }),
+  z.object({ kind: z.literal('voters'), voters, index: counter }),
+  z.object({ kind: z.literal('authors'), firsts: z.array(position) }),
+  z.object({ kind: z.literal('unverified'), isSet: z.boolean() }),
+]);
+
+const entry = position.extend({ rows: z.array(row) });
+
+const command: z.ZodType<NameCommand> = z.discriminatedUnion('type', [
+  z.object({
+    type: z.literal('allocate'),
+    requests: z.array(z.object({ name, pools, address: address.optional() })).min(1),
+    exclude: z.array(prefix).optional(),
+  }),
+  z.object({
+    type: z.literal('release'),
+    pools,
+    name: name.optional(),
+    address: address.optional(),
+  }),
+  z.object({ type: z.enum(['read', 'recover', 'suspend', 'resume']) }),
+]);
+
+const batch = z.object({ member, id, seen: counter, commands: z.array(command).min(1) });
+
+const header: z.ZodType<Header> = z.object({
+  store: nonce,
+  term: counter,
+  at: position,
+  isLeaving: z.boolean(),
+  hasLeader: z.boolean(),
+});
+
+const body: z.ZodType<Body> = z.discriminatedUnion('type', [
+  z.object({ type: z.enum(['probe', 'state', 'decided']) }),
+  z.object({ type: z.literal('prepare'), start: nonce, census: z.array(member).optional() }),
+  z.object({
+    type: z.literal('promise'),
+    start: nonce,
+    accepted: z.object({ term: counter, entry }).optional(),
+  }),
+  z.object({ type: z.literal('lead'), entry: entry.optional() }),
+  z.object({ type: z.literal('vote'), entry: position }),
+  z.object({ type: z.literal('forward'), batch }),
+  z.object({ type: z.literal('fetch'), snapshot: id.optional(), offset: counter }),
+  z.object({ type: z.literal('entries'), after: position, entries: z.array(entry) }),
+  z.object({
+    type: z.literal('chunk'),
+    snapshot: id,
+    of: position,
+    offset: counter,
+    rows: z.array(row),
+    isLast: z.boolean(),
+  }),
+]);
+
+function isCanonical(text: string): boolean {
+  const parsed = parseAddress(text);
+  return parsed.ok && formatAddress(parsed.value) === text;
+}
+
+/** The bytes of a message. */
+export function encodeMessage(message: Message): Uint8Array {
+  return encode(JSON.stringify(message));
+}
+
+/** Returns the message, or undefined if the bytes are not a valid one. */
+export function decodeMessage(bytes: Uint8Array): Message | undefined {
+  try {
+    const value: unknown = JSON.parse(decode(bytes));
+    const message = { ...header.parse(value), ...body.parse(value) };
+    const isTooLarge = message.type === 'forward' && batchSize(message.batch) > maxRequests;
+    return isTooLarge ? undefined : message;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Says why a leader would drop this command, and with it the other commands of its batch. */
+export function commandProblem(value: NameCommand): string | undefined {
+  const issue = command.safeParse(value).error?.issues[0];
+  if (issue) return `${issue.path.join('.')}: ${issue.message}`;
+  if (sizeOf(value) <= maxRequests) return undefined;
+  return `the request has more than ${maxRequests} addresses, or too many exclusions; split it`;
+}
