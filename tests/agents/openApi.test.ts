@@ -103,6 +103,8 @@ it('every route answers as the document says', async () => {
     call('POST /v1/address/drop-name', { address }),
   );
   await call('POST /v1/durable', { name: 'a/b', pools: ['named'] });
+  await call('POST /v1/durable/export', { format: 'csv' });
+  await call('POST /v1/durable/import', { data: '[]' });
   await call('GET /v1/durable');
   await call('POST /v1/durable/release', { name: 'a/b' });
   await call('GET /v1/run-dir/loss');

@@ -53,6 +53,13 @@ export type {
   DurableRequest,
   DurableSelector,
 } from './contract/durable.ts';
+export type {
+  DurableConflict,
+  DurableExportOptions,
+  DurableImportOptions,
+  DurableImportRefusal,
+  DurableImportReport,
+} from './contract/durableFiles.ts';
 export type { EntryCode, JournalEntry } from './contract/journal.ts';
 export type { Log } from './contract/log.ts';
 export type {

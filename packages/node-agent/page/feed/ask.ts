@@ -1,11 +1,12 @@
 /** Requests to the agent that served the page, as a function and as a hook. */
 import { useEffect, useState } from 'preact/hooks';
+import { parseReport } from './reports.ts';
 
 /** The answer of `GET path`, or undefined when there is none: the agent is gone, or refused. */
 export async function ask<T>(path: string): Promise<T | undefined> {
   try {
     const response = await fetch(path);
-    return response.ok ? await response.json() : undefined;
+    return response.ok ? parseReport<T>(await response.text()) : undefined;
   } catch {
     return undefined;
   }

@@ -13,6 +13,7 @@ import {
 import type { JournalEntry } from '../../src/contract/journal.ts';
 import type { UseTold } from '../../src/contract/status.ts';
 import type { Told } from '../map/others.ts';
+import { parseReport } from './reports.ts';
 
 /** A recent transfer, and the time until which the map highlights it. */
 export type Fresh = Move & { readonly untilMs: number };
@@ -89,7 +90,7 @@ export class Feed {
     this.#source = source;
     const on = <T>(name: string, take: (told: T) => void): void => {
       source.addEventListener(name, ({ data }: MessageEvent<string>) => {
-        take(JSON.parse(data));
+        take(parseReport<T>(data));
         this.#soon();
       });
     };

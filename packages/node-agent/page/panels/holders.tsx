@@ -1,4 +1,4 @@
-/** Shows the containers in a block of this node, or the holder of one address on any node. */
+/** Shows the holders in a block of this node, or the holder of one address on any node. */
 import type { BlockReport } from '../../src/contract/addresses.ts';
 import type { ClusterAddressDetail } from '../../src/contract/clusterView.ts';
 import { missingText } from '../../src/contract/clusterWords.ts';
@@ -19,7 +19,7 @@ export function AllHolders({ block }: { readonly block: Block }) {
           <tr key={address}>
             <th scope="row">{address}</th>
             <td title={holder?.container}>{holder?.pod ?? holder?.container}</td>
-            <td>{holder?.network}</td>
+            <td>{holder?.durable ? 'durable name' : holder?.network}</td>
           </tr>
         ))}
       </tbody>
@@ -43,6 +43,16 @@ export function OneHolder({ block, address }: { block: Block | undefined; addres
         : `released, in cooldown for another ${Math.ceil(restLeftMs / 1000)} s`;
     return <p>{reserved === undefined ? rests : `reserved: ${reserved}`}</p>;
   }
+  const since = holder.since === undefined ? 'unknown' : new Date(holder.since).toLocaleString();
+  if (holder.durable)
+    return (
+      <dl>
+        <dt>Durable name</dt>
+        <dd>{holder.pod ?? 'unknown'}</dd>
+        <dt>Allocated</dt>
+        <dd>{since}</dd>
+      </dl>
+    );
   return (
     <dl>
       {holder.pod !== undefined && (
@@ -58,7 +68,7 @@ export function OneHolder({ block, address }: { block: Block | undefined; addres
         {holder.network}, {holder.interface}
       </dd>
       <dt>Allocated</dt>
-      <dd>{holder.since === undefined ? 'unknown' : new Date(holder.since).toLocaleString()}</dd>
+      <dd>{since}</dd>
       <dt>Namespace</dt>
       <dd class="id">
         {holder.netns ?? ''} {holder.netnsState !== undefined && `(${holder.netnsState})`}

@@ -58,11 +58,11 @@ function findMembers(words: string, { members }: Pick<Snapshot, 'members'>): rea
 function findHeld(words: string, held: readonly ClusterAddress[]): readonly Found[] {
   return held
     .filter((report) => matchesName(report, words))
-    .map(({ address, pool, container, pod, network, node }) => {
+    .map(({ address, pool, container, pod, network, node, durable }) => {
       const prefix = prefixOf(withLength(address));
       return {
         title: pod ?? container,
-        about: `${address}, ${network}, ${nameOrId(node)}`,
+        about: `${address}, ${durable ? 'durable name' : network}, ${nameOrId(node)}`,
         place: { pool, prefix },
       };
     });

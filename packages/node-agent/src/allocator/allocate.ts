@@ -41,6 +41,7 @@ import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { AddressWish, Allocation, AllocationRefusal, Wish } from '../contract/allocator.ts';
 import { labelOf } from '../support/holderNames.ts';
 import { answers } from '../support/sockets.ts';
+import { chainsOf, checkChains } from './chains.ts';
 import {
   allocationOf,
   attachmentOf,
@@ -128,15 +129,6 @@ export async function allocate(
   } finally {
     asker.end();
   }
-}
-
-function chainsOf({ pools, fallbackPools = {} }: Wish): Result<Asked['chains'], AllocationRefusal> {
-  const fallbacks = new Map(Object.entries(fallbackPools));
-  const isList = (list: unknown): boolean =>
-    Array.isArray(list) && list.every((name) => typeof name === 'string');
-  if ([...fallbacks].some(([pool, list]) => !pools.includes(pool) || !isList(list)))
-    return refuse('bad-option', '`fallbackPools` must map pools of `pools` to lists of pool names');
-  return ok(pools.map((name) => [name, ...(fallbacks.get(name) ?? [])]));
 }
 
 async function keepTrying(
@@ -271,8 +263,8 @@ function wishesOf(
   if (!here.ok) return refuse(here.error.code, `${here.error.message}: ${zoneAdvice}`);
   const { chains, requested } = here.value;
   const pools = chains.flat();
-  if (pools.length > chains.length && new Set(pools.map(({ name }) => name)).size < pools.length)
-    return refuse('bad-option', '`pools` and `fallbackPools` must name each pool only once');
+  const valid = checkChains(chains);
+  if (!valid.ok) return valid;
   const checked = checkRequested(
     pools.map((pool) => forRequests(ground, pool)),
     requested,
@@ -281,18 +273,12 @@ function wishesOf(
   if (!checked.ok) return checked;
   const all = pools.map((pool): PoolWish => {
     const place = checked.value.find((one) => one.pool.name === pool.name);
-    if (place === undefined) return { pool, excluded };
+    if (place === undefined) return { pool, excluded, isFreeOnly: ground.isFreeOnly === true };
     return { pool: forRequests(ground, pool), excluded, requested: place.address };
   });
   const wishes: PoolWish[] = [];
   for (const { length } of chains) {
     const [first, ...fallbacks] = all.splice(0, length) as [PoolWish, ...PoolWish[]];
-    const { name, prefix } = first.pool;
-    if (fallbacks.some(({ pool }) => pool.prefix.family !== prefix.family))
-      return refuse(
-        'bad-option',
-        `The fallbacks of pool ${name} must be IPv${prefix.family} pools`,
-      );
     wishes.push({ ...first, fallbacks });
   }
   return ok(wishes);

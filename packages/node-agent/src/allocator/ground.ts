@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { geteuid } from 'node:process';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { formatAddress } from '@hedgerow/core/address';
+import { formatAddress, type Prefix } from '@hedgerow/core/address';
 import { ipEntry } from '@hedgerow/core/book';
 import {
   type Attachment,
@@ -33,6 +33,10 @@ export interface Ground {
   readonly root: string;
   readonly network: string;
   readonly isAdopting?: boolean;
+  /** For an adoption: the pool's own exclusions. They replace those of the pool file, which also lists running devices. */
+  readonly ownExclusions?: readonly Prefix[];
+  /** True if the caller tries a fallback pool next, so no address that is kept for a sticky name may be used. */
+  readonly isFreeOnly?: boolean;
   /** Permits the network name that is reserved for the agent's durable allocations. */
   readonly isDurable?: boolean;
 }
@@ -40,12 +44,16 @@ export interface Ground {
 /**
  * The pool to check a requested address against. An import (`isAdopting`) ignores the fence, the ranges and `disabled`.
  */
-export function forRequests({ isAdopting }: Ground, pool: OpenPool): OpenPool {
+export function forRequests({ isAdopting, ownExclusions }: Ground, pool: OpenPool): OpenPool {
   if (isAdopting !== true) return pool;
   // A running container keeps its address, also outside the ranges and in a disabled pool.
   const { ranges = [], statics = [], isDisabled: _, ...rest } = withoutFence(pool);
   const listed = [...ranges, ...statics];
-  return listed.length === 0 ? rest : { ...rest, statics: listed };
+  return {
+    ...rest,
+    ...(listed.length > 0 && { statics: listed }),
+    ...(ownExclusions && { excluded: ownExclusions }),
+  };
 }
 
 /** A refusal as a result. */

@@ -9,10 +9,14 @@ import type { JournalEntry } from '../contract/journal.ts';
 import { ordinaryReasons } from '../rundir/heartbeat.ts';
 import { nodeFiles } from '../rundir/nodeFiles.ts';
 import { version } from '../support/version.ts';
-import { apiSocketPath, streamPath } from './handle.ts';
+import { apiSocketPath, importPath, streamPath } from './handle.ts';
 import type { Responses, Routes } from './operations.ts';
 
-const timeoutMs = 10_000;
+/** How long to wait for an answer, in milliseconds. A file of durable addresses may have 65,536 rows for each pool. */
+function timeoutOf(path: string): number {
+  if (path === importPath) return 3_600_000;
+  return path === '/v1/durable/export' ? 120_000 : 10_000;
+}
 
 /**
  * The paths that an agent of 0.1.0 answers in the current format. It would misread other requests, or ignore some of
@@ -66,6 +70,7 @@ export async function checkAgentVersion(runDir: string): Promise<Result<void>> {
 function send<T>(runDir: string, path: string, body?: unknown): Promise<Result<T>> {
   const socketPath = apiSocketPath(runDir);
   return new Promise((resolve) => {
+    const timeoutMs = timeoutOf(path);
     const method = body === undefined ? 'GET' : 'POST';
     const headers = body === undefined ? {} : { 'content-type': 'application/json' };
     // Use a new connection for each request: a pooled one may lead to an agent that has exited.

@@ -7,6 +7,8 @@ interface Request {
   readonly name: string;
   readonly pools: readonly string[];
   readonly requested?: readonly string[] | undefined;
+  readonly fallbackPools?: Readonly<Record<string, readonly string[]>> | undefined;
+  readonly adopt?: boolean | undefined;
 }
 
 /** The routes for durable allocations. */
@@ -33,9 +35,17 @@ export const durable: Handlers<DurableRoutes> = {
       name: text,
       pools: z.array(text),
       requested: z.array(text).optional(),
+      fallbackPools: z.record(text, z.array(text)).optional(),
+      adopt: z.boolean().optional(),
     }),
-    run: (agent, { name, pools, requested = [] }) =>
-      agent.allocateDurable({ name, pools, requested }),
+    run: (agent, { name, pools, requested = [], fallbackPools, adopt }) =>
+      agent.allocateDurable({
+        name,
+        pools,
+        requested,
+        ...(fallbackPools && { fallbackPools }),
+        ...(adopt && { adopt }),
+      }),
   },
   'POST /v1/durable/release': {
     id: 'releaseDurable',

@@ -25,3 +25,6 @@ export function apiSocketPath(runDir: string): string {
 
 /** The path that streams the event log as server-sent events, starting after the entry number `after`. */
 export const streamPath = '/v1/events/stream';
+
+/** The path that imports durable allocations. Its requests may be large, and may take minutes. */
+export const importPath = '/v1/durable/import';

@@ -147,6 +147,9 @@ function ofSpace(registry: Registry, look: Look): void {
       for (const use of ['used', 'free', 'reserve', 'static', 'withheld'] as const)
         it.set({ pool: own.pool, use }, own[use]);
   });
+  gauge(registry, 'durable_addresses', 'Durable addresses', ['pool'], (it) => {
+    for (const { name, durable = 0 } of look.status.pools) it.set({ pool: name }, durable);
+  });
   const help = 'Addresses that this node may allocate automatically, free or in use';
   gauge(registry, 'pool_capacity_addresses', help, ['pool'], (it) => {
     for (const { pool, capacity } of look.pools) it.set({ pool }, capacity);

@@ -20,8 +20,12 @@ interface Handler<Input, Output> {
   readonly id: string;
   readonly summary: string;
   readonly input: z.ZodType<Input>;
-  /** Handles one request. The server has already validated `input` against the schema. */
-  run(agent: AgentHandle, input: Input): Result<Output> | Promise<Result<Output>>;
+  /** Handles one request. The server has already validated `input` against the schema. `signal` aborts when the client disconnects. */
+  run(
+    agent: AgentHandle,
+    input: Input,
+    signal: AbortSignal,
+  ): Result<Output> | Promise<Result<Output>>;
 }
 
 /** One handler for each route, keyed by `METHOD /path`. The compiler checks its input schema and its result against the route's types. */

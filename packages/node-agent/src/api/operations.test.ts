@@ -48,6 +48,12 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
     [{ name: 'a/b', pools: ['lan'], requested: [] }],
   ],
   ['POST /v1/durable/release', { name: 'a/b' }, 'releaseDurable', [{ name: 'a/b' }]],
+  [
+    'POST /v1/durable/import',
+    { data: '[]', dryRun: true },
+    'importDurable',
+    ['[]', { dryRun: true, signal: expect.any(AbortSignal) }],
+  ],
   ['POST /v1/address/drop-name', { address: '::1' }, 'dropName', ['::1']],
   ['POST /v1/address/release', { address: '::1' }, 'releaseAddress', ['::1', undefined]],
   [
@@ -128,6 +134,7 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
   ['GET /v1/members/revocation?member=birch', undefined, 'planRevocation', ['birch']],
 ];
 
+const exported = ['POST /v1/durable/export', { format: 'csv' }] as const;
 const signed = ['POST /v1/members', { entries: ['AQI='] }] as const;
 
 describe('an operation', () => {
@@ -157,7 +164,7 @@ describe('an operation', () => {
   });
 
   test('answers in the shape that its description says', async () => {
-    const tried = [...answered, ['POST /v1/tokens', undefined] as const, signed];
+    const tried = [...answered, ['POST /v1/tokens', undefined] as const, signed, exported];
     const validate = createValidator(openApi());
     for (const { id, method, path } of operations) {
       const [request, body] = tried.find(

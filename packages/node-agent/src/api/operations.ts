@@ -4,6 +4,7 @@ import { type ClusterViewRoutes, clusterView } from './clusterView.ts';
 import { type DepartureRoutes, departures } from './departures.ts';
 import { type DisputeRoutes, disputes } from './disputes.ts';
 import { type DurableRoutes, durable } from './durable.ts';
+import { type DurableFileRoutes, durableFiles } from './durableFiles.ts';
 import { type JournalRoutes, journal } from './journal.ts';
 import { type MemberRoutes, members } from './members.ts';
 import { type MigrationRoutes, migrations } from './migrations.ts';
@@ -18,6 +19,7 @@ export interface Routes
     AddressRoutes,
     ClusterViewRoutes,
     DurableRoutes,
+    DurableFileRoutes,
     JournalRoutes,
     TokenRoutes,
     MemberRoutes,
@@ -36,6 +38,7 @@ export const operations: readonly Operation[] = operationsOf({
   ...addresses,
   ...clusterView,
   ...durable,
+  ...durableFiles,
   ...journal,
   ...tokens,
   ...members,

@@ -4,9 +4,12 @@ import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:ht
 import { type ParsedUrlQuery, parse as parseQuery } from 'node:querystring';
 import type { Duplex } from 'node:stream';
 import type { Refusal } from '@hedgerow/core';
+import { importPath } from './handle.ts';
 
 /** The size limit of a request body. */
 const maxBodyBytes = 64 * 1024;
+/** The size limit of an import, which carries a whole file as a JSON string. */
+const maxImportBytes = 256 * 1024 * 1024;
 
 /** A parsed body, or the HTTP status and the reason for its rejection. */
 type Read = { readonly body: unknown } | (Refusal & { readonly status: number });
@@ -44,17 +47,17 @@ function hasUnknownType(request: IncomingMessage): boolean {
 }
 
 /** Reads a request body: JSON as its value, and plain text as a string. Rejects if the client disconnects first. */
-async function readBody(request: IncomingMessage, path: string): Promise<Read> {
+async function readBody(request: IncomingMessage, path: string, maxBytes: number): Promise<Read> {
   if (hasUnknownType(request)) return rejections.type;
   const type = mediaType(request);
   if (type === undefined) return { body: undefined };
-  if (Number(request.headers['content-length']) > maxBodyBytes) return rejections.size;
+  if (Number(request.headers['content-length']) > maxBytes) return rejections.size;
   const chunks: Buffer[] = [];
   let bytes = 0;
   // The connection must outlive a rejected body, to carry the response.
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
     bytes += chunk.length;
-    if (bytes > maxBodyBytes) return rejections.size;
+    if (bytes > maxBytes) return rejections.size;
     chunks.push(chunk);
   }
   const text = Buffer.concat(chunks).toString();
@@ -134,7 +137,8 @@ export class Router {
     }
     const respond = this.routes.get(`${method === 'HEAD' ? 'GET' : method} ${path}`);
     const hasBody = method === 'POST' && (respond !== undefined || !hasUnknownType(request));
-    const read = hasBody ? await readBody(request, path) : { body: undefined };
+    const maxBytes = respond !== undefined && path === importPath ? maxImportBytes : maxBodyBytes;
+    const read = hasBody ? await readBody(request, path, maxBytes) : { body: undefined };
     if ('status' in read) {
       response.setHeader('connection', 'close');
       return sendError(response, read.status, read);

@@ -109,7 +109,9 @@ async function perform(
     return sendError(response, 400, { code: 'input', message: `${where}: ${issue?.message}.` });
   }
   if (!isGet && (await hasGone(request.socket))) return;
-  const result = await operation.run(agent, input.data);
+  const connection = new AbortController();
+  response.once('close', () => connection.abort());
+  const result = await operation.run(agent, input.data, connection.signal);
   if (result.ok) return send(response, 200, jsonType, await jsonInTurns(result.value));
   const isInvalid = strictPaths.test(operation.path) && /^(bad-|address$)/.test(result.error.code);
   sendError(response, isInvalid ? 400 : 409, result.error);

@@ -135,6 +135,8 @@ export const testAgent: AgentHandle = {
   releaseDurable: async () => ok([]),
   listDurable: async () => ok([]),
   findDurable: async () => ok({ allocations: [], stale: false }),
+  exportDurable: async () => ok('[]'),
+  importDurable: async () => ok({ added: 0, unchanged: 0 }),
   dropName: (address) => ok({ address, pool: 'default', wasInUse: false }),
   releaseAddress: (address, force = false) =>
     force || address !== '10.0.0.66'

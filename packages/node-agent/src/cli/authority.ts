@@ -163,7 +163,6 @@ function passphraseIn(file: string, opens?: (passphrase: string) => boolean): Re
   }
 }
 
-
 /**
  * Caches an authority key that was piped in, so that it need not be stored on a member. A stream can be read only once,
  * but a command may sign several times.
@@ -208,10 +207,10 @@ async function readKey(context: CommandContext, path: string): Promise<Result<Ag
   return passphrase.ok ? open(passphrase.value) : passphrase;
 }
 
-async function readKeyBytes({ pipedKey, askSecret }: Io, path: string): Promise<Result<Buffer>> {
+async function readKeyBytes({ piped, askSecret }: Io, path: string): Promise<Result<Buffer>> {
   try {
     const bytes = isStandardInput(path)
-      ? ((await pipedKey?.()) ??
+      ? ((await piped?.('authority key')) ??
         Buffer.from((await askSecret?.('Authority key (base64 -w0): ')) ?? ''))
       : readInputBytes(path, 'authority key');
     return bytes.length > 0 ? ok(bytes) : refuse('key-file', 'it is empty');
@@ -230,7 +229,6 @@ export async function admission(
   const sequence = Math.floor(Date.now() / 1000);
   return signAdmission(signer, { ...body, sequence, salt: randomBytes(16).toString('hex') });
 }
-
 
 /**
  * An authority's order to forget a member or make it leave, encoded for the API. It may be absent on an operator, whose

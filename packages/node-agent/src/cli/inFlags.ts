@@ -20,6 +20,7 @@ const flags: Readonly<Record<string, string>> = {
   authorityKey: '--authority-key',
   passphrase: '--passphrase-file',
   member: '--for',
+  encoding: '--encoding',
   force: '--force',
   abandon: '--abandon',
   ignoreBlind: '--ignore-blind',

@@ -3,7 +3,7 @@
 import { writeSync } from 'node:fs';
 import { createInterface, type ReadLineOptions } from 'node:readline/promises';
 import { Writable } from 'node:stream';
-import { readInputStream, readStreamBytes } from '../support/inputFile.ts';
+import { type InputKind, readInputStream, readStreamBytes } from '../support/inputFile.ts';
 
 /** The environment, standard streams, prompts and signals of a command. */
 export interface Io {
@@ -14,12 +14,14 @@ export interface Io {
   readonly width?: number;
   out(line: string): void;
   err(line: string): void;
+  /** Prints data without rewording it. Present where `out` rewords its lines. */
+  readonly verbatim?: (text: string) => void;
   /** Replaces the text on the screen. Absent if standard output is not a terminal. */
   readonly redraw?: (text: string) => void;
   /** Reads a token: all of standard input or, on a terminal, one line after a prompt. */
   input(): Promise<string>;
-  /** The authority key that is piped to standard input; absent where that is a terminal. */
-  readonly pipedKey?: () => Promise<Buffer>;
+  /** Reads the file that is piped to standard input; absent where that is a terminal. */
+  readonly piped?: (kind: InputKind) => Promise<Buffer>;
   /** Prompts for one line. Absent if standard input is not a terminal. */
   readonly ask?: (question: string) => Promise<string>;
   /** Like `ask`, but hides the input. */
@@ -78,7 +80,7 @@ export function processIo(): Io {
       process.stdin.isTTY === true ? ask('Token: ') : readInputStream(process.stdin, 'token'),
     ...(process.stdin.isTTY === true
       ? { ask, askSecret }
-      : { pipedKey: () => readStreamBytes(process.stdin, 'authority key') }),
+      : { piped: (kind: InputKind) => readStreamBytes(process.stdin, kind) }),
     untilStopped: () =>
       new Promise((resolve) => {
         for (const signal of ['SIGTERM', 'SIGINT'] as const) {

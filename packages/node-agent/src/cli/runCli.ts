@@ -53,6 +53,7 @@ function cleaned(io: Io): Io {
   const { redraw } = io;
   return {
     ...io,
+    verbatim: (text) => io.out(text),
     out: (line) => io.out(printableText(inFlags(line), io.colour)),
     err: (line) => io.err(printableText(withoutTokens(inFlags(line)), false)),
     ...(redraw === undefined ? {} : { redraw: (text) => redraw(printableText(text, io.colour)) }),

@@ -48,7 +48,7 @@ export async function runCommand(
     out: (line) => out.push(line),
     err: (line) => err.push(line),
     ...(typed === undefined ? {} : { ask }),
-    ...(piped === undefined ? {} : { pipedKey: async () => piped }),
+    ...(piped === undefined ? {} : { piped: async () => piped }),
     input: async () => '',
     untilStopped: () => stop,
   });

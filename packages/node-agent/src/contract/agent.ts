@@ -11,6 +11,7 @@ import type { ClusterViewMethods } from './clusterView.ts';
 import type { DepartureMethods } from './departures.ts';
 import type { DisputeMethods } from './disputes.ts';
 import type { DurableEvent, DurableMethods } from './durable.ts';
+import type { DurableFileMethods } from './durableFiles.ts';
 import type { JournalEntry } from './journal.ts';
 import type { Log } from './log.ts';
 import type { MemberMethods } from './members.ts';
@@ -134,6 +135,7 @@ export interface Agent
     AddressMethods,
     ClusterViewMethods,
     DurableMethods,
+    DurableFileMethods,
     TokenMethods,
     MemberMethods,
     PoolMethods,

@@ -9,8 +9,10 @@ import type { AddressWish, Allocation } from './allocator.ts';
 export interface DurableRequest extends AddressWish {
   /** Any string of 1 to 256 bytes of UTF-8. The names of a `durable=only` pool belong to the cluster; in other pools, each node has its own. */
   readonly name: string;
-  /** The name gets one address from each pool. If a pool has none, or excludes this node's zone, the name gets no new address. */
+  /** The name gets one address from each pool that serves this node's zone. If one of them has none, the name gets no new address. */
   readonly pools: readonly string[];
+  /** For a pool of `pools`, the pools that supply its address, in turn, when it has no free one. */
+  readonly fallbackPools?: Readonly<Record<string, readonly string[]>>;
   /** Records a device that already uses the `requested` addresses. Default: false. */
   readonly adopt?: boolean;
 }

@@ -49,7 +49,7 @@ export interface DurableImportRefusal extends Refusal {
 /** The agent's methods for files of durable allocations. */
 export interface DurableFileMethods {
   /**
-   * Returns the text of a file with the allocations that `listDurable` reports, sorted by pool and address. It never exports a stale
+   * Returns the text of a file with the allocations that `listDurable` reports, sorted by address. It never exports a stale
    * list. Codes: those of `listDurable`, and `unknown-pool`.
    */
   exportDurable(options?: DurableExportOptions): Promise<Result<string>>;

@@ -9,6 +9,7 @@ const mebibyte = 1024 * kibibyte;
 
 /** Size limits in bytes. docs/reference/import-files.md lists them. */
 const limits: Readonly<Record<InputKind, number>> = {
+  'address list': 128 * mebibyte,
   'authority key': kibibyte,
   'configuration file': mebibyte,
   'network file': 4 * mebibyte,
@@ -21,6 +22,7 @@ const limits: Readonly<Record<InputKind, number>> = {
 
 /** What is being read, which decides the size limit. */
 export type InputKind =
+  | 'address list'
   | 'authority key'
   | 'configuration file'
   | 'network file'

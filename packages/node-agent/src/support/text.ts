@@ -72,6 +72,16 @@ export function printableText(text: string, colour: boolean): string {
   return text.replaceAll(hiddenButOurs, (found) => (colour && found.length > 1 ? found : instead));
 }
 
+/** Control and formatting characters such as U+202E, other characters without a glyph, and the mark of undecodable bytes. */
+const invisible = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\ufffd]/gu;
+
+/** Replaces each character that could hide or reorder text with its JSON escape, such as `\u202e`. */
+export function escapeInvisible(text: string): string {
+  const escapeUnit = (unit: string): string =>
+    `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return text.replace(invisible, (found) => found.split('').map(escapeUnit).join(''));
+}
+
 /** A member's name, or its short id if it has announced none. */
 export function nameOrId({ name, member }: { name: string; member: MemberId }): string {
   return name || shortId(member);

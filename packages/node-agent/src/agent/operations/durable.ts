@@ -15,14 +15,13 @@ import {
   addressOf,
   bindingAt,
   durableId,
-  durableNetwork,
   placeOfBinding,
 } from '@hedgerow/core/internal/durableClaims';
 import { durableLevel } from '@hedgerow/core/internal/levels';
 import { hasConfirmedQuorum } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
-import { allocate as allocateOn, wishKinds } from '../../allocator/allocate.ts';
-import { allocationOf, nodeHost } from '../../allocator/ground.ts';
+import { wishKinds } from '../../allocator/allocate.ts';
+import { allocationOf } from '../../allocator/ground.ts';
 import type {
   DurableAllocation,
   DurableMethods,
@@ -32,18 +31,17 @@ import type {
 import { checkHolderName, labelOf } from '../../support/holderNames.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { checkLevel } from '../admission/levels.ts';
-import { placeIn, placeOf } from '../runtime/assemble.ts';
+import { placeIn } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
+import { type ClaimNeeds, claimAddress } from './durableClaim.ts';
 import { type Binding, checkExactly, stopped } from './guard.ts';
 
-type Needs = Pick<
-  Parts,
-  'bootId' | 'departures' | 'durable' | 'env' | 'options' | 'pools' | 'shell'
->;
+type Needs = ClaimNeeds &
+  Pick<Parts, 'bootId' | 'departures' | 'durable' | 'env' | 'options' | 'pools' | 'shell'>;
 
-/** The task that these operations call. */
-type Callees = Pick<Tasks, 'durable'>;
+/** The tasks that these operations call. */
+type Callees = Pick<Tasks, 'durable' | 'lan'>;
 
 type Outcome = Promise<Result<readonly DurableAllocation[]>>;
 
@@ -63,10 +61,12 @@ interface Slot {
   readonly requested: readonly string[];
 }
 
-const requestKinds: OptionKinds<DurableRequest> = {
+/** The types of the fields of `DurableRequest`, for validation at run time. */
+export const requestKinds: OptionKinds<DurableRequest> = {
   ...wishKinds,
   name: 'a text',
   pools: 'a list of texts',
+  fallbackPools: 'an object?',
   adopt: 'true or false?',
 };
 const selectorKinds: OptionKinds<DurableSelector> = {
@@ -147,6 +147,7 @@ async function allocate(call: Call, request: DurableRequest): Outcome {
     const claimed = await claimMissing(call, slots.value, request);
     if (!claimed.ok) return claimed;
     for (const binding of claimed.value) durable.change('bindDurable', binding);
+    if (request.adopt) forgetMachines(call, slots.value);
     if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmed);
     const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []);
     if (bindings.length < ids.length || !knowsDurable(shell.state))
@@ -158,6 +159,12 @@ async function allocate(call: Call, request: DurableRequest): Outcome {
       `An address of ${labelOf(request.name)} cannot be claimed: a container got it while this node was offline, or the run directory is not writable. See "hedgerow addr ls", or release the name and allocate it again.`,
     );
   });
+}
+
+/** Stops treating adopted devices as foreign machines, which would raise the alarm for a duplicate address. */
+function forgetMachines({ parts, tasks }: Call, slots: readonly Slot[]): void {
+  for (const { text } of parts.findings.foreign.machines)
+    if (slots.some(({ requested }) => requested.includes(text))) tasks.lan.forget(text);
 }
 
 /** Runs `work` once the register is confirmed, and no other call or write concerns these allocations. */
@@ -230,10 +237,9 @@ function slotsOf(
 async function claimMissing(
   { parts, signal, until }: Call,
   slots: readonly Slot[],
-  { name, ...wish }: DurableRequest,
+  request: DurableRequest,
 ): Promise<Result<readonly DurableBinding[]>> {
-  const host = { ...nodeHost, bootId: () => parts.bootId };
-  const ground = { host, root: placeOf(parts).root, network: durableNetwork, isDurable: true };
+  const { name } = request;
   const claimed: DurableBinding[] = [];
   for (const { id, key, pool, requested } of slots) {
     const bound = parts.durable.bound.get(id);
@@ -248,16 +254,8 @@ async function claimMissing(
     const allowed = checkRoom(parts, 1);
     if (!allowed.ok) return allowed;
     parts.durable.reconcile(id);
-    const given = await allocateOn(ground, {
-      ...wish,
-      attachment: id,
-      pod: labelOf(name),
-      pools: [pool.name],
-      requested,
-      signal,
-    });
-    const address = given.ok ? parseAddress(given.value[0]?.address ?? '') : given;
-    if (!address.ok) return refuse(address.error.code, address.error.message);
+    const address = await claimAddress(parts, id, pool, { ...request, requested, signal });
+    if (!address.ok) return address;
     claimed.push(bindingAt(key, placeIn(pool, address.value)));
   }
   // Check again, because other allocations or a `leave` may have begun while this call waited.

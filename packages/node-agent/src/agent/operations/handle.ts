@@ -12,6 +12,8 @@ import { clusterViewMethods } from './clusterView.ts';
 import { departureMethods } from './departures.ts';
 import { disputeMethods } from './disputes.ts';
 import { durableMethods } from './durable.ts';
+import { withPoolChoice } from './durableChoice.ts';
+import { durableFileMethods } from './durableFiles.ts';
 import { createBinding, stopped } from './guard.ts';
 import { memberMethods } from './members.ts';
 import { migrationMethods } from './migrations.ts';
@@ -29,14 +31,17 @@ export function agentHandle(parts: Parts, { on, off }: Outlet, stop: () => Promi
     stopping ??= stop();
     return stopping;
   };
+  const clusterView = clusterViewMethods(binding);
+  const durable = withPoolChoice(parts, durableMethods(binding, parts.tasks));
   const agent: Agent = {
     member: parts.state.key.member,
     network: parts.state.store.identity.network,
     listening: parts.transport.addresses(),
     ...statusMethods(binding),
     ...addressMethods(binding, parts.tasks),
-    ...clusterViewMethods(binding),
-    ...durableMethods(binding, parts.tasks),
+    ...clusterView,
+    ...durable,
+    ...durableFileMethods(binding, { ...durable, ...clusterView }),
     ...tokenMethods(binding),
     ...memberMethods(binding),
     ...poolMethods(binding),

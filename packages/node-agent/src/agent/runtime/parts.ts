@@ -81,6 +81,8 @@ export interface PoolFiles {
   isComplete(): boolean;
   /** False while the run directory lacks a fence that this node knows of, because a write failed. */
   isFencePublished(): boolean;
+  /** Lets the block of a withheld address open while `claim` runs. Plugins still cannot allocate the address. */
+  whileAdopting<T>(address: Address, claim: () => Promise<T>): Promise<T>;
 }
 
 /** How a `forget` ended. */

@@ -8,11 +8,13 @@ import {
   overlaps,
   type Prefix,
   prefixOf,
+  subtract,
 } from '@hedgerow/core/address';
 import { type FencedPool, fitIntoFile, withFence } from '@hedgerow/core/internal/fence';
 import { poolInZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import { isGiven } from '../../host/machine/poolAddresses.ts';
+import { single } from '../../support/addresses.ts';
 import type { Parts, PoolFiles } from './parts.ts';
 import { excluding, type PoolSources, unavailableHere } from './poolsHere.ts';
 import { prefixesWith, type Unavailable } from './unavailable.ts';
@@ -36,8 +38,9 @@ export function createPoolFiles(
   let [isComplete, isFencePublished] = [false, true];
   /** The reducer's last input, by pool. */
   const lastInputs = new Map<string, string>();
+  const adopting = new Set<Prefix>();
   function tellReducer({ file: { name }, withheld, held }: Publication): void {
-    const input = [...withheld, ...held].join();
+    const input = [...withheld, ...held.map((each) => `held ${each}`)].join();
     if (input === (lastInputs.get(name) ?? '')) return;
     lastInputs.set(name, input);
     sources().shell.dispatch({ type: 'withheld', pool: name, prefixes: withheld, held });
@@ -51,10 +54,35 @@ export function createPoolFiles(
     isComplete = findings.held.length === 0 && isUnfenced && allMachinesFit;
     const isWritten = runDirectory.setPools(files);
     isFencePublished = isWritten || isUnfenced;
-    for (const publication of publications) tellReducer(publication);
+    for (const publication of publications) tellReducer(withAdoptions(publication, [...adopting]));
     return isWritten;
   }
-  return { write, isComplete: () => isComplete, isFencePublished: () => isFencePublished };
+  return {
+    write,
+    isComplete: () => isComplete,
+    isFencePublished: () => isFencePublished,
+    whileAdopting(address, claim) {
+      const prefix = single(address);
+      adopting.add(prefix);
+      write();
+      return claim().finally(() => {
+        adopting.delete(prefix);
+        write();
+      });
+    },
+  };
+}
+
+/** Reports addresses that are being adopted as held instead of withheld. The reducer may then open their blocks, but not grant them. */
+function withAdoptions(publication: Publication, adopting: readonly Prefix[]): Publication {
+  const { file, withheld, held } = publication;
+  const inPool = adopting.filter((each) => covers(prefixOf(file.prefix), each));
+  if (inPool.length === 0) return publication;
+  return {
+    file,
+    withheld: withheld.flatMap((each) => subtract(prefixOf(each), inPool)).map(formatPrefix),
+    held: [...held, ...inPool.map(formatPrefix)],
+  };
 }
 
 /** Reads this host's addresses again, and computes what plugins and the reducer must know about each pool. */

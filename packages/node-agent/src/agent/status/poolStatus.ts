@@ -1,6 +1,7 @@
 /** One pool in a node's status. */
 import { prefixOf, sizeNumber, subtract } from '@hedgerow/core/address';
 import { freeOf, shownHoldings } from '@hedgerow/core/cluster';
+import { durableCount } from '@hedgerow/core/internal/durable';
 import { holdDownLeftMs, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { PoolStatus } from '../../contract/status.ts';
@@ -33,8 +34,15 @@ export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
     .flatMap(({ prefix }) => subtract(prefixOf(prefix), excluded))
     .reduce((sum, part) => Math.min(sum + sizeNumber(part), Number.MAX_SAFE_INTEGER), 0);
   const heldMs = holdDownLeftMs(shell.state, name, env.nowMs);
+  const { estate } = shell.state.register.value;
+  const durable = durableCount({
+    ...estate,
+    holdings: estate.holdings.filter((each) => each.pool === name),
+    outbox: [],
+  });
   return {
     ...{ name, prefix, blockLength, holdings, free: { committed, reserve } },
+    ...(durable > 0 && { durable }),
     ...(pool.disabled === true ? { disabled: true } : {}),
     ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
     ...(isHoldDownExtended(shell.state, name) ? { holdDownExtended: true } : {}),

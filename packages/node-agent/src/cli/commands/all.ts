@@ -8,6 +8,7 @@ import { disputeCommands } from './disputes.ts';
 import { docker } from './docker.ts';
 import { doctor } from './doctor.ts';
 import { durableCommands } from './durable.ts';
+import { durableFileCommands } from './durableFiles.ts';
 import { importCommands } from './import.ts';
 import { import623671a } from './import623671a.ts';
 import { init } from './init.ts';
@@ -33,6 +34,7 @@ export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
     doctor,
     events,
     ...durableCommands,
+    ...durableFileCommands,
     ...addressCommands,
     ...checkpointCommands,
   ],

@@ -27,6 +27,13 @@ async function untilStarted(runDir: string): Promise<void> {
   }
 }
 
+interface AddFlags {
+  readonly pool?: string[];
+  readonly address?: string[];
+  readonly fallback?: string[];
+  readonly adopt?: boolean;
+}
+
 const addrAdd: CommandSpec = {
   group: 'addr',
   usage: 'add <name>',
@@ -38,12 +45,25 @@ const addrAdd: CommandSpec = {
         'the pool, "default" if omitted; repeat it for one address of each',
         collect,
       )
-      .option('--address <address>', 'request this address; at most one for each pool', collect);
+      .option('--address <address>', 'request this address; at most one for each pool', collect)
+      .option(
+        '--fallback <name>',
+        'use this pool if the first one has no free address; repeatable',
+        collect,
+      )
+      .option('--adopt', 'confirm that the named device already uses the requested address');
   },
   run: async (context) => {
     if (context.command.args[0]?.includes('\ufffd')) return notUtf8;
-    const { pool = ['default'], address } = context.command.opts<Record<string, string[]>>();
-    const body = { name: context.command.args[0] ?? '', pools: pool, requested: address };
+    const { pool = ['default'], address, fallback, adopt } = context.command.opts<AddFlags>();
+    const fallbackPools = fallback && { [pool[0] ?? '']: fallback };
+    const body = {
+      name: context.command.args[0] ?? '',
+      pools: pool,
+      requested: address,
+      fallbackPools,
+      adopt,
+    };
     await untilStarted(context.config.run);
     return show(context, callAgent(context.config.run, 'POST /v1/durable', body), (all) =>
       all.map((each) => each.address).join('\n'),

@@ -94,7 +94,8 @@ function poolText(pool: PoolStatus, nodes: readonly NodeReport[] | undefined): s
   const used = committed.reduce((sum, holding) => sum + holding.used, 0);
   const blocks = `${plural(committed.length, 'block')} of /${pool.blockLength}`;
   const left = `, ${pool.free.committed} free, ${amount(pool.free.reserve)} in reserve`;
-  const free = `${used} in use${pool.disabled || pool.outsideZone ? '' : left}`;
+  const durable = pool.durable ? ` (${pool.durable} durable)` : '';
+  const free = `${used} in use${durable}${pool.disabled || pool.outsideZone ? '' : left}`;
   const rows = rowsOf(pool.holdings);
   const title = `pool ${pool.name}  ${pool.prefix}  ${blocks}: ${free}`;
   const lines = [title, ...(rows.length === 0 ? [] : [table(rows)])];

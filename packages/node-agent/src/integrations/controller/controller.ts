@@ -59,6 +59,7 @@ interface Run {
   readonly lease: Lease;
   readonly nodes: () => Nodes | undefined;
   readonly say: (problems: readonly string[]) => void;
+  readonly sayRefusedLeave: (problems: readonly string[]) => void;
   /** When the controller last sent the order to forget each member. */
   readonly ordered: Map<MemberId, number>;
   /** The agent's status at the last poll, while this controller holds the Lease. */
@@ -77,6 +78,7 @@ export async function runController(options: ControllerOptions): Promise<Result<
     lease: openLease(client, options.lease, holder, looksHeld * lookMs),
     nodes: watchNodes(client, signal, (problem) => log.warn({}, problem)),
     say: sayOnce(log),
+    sayRefusedLeave: sayOnce(log),
     ordered: new Map(),
     acting: undefined,
     failure: noNodes,
@@ -179,7 +181,9 @@ async function look(run: Run, passedMs: number): Promise<Result<Status | undefin
   }
   // This node leaves last, because a leaving agent gives no more orders. Another replica then takes over.
   const left = decided.leavesHere ? await callAgent(runDir, 'POST /v1/leave') : ok(undefined);
-  return left.ok ? status : left;
+  // A refusal is not a failed poll, because that would stop the timers of deleted Nodes and the reports of alarms.
+  run.sayRefusedLeave(left.ok ? [] : [`this node cannot leave: ${left.error.message}`]);
+  return status;
 }
 
 async function forget(

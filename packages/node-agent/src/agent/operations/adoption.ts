@@ -1,0 +1,49 @@
+/** Which unavailable addresses a durable name may adopt, because its device already uses them. */
+import { type Address, formatAddress } from '@hedgerow/core/address';
+import type { Pool } from '@hedgerow/core/pool';
+import { type Cause, causesAt, type Unavailable } from '../runtime/unavailable.ts';
+
+const adoptable: Partial<Record<Cause, string>> = {
+  held: 'is live on this host without an allocation',
+  foreign: 'is used by another machine',
+  'host-or-router': 'belongs to this host or its router',
+  'member-host': "belongs to a member's host",
+  fenced: 'is behind the fence of a migration',
+  'outside-range': "is outside the pool's ranges",
+  disabled: 'is in a disabled pool',
+};
+
+const forbidden: Partial<Record<Cause, string>> = {
+  subnet: "is reserved as the subnet's first or last address, or for its gateway",
+  'pool-excluded': 'is excluded from its pool',
+  closed: 'is in a closed block',
+  'outside-zone': "is in a pool that does not serve this node's zone",
+  'hold-down': 'is in hold-down',
+};
+
+/** What to do about an address that only an adoption can allocate. */
+export const adoptAdvice: string = 'If the named device already uses the address, add `adopt`';
+
+/** Explains why a durable name cannot request an unallocated address. Undefined if it can. */
+export function whyUnavailable(
+  pool: Pool,
+  unavailable: readonly Unavailable[],
+  address: Address,
+  isAdopting: boolean,
+): string | undefined {
+  const causes = causesAt(pool, unavailable, address);
+  const [never] = causes.flatMap(({ cause }) => forbidden[cause] ?? []);
+  if (never !== undefined) return `${formatAddress(address)} ${never}`;
+  const [reason] = isAdopting ? [] : causes.flatMap(({ cause }) => adoptable[cause] ?? []);
+  return reason && `${formatAddress(address)} ${reason}. ${adoptAdvice}`;
+}
+
+/** True if the address can be adopted, but not requested. */
+export function needsAdoption(
+  pool: Pool,
+  unavailable: readonly Unavailable[],
+  address: Address,
+): boolean {
+  const causes = causesAt(pool, unavailable, address).map(({ cause }) => cause);
+  return causes.some((each) => each in adoptable) && !causes.some((each) => each in forbidden);
+}

@@ -1,0 +1,155 @@
+/**
+ * Chooses the pools of a durable request by the rule for containers in core's `claims/allocation/choose.ts`. Pools of other zones are
+ * skipped. Of a pool and its fallbacks, one supplies the address: the name's own, a requested one, a free one, or last a kept one.
+ */
+import { aborted } from 'node:util';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { contains } from '@hedgerow/core/address';
+import { bookPool, parseRequested } from '@hedgerow/core/book';
+import type { OpenPool } from '@hedgerow/core/claims';
+import { durableKey } from '@hedgerow/core/internal/durable';
+import { durableId } from '@hedgerow/core/internal/durableClaims';
+import { chooseInZone, servesZone, zoneAdvice } from '@hedgerow/core/internal/zones';
+import { chainsOf, checkChains } from '../../allocator/chains.ts';
+import type { DurableMethods, DurableRequest } from '../../contract/durable.ts';
+import { labelOf } from '../../support/holderNames.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { requestKinds } from './durable.ts';
+import { checkExactly } from './guard.ts';
+
+type Needs = Pick<Parts, 'durable' | 'env' | 'options'>;
+type Outcome = ReturnType<DurableMethods['allocateDurable']>;
+
+/** One pool to try for an address. */
+interface Candidate {
+  readonly pool: string;
+  /** The other pools to try before this one gives up an address that it keeps for a sticky name. */
+  readonly fallbacks?: readonly string[];
+}
+
+/** Adds the choice of pools to methods that allocate from exactly the pools they are given. */
+export function withPoolChoice(parts: Needs, methods: DurableMethods): DurableMethods {
+  /** The running call for each name. Concurrent calls could otherwise choose both a pool and its fallback. */
+  const running = new Map<string, Outcome>();
+  async function allocateDurable(request: DurableRequest): Outcome {
+    const given = checkExactly(request, requestKinds);
+    if (!given.ok) return given;
+    const { name, pools, fallbackPools, adopt, requested = [], signal } = request;
+    if (adopt && requested.length === 0)
+      return refuse('bad-option', '`adopt` needs the address that the device uses.');
+    const isInZone = (pool: string): boolean =>
+      servesZone(parts.env.replica.pools.current.get(pool) ?? {}, parts.options.zone);
+    if (fallbackPools === undefined && pools.every(isInZone))
+      return methods.allocateDurable(request);
+    while (running.has(name) && !signal?.aborted)
+      await Promise.race([running.get(name), ...(signal ? [aborted(signal, request)] : [])]);
+    if (signal?.aborted)
+      return refuse('aborted', 'The caller stopped waiting; nothing was allocated.');
+    const call = choose(parts, methods, request).finally(() => running.delete(name));
+    running.set(name, call);
+    return call;
+  }
+  return { ...methods, allocateDurable };
+}
+
+async function choose(parts: Needs, methods: DurableMethods, request: DurableRequest): Outcome {
+  const { name, signal, requested = [] } = request;
+  const named = chainsOf(request);
+  if (!named.ok) return named;
+  const found = await methods.findDurable({
+    name,
+    pools: [...new Set(named.value.flat())],
+    signal,
+  });
+  if (!found.ok) return found;
+  const own = new Set(found.value.allocations.map(({ pool }) => pool));
+  // An unconfirmed allocation may still take effect, and a restored disk may know an allocation only by its key.
+  for (const pool of named.value.flat()) {
+    const id = durableId({ key: durableKey(name), pool });
+    if (parts.durable.bound.has(id) || parts.durable.pending.has(id)) own.add(pool);
+  }
+  const all = named.value.map((chain) => chain.flatMap((pool) => describe(parts, pool, own)));
+  const here = chooseInZone(all, requested);
+  if (!here.ok) return refuse(here.error.code, `${here.error.message}: ${zoneAdvice}`);
+  const valid = checkChains(here.value.chains);
+  if (!valid.ok) return valid;
+  const inZone = { ...request, requested: here.value.requested };
+  const queues: Candidate[][] = [];
+  for (const chain of here.value.chains) {
+    const candidates = candidatesOf(chain, own, inZone);
+    if (!candidates.ok) return candidates;
+    queues.push(candidates.value);
+  }
+  return tryInOrder(methods, inZone, queues);
+}
+
+/** Describes a pool for `chooseInZone`. A pool in which the name has an address is never skipped. */
+function describe({ env, options }: Needs, name: string, own: ReadonlySet<string>): OpenPool[] {
+  const pool = env.replica.pools.current.get(name);
+  if (pool === undefined) return [];
+  const isSkipped = !own.has(name) && !servesZone(pool, options.zone);
+  const outsideZone = { node: options.zone ?? '', pool: pool.zone ?? [] };
+  return [
+    {
+      ...bookPool(pool),
+      restMs: 0,
+      ...(pool.disabled && { isDisabled: true }),
+      ...(isSkipped && { outsideZone }),
+    },
+  ];
+}
+
+function candidatesOf(
+  chain: readonly OpenPool[],
+  own: ReadonlySet<string>,
+  { name, requested = [] }: DurableRequest,
+): Result<Candidate[]> {
+  const addresses = requested.map(parseRequested).flatMap((each) => (each.ok ? each.value : []));
+  const [wanted, other] = chain.filter(({ prefix }) =>
+    addresses.some((each) => contains(prefix, each)),
+  );
+  if (wanted && other)
+    return refuse(
+      'taken',
+      `Addresses of both ${wanted.name} and ${other.name} are requested, but a pool and its fallbacks supply only one.`,
+    );
+  const held = chain.find((pool) => own.has(pool.name));
+  if (held && wanted && !own.has(wanted.name))
+    return refuse(
+      'held',
+      `${labelOf(name)} already has an address in pool ${held.name}. Release it first; nothing was changed.`,
+    );
+  const only = wanted ?? held ?? (chain.length === 1 ? chain[0] : undefined);
+  if (only) return ok([{ pool: only.name }]);
+  const names = chain.map((pool) => pool.name);
+  return ok([
+    ...names.map((pool) => ({ pool, fallbacks: names.filter((each) => each !== pool) })),
+    ...chain.filter(({ isDisabled }) => !isDisabled).map((pool) => ({ pool: pool.name })),
+  ]);
+}
+
+/** Requests the first candidate of each queue, and replaces a candidate that has no space with the next one. */
+async function tryInOrder(
+  methods: DurableMethods,
+  request: DurableRequest,
+  queues: readonly Candidate[][],
+): Outcome {
+  const startMs = performance.now();
+  for (;;) {
+    const { waitMs = 0 } = request;
+    const chosen = queues.flatMap((queue) => queue.slice(0, 1));
+    const outcome = await methods.allocateDurable({
+      ...request,
+      ...(waitMs > 0 && { waitMs: Math.max(0, startMs + waitMs - performance.now()) }),
+      pools: chosen.map(({ pool }) => pool),
+      fallbackPools: Object.fromEntries(
+        chosen.map(({ pool, fallbacks = [] }) => [pool, fallbacks]),
+      ),
+    });
+    if (outcome.ok || outcome.error.code !== 'no-space') return outcome;
+    const full = 'pool' in outcome.error ? outcome.error.pool : undefined;
+    const queue = queues.find(([first]) => first?.pool === full);
+    if (queue === undefined || queue.length === 1) return outcome;
+    queue.shift();
+  }
+}

@@ -1,0 +1,55 @@
+/** Claims the address of a new durable allocation in the run directory, as a plugin does for a container. */
+import type { Refusal, Result } from '@hedgerow/core';
+import { type Address, contains, parseAddress } from '@hedgerow/core/address';
+import { bookPool } from '@hedgerow/core/book';
+import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
+import type { Pool } from '@hedgerow/core/pool';
+import { allocate } from '../../allocator/allocate.ts';
+import { type Ground, nodeHost } from '../../allocator/ground.ts';
+import type { DurableRequest } from '../../contract/durable.ts';
+import { labelOf } from '../../support/holderNames.ts';
+import { placeOf } from '../runtime/assemble.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { type PoolSources, unavailableHere } from '../runtime/poolsHere.ts';
+import { adoptAdvice, needsAdoption } from './adoption.ts';
+
+/** The parts that `claimAddress` needs. */
+export type ClaimNeeds = PoolSources & Pick<Parts, 'bootId' | 'poolFiles'>;
+
+/** Claims an address of `pool` for the allocation `id`. A refusal names the pool, so that the caller can try its fallback. */
+export async function claimAddress(
+  parts: ClaimNeeds,
+  id: string,
+  pool: Pool,
+  { name, adopt = false, fallbackPools, ...wish }: DurableRequest,
+): Promise<Result<Address, Refusal & { readonly pool?: string }>> {
+  const ground: Ground = {
+    host: { ...nodeHost, bootId: () => parts.bootId },
+    root: placeOf(parts).root,
+    network: durableNetwork,
+    isDurable: true,
+    isAdopting: adopt,
+    ownExclusions: bookPool(pool).excluded ?? [],
+    isFreeOnly: fallbackPools?.[pool.name]?.[0] !== undefined,
+  };
+  const claim = () =>
+    allocate(ground, { ...wish, attachment: id, pod: labelOf(name), pools: [pool.name] });
+  const requested = parseAddress(wish.requested?.[0] ?? '');
+  const given = await (adopt && requested.ok && isBlockWithheld(parts, pool, requested.value)
+    ? parts.poolFiles.whileAdopting(requested.value, claim)
+    : claim());
+  if (given.ok) return parseAddress(given.value[0]?.address ?? '');
+  const { code, message } = given.error;
+  const mayAdopt =
+    !adopt && requested.ok && needsAdoption(pool, unavailableHere(parts, pool), requested.value);
+  return {
+    ok: false,
+    error: { code, message: mayAdopt ? `${message}. ${adoptAdvice}` : message, pool: pool.name },
+  };
+}
+
+/** True if devices use every address of this address's block. The reducer does not open such a block. */
+function isBlockWithheld({ shell }: ClaimNeeds, pool: Pool, address: Address): boolean {
+  const withheld = shell.state.withheld?.get(pool.name) ?? [];
+  return withheld.some((prefix) => prefix.length <= pool.blockLength && contains(prefix, address));
+}

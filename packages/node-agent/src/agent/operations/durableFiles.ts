@@ -1,0 +1,117 @@
+/** Exports and imports durable allocations. An import changes nothing until it has checked every row. */
+import { must, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { type Address, compareAddress, parseAddress } from '@hedgerow/core/address';
+import type { DurableMethods } from '../../contract/durable.ts';
+import type {
+  DurableConflict,
+  DurableExportOptions,
+  DurableFileMethods,
+  DurableImportOptions,
+  DurableImportRefusal,
+} from '../../contract/durableFiles.ts';
+import { formatFile, parseFile } from '../../support/durableFile/index.ts';
+import type { Row } from '../../support/durableFile/rows.ts';
+import { escapeInvisible, plural } from '../../support/text.ts';
+import { eachInTurns, nextTurn } from '../../support/turns.ts';
+import { type Binding, checkExactly } from './guard.ts';
+import { type ClusterQueries, findObstacles } from './importObstacles.ts';
+import { type Addition, planImport } from './importPlan.ts';
+
+type Callees = DurableMethods & ClusterQueries;
+
+const sharedKinds = { pools: 'a list of texts?', signal: 'an AbortSignal?' } as const;
+const exportKinds: OptionKinds<DurableExportOptions> = { ...sharedKinds, format: 'a text?' };
+const importKinds: OptionKinds<DurableImportOptions> = {
+  ...sharedKinds,
+  adopt: 'true or false?',
+  dryRun: 'true or false?',
+  encoding: 'a text?',
+};
+
+/** Concurrent allocations share a quorum write. Those of ordinary pools also write files, which blocks the event loop. */
+const batchSizes = { only: 256, ordinary: 32 };
+/** How long one row may wait. An idle block of another node moves only after its cooldown, which is 30 s by default. */
+const waitMs = 60_000;
+
+/** Creates the agent's methods for files of durable allocations. */
+export function durableFileMethods({ parts }: Binding, agent: Callees): DurableFileMethods {
+  return {
+    exportDurable: (options = {}) => exportFile(agent, options),
+    async importDurable(data, options = {}) {
+      const given = checkExactly(options, importKinds);
+      if (!given.ok) return given;
+      if (typeof data !== 'string' && !(data instanceof Uint8Array))
+        return refuse('bad-option', 'Pass the content of the file, as a string or as bytes.');
+      const { pools: named, signal, encoding, dryRun } = options;
+      const rows = await parseFile(data, encoding);
+      if (!rows.ok) return rows;
+      const existing = await agent.findDurable({ pools: named, signal });
+      if (!existing.ok) return existing;
+      const { allocations } = existing.value;
+      const pools = [...parts.env.replica.pools.current.values()].filter(
+        ({ name }) => named?.includes(name) ?? true,
+      );
+      const { additions, unchanged, conflicts } = await planImport(rows.value, pools, allocations);
+      const obstacles = await findObstacles({ parts, agent, allocations, options }, additions);
+      if (!obstacles.ok) return obstacles;
+      const all = [...conflicts, ...obstacles.value];
+      if (all.length > 0) return refuseConflicts(all);
+      const done = dryRun ? ok(undefined) : await allocateAll(agent, additions, options);
+      return done.ok ? ok({ added: additions.length, unchanged }) : done;
+    },
+  };
+}
+
+async function exportFile(agent: Callees, options: DurableExportOptions): Promise<Result<string>> {
+  const given = checkExactly(options, exportKinds);
+  if (!given.ok) return given;
+  const { format = 'json', ...query } = options;
+  if (format !== 'json' && format !== 'csv')
+    return refuse('bad-option', `There is no format "${format}". Use json or csv.`);
+  const found = await agent.findDurable(query);
+  if (!found.ok) return found;
+  const rows: (Row & { readonly parsed: Address })[] = [];
+  await eachInTurns(found.value.allocations, ({ name = '', address, pool }) =>
+    rows.push({ name, address, pool, parsed: must(parseAddress(address)) }),
+  );
+  rows.sort((one, other) => compareAddress(one.parsed, other.parsed));
+  return ok(await formatFile(rows, format));
+}
+
+function refuseConflicts(found: readonly DurableConflict[]): Result<never, DurableImportRefusal> {
+  const conflicts = found.toSorted((one, other) => one.row - other.row);
+  const message = [
+    `${plural(conflicts.length, 'row')} cannot be imported. Nothing was changed. Resolve each conflict, or remove its row:`,
+    ...conflicts.map(({ row, name, message }) =>
+      escapeInvisible(`  row ${row}, "${name}": ${message}`),
+    ),
+  ].join('\n');
+  return { ok: false, error: { code: 'conflict', message, conflicts } };
+}
+
+/** Allocates in batches, and stops after the first batch with a refusal. */
+async function allocateAll(
+  agent: Callees,
+  additions: readonly Addition[],
+  { adopt = false, signal }: DurableImportOptions,
+): Promise<Result<void>> {
+  const size = batchSizes[additions.every(({ pool }) => pool.durable) ? 'only' : 'ordinary'];
+  const shared = { adopt, waitMs, ...(signal && { signal }) };
+  for (let at = 0; at < additions.length; at += size) {
+    await nextTurn();
+    const batch = additions.slice(at, at + size);
+    const outcomes = await Promise.all(
+      batch.map(({ name, pool, address }) =>
+        agent.allocateDurable({ ...shared, name, pools: [pool.name], requested: [address] }),
+      ),
+    );
+    const failed = outcomes.find((outcome) => !outcome.ok);
+    if (failed === undefined) continue;
+    const done = at + outcomes.filter((outcome) => outcome.ok).length;
+    return refuse(
+      failed.error.code,
+      `The import stopped after ${done} of ${plural(additions.length, 'new address')}; repeat it to continue. Row ${batch[outcomes.indexOf(failed)]?.row} failed: ${failed.error.message}`,
+    );
+  }
+  return ok(undefined);
+}

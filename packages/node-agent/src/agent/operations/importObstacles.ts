@@ -1,0 +1,140 @@
+/** Predicts which new addresses of an import would be refused. It changes nothing, so another caller may still get an address first. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { formatPrefix } from '@hedgerow/core/address';
+import { containing } from '@hedgerow/core/estate';
+import { durableKey, maxDurable } from '@hedgerow/core/internal/durable';
+import { durableId } from '@hedgerow/core/internal/durableClaims';
+import { servesZone } from '@hedgerow/core/internal/zones';
+import type { Pool } from '@hedgerow/core/pool';
+import type { ClusterAddress, ClusterViewMethods } from '../../contract/clusterView.ts';
+import { missingText } from '../../contract/clusterWords.ts';
+import type { DurableAllocation } from '../../contract/durable.ts';
+import type { DurableConflict, DurableImportOptions } from '../../contract/durableFiles.ts';
+import { nameOrId } from '../../support/text.ts';
+import { eachInTurns } from '../../support/turns.ts';
+import { placeIn } from '../runtime/assemble.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { unavailableHere } from '../runtime/poolsHere.ts';
+import type { Unavailable } from '../runtime/unavailable.ts';
+import { whyUnavailable } from './adoption.ts';
+import { type Addition, conflictOf } from './importPlan.ts';
+
+/** The agent's methods that show what other members do with their blocks. */
+export type ClusterQueries = Pick<
+  ClusterViewMethods,
+  'listClusterAddresses' | 'showClusterAddress'
+>;
+
+interface Context {
+  readonly parts: Parts;
+  readonly agent: ClusterQueries;
+  /** The durable allocations that exist. */
+  readonly allocations: readonly DurableAllocation[];
+  readonly options: DurableImportOptions;
+}
+
+/** Returns a conflict for each addition that cannot be allocated now. Codes: `limit`, `aborted`, `stopped`. */
+export async function findObstacles(
+  context: Context,
+  additions: readonly Addition[],
+): Promise<Result<readonly DurableConflict[]>> {
+  const { parts } = context;
+  const room = checkRoom(context, additions);
+  if (!room.ok) return room;
+  const conflicts: DurableConflict[] = [];
+  const remote: Addition[] = [];
+  const unavailable = new Map<Pool, readonly Unavailable[]>();
+  await eachInTurns(additions, (addition) => {
+    const { pool } = addition;
+    const prefixes = unavailable.get(pool) ?? unavailableHere(parts, pool);
+    unavailable.set(pool, prefixes);
+    const reason = localObstacle(context, addition, prefixes);
+    if (reason !== undefined) conflicts.push(conflictOf(addition, reason));
+    else if (needsGrant(parts, addition)) remote.push(addition);
+  });
+  if (remote.length === 0) return ok(conflicts);
+  const more = await remoteObstacles(context, remote);
+  return more.ok ? ok([...conflicts, ...more.value]) : more;
+}
+
+function checkRoom({ parts }: Context, additions: readonly Addition[]): Result<void> {
+  const total = parts.durable.bound.size + additions.filter(({ pool }) => !pool.durable).length;
+  if (total > Math.max(maxDurable, parts.durable.bound.size))
+    return refuse(
+      'limit',
+      `This node would have ${total} durable addresses, and the limit is ${maxDurable}. Nothing was changed. Use a pool with durable=only, which holds more.`,
+    );
+  return ok(undefined);
+}
+
+function localObstacle(
+  { parts, options }: Context,
+  { name, address, parsed, pool }: Addition,
+  unavailable: readonly Unavailable[],
+): string | undefined {
+  if (!servesZone(pool, parts.options.zone))
+    return `pool ${pool.name} does not serve this node's zone`;
+  const holder = pool.durable ? undefined : parts.runDirectory.holder(placeIn(pool, parsed));
+  if (holder === undefined)
+    return whyUnavailable(pool, unavailable, parsed, options.adopt === true);
+  if (holder.container === durableId({ key: durableKey(name), pool: pool.name })) return undefined;
+  return `${address} is in use by ${holder.pod ?? holder.container}`;
+}
+
+function needsGrant({ shell }: Parts, { pool, parsed }: Addition): boolean {
+  const { holdings } = shell.state.register.value.estate;
+  return !pool.durable && !containing(holdings, pool.name, placeIn(pool, parsed).block);
+}
+
+/** Checks addresses in the blocks of other nodes. An owner grants only a block in which no address is in use. */
+async function remoteObstacles(
+  context: Context,
+  additions: readonly Addition[],
+): Promise<Result<readonly DurableConflict[]>> {
+  const users = await usersByBlock(context);
+  if (!users.ok) return users;
+  const reasons = new Map<string, string | undefined>();
+  const conflicts: DurableConflict[] = [];
+  for (const addition of additions) {
+    if (context.options.signal?.aborted) return aborted;
+    const { address, pool, parsed } = addition;
+    const block = formatPrefix(placeIn(pool, parsed).block);
+    if (!reasons.has(block))
+      reasons.set(block, await whyBlockStays(context, address, users.value.get(block)));
+    const reason = reasons.get(block);
+    if (reason) conflicts.push(conflictOf(addition, `${address} is in block ${block}, ${reason}`));
+  }
+  return ok(conflicts);
+}
+
+const aborted = refuse('aborted', 'The caller stopped the import. Nothing was changed.');
+
+/** Finds one allocation of each block that is in use anywhere in the cluster. */
+async function usersByBlock({
+  agent,
+  options,
+}: Context): Promise<Result<ReadonlyMap<string, ClusterAddress>>> {
+  const users = new Map<string, ClusterAddress>();
+  let cursor: string | undefined;
+  do {
+    if (options.signal?.aborted) return aborted;
+    const page = await agent.listClusterAddresses({ cursor });
+    if (!page.ok) return page;
+    for (const each of page.value.addresses) users.set(each.block, each);
+    cursor = page.value.next;
+  } while (cursor !== undefined);
+  return ok(users);
+}
+
+async function whyBlockStays(
+  { agent }: Context,
+  address: string,
+  user: ClusterAddress | undefined,
+): Promise<string | undefined> {
+  if (user) return `which node ${nameOrId(user.node)} uses; import the row there`;
+  const detail = await agent.showClusterAddress(address);
+  if (!detail.ok) return `which cannot be checked: ${detail.error.message}`;
+  const { missing, holdDownLeftMs, holdDownExtended } = detail.value;
+  if (missing) return `which cannot be checked: ${missingText(missing)}`;
+  return holdDownLeftMs !== undefined || holdDownExtended ? 'which is in hold-down' : undefined;
+}

@@ -1,0 +1,104 @@
+/** Compares the rows of an import with each other, and with the durable allocations that exist. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
+import { parseRequested } from '@hedgerow/core/book';
+import type { Pool } from '@hedgerow/core/pool';
+import type { DurableAllocation } from '../../contract/durable.ts';
+import type { DurableConflict } from '../../contract/durableFiles.ts';
+import type { NumberedRow } from '../../support/durableFile/rows.ts';
+import { checkHolderName } from '../../support/holderNames.ts';
+import { eachInTurns } from '../../support/turns.ts';
+
+/** A row whose address is valid, canonical and in a pool. */
+export interface Addition extends Omit<NumberedRow, 'pool'> {
+  readonly pool: Pool;
+  readonly parsed: Address;
+}
+
+interface Plan {
+  readonly additions: Addition[];
+  readonly conflicts: DurableConflict[];
+  unchanged: number;
+}
+
+/** A name with its address. `row` is absent if the allocation already exists. */
+interface Assignment {
+  readonly name: string;
+  readonly address: string;
+  readonly row?: number;
+}
+
+/** Sorts the rows into additions, conflicts, and those that repeat an allocation or an earlier row. */
+export async function planImport(
+  rows: readonly NumberedRow[],
+  pools: readonly Pool[],
+  existing: readonly DurableAllocation[],
+): Promise<Plan> {
+  const plan: Plan = { additions: [], conflicts: [], unchanged: 0 };
+  const byAddress = new Map<string, Assignment>();
+  const byName = new Map<string, Assignment>();
+  function remember(pool: string, assignment: Assignment): void {
+    byAddress.set(assignment.address, assignment);
+    byName.set(`${pool} ${assignment.name}`, assignment);
+  }
+  function add(addition: Addition): Result<void> {
+    const { name, address, pool } = addition;
+    const holder = byAddress.get(address);
+    if (holder?.name === name) {
+      plan.unchanged += 1;
+      return ok(undefined);
+    }
+    const checked = checkHolderName(name);
+    if (!checked.ok) return checked;
+    // A holder whose name was lost may be this name. `findObstacles` compares their hashes.
+    if (holder?.name)
+      return refuse('taken', `${address} belongs to "${holder.name}" ${sourceOf(holder)}`);
+    const held = byName.get(`${pool.name} ${name}`);
+    if (held)
+      return refuse(
+        'held',
+        `the name has ${held.address} ${sourceOf(held)}, so it cannot also have ${address} of the same pool`,
+      );
+    remember(pool.name, addition);
+    plan.additions.push(addition);
+    return ok(undefined);
+  }
+  await eachInTurns(existing, ({ pool, name = '', address }) => remember(pool, { name, address }));
+  await eachInTurns(rows, (row) => {
+    const located = locate(row, pools);
+    const added = located.ok ? add(located.value) : located;
+    if (!added.ok) plan.conflicts.push(conflictOf(row, added.error.message));
+  });
+  return plan;
+}
+
+/** Reports why a row cannot be imported. */
+export function conflictOf(
+  { row, name, address }: NumberedRow | Addition,
+  message: string,
+): DurableConflict {
+  return { row, name, address, message };
+}
+
+function sourceOf({ row }: Assignment): string {
+  return row === undefined ? 'already' : `in row ${row}`;
+}
+
+function locate(row: NumberedRow, pools: readonly Pool[]): Result<Addition> {
+  if (row.address === '') return refuse('bad-request', 'the address is missing');
+  const parsed = parseRequested(row.address.trim());
+  if (!parsed.ok) return parsed;
+  const address = formatAddress(parsed.value);
+  const pool = pools.find(({ prefix }) => contains(prefixOf(prefix), parsed.value));
+  if (pool === undefined)
+    return refuse(
+      'outside',
+      `${address} is not in pool ${pools.map(({ name }) => name).join(' or ')}`,
+    );
+  if (row.pool !== '' && row.pool !== pool.name)
+    return refuse(
+      'outside',
+      `${address} is in pool ${pool.name}, but the row names pool "${row.pool}"`,
+    );
+  return ok({ ...row, address, pool, parsed: parsed.value });
+}

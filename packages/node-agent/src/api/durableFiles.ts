@@ -1,0 +1,45 @@
+/** Operations on files of durable allocations. */
+import { ok } from '@hedgerow/core';
+import * as z from 'zod';
+import type {
+  DurableExportOptions,
+  DurableImportOptions,
+  DurableImportReport,
+} from '../contract/durableFiles.ts';
+import type { Handlers, Route } from './operation.ts';
+
+interface DurableFile {
+  /** The text of a JSON or CSV file. */
+  readonly data: string;
+}
+
+/** The routes for files of durable allocations. */
+export interface DurableFileRoutes {
+  'POST /v1/durable/export': Route<Omit<DurableExportOptions, 'signal'>, DurableFile>;
+  'POST /v1/durable/import': Route<
+    DurableFile & Omit<DurableImportOptions, 'signal' | 'encoding'>,
+    DurableImportReport
+  >;
+}
+
+const pools = z.array(z.string()).optional();
+const flag = z.boolean().optional();
+
+/** The handlers of the routes for files of durable allocations. */
+export const durableFiles: Handlers<DurableFileRoutes> = {
+  'POST /v1/durable/export': {
+    id: 'exportDurable',
+    summary: 'The durable allocations as a JSON or CSV file',
+    input: z.strictObject({ format: z.enum(['json', 'csv']).optional(), pools }),
+    async run(agent, options) {
+      const text = await agent.exportDurable(options);
+      return text.ok ? ok({ data: text.value }) : text;
+    },
+  },
+  'POST /v1/durable/import': {
+    id: 'importDurable',
+    summary: 'Allocate the addresses of a file, unless any row conflicts; safe to repeat',
+    input: z.strictObject({ data: z.string(), pools, adopt: flag, dryRun: flag }),
+    run: (agent, { data, ...options }, signal) => agent.importDurable(data, { ...options, signal }),
+  },
+};

@@ -1,0 +1,83 @@
+/** `hedgerow addr export` and `addr import`: files of durable allocations. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { callAgent } from '../../api/index.ts';
+import { decodeFile } from '../../support/durableFile/decode.ts';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { readInputBytes } from '../../support/inputFile.ts';
+import { plural } from '../../support/text.ts';
+import { show } from '../ask.ts';
+import type { Io } from '../io.ts';
+import { collect } from '../options.ts';
+import type { CommandSpec } from './types.ts';
+
+const addrExport: CommandSpec = {
+  group: 'addr',
+  usage: 'export',
+  help: 'print the durable addresses of this node and of all durable=only pools, for a backup or a spreadsheet',
+  setUp: (command) => {
+    command
+      .option('--format <format>', 'json or csv', 'json')
+      .option('--pool <name>', 'export only this pool; repeatable', collect);
+  },
+  run: async ({ command, config, io }) => {
+    const { format, pool } = command.opts<{ format: string; pool?: string[] }>();
+    if (format !== 'json' && format !== 'csv')
+      return refuse('usage', `--format takes json or csv, not "${format}".`);
+    if (format === 'csv' && config.json)
+      return refuse('usage', 'Use either --json or --format csv.');
+    const file = await callAgent(config.run, 'POST /v1/durable/export', { format, pools: pool });
+    if (file.ok) (io.verbatim ?? io.out)(file.value.data.trimEnd());
+    return file;
+  },
+};
+
+interface ImportFlags {
+  readonly pool?: string[];
+  readonly adopt?: boolean;
+  readonly dryRun?: boolean;
+  readonly encoding?: string;
+}
+
+const addrImport: CommandSpec = {
+  group: 'addr',
+  usage: 'import <file>',
+  help: 'allocate the durable addresses of a JSON or CSV file ("-" for standard input), unless any row conflicts; safe to repeat',
+  setUp: (command) => {
+    command
+      .option('--pool <name>', 'refuse addresses outside this pool; repeatable', collect)
+      .option('--adopt', 'confirm that the named devices already use these addresses')
+      .option('--dry-run', 'report conflicts, and change nothing')
+      .option(
+        '--encoding <name>',
+        'the encoding of a file that is not Unicode, such as windows-1252',
+      );
+  },
+  run: async (context) => {
+    const { command, config, io } = context;
+    const { pool, adopt, dryRun, encoding } = command.opts<ImportFlags>();
+    const bytes = await read(command.args[0] ?? '', io);
+    if (!bytes.ok) return bytes;
+    const text = decodeFile(bytes.value, encoding);
+    if (!text.ok) return text;
+    const body = { data: text.value, pools: pool, adopt, dryRun };
+    return show(
+      context,
+      callAgent(config.run, 'POST /v1/durable/import', body),
+      ({ added, unchanged }) =>
+        `${dryRun ? 'would import' : 'imported'} ${plural(added, 'address')}; ${unchanged} unchanged`,
+    );
+  },
+};
+
+async function read(path: string, { piped }: Io): Promise<Result<Buffer>> {
+  try {
+    if (path !== '-') return ok(readInputBytes(path, 'address list'));
+    if (piped) return ok(await piped('address list'));
+    return refuse('usage', 'Standard input is a terminal. Pipe the file to it, or name the file.');
+  } catch (error) {
+    return refuse('usage', `Cannot read ${path}: ${fileErrorText(error)}.`);
+  }
+}
+
+/** The commands of this file, in the order of the help. */
+export const durableFileCommands: readonly CommandSpec[] = [addrExport, addrImport];

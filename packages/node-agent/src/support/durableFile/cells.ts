@@ -1,0 +1,25 @@
+/**
+ * Writes names so that a spreadsheet keeps them as text, and reads them back exactly. Exported files depend on these rules, so a
+ * later release must still read every cell that they produce.
+ */
+import { nameOfLabel } from '../holderNames.ts';
+import { escapeInvisible } from '../text.ts';
+
+/** A spreadsheet may turn these into formulas, numbers, truth values or dates. */
+const convertible = [
+  /^\P{L}/u,
+  /^(true|false|wahr|falsch|vrai|faux|verdadero|falso)$/i,
+  /^(jan|ene|f[eé][bv]|m[aä]r|a[pbv]r|ma[iy]|ju[iln]|aug|ago|aoû|sep|o[ck]t|nov|d[eéi][cz])\p{L}*[-\d.,/: ]+$/iu,
+];
+
+/** The cell for a name: a JSON string if part of the name is invisible, and with a leading apostrophe if it could be converted. */
+export function cellOf(name: string): string {
+  if (escapeInvisible(name.trim()) !== name) return escapeInvisible(JSON.stringify(name));
+  return convertible.some((pattern) => pattern.test(name)) ? `'${name}` : name;
+}
+
+/** The inverse of `cellOf`. A cell that `cellOf` never writes, such as `'t Hooft`, is the name itself. */
+export function nameOfCell(cell: string): string {
+  const name = cell.startsWith("'") ? cell.slice(1) : nameOfLabel(cell);
+  return cellOf(name) === cell ? name : cell;
+}

@@ -1,0 +1,22 @@
+/** The files of `addr export` and `addr import`. Every name survives a round trip through either format. */
+import type { Result } from '@hedgerow/core';
+import { inTurns } from '../turns.ts';
+import { formatCsv, parseCsv } from './csv.ts';
+import { decodeFile } from './decode.ts';
+import { formatJson, parseJson } from './json.ts';
+import type { NumberedRow, Row } from './rows.ts';
+
+/** Returns the text of a file. Its only control characters are line feeds, so it is safe to print. */
+export function formatFile(rows: readonly Row[], format: 'json' | 'csv'): Promise<string> {
+  return inTurns(format === 'csv' ? formatCsv(rows) : formatJson(rows));
+}
+
+/** Reads a file of either format, without checking its names and addresses. Codes: `bad-file`, `bad-option`. */
+export async function parseFile(
+  data: string | Uint8Array,
+  encoding?: string,
+): Promise<Result<readonly NumberedRow[]>> {
+  const text = decodeFile(data, encoding);
+  if (!text.ok) return text;
+  return /^\s*[[{]/.test(text.value) ? parseJson(text.value) : parseCsv(text.value);
+}
