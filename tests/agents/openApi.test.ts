@@ -106,6 +106,7 @@ it('every route answers as the document says', async () => {
   await call('POST /v1/durable/export', { format: 'csv' });
   await call('POST /v1/durable/import', { data: '[]' });
   await call('GET /v1/durable');
+  await call('POST /v1/durable/find', { name: 'a/b' });
   await call('POST /v1/durable/release', { name: 'a/b' });
   await call('GET /v1/run-dir/loss');
   await call('POST /v1/run-dir/loss', { ignoreBlind: true });

@@ -96,6 +96,14 @@ export const waitingExamples: Examples<WaitingArguments> = {
     'offline-clock': [{ time: '2026-03-02T09:15:07Z' }],
   },
   storage: { retrying: [{}] },
+  names: {
+    'no-quorum': [{ members }],
+    census: [{ members }],
+    lost: [{ members }],
+    unverified: [{}],
+    storage: [{ detail }],
+    leaving: [{}],
+  },
   quorum: {
     unreachable: [
       { ...counts, allocation: 'continues', limitMs: 43_200_000 },
@@ -167,6 +175,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
     cooldown: [{ ...block, seconds: 22 }],
     unwritable: [{ detail }],
     unsafe: [{ path: '/run/hedgerow', detail }],
+    absent: [{ pool }],
     'records-lost': [{}],
     'old-boot': [{ path: '/run/hedgerow/old-5c1e', detail }],
   },

@@ -91,6 +91,7 @@ export type {
   PoolStatus,
   PoolUse,
   RecoveryStatus,
+  SharedNamesStatus,
   Status,
   StatusAdvice,
   StatusAlarm,

@@ -86,7 +86,7 @@ export function rangeWarnings({ disabled: _, ...pool }: Pool): readonly string[]
     warnings.push(
       'no address is left for automatic allocation, so every container must request one',
     );
-  if (book.statics !== undefined && pool.blockLength < bits) {
+  if (book.statics !== undefined && pool.blockLength < bits && !pool.durable) {
     warnings.push(
       `its ${countSpans(book.statics)} static addresses lie in blocks of /${pool.blockLength}, and while a container uses a block, other nodes cannot allocate from it; ` +
         `to request any static address on any node, use a pool with block=${bits}`,

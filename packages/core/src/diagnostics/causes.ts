@@ -27,6 +27,7 @@ const afterRemoval: ReadonlySet<string> = new Set<keyof WaitingArguments>([
   'connection',
   'space',
   'acknowledgement',
+  'names',
 ]);
 
 function isEffect({ code, cause, args = {} }: Reported, present: Present): boolean {

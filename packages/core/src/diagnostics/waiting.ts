@@ -62,6 +62,14 @@ export interface WaitingArguments {
   storage: { retrying: None };
   /** `limitMs`: how long a node allocates after it last confirmed its blocks. */
   quorum: { unreachable: Quorum & { readonly allocation: Allocation; readonly limitMs: number } };
+  names: {
+    'no-quorum': Members;
+    census: Members;
+    lost: Members;
+    unverified: None;
+    storage: Detail;
+    leaving: None;
+  };
   guardians: { unreachable: Members; connecting: Members };
   connection: {
     failed: Detail & { readonly target: string; readonly fault: string };
@@ -116,6 +124,7 @@ export interface WaitingArguments {
     cooldown: Block & { readonly seconds: number };
     unwritable: Detail;
     unsafe: Detail & { readonly path: string };
+    absent: { readonly pool: string };
     'records-lost': None;
     'old-boot': Detail & { readonly path: string };
   };
@@ -295,6 +304,30 @@ export const waits: Catalogue<WaitingArguments> = {
     messages: {
       unreachable: ({ quorum, guardians, reachable, allocation, limitMs }) =>
         `no quorum: this node reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocations[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status\` lists as not connected`,
+    },
+  },
+  names: {
+    title: 'The names of durable=only pools cannot change',
+    severity: 'warning',
+    impact:
+      'Names keep their addresses, but this node may refuse calls, and its list may be stale.',
+    steps: [
+      'Start the members that the message names, or repair the network.',
+      'Forget each member that is permanently off. If that was a majority, import the latest export afterwards.',
+    ],
+    runbook: 'docs/runbooks/lost-quorum.md#names-of-durable-pools',
+    messages: {
+      'no-quorum': ({ members }) =>
+        `the durable=only pools have no quorum, so this node refuses changes and its list is stale${toStart(members)}`,
+      census: ({ members }) =>
+        `the table of the durable=only pools is being created or recovered, which needs every member${toStart(members)}`,
+      lost: () =>
+        'most members that stored the names of the durable=only pools are gone: run `hedgerow addr import FILE` with the latest export to recover them',
+      unverified: () =>
+        'recent names of the durable=only pools may be lost, so only requested addresses are allocated: run `hedgerow addr import FILE` with the addresses that devices use',
+      storage: ({ detail }) => `this node cannot store durable names: ${detail}`,
+      leaving: () =>
+        'another member must take over the vote of this node on the durable=only pools before it leaves',
     },
   },
   guardians: {
@@ -520,6 +553,8 @@ export const waits: Catalogue<WaitingArguments> = {
       unwritable: ({ detail }) => detail,
       unsafe: ({ path, detail }) =>
         `containers get no addresses here: the run directory ${path} ${detail}`,
+      absent: ({ pool }) =>
+        `this agent started without a run directory, so it does not serve the new pool ${pool}: restart it with \`runDir\` set to a directory that it may write to`,
       'records-lost': () =>
         'attachment records were deleted from the run directory, so their addresses stay allocated until the next reboot. To release them sooner, stop all containers on this node and run `hedgerow run-dir accept-loss`',
       'old-boot': ({ path, detail }) =>
@@ -624,3 +659,7 @@ export const waits: Catalogue<WaitingArguments> = {
     },
   },
 };
+
+function toStart(members: readonly string[]): string {
+  return members.length === 0 ? '' : `: start or reconnect ${names(members)}`;
+}

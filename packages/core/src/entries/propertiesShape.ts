@@ -26,10 +26,11 @@ export function propertiesProblem(pool: unknown, properties: unknown): Problem {
 /** What is wrong with the shape of a complete pool definition. `checkPool` checks whether its values are consistent. */
 export function wholePoolProblem(pool: unknown): Problem {
   if (!isFields(pool)) return 'the pool is not a map';
-  const { name, prefix, blockLength, subnet, ownsExcluded, ...properties } = pool;
+  const { name, prefix, blockLength, subnet, durable, ownsExcluded, ...properties } = pool;
   if (!isCanonicalPrefix(prefix)) return 'the prefix of the pool is not a canonical CIDR prefix';
   if (!isWhole(blockLength, 1, 128)) return 'the block length of the pool is out of bounds';
   if (subnet !== 'pool' && subnet !== 'block') return 'the subnet is neither of pool nor of block';
+  if (Object.hasOwn(pool, 'durable') && durable !== 'only') return 'durable is not "only"';
   if (Object.hasOwn(pool, 'ownsExcluded') && ownsExcluded !== true)
     return 'ownsExcluded is not true';
   if (Object.values(properties).includes(null)) return 'a property of the pool has no value';

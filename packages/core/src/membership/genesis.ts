@@ -44,6 +44,7 @@ const genesisShape: z.ZodType<Genesis> = z.strictObject({
         prefix: cidr,
         blockLength: z.int().min(1).max(128),
         subnet: z.enum(['pool', 'block']),
+        durable: z.literal('only').exactOptional(),
         // Absent properties stay absent, so a genesis from before they existed keeps its bytes and its cluster id.
         ...propertySchemas<Pick<Pool, PropertyName>>(({ schema }) => schema.exactOptional()),
       }),

@@ -15,7 +15,7 @@ import {
 } from '../address/index.ts';
 import { wrongKind } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
-import { piecesProblem, propertyProblem } from './properties.ts';
+import { onlyForContainers, piecesProblem, propertyProblem } from './properties.ts';
 import type { Pool } from './types.ts';
 import { watermarksProblem } from './watermarks.ts';
 
@@ -72,6 +72,10 @@ export function checkPool(pool: Pool): Result<Pool, PoolRefusal> {
   if (pool.subnet !== 'pool' && pool.subnet !== 'block') {
     return badPool(pool.name, 'subnet must be "pool" or "block"');
   }
+  if (pool.durable !== undefined && pool.durable !== 'only')
+    return badPool(pool.name, 'durable must be "only"');
+  if (pool.durable && pool.subnet === 'block')
+    return badPool(pool.name, onlyForContainers('subnet=block'));
   const wrong =
     propertyProblem(pool, parsed.value) ?? watermarksProblem(pool) ?? piecesProblem(pool);
   return wrong === undefined ? ok(pool) : badPool(pool.name, wrong);
@@ -94,6 +98,14 @@ export function badPool(name: string, problem: string): Result<never, PoolRefusa
   return refuse('bad-pool', `pool ${quote(name)}: ${problem}`);
 }
 
+/** The refusal of a migration into a `durable=only` pool. */
+export function refuseFence(): Result<never, PoolRefusal> {
+  return refuse(
+    'bad-pool',
+    'A durable=only pool has no migration fence. Record the existing addresses with "hedgerow addr import" before you allocate new ones. Nothing was changed.',
+  );
+}
+
 /** Warnings about pools that are valid, but may not behave as the operator intends. */
 export function poolWarnings(pools: readonly Pool[]): readonly string[] {
   return pools.flatMap((pool) =>
@@ -101,7 +113,8 @@ export function poolWarnings(pools: readonly Pool[]): readonly string[] {
   );
 }
 
-function warningsOf({ prefix, blockLength, subnet }: Pool): readonly string[] {
+function warningsOf({ prefix, blockLength, subnet, durable }: Pool): readonly string[] {
+  if (durable) return [];
   const warnings: string[] = [];
   const { family, length } = prefixOf(prefix);
   const bits = bitsOf(family);

@@ -13,7 +13,7 @@ import { wrongKind } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import { fittedBlockLength, largeBlockLength } from './blockSize.ts';
 import { badPool, checkPool, type PoolRefusal } from './pool.ts';
-import { propertyProblem, withProperties } from './properties.ts';
+import { onlyForContainers, propertyProblem, withProperties } from './properties.ts';
 import { parseSettings, poolSettings, splitSettings } from './settings.ts';
 import { poolProperties } from './table.ts';
 import type { Pool, Properties } from './types.ts';
@@ -21,7 +21,7 @@ import { watermarksProblem } from './watermarks.ts';
 
 /**
  * Parses `NAME=CIDR`, followed by comma-separated settings, as in `lan=192.0.2.0/24,gateway=192.0.2.254`. The settings
- * are `block=LEN`, `subnet=pool|block` and the keys of `propertyKeys`; `hedgerow init --help` describes them.
+ * are `block=LEN`, `subnet=pool|block`, `durable=only` and the keys of `propertyKeys`; `hedgerow init --help` describes them.
  * `lan=192.0.2.200-192.0.2.250/24` is short for the /24 with that `range`. `subnet` defaults to `pool`. `block`
  * defaults to a size that fits the usable addresses: from single addresses for up to 256 of them, to /26 or /122 for a
  * large pool.
@@ -37,6 +37,8 @@ export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
     subnet,
     ...properties,
   });
+  if (blockLength !== undefined && properties.durable)
+    return badPool(name, onlyForContainers('block'));
   if (blockLength !== undefined) return checkPool(sized(blockLength));
   const large = sized(largeBlockLength({ prefix }));
   // Validate without `reserve-blocks` first, because its limit depends on the block size, which is not chosen yet.
@@ -123,7 +125,7 @@ function networkOf(text: string): Result<Prefix> {
 export const propertyKeys: readonly string[] = poolProperties.map(({ key }) => key);
 
 /** Settings that cannot be changed, because the nodes' blocks and the containers' subnets depend on them. */
-export const fixedKeys: readonly string[] = ['name', 'prefix', 'block', 'subnet'];
+export const fixedKeys: readonly string[] = ['name', 'prefix', 'block', 'subnet', 'durable'];
 
 /**
  * Parses changes to this pool, each written as in `parsePoolSpec`. `exclude=` replaces all exclusions; `exclude+=CIDR`

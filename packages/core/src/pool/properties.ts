@@ -2,7 +2,7 @@
 import { formatPrefix, type Prefix, prefixOf, subtract } from '../address/index.ts';
 import { fittedBlockLength, largeBlockLength } from './blockSize.ts';
 import { poolProperties } from './table.ts';
-import type { Pool, Properties } from './types.ts';
+import type { Pool, Properties, PropertyName } from './types.ts';
 
 /** Maximum prefixes into which exclusions may split a new pool. Each becomes a holding in a register. */
 const maxPieces = 256;
@@ -13,11 +13,30 @@ export function withProperties(pool: Pool, properties: Properties): Pool {
   return Object.fromEntries(said) as unknown as Pool;
 }
 
+/** The properties that concern blocks or containers, which a `durable=only` pool does not have. */
+const containerProperties: ReadonlySet<PropertyName> = new Set([
+  'zone',
+  'restMs',
+  'stickyMs',
+  'quota',
+  'lowFree',
+  'highFree',
+  'reserveBlocks',
+]);
+
+/** Explains why a `durable=only` pool cannot have this setting. */
+export function onlyForContainers(setting: string): string {
+  return `${setting} does not apply with durable=only, because such a pool has no blocks and no containers, and reuses a released address last; omit it`;
+}
+
 /** The first problem with a property of this pool, or undefined. `prefix` is the pool's validated prefix. */
 export function propertyProblem(pool: Pool, prefix: Prefix): string | undefined {
   for (const property of poolProperties) {
     const value = pool[property.field];
-    const problem = value === undefined ? undefined : property.problem(value, prefix, pool);
+    if (value === undefined) continue;
+    if (pool.durable && containerProperties.has(property.field))
+      return onlyForContainers(property.alias ?? property.key);
+    const problem = property.problem(value, prefix, pool);
     if (problem !== undefined) return problem;
   }
   return undefined;

@@ -33,6 +33,13 @@ const layout: readonly Setting[] = [
     parse: (text) =>
       /^(pool|block)$/i.test(text) ? ok(text.toLowerCase()) : invalid(text, 'subnet=pool'),
   },
+  {
+    key: 'durable',
+    field: 'durable',
+    form: 'only',
+    help: 'serve no containers, only durable names that all members share',
+    parse: (text) => (/^only$/i.test(text) ? ok('only') : invalid(text, 'durable=only')),
+  },
 ];
 
 /** All settings that may follow the prefix in the definition of a new pool. */

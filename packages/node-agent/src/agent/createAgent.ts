@@ -6,7 +6,7 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { BlockUsage } from '@hedgerow/core/cluster';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
-import { endAddNotes } from '../rundir/index.ts';
+import { endAddNotes, noBootId } from '../rundir/index.ts';
 import { openState } from '../store/index.ts';
 import { nextTurn } from '../support/turns.ts';
 import { agentHandle } from './operations/handle.ts';
@@ -27,6 +27,7 @@ import { watchNames } from './tasks/names.ts';
 import { createOwnerHints } from './tasks/ownerHints.ts';
 import { answerRequests, repeatKeys } from './tasks/peerMessages.ts';
 import { probeHoldDowns } from './tasks/probeHoldDowns.ts';
+import { replicateNames } from './tasks/sharedNames.ts';
 import { sweepProbes } from './tasks/sweepProbes.ts';
 import { createTelling } from './tasks/telling.ts';
 import { watchHost } from './tasks/watchHost.ts';
@@ -123,6 +124,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.lan,
     tasks.names,
     tasks.durable,
+    replicateNames(parts, tasks),
     tasks.effects,
     { start: boot },
     // The following tasks need a reducer that has started.
@@ -152,7 +154,7 @@ async function stopParts(parts: Parts, why?: string): Promise<void> {
   shell.stop();
   parts.tasks.kernel.stop?.();
   runDirectory.stop(why);
-  endAddNotes(placeOf(parts));
+  if (parts.bootId !== noBootId) endAddNotes(placeOf(parts));
   await routes?.stop();
   await transport.stop();
   lateStore.flush();

@@ -1,6 +1,11 @@
 /** Operations on durable allocations. */
 import * as z from 'zod';
-import type { DurableAllocation, DurableSelector } from '../contract/durable.ts';
+import type {
+  DurableAllocation,
+  DurableList,
+  DurableQuery,
+  DurableSelector,
+} from '../contract/durable.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 
 interface Request {
@@ -15,7 +20,8 @@ interface Request {
 export interface DurableRoutes {
   'GET /v1/durable': Route<Nothing, readonly DurableAllocation[]>;
   'POST /v1/durable': Route<Request, readonly DurableAllocation[]>;
-  'POST /v1/durable/release': Route<DurableSelector, readonly DurableAllocation[]>;
+  'POST /v1/durable/find': Route<Omit<DurableQuery, 'signal'>, DurableList>;
+  'POST /v1/durable/release': Route<Omit<DurableSelector, 'signal'>, readonly DurableAllocation[]>;
 }
 
 const text = z.string();
@@ -24,7 +30,7 @@ const text = z.string();
 export const durable: Handlers<DurableRoutes> = {
   'GET /v1/durable': {
     id: 'listDurable',
-    summary: 'The durable allocations of this node',
+    summary: 'The durable allocations of this node and of the durable=only pools',
     input: nothing,
     run: (agent) => agent.listDurable(),
   },
@@ -46,6 +52,17 @@ export const durable: Handlers<DurableRoutes> = {
         ...(fallbackPools && { fallbackPools }),
         ...(adopt && { adopt }),
       }),
+  },
+  'POST /v1/durable/find': {
+    id: 'findDurable',
+    summary: 'Look up durable allocations by name, address or pool; changes nothing',
+    input: z.strictObject({
+      name: text.optional(),
+      pools: z.array(text).optional(),
+      address: text.optional(),
+      allowStale: z.boolean().optional(),
+    }),
+    run: (agent, query) => agent.findDurable(query),
   },
   'POST /v1/durable/release': {
     id: 'releaseDurable',

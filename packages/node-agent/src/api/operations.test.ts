@@ -47,6 +47,7 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
     'allocateDurable',
     [{ name: 'a/b', pools: ['lan'], requested: [] }],
   ],
+  ['POST /v1/durable/find', { name: 'a/b' }, 'findDurable', [{ name: 'a/b' }]],
   ['POST /v1/durable/release', { name: 'a/b' }, 'releaseDurable', [{ name: 'a/b' }]],
   [
     'POST /v1/durable/import',

@@ -2,6 +2,7 @@
  * Guards `init` and `join` against containers that still have addresses of an earlier cluster. Such a cluster leaves its
  * allocations in the run directory. A new cluster divides the pool afresh, and would allocate the same addresses on other nodes.
  */
+import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import { listAttachments, ownerText, podOf, readAgentFile, runPlace } from '@hedgerow/core/claims';
@@ -36,7 +37,7 @@ export function ignoresLive(command: Command | undefined): boolean {
 
 /** Refuses pools that contain a live allocation of this machine. Codes: `live-addresses`, `run-directory`. */
 export function checkBeforeInit({ config, command }: Place, pools: readonly Pool[]): Result<void> {
-  if (isExempt({ config, command })) return ok(undefined);
+  if (isExempt({ config, command }) || pools.every((pool) => pool.durable)) return ok(undefined);
   const live = liveAllocations(config.run);
   if (!live.ok) return live;
   const inside = insidePools(live.value, pools);
@@ -76,7 +77,9 @@ export function checkBeforeJoin({ config, command }: Place, token: string): Resu
  * Warns of containers on this machine that have addresses in the new pools, from any allocator. It also warns of
  * containers that it cannot inspect.
  */
-export async function liveWarnings(pools: readonly Pool[]): Promise<readonly string[]> {
+export async function liveWarnings(all: readonly Pool[]): Promise<readonly string[]> {
+  const pools = all.filter((pool) => !pool.durable);
+  if (pools.length === 0) return [];
   const { addresses, unseen } = await addressesSeen();
   const live = addresses.map(({ address, path }) => ({ address, holder: path ?? 'a container' }));
   const warnings = pools.flatMap((pool) => {
@@ -129,6 +132,8 @@ function isExempt({ config, command }: Place): boolean {
  * Lists the allocations in the run directory, except those whose namespace was seen once and has since been removed.
  */
 function liveAllocations(runDir: string): Result<readonly LiveAddress[]> {
+  // A system without /proc has no boot id, and so no agent has served containers on it.
+  if (!existsSync('/proc/self')) return ok([]);
   const place = runPlace(runDir, readBootId());
   if (place === undefined) return ok([]);
   const found = listAttachments(nodeFiles, place);

@@ -70,7 +70,7 @@ export function strandingNotes(pools: readonly Pool[]): readonly string[] {
   return pools.flatMap((pool) => {
     const { addresses, blocks, size } = measure(pool);
     const most = Math.min(size, addresses) - 1;
-    if (most < 1 || addresses >= smallPool || pool.subnet === 'block') return [];
+    if (pool.durable || most < 1 || addresses >= smallPool || pool.subnet === 'block') return [];
     const lie = `its ${addresses} usable addresses lie in ${blocks === 1 ? 'one block' : `${blocks} blocks`} of /${pool.blockLength}`;
     const nodes = blocks === 1 ? 'one node' : `${blocks} nodes`;
     const bits = bitsOf(bookPool(pool).prefix.family);
@@ -80,11 +80,13 @@ export function strandingNotes(pools: readonly Pool[]): readonly string[] {
   });
 }
 
-/** Warns where pools overlap networks of this host. A check that cannot run is a warning too. */
+/** Warns where pools for containers overlap networks of this host. A check that cannot run is a warning too. */
 export async function hostWarnings(
-  pools: readonly Pool[],
+  all: readonly Pool[],
   areMigrating = false,
 ): Promise<readonly string[]> {
+  const pools = all.filter((pool) => !pool.durable);
+  if (pools.length === 0) return [];
   const { hostRoutes, neighbourhood, overlapWarnings } = await import('../host/routes/index.ts');
   try {
     const migrating = areMigrating ? pools.map(({ name }) => name) : [];

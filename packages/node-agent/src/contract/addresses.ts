@@ -79,6 +79,8 @@ export interface AddressDetail {
   readonly address: string;
   /** The pool that contains the address. Absent if no pool does. */
   readonly pool?: string;
+  /** Present in a `durable=only` pool, whose addresses have neither a block nor an owner. */
+  readonly durableOnly?: true;
   readonly block?: Cidr;
   /** The state of the address's block on this node. */
   readonly blockState?: 'open' | 'draining' | 'absent';

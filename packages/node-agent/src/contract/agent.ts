@@ -24,7 +24,7 @@ import type { TokenMethods } from './tokens.ts';
 export interface AgentOptions {
   /** Absolute path of the directory with the key, genesis and database. `initCluster` or `joinCluster` creates it. */
   readonly stateDir: string;
-  /** Absolute path of the directory that the agent shares with CNI plugins. Default: `/run/hedgerow`. */
+  /** Absolute path of the directory that the agent shares with CNI plugins. Default: `/run/hedgerow`, or none if all pools have `durable=only`. */
   readonly runDir?: string;
   /** Serves the local API on `api.sock` in `runDir`, so that `hedgerow` commands reach this agent. Default: false. */
   readonly api?: boolean;

@@ -8,6 +8,8 @@ import type { NamedMember } from './members.ts';
 export interface MissingMember extends NamedMember {
   /** `too-old`: it runs 0.1.2 or earlier. `unconfirmed`: it does not confirm that it owns the space. `pending`: ask again. */
   readonly reason: 'unreachable' | 'too-old' | 'invalid-reply' | 'unconfirmed' | 'pending';
+  /** Present if the member is this node, and no quorum has confirmed its names of `durable=only` pools. */
+  readonly stale?: true;
 }
 
 /** An address, with the holder and the remaining times that its owner reports. */
@@ -24,7 +26,7 @@ export interface ClusterAddress extends AddressReport {
   readonly unowned?: true;
 }
 
-/** Some allocations of up to 16 members. A page may be empty although more follow. */
+/** Some allocations of up to 16 members. A page may be empty although more follow. The names of `durable=only` pools form the last page. */
 export interface AddressPage {
   readonly addresses: readonly ClusterAddress[];
   readonly missing: readonly MissingMember[];

@@ -22,7 +22,12 @@ const reasons: Readonly<Record<MissingMember['reason'], string>> = {
   pending: 'has not replied yet (ask again)',
 };
 
+/** Says why the names of `durable=only` pools may be out of date. */
+export const staleText =
+  'this node reaches no quorum, so its names of durable=only pools are stale';
+
 /** Says why a member's addresses are unknown, such as `birch did not reply`. */
 export function missingText(missing: MissingMember): string {
+  if (missing.stale) return staleText;
   return `${nameOrId(missing)} ${reasons[missing.reason]}`;
 }

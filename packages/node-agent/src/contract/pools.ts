@@ -12,6 +12,8 @@ export interface PoolReport {
   readonly prefix: Cidr;
   readonly blockLength: number;
   readonly subnet: 'pool' | 'block';
+  /** Present if the pool serves no containers, and its durable names belong to the cluster. */
+  readonly durable?: 'only';
   /** The prefixes that the pool had before it grew, the earliest first. Absent if it never did. */
   readonly grownFrom?: readonly Cidr[];
   /** The containers' gateway, or `none`. Absent if each block has its own, or if the pool has only one address. */

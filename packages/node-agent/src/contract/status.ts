@@ -30,6 +30,8 @@ export interface Status {
   readonly routes: 'none' | 'host-gw' | 'vxlan' | 'export';
   /** The state of the tunnel. Present only with `routes: vxlan`. */
   readonly tunnel?: TunnelStatus;
+  /** Present if the cluster has `durable=only` pools, which `pools` does not list. */
+  readonly sharedNames?: SharedNamesStatus;
   /** `stopped` is reported only by an embedded agent after it has stopped. */
   readonly state: Phase | 'stopped';
   readonly pools: readonly PoolStatus[];
@@ -392,4 +394,20 @@ export interface StatusMethods {
    * stops.
    */
   takeAdds(): readonly AddNote[];
+}
+
+/** This node's replica of the names in `durable=only` pools. */
+export interface SharedNamesStatus {
+  /** Calls succeed only while it is `serving`. Otherwise the waiting code `names` says what to do. */
+  readonly state: 'serving' | 'no-quorum' | 'census' | 'lost';
+  /** The member that orders the changes. */
+  readonly leader?: MemberId;
+  /** The members of which a majority must store each change. */
+  readonly voters: readonly MemberId[];
+  /** Each pool, with the number of its names that this replica knows. */
+  readonly pools: readonly {
+    readonly name: string;
+    readonly prefix: string;
+    readonly names: number;
+  }[];
 }

@@ -1,3 +1,4 @@
+export { absentRunDirectory, noBootId } from './absent.ts';
 export { endAddNotes, takeAddNotes } from './addNotes.ts';
 export { auditSteps } from './allocationAudit.ts';
 export { AllocationLog } from './allocationLog.ts';

@@ -159,14 +159,16 @@ function expectMigrated(): void {
 }
 
 it('schema 7 gets the table for a checkpoint', () => {
-  alter('DROP TABLE checkpoint; PRAGMA user_version = 7');
+  alter('DROP TABLE checkpoint; DROP TABLE name_log; PRAGMA user_version = 7');
   expectMigrated();
 });
 
 it('schema 6 gets its checksums in one transaction, or stays as it is', () => {
   const dropped = Object.keys(rowSums).map((table) => `ALTER TABLE ${table} DROP COLUMN sum;`);
   const failing = `CREATE TRIGGER failing BEFORE UPDATE ON token_uses BEGIN SELECT raise(FAIL, 'no'); END`;
-  alter(`${dropped.join('')} DROP TABLE checkpoint; PRAGMA user_version = 6; ${failing}`);
+  alter(
+    `${dropped.join('')} DROP TABLE checkpoint; DROP TABLE name_log; PRAGMA user_version = 6; ${failing}`,
+  );
   const before = readFileSync(path);
   expect(codeOf(openStore(stores.directory))).toBe('storage-internal');
   expect(readFileSync(path).equals(before)).toBe(true);
@@ -191,4 +193,17 @@ it('only a damaged state is set aside, and an interrupted move is finished', () 
   must(setAside(directory, damaged));
   expect(readdirSync(folder).sort()).toEqual(['hedgerow.db', 'hedgerow.db-wal', 'key']);
   expect([checkUnused(directory).ok, existsSync(`${path}-wal`)]).toEqual([true, false]);
+});
+
+it('a database of schema 9 gains the name log, which is read in pages and checked', () => {
+  alter('DROP TABLE name_log; PRAGMA user_version = 9');
+  const store = stores.open();
+  expect(everything(store)).toEqual(written);
+  must(store.persistNameLog(new Map(Object.entries({ c: '3', a: '1', b: '2', d: '4' }))));
+  must(store.persistNameLog(new Map([['b', undefined]])));
+  stores.close(store);
+  alter("UPDATE name_log SET value = '5' WHERE key = 'd'");
+  const reopened = stores.open();
+  expect(Object.fromEntries(must(reopened.loadNameLog('', 2)))).toEqual({ a: '1', c: '3' });
+  expect(codeOf(reopened.loadNameLog('c', 2))).toBe('storage-corrupt');
 });

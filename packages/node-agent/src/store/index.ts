@@ -16,6 +16,6 @@ export {
   prepareKey,
   type State,
 } from './state.ts';
-export { checkStateDirectory, prepareStateDirectory } from './stateDirectory.ts';
+export { checkPrivate, checkStateDirectory, prepareStateDirectory } from './stateDirectory.ts';
 export { databasePath, openStore } from './store.ts';
 export type { KnownToken, NewStore, Store, TokenUse } from './types.ts';

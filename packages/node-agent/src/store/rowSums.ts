@@ -10,6 +10,7 @@ export const rowSums = {
   updates: 'row_sum(bytes)',
   checkpoint: 'row_sum(bytes, compacted)',
   notes: 'row_sum(name, value)',
+  name_log: 'row_sum(key, value)',
   tokens: 'row_sum(id, invitation, revoked)',
   token_uses: 'row_sum(token, member)',
 } as const;
@@ -53,6 +54,8 @@ export function checkRows(database: DatabaseSync): void {
     'SELECT c.name FROM sqlite_schema t, pragma_table_info(t.name) c WHERE c.name != lower(c.name)';
   if (database.prepare(renamed).get() !== undefined) throw new Damage('a column has a wrong name');
   for (const table of Object.keys(rowSums) as Table[]) {
-    intact(database.prepare(`${selectChecked('sum', table)} WHERE damaged NOT NULL`).get());
+    const damaged = database.prepare(`${selectChecked('sum', table)} WHERE damaged NOT NULL`);
+    // The name log is too long to check in one turn of the event loop. Each start checks it page by page as it loads.
+    if (table !== 'name_log') intact(damaged.get());
   }
 }

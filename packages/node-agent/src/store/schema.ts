@@ -12,8 +12,9 @@ import { rowSums } from './rowSums.ts';
  * - 7: checksums on all rows, instead of only on registers.
  * - 8: the checkpoint.
  * - 9: handovers in registers.
+ * - 10: the name log.
  */
-const schemaVersion = 9;
+const schemaVersion = 10;
 
 /** The checksum column (see rowSums.ts). It has a default, because a schema migration could not add it otherwise. */
 const sum = 'sum INTEGER NOT NULL DEFAULT 0';
@@ -22,6 +23,9 @@ const sum = 'sum INTEGER NOT NULL DEFAULT 0';
 const checkpointTable = `CREATE TABLE checkpoint (
     id INTEGER PRIMARY KEY CHECK (id = 1), bytes BLOB NOT NULL, compacted INTEGER NOT NULL, ${sum}
   ) STRICT;`;
+
+/** The table for this node's copy of the name log, which has the names of `durable=only` pools. */
+const nameLogTable = `CREATE TABLE name_log (key TEXT PRIMARY KEY, value TEXT NOT NULL, ${sum}) STRICT, WITHOUT ROWID;`;
 
 /** The SQL that makes the next schema out of each older one, by the number of the older one. */
 export type Migrations = Readonly<Record<number, string>>;
@@ -41,6 +45,7 @@ const migrations: Migrations = {
   // No table changes. The version only keeps out agents of schema 8, which understand neither a register with a
   // handover nor the feature level that this agent announces.
   8: '',
+  9: nameLogTable,
 };
 
 /** The schema of 0.1.0 (commit 623671a). Its clusters have no authority, so they are imported instead of migrated. */
@@ -64,6 +69,7 @@ export const schema: string = `
   CREATE TABLE updates (id INTEGER PRIMARY KEY, bytes BLOB NOT NULL, ${sum}) STRICT;
   -- the latest checkpoint of the replicated set
   ${checkpointTable}
+  ${nameLogTable}
   -- small things to remember: what this boot published, intents
   CREATE TABLE notes (name TEXT PRIMARY KEY, value TEXT NOT NULL, ${sum}) STRICT, WITHOUT ROWID;
   -- registers that are kept for others, as JSON with the SHA-256 of that text, until their epoch is over

@@ -5,13 +5,14 @@ import {
   chmodSync,
   constants,
   existsSync,
+  lstatSync,
   mkdirSync,
   readdirSync,
   type Stats,
   statSync,
 } from 'node:fs';
-import { dirname } from 'node:path';
-import { geteuid } from 'node:process';
+import { dirname, join } from 'node:path';
+import { geteuid, getgroups } from 'node:process';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { fileErrorText } from '../support/fileErrorText.ts';
 
@@ -22,6 +23,9 @@ export type StateDirectoryFault =
   | 'state-owner'
   | 'state-unwritable'
   | 'state-io';
+
+/** The names of the keys and the database files in a state directory. */
+const secretFiles = /^(key|key\.\w+\.new|prepared-key|authority\.key|hedgerow\.db.*)$/;
 
 /** Advice by error code, for failures that creating the directory by hand would not fix. */
 const remedies: Readonly<Record<string, string>> = {
@@ -73,7 +77,7 @@ function causeOf(path: string, error: NodeJS.ErrnoException): NodeJS.ErrnoExcept
   }
 }
 
-/** Refuses a directory that another user owns or can access, or that this user cannot write to. */
+/** Refuses a directory that another user owns or can access, unless it is a group volume, or that this user cannot write to. */
 export function checkStateDirectory(path: string): Result<void, Refusal<StateDirectoryFault>> {
   let stat: Stats;
   try {
@@ -87,7 +91,37 @@ export function checkStateDirectory(path: string): Result<void, Refusal<StateDir
     );
   }
   if (!stat.isDirectory()) return notADirectory(path);
-  return checkOwner(path, stat) ?? checkMode(path, stat) ?? checkWritable(path) ?? ok(undefined);
+  const access = isGroupVolume(stat) ? closeFiles(path) : checkPrivate(path);
+  return access.ok ? (checkWritable(path) ?? access) : access;
+}
+
+/** Refuses an existing directory that another user owns or can access. An agent that serves containers accepts no group volume. */
+export function checkPrivate(path: string): Result<void, Refusal<StateDirectoryFault>> {
+  const stat = statSync(path);
+  return checkOwner(path, stat) ?? checkMode(path, stat) ?? ok(undefined);
+}
+
+/**
+ * True for a directory as Kubernetes' `fsGroup` leaves it: it has the setgid bit, a group of this process has full access, and
+ * other users cannot write. The top directory of such a volume belongs to root.
+ */
+function isGroupVolume({ mode, uid, gid }: Stats): boolean {
+  const isOurs = (uid === 0 || uid === geteuid?.()) && getgroups?.().includes(gid) === true;
+  return isOurs && (mode & 0o2072) === 0o2070;
+}
+
+/** Removes the group's access to the keys and the database, which Kubernetes grants again at each mount. */
+function closeFiles(path: string): Result<void, Refusal<StateDirectoryFault>> {
+  try {
+    for (const name of readdirSync(path).filter((each) => secretFiles.test(each))) {
+      const file = join(path, name);
+      const stat = lstatSync(file);
+      if (stat.isFile() && stat.uid === geteuid?.()) chmodSync(file, stat.mode & 0o707);
+    }
+    return ok(undefined);
+  } catch (error) {
+    return unusable(path, error);
+  }
 }
 
 /** Refuses a path that is not a directory and cannot become one. A missing path is accepted. Code: `state-io`. */

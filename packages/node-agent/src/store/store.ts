@@ -7,6 +7,7 @@ import type { Versioned } from '@hedgerow/core/register';
 import { acceptorRows } from './acceptorRows.ts';
 import { durably, guarded, openDatabase, type Stored, storageRefusal } from './database.ts';
 import { readMeta } from './meta.ts';
+import { nameLogRows } from './nameLogRows.ts';
 import { notesOf } from './notes.ts';
 import { registerRow } from './registerRow.ts';
 import { checkRows } from './rowSums.ts';
@@ -87,6 +88,7 @@ function storeOn(database: DatabaseSync, path: string, options: StoreOptions): S
     appendUpdates: (updates) => persist({ updates }),
     compact,
     ...checkpointRow(database, path),
+    ...nameLogRows(database, path),
     ...notesOf(database, path),
     ...tokensOf(database, path),
     close: () => database.close(),

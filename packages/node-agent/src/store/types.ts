@@ -85,6 +85,13 @@ export interface Store {
    * updates are reused.
    */
   compact(whole: readonly Uint8Array[]): Stored<void>;
+  /** Up to `most` rows of the name log whose keys follow `after`, in order, each verified against its checksum. */
+  loadNameLog(
+    after: string,
+    most: number,
+  ): Stored<readonly (readonly [key: string, value: string])[]>;
+  /** Sets rows of the name log, or removes those that are undefined, in one transaction. */
+  persistNameLog(rows: ReadonlyMap<string, string | undefined>): Stored<void>;
   /** A note, or undefined. */
   note(name: string): Stored<string | undefined>;
   /** Returns the notes whose names start with `prefix`, keyed by name. */

@@ -76,7 +76,7 @@ const framesPerTurn = 16;
 const maxBacklogBytes = maxFrameBytes / 4;
 
 /** Returns a function to await after each frame. Pausing the stream would not do, because resuming it adds a whole window to the buffer. */
-function turnSharer(stream: Stream): (frameBytes: number) => Promise<void> {
+export function turnSharer(stream: Stream): (frameBytes: number) => Promise<void> {
   let [unread, frames] = [0, 0];
   let resume: (() => void) | undefined;
   stream.addEventListener('message', ({ data }) => {

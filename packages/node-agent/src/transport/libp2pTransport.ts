@@ -14,9 +14,10 @@ import type { Doorkeeper } from './doorkeeper.ts';
 import { explainListen, levelOf, nothingToDial, refusedGossip } from './failures.ts';
 import { maxGossipBytes, startGossip } from './gossip.ts';
 import { addressesOf, parseDialAddress } from './multiaddrs.ts';
+import { NameLogStreams } from './nameLogStreams.ts';
 import type { Services } from './node.ts';
 import { tellNotice } from './notices.ts';
-import { type Exchange, exchangeProtocol } from './protocols.ts';
+import { type Exchange, exchangeProtocol, nameLogProtocol } from './protocols.ts';
 import { query } from './queryExchange.ts';
 import { Redialer } from './redial.ts';
 import { Sessions, whyDropped } from './sessions.ts';
@@ -45,6 +46,7 @@ export class Libp2pTransport implements Transport {
   readonly #traffic = new Traffic();
   readonly #squeezer: Squeezer;
   readonly #visits: Visits;
+  readonly #nameLog: NameLogStreams;
   #publish: ReturnType<typeof startGossip> | undefined;
 
   constructor(
@@ -96,6 +98,20 @@ export class Libp2pTransport implements Transport {
     const parts = { node, redialer: this.#redialer, traffic, idleMs, maxVisits };
     const disconnect = (peer: MemberId): Promise<void> => this.disconnect(peer);
     this.#visits = new Visits({ ...parts, disconnect, ...(placesOf ? { placesOf } : {}) });
+    this.#nameLog = this.#nameLogStreams(maxQueuedBytes);
+  }
+
+  #nameLogStreams(maxQueuedBytes: number): NameLogStreams {
+    const { network, handlers } = this.#options;
+    return new NameLogStreams({
+      node: this.#node,
+      protocol: nameLogProtocol(network),
+      gate: this.#doorkeeper.gate,
+      traffic: this.#traffic,
+      maxQueuedBytes,
+      reach: (member) => this.#visits.reach(member, () => this.#sessions.isOpen(member)),
+      receive: (from, frame) => handlers.onNameLog?.(from, frame),
+    });
   }
 
   async start(): Promise<Result<void>> {
@@ -105,6 +121,7 @@ export class Libp2pTransport implements Transport {
       if (!parsed.ok) return parsed;
     }
     await this.#sessions.start();
+    await this.#nameLog.start();
     await answerStreams(this.#node, this.#options, this.#doorkeeper.gate);
     try {
       await this.#node.start();
@@ -134,6 +151,11 @@ export class Libp2pTransport implements Transport {
     if (pushed === 'absent') this.#redialer.hurry(to);
     const level = pushed === 'long' ? 'error' : 'debug';
     this.#log(level, `dropped a ${message.type} message to ${to}: ${whyDropped[pushed]}`);
+  }
+
+  sendNameLog(to: MemberId, frame: Uint8Array): void {
+    this.#nameLog.send(to, frame);
+    if (!this.#sessions.isOpen(to)) this.#redialer.hurry(to);
   }
 
   gossip(update: Uint8Array): void {

@@ -19,6 +19,11 @@ export function directProtocol(
   return `/hedgerow/${shortOf(network)}/direct/${version}`;
 }
 
+/** The protocol that replicates the names of `durable=only` pools. */
+export function nameLogProtocol(network: NetworkId): string {
+  return `/hedgerow/${shortOf(network)}/names/1`;
+}
+
 const exchangeVersions = {
   keys: 1,
   leave: 1,

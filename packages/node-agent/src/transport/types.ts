@@ -85,6 +85,8 @@ interface TransportHandlers {
    * makes it a guest.
    */
   onMessage(from: MemberId, message: Message): void;
+  /** Delivers a member's `sendNameLog`. The handler must validate the frame. */
+  onNameLog?(from: MemberId, frame: Uint8Array): void;
   /** The reason to send a connected non-member for rejecting it. */
   whyNot(peer: MemberId): string;
   /** A node asks to join, or whether it is known here. `seenAt` is the IP address at its end of the connection. */
@@ -187,6 +189,8 @@ export interface Transport {
    * has its addresses, and is dropped otherwise.
    */
   send(to: MemberId, message: Message): void;
+  /** Sends a member a frame about a `durable=only` pool, best effort. */
+  sendNameLog(to: MemberId, frame: Uint8Array): void;
   /** Broadcasts an update, best effort: anti-entropy repairs losses. */
   gossip(update: Uint8Array): void;
   /** Sends the signed list of pre-shared keys to one member or, without `to`, to all connected members. */

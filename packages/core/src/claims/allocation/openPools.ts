@@ -58,6 +58,8 @@ function unknownPool(
     const why = agent?.reasons.join('; ') || 'start it with `hedgerow agent`';
     return refuseHost('not-started', 'the agent has not been ready since it started', why);
   }
+  const { isDurableOnly, reason = '' } = agent.pools[name] ?? {};
+  if (isDurableOnly) return refuseHost('unknown-pool', `pool ${name} has durable=only`, reason);
   const isKnown =
     agent.pools[name] !== undefined || typeof files.lstat(poolPath(place, name)) !== 'string';
   if (isKnown) {

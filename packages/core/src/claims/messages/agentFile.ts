@@ -64,6 +64,8 @@ interface PoolNote {
   readonly isBlocked?: boolean;
   /** True if it is normal for this node to have no block of the pool: it gets one when a container needs it. */
   readonly isOnDemand?: boolean;
+  /** True if the pool serves no containers. `reason` says what to do instead. */
+  readonly isDurableOnly?: boolean;
   /** Set if no other node has a block for the last container that waited. */
   readonly shortage?: PoolShortage;
 }
@@ -208,6 +210,7 @@ function poolsOf(value: unknown): AgentFile['pools'] {
     const flags = {
       ...(note?.isBlocked === true ? { isBlocked: true } : {}),
       ...(note?.isOnDemand === true ? { isOnDemand: true } : {}),
+      ...(note?.isDurableOnly === true ? { isDurableOnly: true } : {}),
       ...shortageOf(note?.shortage),
     };
     pools[name] = reason === '' ? flags : { reason, ...flags };

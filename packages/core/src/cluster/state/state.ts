@@ -285,9 +285,10 @@ export function mayOpen({ booted, isInDoubt }: NodeState): boolean {
   return booted && !isInDoubt;
 }
 
-/** True if the pool has zones, and this node is in none of them. */
+/** True if the pool has zones, and this node is in none of them. A `durable=only` pool opens no blocks, so every node is outside it. */
 export function isOutsideZone(state: NodeState, name: string): boolean {
   const pool = state.pools.get(name);
+  if (pool?.durable) return true;
   return (
     pool !== undefined && !servesZone(pool, state.announcement?.zone ?? stateOf(state).startZone)
   );

@@ -29,6 +29,7 @@ export type QueryNeeds = Pick<
   | 'options'
   | 'pools'
   | 'runDirectory'
+  | 'sharedNames'
   | 'shell'
   | 'transport'
 >;

@@ -25,8 +25,10 @@ import type { AddressDetail, BlockAddress, BlockReport } from '../../contract/ad
 import { nodeFiles } from '../../rundir/index.ts';
 import { placeIn, placeOf, restMsOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { allPools } from '../runtime/poolKinds.ts';
 import { type PoolSources, unavailableHere } from '../runtime/poolsHere.ts';
 import { causesAt, type Unavailable } from '../runtime/unavailable.ts';
+import { showShared } from './sharedViews.ts';
 
 /** The parts that the views read. */
 export type ViewSources = PoolSources & Pick<Parts, 'bootId' | 'runDirectory'>;
@@ -37,12 +39,16 @@ interface Located {
 }
 
 /** Everything this node knows about an address. Refusals: `address`. */
-export function showAddress(parts: ViewSources, text: string): Result<AddressDetail> {
+export function showAddress(
+  parts: ViewSources & Pick<Parts, 'sharedNames'>,
+  text: string,
+): Result<AddressDetail> {
   const located = locate(parts, text);
   if (!located.ok) return located;
   const { address, pool } = located.value;
   const written = formatAddress(address);
   if (pool === undefined) return ok({ address: written });
+  if (pool.durable) return ok(showShared(parts, pool, address));
   const place = placeIn(pool, address);
   const state = blockState(nodeFiles, placeOf(parts), pool.name, place.block);
   const holder = parts.runDirectory.holder(place);
@@ -119,11 +125,11 @@ export function keptLeftOf(parts: ViewSources, pool: Pool, address: Address): nu
 }
 
 /** Parses an address and finds its pool. Refusals: `address`. */
-export function locate({ pools }: Pick<Parts, 'pools'>, text: string): Result<Located> {
+export function locate(parts: Pick<Parts, 'env'>, text: string): Result<Located> {
   const parsed = parseAddress(text);
   if (!parsed.ok) return refuse('address', parsed.error.message);
   const address = parsed.value;
-  const pool = pools.find(({ prefix }) => contains(prefixOf(prefix), address));
+  const pool = allPools(parts).find(({ prefix }) => contains(prefixOf(prefix), address));
   return ok({ address, pool });
 }
 

@@ -17,6 +17,7 @@ import type {
 import type { Agent } from '../../contract/agent.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { isExcluded } from '../../host/machine/poolAddresses.ts';
+import { noBootId } from '../../rundir/index.ts';
 import { inTurns } from '../../support/turns.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import { placeIn } from '../runtime/assemble.ts';
@@ -86,6 +87,11 @@ function releaseAddress(
   const located = locate(parts, text);
   if (!located.ok) return located;
   const { address, pool } = located.value;
+  if (pool?.durable)
+    return refuse(
+      'durable',
+      `Pool ${pool.name} has only durable addresses. Run: hedgerow addr rm --address ${formatAddress(address)}`,
+    );
   if (pool !== undefined) {
     const released = parts.runDirectory.release(placeIn(pool, address), isForced);
     // The container may still be running. If so, this look at the host finds its address and withholds it.
@@ -224,7 +230,7 @@ const containerOptions = ['fallbackPools', 'stickyName', 'pod', 'netns'];
 
 /** See `Agent.allocate`. `ending`: aborted when the agent stops. */
 async function allocate(
-  parts: Pick<Parts, 'options' | 'bootId'>,
+  parts: Pick<Parts, 'options' | 'bootId' | 'env'>,
   options: Wish,
   ending: AbortSignal,
 ): ReturnType<Agent['allocate']> {
@@ -232,6 +238,16 @@ async function allocate(
   if (!sound.ok) return sound;
   warnOfUnknown('allocate', options, [...Object.keys(optionKinds), ...containerOptions]);
   const { pool, signal = ending, ...wish } = options;
+  if (parts.env.replica.pools.current.get(pool)?.durable)
+    return refuse(
+      'unknown-pool',
+      `Pool ${pool} has durable=only, so it serves no containers. Use \`allocateDurable\`.`,
+    );
+  if (parts.bootId === noBootId)
+    return refuse(
+      'unknown-pool',
+      `This agent has no run directory, so it serves only durable=only pools, and ${pool} is none of them.`,
+    );
   const given = await allocateOn(groundOf(parts, wish.attachment), {
     ...wish,
     pools: [pool],

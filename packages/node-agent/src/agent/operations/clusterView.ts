@@ -11,12 +11,14 @@ import type {
 } from '../../contract/clusterView.ts';
 import { withLength } from '../../support/addresses.ts';
 import { eachInTurns } from '../../support/turns.ts';
+import { containerPools, durablePools } from '../runtime/poolKinds.ts';
 import { knownMembers } from '../status/nodes.ts';
 import { namedIn } from '../status/peers.ts';
 import { askMember, decode, type QueryNeeds } from './addressQueries.ts';
-import { showAddress } from './addressViews.ts';
+import { locate, showAddress } from './addressViews.ts';
 import { type Binding, checkExactly, stopped } from './guard.ts';
 import { createTotals } from './poolTotals.ts';
+import { sharedPage, showConfirmed } from './sharedViews.ts';
 
 /** `maxPages` ends the listing of a member that never sends a last page. */
 const [membersPerPage, maxPages] = [16, 500];
@@ -32,6 +34,8 @@ const cursors = z.object({
   last: z.string(),
   open: z.array(z.tuple([z.string(), z.int(), z.string().optional()])).max(membersPerPage),
 });
+/** The cursor of the last page, which has the names of `durable=only` pools. */
+const sharedCursor = 'names';
 type Position = [member: string, pages: number, after?: string | undefined];
 
 /** Creates the agent's methods for cluster-wide address reports. */
@@ -49,6 +53,9 @@ export function clusterViewMethods({ parts, ending, guard }: Binding): ClusterVi
 }
 
 async function showOnOwner(parts: QueryNeeds, text: string): Promise<Result<ClusterAddressDetail>> {
+  const located = locate(parts, text);
+  if (located.ok && located.value.pool?.durable)
+    return showConfirmed(parts, located.value.pool, located.value.address);
   const local = showAddress(parts, text);
   if (!local.ok) return local;
   const { restLeftMs: _, ...known } = local.value;
@@ -70,6 +77,8 @@ async function listPage(
   name = '',
   cursor?: string,
 ): Promise<Result<AddressPage>> {
+  if (cursor === sharedCursor || (!cursor && containerPools(parts).length === 0))
+    return sharedPage(parts, name);
   const from = cursor ? decode(cursors, Buffer.from(cursor, 'base64url')) : { last: '', open: [] };
   if (from === undefined)
     return refuse('bad-option', 'The cursor is not valid. Pass `next` of the previous page.');
@@ -97,7 +106,12 @@ async function listPage(
     await Promise.race([Promise.all(asked), sleep(staggerMs)]);
   }
   await Promise.all(asked);
-  if (open.length + waiting.length === 0) return ok({ addresses, missing });
+  if (open.length + waiting.length === 0)
+    return ok({
+      addresses,
+      missing,
+      ...(durablePools(parts).length > 0 && { next: sharedCursor }),
+    });
   const next = JSON.stringify({ last: started.at(-1) ?? from.last, open });
   return ok({ addresses, missing, next: Buffer.from(next).toString('base64url') });
 }

@@ -60,6 +60,7 @@ function node(gone: readonly string[] = []) {
     },
     events: new EventEmitter(),
     departures: { forgets: new Map(), own: 'no' },
+    sharedNames: { status: () => undefined, leave: (proceed: () => void) => proceed() },
     durable: { bound: new Map(), pending: new Map() },
     tasks: { durable: { look: () => undefined }, kernel: { look: async () => undefined } },
     log: { info: () => {} },

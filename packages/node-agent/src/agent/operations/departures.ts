@@ -75,13 +75,15 @@ export function departureMethods({ parts, guard }: Binding, tasks: LeaveCallees)
 
 /** The note that marks a `leave` in progress, so that the next start resumes it. */
 const leavingNote = 'leaving';
+/** The value of that note until this node has handed over its vote on the names of `durable=only` pools. */
+const stillVoting = 'voting';
 
 /** Records and reports the outcome of a `forget`. */
 export function onForgotten(parts: DepartureNeeds, event: Forgotten): void {
   parts.departures.forgets.set(event.member, event);
-  const { member, state } = forgetReport(parts, event.member);
+  const { member, outcome } = event;
   const gap = { code: 'allocation-gap', cause: 'forget', member };
-  if (state === 'done') parts.log.info(gap, 'all addresses of a forgotten member are released');
+  if (outcome === 'done') parts.log.info(gap, 'all addresses of a forgotten member are released');
   parts.events.emit('forgotten', event);
 }
 
@@ -155,6 +157,8 @@ function forgetReport(parts: DepartureNeeds, member: MemberId): ForgetReport {
     (waiting) => waiting.code === 'forget' && waiting.member === member,
   );
   const durable = knownDurable(shell.state, env, member);
+  const outcome =
+    end?.outcome === 'done' && isBeingReplaced(parts, member) ? 'running' : end?.outcome;
   const message = end?.message ?? waits?.message;
   return {
     ...namedIn(env, member),
@@ -170,10 +174,16 @@ function forgetReport(parts: DepartureNeeds, member: MemberId): ForgetReport {
     })),
     ...(durable > 0 && { durable }),
     restMs: shell.state.tuning.forgetRestMs,
-    state: end?.outcome ?? (isAsked ? 'running' : 'none'),
+    state: outcome ?? (isAsked ? 'running' : 'none'),
     ...(message === undefined ? {} : { message: withNames(parts, message) }),
     ...(end?.heir === undefined ? {} : { heir: namedIn(env, end.heir) }),
   };
+}
+
+/** True while the name log is still removing a forgotten member from its voters. */
+function isBeingReplaced({ sharedNames }: DepartureNeeds, member: MemberId): boolean {
+  const status = sharedNames.status();
+  return status?.state === 'serving' && status.voters.includes(member);
 }
 
 /** For a revoked member: how long ago it last tried to connect to this node. */
@@ -214,10 +224,12 @@ export function leave(
       'The durable addresses of this node are changing or unconfirmed. Nothing was changed; try again.',
     );
   if (departures.own === 'no') {
-    const noted = state.store.putNotes({ [leavingNote]: 'yes' });
+    const noted = state.store.putNotes({
+      [leavingNote]: parts.sharedNames.status() ? stillVoting : 'yes',
+    });
     if (!noted.ok) return noted;
     departures.own = 'leaving';
-    void tasks.kernel.look().then(() => shell.dispatch({ type: 'leave' }));
+    void tasks.kernel.look().then(() => handOver(parts));
   }
   for (const binding of bound.values()) parts.durable.change('unbindDurable', binding);
   tasks.durable.look();
@@ -239,19 +251,33 @@ function whyNotLeaving(parts: DepartureNeeds): string {
   return refusal('quarantined', 'leave', { detail: alarms.join('; '), isForgotten }).error.message;
 }
 
-/** Resumes a `leave` that a stop or a crash interrupted. Returns true if there is one. */
-export function resumeLeave({ state, log, departures }: DepartureNeeds): boolean {
+/** Hands over this node's vote on the names of `durable=only` pools, and then its space. */
+function handOver({ sharedNames, state, shell }: DepartureNeeds): void {
+  sharedNames.leave(() => {
+    // If this write fails, the next start only repeats the first step.
+    state.store.putNotes({ [leavingNote]: 'yes' });
+    shell.dispatch({ type: 'leave' });
+  });
+}
+
+/** Resumes a `leave` that a stop or a crash interrupted. Returns true if the reducer may continue it at once. */
+export function resumeLeave(parts: DepartureNeeds): boolean {
+  const { state, log, departures } = parts;
   const noted = state.store.note(leavingNote);
   if (!noted.ok || noted.value === undefined) return false;
   log.info({}, 'resuming the leave that was ordered before this start');
   departures.own = 'leaving';
-  return true;
+  const isVoting = noted.value === stillVoting;
+  if (isVoting) handOver(parts);
+  else parts.sharedNames.leave();
+  return !isVoting;
 }
 
 /** The waiting codes that can delay a `leave`. The others no longer matter to a leaving node. */
 const holdsUp: ReadonlySet<string> = new Set([
   'leaving',
   'acknowledgement',
+  'names',
   'quorum',
   'start',
   'storage',

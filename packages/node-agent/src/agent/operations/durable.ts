@@ -69,7 +69,8 @@ export const requestKinds: OptionKinds<DurableRequest> = {
   fallbackPools: 'an object?',
   adopt: 'true or false?',
 };
-const selectorKinds: OptionKinds<DurableSelector> = {
+/** The types of the fields of a selector. */
+export const selectorKinds: OptionKinds<DurableSelector> = {
   name: 'a text?',
   pools: 'a list of texts?',
   address: 'a text?',

@@ -14,6 +14,7 @@ import { disputeMethods } from './disputes.ts';
 import { durableMethods } from './durable.ts';
 import { withPoolChoice } from './durableChoice.ts';
 import { durableFileMethods } from './durableFiles.ts';
+import { withSharedNames } from './durableRouting.ts';
 import { createBinding, stopped } from './guard.ts';
 import { memberMethods } from './members.ts';
 import { migrationMethods } from './migrations.ts';
@@ -32,7 +33,8 @@ export function agentHandle(parts: Parts, { on, off }: Outlet, stop: () => Promi
     return stopping;
   };
   const clusterView = clusterViewMethods(binding);
-  const durable = withPoolChoice(parts, durableMethods(binding, parts.tasks));
+  const perNode = withPoolChoice(parts, durableMethods(binding, parts.tasks));
+  const durable = withSharedNames(binding, perNode);
   const agent: Agent = {
     member: parts.state.key.member,
     network: parts.state.store.identity.network,

@@ -24,6 +24,7 @@ import {
   positionOf,
   within,
 } from '@hedgerow/core/internal/fence';
+import { refuseFence } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import type {
   MigratingMember,
@@ -34,6 +35,7 @@ import type {
 import { single } from '../../support/addresses.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { allPools } from '../runtime/poolKinds.ts';
 import { migrationOf, migrationsOf } from '../status/migrations.ts';
 import { withNames } from '../status/reports.ts';
 import { type Binding, type Kinds, stopped } from './guard.ts';
@@ -96,7 +98,7 @@ async function migrate(
   stopped: AbortSignal,
 ): Promise<Result<MigrationReport>> {
   const { admissions } = parts.env.replica;
-  const step = readStep(asked, parts.pools, admissions.mayOrder(parts.state.key.member));
+  const step = readStep(asked, allPools(parts), admissions.mayOrder(parts.state.key.member));
   if (!step.ok) return step;
   const deadlineMs = performance.now() + patienceMs;
   const until: Until = async (condition) => {
@@ -246,6 +248,7 @@ function readStep(
   });
   if (!given.ok) return given;
   const pool = pools.find(({ name }) => name === step.pool);
+  if (pool?.durable) return refuseFence();
   if (pool !== undefined) return inPool(step, prefixOf(pool.prefix));
   if (step.step === 'begin' && step.isNewPool === true && /^[a-z0-9-]{1,63}$/.test(step.pool)) {
     if (isOperator) return inPool(step, undefined);

@@ -8,9 +8,11 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { MissingMember, PoolTotals } from '../../contract/clusterView.ts';
 import { inTurns, type Steps } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { allPools } from '../runtime/poolKinds.ts';
 import { namedIn } from '../status/peers.ts';
 import { askMember, type Replies } from './addressQueries.ts';
 import { noCounts, states } from './localTotals.ts';
+import { sharedTotals } from './sharedViews.ts';
 
 type Known = Map<MemberId, { atMs: number; reply: Replies['totals'] | MissingMember['reason'] }>;
 
@@ -44,7 +46,11 @@ export function createTotals(parts: Parts): () => Promise<readonly PoolTotals[]>
     });
     await Promise.race([polling, sleep(patienceMs, undefined, { ref: false })]);
     const replies = new Map(known);
-    return Promise.all(parts.pools.map((pool) => inTurns(addUp(parts, pool, replies))));
+    return Promise.all(
+      allPools(parts).map((pool) =>
+        pool.durable ? sharedTotals(parts, pool) : inTurns(addUp(parts, pool, replies)),
+      ),
+    );
   };
 }
 

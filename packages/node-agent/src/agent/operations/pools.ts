@@ -60,14 +60,12 @@ import { addressCount } from '../../support/text.ts';
 import { checkLevel } from '../admission/levels.ts';
 import { restMsOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { allPools } from '../runtime/poolKinds.ts';
 import { emptyZonesOf, outsideZoneOf, zoneChangeWarnings } from '../status/zones.ts';
 import type { Binding } from './guard.ts';
 import { checkAuthority } from './members.ts';
 
-type Needs = Pick<
-  Parts,
-  'env' | 'genesis' | 'options' | 'pools' | 'runDirectory' | 'shell' | 'state'
->;
+type Needs = Pick<Parts, 'env' | 'genesis' | 'options' | 'runDirectory' | 'shell' | 'state'>;
 
 /** Creates the agent's methods for pools. */
 export function poolMethods({ guard }: Binding): PoolMethods {
@@ -84,7 +82,7 @@ const keysText = `The properties are: ${keys.join(', ')}.`;
 
 /** See `Agent.pools`. */
 function listPools(parts: Needs): readonly PoolReport[] {
-  return parts.pools.map((pool) => reportOf(parts, pool));
+  return allPools(parts).map((pool) => reportOf(parts, pool));
 }
 
 /** See `Agent.planPool`. */
@@ -94,7 +92,7 @@ function planPool(
   changes: readonly string[],
   writer: MemberId,
 ): Result<PoolPlan> {
-  const pool = parts.pools.find((each) => each.name === name);
+  const pool = allPools(parts).find((each) => each.name === name);
   if (pool === undefined) return unknownPool(parts, name);
   const known = checkKeys(changes);
   if (!known.ok) return known;
@@ -119,7 +117,7 @@ function planPool(
   // Validate again, because a grown pool's retained reserved addresses count against the limit on exclusions.
   const sound = parseProperties(next, []);
   if (!sound.ok) return refuseUnchanged(sound.error);
-  const [lost] = ownerless(parts, pool, next);
+  const [lost] = pool.durable ? [] : ownerless(parts, pool, next);
   if (lost !== undefined) {
     const text = formatPrefix(lost);
     return unchanged(
@@ -150,12 +148,13 @@ function checkSettings(parts: Needs, settings: Pool | Properties): Result<void> 
   const newer = poolProperties
     .filter(({ field }) => field in settings && levelOfPool({ [field]: null }) > 0)
     .map(({ key }) => `"${key}"`);
+  if ('durable' in settings) newer.unshift('"durable"');
   return checkLevel(parts, levelOfPool(settings), `Setting ${newer.join(' and ')}`);
 }
 
 /** The refusal of a name that no pool has. */
-function unknownPool({ pools }: Needs, name: string): Result<never> {
-  const names = pools.map((pool) => pool.name);
+function unknownPool(parts: Needs, name: string): Result<never> {
+  const names = allPools(parts).map((pool) => pool.name);
   const guess = suggest(name, names);
   const meant = guess === undefined ? '' : ` Did you mean "${guess}"?`;
   return unchanged(
@@ -204,6 +203,7 @@ function reportOf(parts: Needs, pool: Pool): PoolReport {
     ...{ name, prefix, blockLength, subnet },
     ...(pool.grownFrom && { grownFrom: pool.grownFrom }),
     ...Object.fromEntries(properties),
+    ...(pool.durable && { durable: pool.durable, routes: 'none', restMs: 0 }),
     ...(isQuotaWaived(state, enabled) && { isQuotaWaived: true }),
     ...outsideZoneOf(parts, pool),
     ...emptyZonesOf(parts, pool),
@@ -280,7 +280,7 @@ function warningsOf({ name, gateway = 'none' }: PoolReport, next: Pool): readonl
 
 /** See `Agent.planAddition`. */
 function planAddition(parts: Needs, text: string, writer: MemberId): Result<AdditionPlan> {
-  const read = parseNewPools([text], parts.pools);
+  const read = parseNewPools([text], allPools(parts));
   if (!read.ok) return refuseUnchanged(read.error);
   const isSized = namesBlock(text);
   const [written] = read.value as readonly [Pool];
@@ -288,12 +288,12 @@ function planAddition(parts: Needs, text: string, writer: MemberId): Result<Addi
   const { pools } = parts.env.replica;
   const allowed = checkAuthority(parts.env, writer);
   if (!allowed.ok) return allowed;
-  if (parts.pools.some((each) => isSame(each, pool, isSized))) {
+  if (allPools(parts).some((each) => isSame(each, pool, isSized))) {
     return unchanged('same', `Pool ${pool.name} (${pool.prefix}) already exists.`);
   }
-  const sound = checkPools([...parts.pools, pool]);
+  const sound = checkPools([...allPools(parts), pool]);
   if (!sound.ok) {
-    const inner = parts.pools.find(({ prefix }) => isWider(pool.prefix, prefix));
+    const inner = allPools(parts).find(({ prefix }) => isWider(pool.prefix, prefix));
     const instead = inner ? `, or run "hedgerow pool grow ${inner.name} ${pool.prefix}"` : '';
     return refuseUnchanged({ ...sound.error, message: sound.error.message + instead });
   }
@@ -319,10 +319,10 @@ function withExclusionsKept(parts: Needs, pool: Pool): Pool {
   return { ...pool, blockLength: largeBlockLength(pool) };
 }
 
-/** Compares only name, prefix, subnet and, if `isSized`, block size. Other properties may have been changed since. */
+/** Compares only name, prefix, subnet, `durable` and, if `isSized`, block size. Other properties may have been changed since. */
 function isSame(one: Pool, other: Pool, isSized: boolean): boolean {
   const { name, prefix, blockLength, subnet } = one;
-  const isThere = name === other.name && prefix === other.prefix;
+  const isThere = name === other.name && prefix === other.prefix && one.durable === other.durable;
   return isThere && (!isSized || blockLength === other.blockLength) && subnet === other.subnet;
 }
 
@@ -355,7 +355,7 @@ function planGrowth(
   text: string,
   writer: MemberId,
 ): Result<GrowthPlan> {
-  const pool = parts.pools.find((each) => each.name === name);
+  const pool = allPools(parts).find((each) => each.name === name);
   if (pool === undefined) return unknownPool(parts, name);
   const wider = parsePrefix(text);
   if (!wider.ok) return refuseUnchanged({ code: 'bad-pool', message: wider.error.message });
@@ -395,6 +395,7 @@ function growthWarnings({ name, prefix, subnet }: Pool, grown: Pool): readonly s
     `A Docker network keeps its subnet, and allocates none of the new addresses. To use them, create the network again with the subnet ${grown.prefix}.`,
   ];
   const ofRanges = `The pool keeps its ranges, so it allocates none of the new addresses until you run "hedgerow pool set ${name} range+=FIRST-LAST".`;
+  if (grown.durable) return grown.range === undefined ? [] : [ofRanges];
   return [
     ...(subnet === 'pool' ? ofSubnets : []),
     ...(grown.range === undefined ? [] : [ofRanges]),

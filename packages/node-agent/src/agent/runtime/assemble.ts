@@ -16,13 +16,15 @@ import { areSame, type HostNetwork } from '../../host/routes/index.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
 import {
   type AddressPlace,
+  absentRunDirectory,
   createRunDirectory,
   DurableAddresses,
+  noBootId,
   nodeFiles,
   type RunDirectory,
   readBootId,
 } from '../../rundir/index.ts';
-import { importedNameNote, type State } from '../../store/index.ts';
+import { checkPrivate, importedNameNote, type State } from '../../store/index.ts';
 import { Guests } from '../admission/access.ts';
 import { createRollCall, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
@@ -31,7 +33,9 @@ import { openFindings } from './findings.ts';
 import { openTransport } from './network.ts';
 import type { Parts, StoredNode } from './parts.ts';
 import { createPoolFiles, publicationsOf } from './poolFiles.ts';
+import { containerPools } from './poolKinds.ts';
 import { openRoutes } from './routing.ts';
+import { SharedNames } from './sharedNames.ts';
 import { Shell } from './shell.ts';
 import { createLateStore, openSet, storedGenesis } from './storedSet.ts';
 import { emptyReports } from './taskReports.ts';
@@ -49,7 +53,9 @@ export async function assemble(
   if (!opened.ok) return opened;
   const node = opened.value;
   const { log, env, shell, bootId } = node;
-  const currentPools = (): readonly Pool[] => [...env.replica.pools.current.values()];
+  const currentPools = (): readonly Pool[] => (bootId === noBootId ? [] : containerPools(node));
+  const sharedNames = await SharedNames.open(node);
+  if (!sharedNames.ok) return sharedNames;
   // Inspect the host before plugins can allocate, or a pool on the LAN could allocate this host's own address.
   const findings = await openFindings(state, log, bootId);
   const pools = publicationsOf({ ...node, pools: currentPools(), findings }).map(
@@ -73,6 +79,7 @@ export async function assemble(
     ...access,
     transport,
     durable,
+    sharedNames: sharedNames.value,
     rollCall: createRollCall(transport, env.replica),
     runDirectory: runDirectory.value,
     findings,
@@ -104,6 +111,9 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   if (!set.ok) return set;
   const { replica, ...stored } = set.value;
   const env = createEnv(state, replica);
+  const servesContainers = containerPools({ env }).length > 0;
+  const access = servesContainers ? checkPrivate(options.stateDir) : ok(undefined);
+  if (!access.ok) return access;
   const register = store.loadRegister();
   if (!register.ok) return register;
   const known = { genesis, register: register.value };
@@ -118,7 +128,7 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   });
   const shell = new Shell(node, env);
   const lateStore = createLateStore(store, log, stored.shelve);
-  const bootId = options.bootId ?? readBootId();
+  const bootId = bootIdOf(options, servesContainers);
   return ok({
     ...known,
     ...stored,
@@ -132,6 +142,17 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
     votes,
     bootId,
   });
+}
+
+/** An agent without pools for containers has a run directory only if `runDir` names one, and the system has a boot id. */
+function bootIdOf(options: AgentOptions, servesContainers: boolean): string {
+  if (!servesContainers && options.runDir === undefined) return noBootId;
+  try {
+    return options.bootId ?? readBootId();
+  } catch (error) {
+    if (servesContainers) throw error;
+    return noBootId;
+  }
 }
 
 /** The name that the node had in the cluster from which it was imported. */
@@ -166,11 +187,13 @@ function durableOf(node: StoredNode, onLost: (message: string) => void): Durable
 }
 
 function openRunDirectory(
-  { options, log, name, state, shell, bootId }: StoredNode,
+  { options, log, name, state, env, shell, bootId }: StoredNode,
   pools: readonly Pool[],
   look: Look,
   durable: DurableAddresses,
 ): Result<RunDirectory> {
+  const unserved = (): readonly string[] => containerPools({ env }).map((pool) => pool.name);
+  if (bootId === noBootId) return ok(absentRunDirectory(unserved, inOrder(shell, look)));
   return createRunDirectory({
     runDir: options.runDir ?? defaultRunDir,
     files: nodeFiles,

@@ -20,6 +20,7 @@ import {
   tunnelDevice,
   withNewest,
 } from '../../host/routes/index.ts';
+import { noBootId } from '../../rundir/index.ts';
 import type { State } from '../../store/index.ts';
 import { awaitsImport, isInMigration } from './unavailable.ts';
 
@@ -49,12 +50,8 @@ export interface FindingsStore extends HostFindings {
 /** Looks at the host's networks, and loads what the last start stored. */
 export async function openFindings(state: State, log: Log, bootId: string): Promise<FindingsStore> {
   const tunnel = tunnelDevice(state.store.identity.network);
-  const near: Neighbourhood = await neighbourhood(tunnel).catch(() => ({
-    networks: [],
-    addresses: [],
-    routers: [],
-    tunnel,
-  }));
+  const unknown: Neighbourhood = { networks: [], addresses: [], routers: [], tunnel };
+  const near = bootId === noBootId ? unknown : await neighbourhood(tunnel).catch(() => unknown);
   const findings = {
     near,
     addresses: near.addresses,

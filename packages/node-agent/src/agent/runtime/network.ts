@@ -53,6 +53,7 @@ export async function openTransport(
         guests.disconnected(peer);
         shell.dispatch({ type: 'disconnected', peer, isSilent });
       },
+      onNameLog: (from, frame) => parts().sharedNames.receive(from, frame),
       whyNot: (peer) => whyNot(node, peer),
       onKeys: (from, told) => {
         if (preSharedKeys.hear(from, told)) transport.tellKeys(told);

@@ -20,6 +20,7 @@ import type { PreSharedKeys, RollCall } from '../admission/preSharedKeys.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { CheckedVotes } from './checkedVotes.ts';
 import type { FindingsStore } from './findings.ts';
+import type { SharedNames } from './sharedNames.ts';
 import type { Shell } from './shell.ts';
 import type { LateStore, StoredSet } from './storedSet.ts';
 import type { TaskReports } from './taskReports.ts';
@@ -41,12 +42,13 @@ export interface StoredNode {
   readonly shelve: StoredSet['shelve'];
   readonly compact: StoredSet['compact'];
   readonly votes: CheckedVotes;
+  /** It is `noBootId` if this agent has no run directory, and so neither inspects nor changes its host. */
   readonly bootId: string;
 }
 
 /** All parts of an agent. */
 export interface Parts extends StoredNode {
-  /** The current pools. An authority may change them at any time. */
+  /** The current pools whose containers this agent serves; see also `poolKinds.ts`. An authority may change them at any time. */
   readonly pools: readonly Pool[];
   readonly transport: Transport;
   readonly preSharedKeys: PreSharedKeys;
@@ -63,6 +65,7 @@ export interface Parts extends StoredNode {
   readonly tasks: Tasks;
   readonly reports: TaskReports;
   readonly durable: DurableAddresses;
+  readonly sharedNames: SharedNames;
   readonly findings: FindingsStore;
   readonly poolFiles: PoolFiles;
   /** Why some prefixes got no route in the last round. */

@@ -28,6 +28,7 @@ import {
   unmanagedState,
 } from '../../host/routes/index.ts';
 import { watchKernelEvents } from '../../host/routes/kernelEvents.ts';
+import { noBootId } from '../../rundir/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import { clusterInputs } from './kernelInputs.ts';
 import type { Routes, StoredNode, Tunnel } from './parts.ts';
@@ -56,7 +57,8 @@ export function openRoutes(needs: Needs): {
     options.preserveSource !== undefined ||
     options.forwarding !== undefined ||
     scriptState(options.stateDir) !== 'absent';
-  if (!isManaging) return { routes: undefined, routeProblems: () => [] };
+  if (!isManaging || needs.bootId === noBootId)
+    return { routes: undefined, routeProblems: () => [] };
   const routes = new Routing(needs);
   const { tunnel } = routes;
   return { routes, routeProblems: () => routes.problems, ...(tunnel && { tunnel }) };

@@ -7,7 +7,7 @@ import { formatPrefix, parseCidr, subtract } from '@hedgerow/core/address';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import { fencesAtBirth } from '@hedgerow/core/internal/fence';
 import { parseNewPools } from '@hedgerow/core/internal/newPools';
-import { withLiftableExclusions } from '@hedgerow/core/internal/pool';
+import { refuseFence, withLiftableExclusions } from '@hedgerow/core/internal/pool';
 import { checkGenesis, type Founder, soleFounder } from '@hedgerow/core/membership';
 import { checkPools, ownable, type Pool } from '@hedgerow/core/pool';
 import {
@@ -86,6 +86,7 @@ export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Resu
   const read = readPools(options.pools);
   if (!read.ok) return read;
   const pools = read.value;
+  if (options.isMigrating && pools.some((pool) => pool.durable)) return refuseFence();
   const unused = checkUnused(stateDir);
   if (!unused.ok) return unused;
   const key = birthKey(stateDir);

@@ -19,7 +19,9 @@ export type Start = Extract<Input, { type: 'start' }>;
  */
 export function startOf(parts: Parts): Result<Start> {
   const { options, register, state } = parts;
-  const { adopt = false, alone = false, machine = readMachine() } = options;
+  const { adopt = false, alone = false } = options;
+  // A replica that serves no containers may move to another machine with its volume.
+  const machine = options.machine ?? (parts.pools.length > 0 ? readMachine() : {});
   const acceptors = state.store.loadAcceptors();
   if (!acceptors.ok) return acceptors;
   const durable = parts.durable.load(register.estate);
@@ -32,7 +34,7 @@ export function startOf(parts: Parts): Result<Start> {
   if (!noted.ok) return noted;
   const offline = offlineInput(options);
   const needed = whyIdIsNeeded(state.store, machine, offline.offlineBlocks);
-  if (needed !== undefined) noteBlind(parts, 'machine', needed);
+  if (needed !== undefined && parts.pools.length > 0) noteBlind(parts, 'machine', needed);
   return ok({
     type: 'start',
     register,

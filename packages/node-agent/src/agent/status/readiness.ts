@@ -7,6 +7,9 @@ import type { Status } from '../../contract/status.ts';
 import type { Readiness } from '../../rundir/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 
+const noContainers =
+  'it serves no containers: name another pool, or allocate with `hedgerow addr add`';
+
 /** True if a node in this state allocates addresses. An `isolated` node does, from its open blocks. */
 export function givesAddresses(state: Status['state'] | undefined): boolean {
   return state === 'ready' || state === 'isolated';
@@ -50,6 +53,8 @@ export function readinessOf(
     const why = reason === undefined ? {} : { reason, ...(isBlocked ? { isBlocked } : {}) };
     pools[name] = { ...why, ...supplyNote(shell.state, name) };
   }
+  for (const { name } of status.sharedNames?.pools ?? [])
+    pools[name] = { isDurableOnly: true, reason: noContainers };
   const ready = givesAddresses(status.state);
   const confirmed = areBlocksConfirmed(shell.state);
   const offlineUntilMs = shell.state.offline?.untilMs;

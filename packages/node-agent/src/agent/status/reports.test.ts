@@ -61,6 +61,7 @@ function node({
     shell: { state: { ...state, peers, quarantined } },
     state: { store: { identity: { network: 'sha256:00' } } },
     transport: { dials: () => [] },
+    sharedNames: { status: () => undefined },
     runDirectory: { hasExpired: () => false, problems: () => [] },
     routeProblems: () => [],
     blind: new Map(),

@@ -42,6 +42,7 @@ import { migrationsInForce } from './migrations.ts';
 import { noticeFields } from './notices.ts';
 import { isApart, namedIn, silentFor } from './peers.ts';
 import { poolStatus } from './poolStatus.ts';
+import { waitingForNames, withReplica } from './sharedNames.ts';
 import { dialsOf, whileDialling, withCounts } from './waiting.ts';
 import { outsideZoneOf } from './zones.ts';
 
@@ -59,6 +60,7 @@ export type StatusSources = Pick<
   | 'routeProblems'
   | 'routes'
   | 'runDirectory'
+  | 'sharedNames'
   | 'shell'
   | 'startedMs'
   | 'state'
@@ -78,6 +80,7 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
   const pending = [
     ...waitingForOffline(parts),
     ...waitingOf(node, env).map((each) => whileDialling(dials, withExpiry(parts, each))),
+    ...waitingForNames(parts),
     ...waitingForHoldDowns(node),
     ...dialsOf(dials, isLast(parts)),
     ...parts.runDirectory.problems(),
@@ -98,7 +101,7 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
     listen: listenOf(parts.options),
     routes: routeModeOf(parts.options).name,
     ...(parts.tunnel && { tunnel: parts.tunnel.status() }),
-    state: phaseOf(node, others + 1),
+    ...withReplica(parts, phaseOf(node, others + 1)),
     pools: pools.map((pool) => ({ ...poolStatus(parts, pool), ...outsideZoneOf(parts, pool) })),
     guardians: guardianStatus(parts),
     peers: peersOf(parts, among),

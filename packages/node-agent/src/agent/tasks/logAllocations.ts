@@ -1,5 +1,5 @@
 /** Logs each allocation and release on this node within about two seconds. */
-import { AllocationLog, auditSteps } from '../../rundir/index.ts';
+import { AllocationLog, auditSteps, noBootId } from '../../rundir/index.ts';
 import { atOnce, inTurns, type Steps } from '../../support/turns.ts';
 import { placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -11,7 +11,7 @@ const auditSeconds = 20;
 
 /** Creates the task that logs allocations. It does nothing in an embedded agent without a logger. */
 export function logAllocations(parts: Parts): Task {
-  if (parts.options.log === undefined) return {};
+  if (parts.options.log === undefined || parts.bootId === noBootId) return {};
   const place = placeOf(parts);
   const log = new AllocationLog(place, parts.log);
   let [seconds, auditedMs, isFailing] = [0, Date.now(), false];

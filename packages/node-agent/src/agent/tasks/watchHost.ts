@@ -22,6 +22,7 @@ import {
   overlapWarnings,
   strayWarnings,
 } from '../../host/routes/index.ts';
+import { noBootId } from '../../rundir/index.ts';
 import { databasePath } from '../../store/index.ts';
 import { noteBlind } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -39,6 +40,7 @@ const soonMs = 100;
 type Needs = Pick<
   Parts,
   | 'blind'
+  | 'bootId'
   | 'env'
   | 'events'
   | 'findings'
@@ -102,7 +104,7 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
   return {
     look: () => isRunning && lookNow(),
     start() {
-      if (parts.routes === undefined) void removeLeft(parts, hooks);
+      if (parts.routes === undefined && parts.pools.length > 0) void removeLeft(parts, hooks);
       void lookNow();
       isRunning = true;
       parts.events.on('pools', lookNow);
@@ -147,6 +149,7 @@ async function removeLeft({ log }: Needs, { endRouting }: Hooks): Promise<void> 
 
 /** Inspects this host's networks, and returns warnings of conflicts with the pools. Undefined if that fails. */
 async function look(parts: Needs): Promise<readonly Condition[] | undefined> {
+  if (parts.bootId === noBootId) return [];
   try {
     const near = await neighbourhood(parts.findings.near.tunnel);
     const routes = (await hostRoutes()).filter(
@@ -166,7 +169,7 @@ async function look(parts: Needs): Promise<readonly Condition[] | undefined> {
       ...(await strayWarnings(pools)),
     ];
   } catch (error) {
-    noteBlind(parts, 'networks', (error as Error).message);
+    if (parts.pools.length > 0) noteBlind(parts, 'networks', (error as Error).message);
     return undefined;
   }
 }

@@ -56,7 +56,7 @@ export function watchKernel(parts: Needs): Tasks['kernel'] {
   };
   const look = inSequence(async (isFresh) => {
     try {
-      if (watch.isRunning) await check(parts, watch, read, isFresh);
+      if (watch.isRunning && parts.pools.length > 0) await check(parts, watch, read, isFresh);
     } catch (error) {
       noteBlind(parts, 'containers', String(error));
     }

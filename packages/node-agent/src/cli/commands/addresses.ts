@@ -17,7 +17,9 @@ import type {
   ClusterAddress,
   ClusterAddressDetail,
 } from '../../contract/clusterView.ts';
-import { missingText } from '../../contract/clusterWords.ts';
+import { missingText, staleText } from '../../contract/clusterWords.ts';
+import type { DurableList } from '../../contract/durable.ts';
+import { sharedRow } from '../../contract/sharedRows.ts';
 import { matchesName, withLength } from '../../support/addresses.ts';
 import { nameOrId, plural, printable, shortId, timeText } from '../../support/text.ts';
 import { alreadySaid, say } from '../answer.ts';
@@ -61,11 +63,25 @@ const addrLs: CommandSpec = {
     const local = await callAgent(run, 'GET /v1/addresses');
     if (!local.ok) return local;
     const named: typeof local.value = await withDockerNames(local.value);
-    const rows = named.filter((row) => matchesName(row, name ?? ''));
+    const shared = await listShared(run);
+    if (!shared.ok) return shared;
+    if (shared.value.stale) context.io.err(`warning: ${staleText}`);
+    const rows = [...named, ...shared.value.allocations.map(sharedRow)].filter((row) =>
+      matchesName(row, name ?? ''),
+    );
     const none = (): string => 'no address on this node matches; add --all to search all nodes';
     return say(context, rows, name && rows.length === 0 ? none : addressesText);
   },
 };
+
+/** The names of the `durable=only` pools, which every node has. */
+async function listShared(run: string): Promise<Result<DurableList>> {
+  const all = await callAgent(run, 'GET /v1/pools');
+  if (!all.ok) return all;
+  const pools = all.value.filter((pool) => pool.durable).map((pool) => pool.name);
+  if (pools.length === 0) return ok({ allocations: [], stale: false });
+  return callAgent(run, 'POST /v1/durable/find', { pools, allowStale: true });
+}
 
 /** Fetches all pages of the cluster's addresses, and joins them in address order. */
 async function listCluster(run: string, name?: string): Promise<Result<AddressPage>> {
@@ -201,6 +217,7 @@ export function addressesText(
 export function addressText(detail: ClusterAddressDetail): string {
   const { address, pool, block, blockState } = detail;
   if (pool === undefined) return `${address}\n${table([['pool', 'none: no pool contains it']])}`;
+  if (detail.durableOnly) return `${address}\n${table(sharedRows(detail))}`;
   const absent = detail.owner?.isSelf === true ? 'not open' : 'not on this node';
   const here = { open: 'open here', draining: 'leaving this node', absent };
   const rows: (readonly [string, string])[] = [
@@ -212,6 +229,16 @@ export function addressText(detail: ClusterAddressDetail): string {
     ...(detail.holder === undefined ? [] : holderRows(detail.holder)),
   ];
   return `${address}\n${table(rows)}`;
+}
+
+function sharedRows(detail: ClusterAddressDetail): readonly (readonly [string, string])[] {
+  const { pool, holder, missing } = detail;
+  return [
+    ['pool', `${pool}  durable=only`],
+    holder === undefined ? ['allocated to', 'no name'] : ['durable name', holder.pod ?? ''],
+    ...obstacleRows(detail),
+    ...(missing === undefined ? [] : [['warning', missingText(missing)] as const]),
+  ];
 }
 
 function ownerText({ owner }: AddressDetail): string {

@@ -6,6 +6,7 @@ import {
   addedPrefixes,
   checkLengths,
   rangeWarnings,
+  refuseFence,
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import { type Pool, poolWarnings } from '@hedgerow/core/pool';
@@ -60,6 +61,7 @@ export const poolAdd: CommandSpec = {
     if (!plan.ok) return orUnchanged(context, plan);
     const { addition, isAsked } = plan.value;
     const { pool } = addition;
+    if (migrating && pool.durable) return refuseFence();
     const warnings = [...poolWarnings([pool]), ...(await hostWarnings([pool], migrating))];
     const { liveWarnings } = await import('../earlierCluster.ts');
     // Only warn of live addresses in the pool. Asking for confirmation would stop scripts.

@@ -119,9 +119,11 @@ export function poolsText(pools: readonly ListedPool[]): string {
     pools.map((pool) => [
       pool.name,
       pool.prefix,
-      `block=${pool.blockLength}`,
+      pool.durable ? 'durable=only' : `block=${pool.blockLength}`,
       `subnet=${pool.subnet}`,
-      ...settingsOf(pool, ({ listed }) => listed === 'column'),
+      ...settingsOf(pool, ({ listed, field }) =>
+        pool.durable ? field === 'gateway' : listed === 'column',
+      ),
     ]),
   ).split('\n');
   return pools
@@ -239,7 +241,7 @@ function keptLines({ kept }: PoolReport): readonly string[] {
 
 /** Adds `remaining` to a disabled pool. A member that owns nothing of the pool has no address of it, whether or not it replied. */
 function withRemainder(pool: PoolReport, nodes: readonly NodeReport[]): ListedPool {
-  if (pool.disabled !== true) return pool;
+  if (pool.disabled !== true || pool.durable) return pool;
   const users = nodes.flatMap(({ member, name, told }) => {
     const used = told?.pools.find((each) => each.pool === pool.name)?.used ?? 0;
     return used === 0 ? [] : [{ member, name, used }];

@@ -7,7 +7,7 @@ import type { Host } from '../../system/host.ts';
 import type { Runtime } from '../../system/runtime.ts';
 
 type Pools = readonly PoolReport[];
-const serves = (pool: PoolReport): boolean => !pool.disabled && !pool.outsideZone;
+const serves = (pool: PoolReport): boolean => !pool.durable && !pool.disabled && !pool.outsideZone;
 
 /** One routed pool of each family that serves this zone, preferably `default` and `default6`. Code: `install`. */
 export function networkPools(all: Pools): Result<Pools> {

@@ -52,10 +52,7 @@ export function realNode({ config, io }: Caller, timeout: string): LocalNode {
       const members = await callAgent(run, 'GET /v1/members');
       return members.ok ? members.value.filter(({ isGone }) => !isGone).length - 1 : undefined;
     },
-    async durableCount() {
-      const all = await callAgent(run, 'GET /v1/durable');
-      return all.ok ? all.value.length : 0;
-    },
+    durableCount: () => durableCount(run),
     containers: () => containerNames(run),
     found: (pools) =>
       foundCluster({ io, config: { ...config, newCluster: { ...config.newCluster, pools } } }),
@@ -142,4 +139,16 @@ function archive({ run, state }: Config, directory: string): Result<unknown> {
   if (existsSync(key)) renameSync(key, authorityKeyPath(directory));
   const damaged = damagedState(state);
   return damaged ? setAside(state, { ...damaged, folder: directory }) : moveState(state, directory);
+}
+
+/** The durable addresses that depend on this node. Those of `durable=only` pools do only if it is the last member. */
+async function durableCount(run: string): Promise<number> {
+  const [all, status] = await Promise.all([
+    callAgent(run, 'GET /v1/durable'),
+    callAgent(run, 'GET /v1/status'),
+  ]);
+  if (!all.ok) return 0;
+  if (!status.ok || status.value.peers.every((peer) => peer.gone)) return all.value.length;
+  const shared = new Set(status.value.sharedNames?.pools.map(({ name }) => name));
+  return all.value.filter(({ pool }) => !shared.has(pool)).length;
 }

@@ -1,0 +1,145 @@
+/** Validates durable calls, and passes each to the name log or to this node's register, by the kind of its pools. */
+import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { formatAddress, parseAddress } from '@hedgerow/core/address';
+import type { Pool } from '@hedgerow/core/pool';
+import { chainsOf } from '../../allocator/chains.ts';
+import type {
+  DurableAllocation,
+  DurableList,
+  DurableMethods,
+  DurableQuery,
+  DurableRequest,
+  DurableSelector,
+} from '../../contract/durable.ts';
+import { checkHolderName, labelOf } from '../../support/holderNames.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { allPools, durablePools } from '../runtime/poolKinds.ts';
+import { requestKinds, selectorKinds } from './durable.ts';
+import { type Binding, checkExactly } from './guard.ts';
+import { allocateShared, findShared, releaseShared, type SharedQuery } from './sharedNames.ts';
+
+type Needs = Pick<Parts, 'env' | 'pools' | 'sharedNames'>;
+type Outcome = Promise<Result<readonly DurableAllocation[]>>;
+
+const queryKinds: OptionKinds<DurableQuery> = { ...selectorKinds, allowStale: 'true or false?' };
+
+const eachOnce = refuse('bad-option', 'Name at least one pool, and each only once.');
+
+/** Extends `local`, the methods for ordinary pools, to `durable=only` pools. */
+export function withSharedNames({ parts }: Binding, local: DurableMethods): DurableMethods {
+  return {
+    allocateDurable: (request) => allocate(parts, local, request),
+    releaseDurable: (selector) => release(parts, local, selector),
+    findDurable: (query = {}) => find(parts, local, query),
+    async listDurable() {
+      const found = await find(parts, local, { allowStale: true });
+      if (!found.ok) return found;
+      const { allocations, stale } = found.value;
+      // Without a row to carry the mark, a stale list would pass for a current one.
+      if (stale && !allocations.some((each) => each.stale))
+        return refuse(
+          'not-ready',
+          'This node reaches no quorum, and knows no names of `durable=only` pools. "hedgerow status" shows why.',
+        );
+      return ok(allocations);
+    },
+  };
+}
+
+async function allocate(parts: Needs, local: DurableMethods, request: DurableRequest): Outcome {
+  const given = checkExactly(request, requestKinds);
+  if (!given.ok) return given;
+  const named = chainsOf(request);
+  if (!named.ok) return named;
+  const chains = named.value;
+  const pools = poolsNamed(parts, [...new Set(chains.flat())]);
+  if (!pools.ok) return pools;
+  if (!pools.value.some((pool) => pool.durable)) return local.allocateDurable(request);
+  const ordinary = pools.value.find((pool) => !pool.durable);
+  if (ordinary !== undefined)
+    return refuse(
+      'bad-option',
+      `Pool ${ordinary.name} keeps its names per node, so it cannot share a request with a durable=only pool. Make one request for each kind.`,
+    );
+  if (pools.value.length < chains.flat().length) return eachOnce;
+  const { name, waitMs = 0, adopt, requested = [] } = request;
+  if (adopt && requested.length === 0)
+    return refuse('bad-option', '`adopt` needs the address that the device uses.');
+  if (waitMs < 0) return refuse('bad-option', `\`waitMs\` must be 0 or more, not ${waitMs}.`);
+  const checked = checkHolderName(name);
+  if (!checked.ok) return checked;
+  const poolsOf = (chain: readonly string[]): readonly Pool[] =>
+    pools.value.filter((pool) => chain.includes(pool.name));
+  return allocateShared(parts, request, chains.map(poolsOf));
+}
+
+async function release(parts: Needs, local: DurableMethods, selector: DurableSelector): Outcome {
+  const given = checkExactly(selector, selectorKinds);
+  const split = given.ok ? byKind(parts, selector) : given;
+  if (!split.ok) return split;
+  const { shared, own } = split.value;
+  if (selector.name === undefined && selector.address === undefined)
+    return refuse('bad-option', 'Specify the name or the address to release.');
+  const first = shared.pools.length > 0 ? await releaseShared(parts, shared) : ok([]);
+  if (!first.ok || own.pools.length === 0) return first;
+  const second = await local.releaseDurable(own);
+  if (second.ok) return ok([...first.value, ...second.value]);
+  if (first.value.length === 0) return second;
+  return refuse(
+    'unconfirmed',
+    'Only the release in the durable=only pools is confirmed. Repeat the request; "hedgerow status" shows what this node waits for.',
+  );
+}
+
+async function find(
+  parts: Needs,
+  local: DurableMethods,
+  query: DurableQuery,
+): Promise<Result<DurableList>> {
+  const given = checkExactly(query, queryKinds);
+  const split = given.ok ? byKind(parts, query) : given;
+  if (!split.ok) return split;
+  const { shared, own } = split.value;
+  if (own.pools.length === 0) return findShared(parts, shared);
+  const [first, second] = await Promise.all([findShared(parts, shared), local.findDurable(own)]);
+  if (!first.ok) return first;
+  if (!second.ok) return second;
+  return ok({
+    ...first.value,
+    allocations: first.value.allocations.concat(second.value.allocations),
+  });
+}
+
+/** Validates a query, and divides it into one for the `durable=only` pools and one for the others. */
+function byKind(parts: Needs, query: DurableQuery): Result<Record<'shared' | 'own', SharedQuery>> {
+  const name = query.name === undefined ? undefined : checkHolderName(query.name);
+  if (name?.ok === false) return name;
+  const parsed = query.address === undefined ? undefined : parseAddress(query.address);
+  if (parsed?.ok === false) return refuse('bad-request', parsed.error.message);
+  const pools = query.pools
+    ? poolsNamed(parts, query.pools)
+    : ok([...durablePools(parts), ...parts.pools]);
+  if (!pools.ok) return pools;
+  const ofKind = (durable: Pool['durable']): SharedQuery => ({
+    ...query,
+    address: parsed && formatAddress(parsed.value),
+    pools: pools.value.filter((pool) => pool.durable === durable).map((pool) => pool.name),
+  });
+  return ok({ shared: ofKind('only'), own: ofKind(undefined) });
+}
+
+function poolsNamed(parts: Needs, names: readonly string[]): Result<readonly Pool[]> {
+  if (names.length === 0 || new Set(names).size < names.length) return eachOnce;
+  const all = allPools(parts);
+  const pools: Pool[] = [];
+  for (const name of names) {
+    const pool = all.find((each) => each.name === name);
+    if (pool === undefined)
+      return refuse(
+        'unknown-pool',
+        `There is no pool ${labelOf(name)}. Available pools: ${all.map((each) => each.name).join(', ')}.`,
+      );
+    pools.push(pool);
+  }
+  return ok(pools);
+}

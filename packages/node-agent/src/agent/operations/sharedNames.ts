@@ -1,0 +1,153 @@
+/** Allocates, releases and finds the names of `durable=only` pools, through the name log. */
+import { must, ok, type Result, refuse } from '@hedgerow/core';
+import { bitsOf, formatAddress, formatPrefix, parseAddress } from '@hedgerow/core/address';
+import { type BookPool, bookPool, checkRequested, parseExcluded } from '@hedgerow/core/book';
+import { maxRequests, type NameBinding, type NameCommand } from '@hedgerow/core/internal/nameLog';
+import type { Pool } from '@hedgerow/core/pool';
+import { checkChains } from '../../allocator/chains.ts';
+import { allocationOf } from '../../allocator/ground.ts';
+import type {
+  DurableAllocation,
+  DurableList,
+  DurableQuery,
+  DurableRequest,
+} from '../../contract/durable.ts';
+import { eachInTurns } from '../../support/turns.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { Patience } from '../runtime/sharedNames.ts';
+
+type Needs = Pick<Parts, 'env' | 'sharedNames'>;
+type Outcome = Promise<Result<readonly DurableAllocation[]>>;
+
+/** A validated query: it names only `durable=only` pools, and its address is in canonical form. */
+export type SharedQuery = DurableQuery & { readonly pools: readonly string[] };
+
+/** A query that accepts a stale answer waits this long for a quorum. */
+const staleAfterMs = 3_000;
+
+/** The codes of the name log that ordinary pools have under another name. */
+const publicCodes: Readonly<Record<string, string>> = {
+  'has-other': 'held',
+  full: 'no-space',
+  disabled: 'no-space',
+};
+
+const books = new WeakMap<Pool, BookPool & { readonly restMs: number }>();
+
+function bookOf(pool: Pool): BookPool & { readonly restMs: number } {
+  const book = books.get(pool) ?? { ...bookPool(pool), restMs: 0 };
+  books.set(pool, book);
+  return book;
+}
+
+/** Adds the subnet and the gateway to a binding. */
+export function allocationFor(
+  { env }: Pick<Parts, 'env'>,
+  binding: NameBinding,
+): DurableAllocation {
+  const pool = env.replica.pools.current.get(binding.pool);
+  const address = must(parseAddress(binding.address));
+  if (pool !== undefined) return { name: binding.name, ...allocationOf(bookOf(pool), address) };
+  // The name log can report a name before the replicated set has brought its new pool.
+  return { ...binding, cidr: `${binding.address}/${bitsOf(address.family)}`, gateway: undefined };
+}
+
+/** Allocates one address from each chain, all or none. A chain is a pool followed by its fallbacks. */
+export async function allocateShared(
+  parts: Needs,
+  request: DurableRequest,
+  chains: readonly (readonly Pool[])[],
+): Outcome {
+  const { name, requested = [], exclude = [], adopt } = request;
+  if (chains.length > maxRequests)
+    return refuse('bad-option', `Name at most ${maxRequests} pools in one request.`);
+  const valid = checkChains(chains.map((chain) => chain.map(bookOf)));
+  if (!valid.ok) return valid;
+  const excluded = parseExcluded(exclude);
+  if (!excluded.ok) return excluded;
+  const requestable = chains.flat().map((pool) => bookOf(adopt ? withoutRanges(pool) : pool));
+  const places = checkRequested(requestable, requested, excluded.value);
+  if (!places.ok) return repeatedOr(parts, request, places);
+  const requests = [];
+  for (const chain of chains) {
+    const pools = chain.map((pool) => pool.name);
+    const [place, second] = places.value.filter(({ pool }) => pools.includes(pool.name));
+    if (second)
+      return refuse(
+        'two-in-one-pool',
+        `Request only one address from pool ${pools[0]} and its fallbacks.`,
+      );
+    requests.push({ name, pools, ...(place && { address: formatAddress(place.address) }) });
+  }
+  return change(
+    parts,
+    { type: 'allocate', requests, exclude: excluded.value.map(formatPrefix) },
+    request,
+  );
+}
+
+function withoutRanges({ range: _, ...pool }: Pool): Pool {
+  return pool;
+}
+
+/** A repeated request succeeds even if the pool has excluded its addresses since. Any other request gets the refusal. */
+async function repeatedOr(
+  parts: Needs,
+  { name, pools, requested = [], signal }: DurableRequest,
+  refusal: Result<never>,
+): Outcome {
+  if (refusal.ok || refusal.error.code !== 'reserved') return refusal;
+  const found = await findShared(parts, { name, pools, signal });
+  if (!found.ok) return found;
+  const { allocations } = found.value;
+  const isHeld = (text: string): boolean =>
+    allocations.some(({ address, cidr }) => text === address || text === cidr);
+  return allocations.length === pools.length && requested.every(isHeld) ? ok(allocations) : refusal;
+}
+
+/** Releases the matching names, and returns them. */
+export function releaseShared(
+  parts: Needs,
+  { pools, name, address, signal }: SharedQuery,
+): Outcome {
+  return change(parts, { type: 'release', pools, name, address }, { signal });
+}
+
+async function change(parts: Needs, command: NameCommand, patience: Patience): Outcome {
+  const outcome = await parts.sharedNames.call(command, patience);
+  if (outcome.ok) return ok(outcome.value.map((binding) => allocationFor(parts, binding)));
+  const { code, message } = outcome.error;
+  return refuse(publicCodes[code] ?? code, message);
+}
+
+/** Reads the matching names, after a quorum has confirmed that this replica has every earlier change. */
+export async function findShared(parts: Needs, query: SharedQuery): Promise<Result<DurableList>> {
+  const { pools, allowStale, signal } = query;
+  if (pools.length === 0) return ok({ allocations: [], stale: false });
+  const waitMs = allowStale ? staleAfterMs : undefined;
+  const read = await parts.sharedNames.call({ type: 'read' }, { signal, waitMs });
+  if (!read.ok && !(allowStale && read.error.code === 'not-ready')) return read;
+  const stale = !read.ok;
+  // Select from all pools before yielding, so that the answer shows one moment.
+  const selected = pools.map((pool) => matching(parts, pool, query));
+  const allocations: DurableAllocation[] = [];
+  for (const bindings of selected)
+    await eachInTurns(bindings, (each) =>
+      allocations.push({ ...allocationFor(parts, each), ...(stale && { stale }) }),
+    );
+  return ok({ allocations, stale });
+}
+
+function matching(
+  { sharedNames: { table } }: Needs,
+  pool: string,
+  { name, address }: DurableQuery,
+): readonly NameBinding[] {
+  if (address !== undefined) {
+    const found = table.byAddress(pool, address);
+    return found && found.name === (name ?? found.name) ? [found] : [];
+  }
+  if (name === undefined) return table.list(pool);
+  const found = table.byName(pool, name);
+  return found ? [found] : [];
+}

@@ -1,0 +1,100 @@
+/** Shows the names of `durable=only` pools in the reports that also show containers. */
+import { must, ok, type Result } from '@hedgerow/core';
+import { type Address, formatAddress, parseAddress, sizeOf } from '@hedgerow/core/address';
+import { blockOf, bookPool, explainReserved, reservedReason } from '@hedgerow/core/book';
+import { countAllocatable } from '@hedgerow/core/internal/pool';
+import type { Pool } from '@hedgerow/core/pool';
+import type { AddressDetail } from '../../contract/addresses.ts';
+import type {
+  AddressPage,
+  ClusterAddress,
+  ClusterAddressDetail,
+  MissingMember,
+  PoolTotals,
+} from '../../contract/clusterView.ts';
+import { sharedHolder, sharedRow } from '../../contract/sharedRows.ts';
+import { matchesName } from '../../support/addresses.ts';
+import { eachInTurns } from '../../support/turns.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { durablePools } from '../runtime/poolKinds.ts';
+import { namedIn } from '../status/peers.ts';
+import { findShared } from './sharedNames.ts';
+
+type Needs = Pick<Parts, 'env' | 'sharedNames'>;
+
+/** Marks a report as stale. */
+function noQuorum({ env }: Needs): MissingMember {
+  return { ...namedIn(env, env.signer.member), reason: 'unconfirmed', stale: true };
+}
+
+/** What this replica knows about an address. It asks no quorum. */
+export function showShared({ sharedNames }: Needs, pool: Pool, address: Address): AddressDetail {
+  const [book, text] = [bookPool(pool), formatAddress(address)];
+  const block = blockOf(book, address);
+  const reason = reservedReason(book, block, address);
+  const binding = sharedNames.table.byAddress(pool.name, text);
+  return {
+    address: text,
+    pool: pool.name,
+    durableOnly: true,
+    ...(reason && { reserved: explainReserved(book, block, reason) }),
+    ...(binding && { holder: { ...sharedHolder(binding.name), claim: '', netnsState: 'unknown' } }),
+  };
+}
+
+/** Like `showShared`, after a read from a quorum. */
+export async function showConfirmed(
+  parts: Needs,
+  pool: Pool,
+  address: Address,
+): Promise<Result<ClusterAddressDetail>> {
+  const read = await findShared(parts, {
+    pools: [pool.name],
+    address: formatAddress(address),
+    allowStale: true,
+  });
+  if (!read.ok) return read;
+  return ok({
+    ...showShared(parts, pool, address),
+    ...(read.value.stale && { missing: noQuorum(parts) }),
+  });
+}
+
+/** All names whose row contains `text`. Every member has them, so each is listed once, under this node. */
+export async function sharedPage(parts: Needs, text: string): Promise<Result<AddressPage>> {
+  const pools = durablePools(parts).map(({ name }) => name);
+  const found = await findShared(parts, { pools, allowStale: true });
+  if (!found.ok) return found;
+  const node = namedIn(parts.env, parts.env.signer.member);
+  const addresses: ClusterAddress[] = [];
+  await eachInTurns(found.value.allocations, (allocation) => {
+    const row = sharedRow(allocation);
+    if (matchesName(row, text)) addresses.push({ ...row, node });
+  });
+  return ok({ addresses, missing: found.value.stale ? [noQuorum(parts)] : [] });
+}
+
+/** The totals of a pool according to this replica. */
+export async function sharedTotals(parts: Needs, pool: Pool): Promise<PoolTotals> {
+  const book = bookPool(pool);
+  const bindings = parts.sharedNames.table.list(pool.name);
+  let unused = countAllocatable(book, book.prefix);
+  await eachInTurns(bindings, (binding) => {
+    const address = must(parseAddress(binding.address));
+    if (reservedReason(book, blockOf(book, address), address) === undefined) unused -= 1n;
+  });
+  const size = sizeOf(book.prefix);
+  return {
+    pool: pool.name,
+    size: `${size}`,
+    inUse: `${bindings.length}`,
+    kept: '0',
+    cooldown: '0',
+    heldDown: '0',
+    withheld: pool.disabled ? `${unused}` : '0',
+    free: pool.disabled ? '0' : `${unused}`,
+    neverAllocatable: `${size - unused - BigInt(bindings.length)}`,
+    unknown: '0',
+    missing: parts.sharedNames.status()?.state === 'serving' ? [] : [noQuorum(parts)],
+  };
+}

@@ -1,0 +1,46 @@
+/** Tells the name log what the replicated set says about members and pools. */
+import { bookPool } from '@hedgerow/core/book';
+import type { Env } from '@hedgerow/core/cluster';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { NameLogView } from '@hedgerow/core/internal/nameLog';
+import type { Genesis } from '@hedgerow/core/membership';
+import { durablePools } from './poolKinds.ts';
+
+/** The parts from which the view is built. */
+export interface ViewSources {
+  readonly env: Env;
+  readonly genesis: Pick<Genesis, 'founders'>;
+}
+
+/** The current view. Its cost grows with the number of members. */
+export function nameLogView(node: ViewSources, isLeaving: boolean): NameLogView {
+  const { env, genesis } = node;
+  const founders = genesis.founders.map(({ member }) => member);
+  const known = new Set([...founders, ...env.replica.members.keys(), env.signer.member]);
+  const pools = durablePools(node);
+  return {
+    members: [...known].filter((member) => departureOf(node, member) === undefined),
+    departure: (member) => departureOf(node, member),
+    pools: new Map(pools.map((pool) => [pool.name, bookPool(pool)])),
+    isCreatorGone: pools.some(({ name }) => isCreatorGone(node, name)),
+    isLeaving,
+  };
+}
+
+function departureOf({ env }: ViewSources, member: MemberId): ReturnType<NameLogView['departure']> {
+  const { registers, admissions } = env.replica;
+  if (registers.isOverridden(member)) return 'forced';
+  return registers.isGone(member) || admissions.isRevoked(member) ? 'gone' : undefined;
+}
+
+function isCreatorGone(node: ViewSources, pool: string): boolean {
+  const hasDeparted = (member: MemberId): boolean => departureOf(node, member) !== undefined;
+  const founders = node.genesis.founders.filter(({ prefixes }) =>
+    prefixes.some((each) => each.pool === pool),
+  );
+  if (founders.length > 0) return founders.some(({ member }) => hasDeparted(member));
+  // No member requests space of such a pool, so an added one keeps its first records until their owner departs.
+  return [...node.env.replica.view.pieces(pool)].some(
+    ({ owner, version }) => version > 1 || hasDeparted(owner),
+  );
+}

@@ -1,0 +1,258 @@
+/**
+ * Runs this node's replica of the name log, which holds the names of all `durable=only` pools. The calls and messages
+ * of one turn of the event loop share one write to the disk. The log learns of a write only after it is durable.
+ */
+import { randomBytes } from 'node:crypto';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { MemberId } from '@hedgerow/core/crypto';
+import {
+  type NameBinding,
+  type NameChange,
+  type NameCommand,
+  NameLog,
+  NameLogLoader,
+  type NameLogOutput,
+  type NameLogStatus,
+  type NameTableReader,
+} from '@hedgerow/core/internal/nameLog';
+import type { State } from '../../store/index.ts';
+import { nextTurn, oncePerTurn } from '../../support/turns.ts';
+import { nameLogView, type ViewSources } from './nameLogView.ts';
+import { durablePools } from './poolKinds.ts';
+import type { Shell } from './shell.ts';
+
+interface Needs extends ViewSources {
+  readonly state: State;
+  readonly shell: Pick<Shell, 'state'>;
+}
+
+/** What the replica triggers elsewhere. */
+interface Ports {
+  send(to: MemberId, frame: Uint8Array): void;
+  onChanges(changes: readonly NameChange[]): void;
+  /** Called when the leader, the voters or the condition of the replica have changed. */
+  onStatus(): void;
+  fail(error: Error): void;
+}
+
+/** How long a caller waits. */
+export interface Patience {
+  readonly waitMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+type Outcome = Result<readonly NameBinding[]>;
+
+/** A call that waits for its answer. */
+interface Call {
+  readonly untilMs: number;
+  readonly isRead: boolean;
+  end(outcome: Outcome): void;
+}
+
+/** By default, a call outlasts a change of leader, and ends before the command line's 10 s are over. */
+const defaultWaitMs = 9_000;
+/** The interval at which the log's timers and the calls' deadlines are checked. */
+const tickMs = 100;
+/** The interval between attempts at a failed write. */
+const retryMs = 500;
+/** The interval at which the view is rebuilt, for changes of membership that raise no event. */
+const viewMs = 1_000;
+/** A start loads this many rows in one turn of the event loop. */
+const rowsPerTurn = 500;
+
+const unanswered = {
+  'not-ready':
+    'This node reaches no quorum of the members that store the names of this pool. Nothing was changed. "hedgerow status" shows why.',
+  unconfirmed:
+    'No quorum has confirmed the change yet, and it may still take effect. Repeat the request; "hedgerow status" shows what this node waits for.',
+  aborted: 'The caller stopped waiting; nothing was changed.',
+  stopped: 'This agent was stopped. A change that it had sent may still take effect.',
+} as const;
+
+const refusalOf = (code: keyof typeof unanswered): Outcome => refuse(code, unanswered[code]);
+
+/** The replica of one start of the agent. It is idle until the cluster has a `durable=only` pool. */
+export class SharedNames {
+  /** Why the latest write failed, while it is being retried. */
+  storageProblem: string | undefined;
+  readonly #node: Needs;
+  readonly #log: NameLog;
+  readonly #calls = new Map<number, Call>();
+  readonly #flushSoon = oncePerTurn(() => this.#guarded(() => this.#flush()));
+  #ports: Ports | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #viewedMs = 0;
+  #lastStatus = '';
+  #needed: readonly MemberId[] = [];
+  #isLeaving = false;
+  #onMayLeave: (() => void) | undefined;
+
+  private constructor(node: Needs, loader: NameLogLoader) {
+    const { key, store } = node.state;
+    const identity = {
+      member: key.member,
+      store: store.storeId,
+      start: randomBytes(8).toString('hex'),
+    };
+    this.#node = node;
+    this.#log = new NameLog(identity, loader, nameLogView(node, false), node.env.nowMs);
+  }
+
+  /** Loads the stored replica in slices. Codes: `storage-...`. */
+  static async open(node: Needs): Promise<Result<SharedNames>> {
+    const loader = new NameLogLoader();
+    let after = '';
+    for (;;) {
+      const rows = node.state.store.loadNameLog(after, rowsPerTurn);
+      if (!rows.ok) return rows;
+      if (rows.value.length === 0) return ok(new SharedNames(node, loader));
+      for (const [key, value] of rows.value) {
+        loader.add(key, value);
+        after = key;
+      }
+      await nextTurn();
+    }
+  }
+
+  /** This replica's names. They may be stale, unless a `read` has just succeeded. */
+  get table(): NameTableReader {
+    return this.#log.table;
+  }
+
+  /** The condition of the replica. Undefined if the cluster has no `durable=only` pool. */
+  status(): NameLogStatus | undefined {
+    return this.#timer && this.#log.status(this.#node.env.nowMs);
+  }
+
+  /** True while the replica takes part. A clone, a restored copy or a forgotten member must not vote. */
+  get #isRunning(): boolean {
+    return (
+      this.#ports !== undefined && this.#timer !== undefined && !this.#node.shell.state.isInDoubt
+    );
+  }
+
+  start(ports: Ports): void {
+    this.#ports = ports;
+    this.refresh();
+  }
+
+  stop(): void {
+    this.#ports = undefined;
+    clearInterval(this.#timer);
+    for (const call of this.#calls.values()) call.end(refusalOf('stopped'));
+  }
+
+  /** Call it when members or pools have changed. */
+  refresh(): void {
+    if (this.#ports === undefined || durablePools(this.#node).length === 0) return;
+    this.#viewedMs = this.#node.env.nowMs;
+    this.#log.setView(nameLogView(this.#node, this.#isLeaving));
+    this.#timer ??= setInterval(() => this.#guarded(() => this.#tick()), tickMs);
+    this.#flushSoon();
+  }
+
+  /** Takes a frame from a member. The log validates it. */
+  receive(from: MemberId, frame: Uint8Array): void {
+    if (!this.#isRunning) return;
+    this.#guarded(() => this.#log.receive(from, frame, this.#node.env.nowMs));
+    this.#flushSoon();
+  }
+
+  /** Runs a command. Codes: those of the log, `not-ready`, `aborted`, `unconfirmed` and `stopped`. */
+  async call(
+    command: NameCommand,
+    { waitMs = defaultWaitMs, signal }: Patience = {},
+  ): Promise<Outcome> {
+    if (this.#ports === undefined) return refusalOf('stopped');
+    if (signal?.aborted) return refusalOf('aborted');
+    if (!this.#isRunning) return refusalOf('not-ready');
+    const number = this.#log.call(command);
+    this.#flushSoon();
+    return new Promise((resolve) => {
+      // Listen on a derived signal, because Node warns if many calls add listeners to the same one.
+      const own = signal && AbortSignal.any([signal]);
+      const abort = (): void => this.#cancel(number, 'aborted');
+      const end = (outcome: Outcome): void => {
+        own?.removeEventListener('abort', abort);
+        this.#calls.delete(number);
+        resolve(outcome);
+      };
+      own?.addEventListener('abort', abort);
+      const untilMs = this.#node.env.nowMs + waitMs;
+      this.#calls.set(number, { untilMs, isRead: command.type === 'read', end });
+    });
+  }
+
+  /** Hands this node's vote to the other members, and then calls `proceed`. */
+  leave(proceed?: () => void): void {
+    if (this.#timer === undefined) return proceed?.();
+    this.#isLeaving = true;
+    this.#onMayLeave = proceed;
+    this.refresh();
+  }
+
+  /** True while a `leave` waits for the other members to take over this node's vote. */
+  get isHandingOver(): boolean {
+    return this.#onMayLeave !== undefined;
+  }
+
+  #cancel(number: number, code: 'aborted' | 'not-ready'): void {
+    const call = this.#calls.get(number);
+    const mayApply = this.#log.cancel(number);
+    call?.end(refusalOf(mayApply && !call.isRead ? 'unconfirmed' : code));
+  }
+
+  #tick(): void {
+    const { nowMs } = this.#node.env;
+    if (nowMs - this.#viewedMs >= viewMs) this.refresh();
+    for (const [number, { untilMs }] of this.#calls)
+      if (nowMs >= untilMs) this.#cancel(number, 'not-ready');
+    this.#flushSoon();
+    const { index: _, ...status } = this.#log.status(nowMs);
+    this.#needed = status.needed;
+    if (status.mayLeave) {
+      this.#onMayLeave?.();
+      this.#onMayLeave = undefined;
+    }
+    const text = JSON.stringify([status, this.storageProblem]);
+    if (text !== this.#lastStatus) this.#ports?.onStatus();
+    this.#lastStatus = text;
+  }
+
+  #flush(): void {
+    if (!this.#isRunning) return;
+    const { sends, writes, answers, changes } = this.#log.flush(this.#node.env.nowMs);
+    for (const { to, bytes } of sends) if (this.#isWorthSending(to)) this.#ports?.send(to, bytes);
+    if (changes.length > 0) this.#ports?.onChanges(changes);
+    for (const { call, outcome } of answers) this.#calls.get(call)?.end(outcome);
+    // Write in the next turn, when the messages have left, so that the members' disks work at the same time.
+    if (writes.size > 0) setImmediate(() => this.#guarded(() => this.#write(writes)));
+  }
+
+  /** A message dials its recipient, so a large cluster would otherwise connect every member to every other. */
+  #isWorthSending(to: MemberId): boolean {
+    return this.#node.shell.state.peers.get(to)?.connected === true || this.#needed.includes(to);
+  }
+
+  #write(rows: NameLogOutput['writes']): void {
+    const stored = this.#node.state.store.persistNameLog(rows);
+    this.storageProblem = stored.ok ? undefined : stored.error.message;
+    if (stored.ok) {
+      this.#log.stored();
+      this.#flushSoon();
+    } else setTimeout(() => this.#guarded(() => this.#write(rows)), retryMs).unref();
+  }
+
+  /** Runs `work` unless the replica has stopped. An exception stops the replica, but not the program that embeds it. */
+  #guarded(work: () => void): void {
+    const ports = this.#ports;
+    if (ports === undefined) return;
+    try {
+      work();
+    } catch (error) {
+      this.stop();
+      ports.fail(error as Error);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+/** What `status` says about the names of `durable=only` pools. */
+import type { Waiting } from '@hedgerow/core/cluster';
+import { waiting } from '@hedgerow/core/internal/diagnostics';
+import type { Status } from '../../contract/status.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { durablePools } from '../runtime/poolKinds.ts';
+import { givesAddresses } from './readiness.ts';
+
+type Needs = Pick<Parts, 'env' | 'pools' | 'sharedNames'>;
+
+/** The node's state, given the reducer's, and the condition of its replica. */
+export function withReplica(
+  parts: Needs,
+  phase: Status['state'],
+): Pick<Status, 'state' | 'sharedNames'> {
+  const status = parts.sharedNames.status();
+  if (status === undefined) return { state: phase };
+  const { state, leader, voters, hasJoined } = status;
+  const { table, isHandingOver } = parts.sharedNames;
+  const pools = durablePools(parts).map(({ name, prefix }) => ({
+    name,
+    prefix,
+    names: table.count(name),
+  }));
+  const sharedNames = { state, ...(leader && { leader }), voters, pools };
+  // Containers do not depend on the name log, so it decides the state only of a node that serves none.
+  if (parts.pools.length > 0 || !givesAddresses(phase)) return { state: phase, sharedNames };
+  if (isHandingOver) return { state: 'leaving', sharedNames };
+  return { state: hasJoined ? phase : 'joining', sharedNames };
+}
+
+/** Why the replica does not serve all calls, or why it delays a `leave`. */
+export function waitingForNames({ sharedNames }: Needs): readonly Waiting[] {
+  const status = sharedNames.status();
+  if (status === undefined) return [];
+  const { storageProblem: detail, isHandingOver } = sharedNames;
+  const all: Waiting[] = [];
+  if (detail !== undefined) all.push(waiting('names', 'storage', { detail }));
+  if (status.state !== 'serving')
+    all.push(waiting('names', status.state, { members: status.missing }));
+  if (status.isUnverified) all.push(waiting('names', 'unverified', {}));
+  if (isHandingOver) all.push(waiting('names', 'leaving', {}));
+  return all;
+}

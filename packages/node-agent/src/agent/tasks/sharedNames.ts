@@ -1,0 +1,54 @@
+/** Connects the replica of the name log to the network, the agent's events and its log. */
+import type { NameChange } from '@hedgerow/core/internal/nameLog';
+import type { DurableEvent } from '../../contract/durable.ts';
+import { eachInTurns } from '../../support/turns.ts';
+import { allocationFor } from '../operations/sharedNames.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { Task, Tasks } from '../runtime/tasks.ts';
+
+/** Creates the task that runs the replica. */
+export function replicateNames(parts: Parts, { telling }: Pick<Tasks, 'telling'>): Task {
+  const { sharedNames, events, transport, log } = parts;
+  const refresh = (): void => sharedNames.refresh();
+  let reported = Promise.resolve();
+  return {
+    start() {
+      events.on('pools', refresh);
+      events.on('members', refresh);
+      sharedNames.start({
+        send: (to, frame) => transport.sendNameLog(to, frame),
+        onChanges(changes) {
+          // A listener that throws must not end the reports of later changes.
+          reported = reported
+            .then(() => report(parts, changes))
+            .catch((error: Error) =>
+              log.error({ error: error.stack }, 'a listener of the event "durable" failed'),
+            );
+        },
+        onStatus: telling.soon,
+        fail(error) {
+          log.error(
+            { error: error.stack },
+            'the name log stopped because its internal state is inconsistent; please report it',
+          );
+          events.emit('failed', error);
+        },
+      });
+    },
+    stop() {
+      events.off('pools', refresh);
+      events.off('members', refresh);
+      sharedNames.stop();
+    },
+  };
+}
+
+async function report(parts: Parts, changes: readonly NameChange[]): Promise<void> {
+  const all: DurableEvent[] = [];
+  const at = new Date().toISOString();
+  await eachInTurns(changes, ({ type, ...binding }) => {
+    all.push({ type, ...allocationFor(parts, binding) });
+    parts.log.info({ code: type, at, ...binding, durable: true }, `address ${type}`);
+  });
+  parts.events.emit('durable', all);
+}

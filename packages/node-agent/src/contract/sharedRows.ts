@@ -1,0 +1,22 @@
+/** Presents a name of a `durable=only` pool in the form that lists use for containers. */
+import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
+import { withLength } from '../support/addresses.ts';
+import { labelOf } from '../support/holderNames.ts';
+import type { AddressReport } from './addresses.ts';
+import type { DurableAllocation } from './durable.ts';
+
+/** The fields that identify the holder of an address. */
+export function sharedHolder(name: string): Omit<AddressReport, 'address' | 'pool' | 'block'> {
+  return {
+    network: durableNetwork,
+    container: '',
+    interface: '',
+    pod: labelOf(name),
+    durable: true,
+  };
+}
+
+/** One row of `addr ls`. The pool has no blocks, so the address is its own. */
+export function sharedRow({ name = '', pool, address }: DurableAllocation): AddressReport {
+  return { address, pool, block: withLength(address), ...sharedHolder(name) };
+}

@@ -1,0 +1,42 @@
+/** Takes the place of the run directory in an agent that serves only `durable=only` pools. It touches no file, and opens no block. */
+import { ok, refuse } from '@hedgerow/core';
+import { waiting } from '@hedgerow/core/internal/diagnostics';
+import type { RunDirectory, RunEvent } from './runDirectory.ts';
+
+/** The boot id of an agent without a run directory. No machine has it, so it selects no files of another agent. */
+export const noBootId = '00000000-0000-0000-0000-000000000000';
+
+const nothing = (): undefined => undefined;
+
+/** `unserved` lists the pools for containers that the cluster has gained since this agent started. */
+export function absentRunDirectory(
+  unserved: () => readonly string[],
+  onEvent: (event: RunEvent) => void,
+): RunDirectory {
+  return {
+    found: () => ok([]),
+    publish: nothing,
+    reopen: nothing,
+    defer: () => nothing,
+    close: nothing,
+    withdraw: ({ pool, prefix }) => onEvent({ type: 'withdrawn', pool, prefix }),
+    stock: () => [],
+    setReadiness: nothing,
+    hasExpired: () => false,
+    setPools: () => true,
+    collect: async (dryRun) => ({ dryRun, leaks: [], swept: { entries: 0, leftovers: 0 } }),
+    loss: { report: async () => ({ lost: [] }), accept: async () => ok({ lost: [] }) },
+    problems: () => unserved().map((pool) => waiting('run-directory', 'absent', { pool })),
+    onNames: nothing,
+    poll: nothing,
+    stop: nothing,
+    addresses: () => [],
+    listAddresses: async () => [],
+    podUse: async () => [],
+    claims: async () => [],
+    holder: nothing,
+    isAllocated: () => false,
+    release: () => refuse('free', 'This agent serves no containers.'),
+    setOwners: nothing,
+  };
+}

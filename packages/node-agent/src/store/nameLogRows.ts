@@ -1,0 +1,35 @@
+// The rows of the name log. A write costs only the rows that it changes, however many names there are.
+import type { DatabaseSync } from 'node:sqlite';
+import { durably, guarded } from './database.ts';
+import { intact, selectChecked } from './rowSums.ts';
+import type { Store } from './types.ts';
+
+/** Creates the store's methods for the name log. */
+export function nameLogRows(
+  database: DatabaseSync,
+  path: string,
+): Pick<Store, 'loadNameLog' | 'persistNameLog'> {
+  const page = database.prepare(
+    `${selectChecked('key, value', 'name_log')} WHERE key > ? ORDER BY key LIMIT ?`,
+  );
+  const put = database.prepare(
+    'INSERT OR REPLACE INTO name_log (key, value, sum) VALUES (:key, :value, row_sum(:key, :value))',
+  );
+  const drop = database.prepare('DELETE FROM name_log WHERE key = ?');
+  return {
+    loadNameLog: (after, most) =>
+      guarded(path, () =>
+        page
+          .all(after, most)
+          .map(intact)
+          .map((row) => [String(row['key']), String(row['value'])] as const),
+      ),
+    persistNameLog: (rows) =>
+      durably(database, path, () => {
+        for (const [key, value] of rows) {
+          if (value === undefined) drop.run(key);
+          else put.run({ key, value });
+        }
+      }),
+  };
+}

@@ -1,0 +1,102 @@
+// Carries the frames of `durable=only` pools between members, over one stream in each direction. These streams are
+// separate from the reducer's, so that a burst of allocations delays no heartbeat. Frames may be lost; the sender repeats them.
+import { maxFrameBytes } from '@hedgerow/core/codec';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { Stream } from '@libp2p/interface';
+import { peerIdFromString } from '@libp2p/peer-id';
+import { lpStream } from '@libp2p/utils';
+import type { Libp2p } from 'libp2p';
+import { call } from './call.ts';
+import type { Gate } from './gate.ts';
+import { turnSharer } from './inbox.ts';
+import { createOutbox, type Outbox } from './outbox.ts';
+import { allowedMs } from './protocols.ts';
+import type { Traffic } from './traffic.ts';
+
+interface Options {
+  readonly node: Libp2p;
+  readonly protocol: string;
+  readonly gate: Gate;
+  readonly traffic: Traffic;
+  readonly maxQueuedBytes: number;
+  /** Dials a member, if this node does not stay connected to it. */
+  reach(member: MemberId): Promise<unknown>;
+  receive(from: MemberId, frame: Uint8Array): void;
+}
+
+/** A peer may have one stream, and one that replaces it. */
+const streams = { maxInboundStreams: 2, maxOutboundStreams: 2 };
+/** The most frames that wait for a stream to open. */
+const maxEarlyFrames = 16;
+
+/** Opens the streams on demand, and reads those of other members. */
+export class NameLogStreams {
+  readonly #options: Options;
+  /** By member, the queue of its open stream, or the frames that wait for the stream to open. */
+  readonly #outgoing = new Map<MemberId, Outbox | Uint8Array[]>();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  start(): Promise<void> {
+    const { node, protocol } = this.#options;
+    return node.handle(
+      protocol,
+      (stream, { remotePeer }) => void this.#read(remotePeer.toString(), stream),
+      streams,
+    );
+  }
+
+  send(to: MemberId, frame: Uint8Array): void {
+    const { gate, traffic } = this.#options;
+    if (!gate.admits(to)) return;
+    const queue = this.#outgoing.get(to);
+    if (queue === undefined) void this.#open(to, [frame]);
+    else if (Array.isArray(queue)) {
+      if (queue.length < maxEarlyFrames) queue.push(frame);
+    } else if (queue.push(frame)) traffic.sent(frame.length, to);
+    else traffic.dropped();
+  }
+
+  async #open(to: MemberId, early: Uint8Array[]): Promise<void> {
+    this.#outgoing.set(to, early);
+    const stream = await this.#dial(to).catch(() => undefined);
+    if (stream?.status !== 'open') return void this.#outgoing.delete(to);
+    stream.addEventListener('close', () => this.#outgoing.delete(to), { once: true });
+    this.#outgoing.set(to, createOutbox(stream, this.#options.maxQueuedBytes));
+    for (const frame of early) this.send(to, frame);
+  }
+
+  async #dial(to: MemberId): Promise<Stream | undefined> {
+    const { node, protocol, reach } = this.#options;
+    await reach(to);
+    // The newest connection is the one most likely to work after the peer has restarted.
+    const connection = node.getConnections(peerIdFromString(to)).at(-1);
+    return connection?.newStream(protocol, {
+      signal: AbortSignal.timeout(allowedMs(2)),
+      ...streams,
+    });
+  }
+
+  async #read(from: MemberId, stream: Stream): Promise<void> {
+    const { gate, traffic, receive } = this.#options;
+    const frames = lpStream(stream, {
+      maxDataLength: maxFrameBytes,
+      maxBufferSize: 4 * maxFrameBytes,
+    });
+    const shareTurn = turnSharer(stream);
+    try {
+      while (gate.admits(from)) {
+        const frame = (await frames.read()).subarray();
+        if (!gate.admits(from)) break;
+        traffic.received(frame.length, from);
+        call(() => receive(from, frame));
+        await shareTurn(frame.length);
+      }
+      stream.abort(new Error('the peer is not a member'));
+    } catch (error) {
+      stream.abort(error as Error);
+    }
+  }
+}

@@ -1,0 +1,250 @@
+// Pools with durable=only beside other features, on real agents. The tests of each group build on each other.
+
+import { chmodSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { encodeEntry, signAddition, signProperties } from '@hedgerow/core/entries';
+import {
+  type Agent,
+  type AgentOptions,
+  createAgent,
+  type DurableEvent,
+  type DurableRequest,
+  loadAuthority,
+  must,
+} from '@hedgerow/node-agent';
+import { openAllocator } from '@hedgerow/node-agent/allocator';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
+import { createHome } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+
+const cleanup = createCleanup();
+const home = createHome(cleanup);
+afterAll(() => cleanup.run());
+
+const refused = (code: string) => ({ error: { code } });
+const authorityOf = (name: string) => must(loadAuthority(`${home}/${name}/state/authority.key`));
+const votersOf = (agent: Agent) => agent.status().sharedNames?.voters ?? [];
+
+/** The options of a replica without a run directory. */
+function replica(name: string): AgentOptions {
+  const { runDir: _, ...options } = quickOptions(home, name);
+  return { ...options, tuning: { ...quick, heartbeatMs: 1_000 } };
+}
+
+function request(agent: Agent, name: string, more: Partial<DurableRequest> = {}) {
+  return agent.allocateDurable({ name, pools: ['vpn'], waitMs: 60_000, ...more });
+}
+
+async function add(...args: Parameters<typeof request>): Promise<string[]> {
+  return must(await request(...args)).map(({ address }) => address);
+}
+
+async function lookUp(agent: Agent, name: string): Promise<string[]> {
+  const list = await until('a quorum answers', async () => must(await agent.findDurable({ name })));
+  return list.allocations.map(({ address }) => address);
+}
+
+async function addPool(agent: Agent, founder: string, spec: string): Promise<void> {
+  const authority = authorityOf(founder);
+  const { addition } = await until('the pool is allowed', () =>
+    must(agent.planAddition(spec, authority.member)),
+  );
+  must(agent.publishMembership([encodeEntry(signAddition(authority, addition))]));
+  await until('the pool exists', () =>
+    agent.pools().some(({ name }) => name === addition.pool.name),
+  );
+}
+
+/** Changes the modes as Kubernetes does when it mounts a volume with `fsGroup`. */
+function applyFsGroup(directory: string): void {
+  chmodSync(directory, 0o2770);
+  for (const file of readdirSync(directory)) chmodSync(`${directory}/${file}`, 0o660);
+}
+
+describe('replicas that serve no containers', () => {
+  let alder: Agent;
+  let birch: Agent;
+  let cedar: Agent;
+  let laptop: string[];
+  const join = (name: string) => enter(cleanup, replica(name), must(alder.createToken()));
+
+  function set(change: string): void {
+    const authority = authorityOf('alder');
+    const plan = must(alder.planPool('vpn', [change], authority.member));
+    must(alder.publishMembership([encodeEntry(signProperties(authority, plan.change))]));
+  }
+
+  beforeAll(async () => {
+    alder = await found(
+      cleanup,
+      replica('alder'),
+      'vpn=10.63.0.0/24,durable=only',
+      'six=fd63::/64,durable=only',
+    );
+    await alder.untilReady();
+    birch = await join('birch');
+    cedar = await join('cedar');
+    await until('all vote', () => votersOf(cedar).length === 3);
+  });
+
+  test('a name gets the same addresses on every replica, and no block opens', async () => {
+    const all = await Promise.all(
+      [alder, birch, cedar].map((agent) => add(agent, 'laptop', { pools: ['vpn', 'six'] })),
+    );
+    laptop = await lookUp(birch, 'laptop');
+    expect(laptop).toHaveLength(2);
+    expect(all).toEqual([laptop, laptop, laptop]);
+    expect(must(await cedar.showClusterAddress(laptop[0] ?? '')).holder?.pod).toBe('laptop');
+    expect(must(await cedar.listClusterAddresses()).addresses).toHaveLength(2);
+    expect(must(await cedar.poolTotals())[0]).toMatchObject({ inUse: '1', free: '251' });
+    expect(must(alder.aboutForget('birch')).owned).toEqual([]);
+  });
+
+  test('another replica releases a name, and a third reports both changes', async () => {
+    const name = 'a b:c\n\0é';
+    const seen: DurableEvent[] = [];
+    cedar.on('durable', (changes) => seen.push(...changes.filter((each) => each.name === name)));
+    const [address] = await add(alder, name);
+    expect(await lookUp(cedar, name)).toEqual([address]);
+    expect(must(await birch.releaseDurable({ address }))).toMatchObject([{ name }]);
+    expect(await lookUp(alder, name)).toEqual([]);
+    await until('cedar has reported both', () => seen.length === 2);
+    expect(seen.map(({ type }) => type)).toEqual(['allocated', 'released']);
+    expect(await add(alder, 'next')).not.toEqual([address]);
+  });
+
+  test('bad requests are refused, and change nothing', async () => {
+    for (const [code, more] of [
+      ['taken', { pools: ['six', 'vpn'], requested: laptop.slice(0, 1) }],
+      ['held', { name: 'laptop', requested: ['10.63.0.99'] }],
+      ['reserved', { requested: ['10.63.0.1'] }],
+      ['outside', { requested: ['10.64.0.9'] }],
+      ['no-space', { exclude: ['10.63.0.0/24'] }],
+      ['bad-name', { name: '' }],
+      ['bad-option', { pools: ['vpn', 'vpn'] }],
+      ['unknown-pool', { pools: ['vnp'] }],
+      ['aborted', { signal: AbortSignal.abort() }],
+    ] as const)
+      expect(await request(birch, 'bad', more)).toMatchObject(refused(code));
+    expect(await lookUp(birch, 'bad')).toEqual([]);
+    expect(await birch.allocate({ pool: 'vpn', attachment: 'pod' })).toMatchObject(
+      refused('unknown-pool'),
+    );
+  });
+
+  test('ranges apply to new names, but not to repeated requests or adopted devices', async () => {
+    set('range=10.63.0.100-10.63.0.200');
+    await until('all know', () => [alder, birch, cedar].every((agent) => agent.pools()[0]?.range));
+    expect(await add(birch, 'ranged')).toEqual([expect.stringMatching(/\.[12]\d\d$/)]);
+    const held = laptop.slice(0, 1);
+    expect(await add(birch, 'laptop', { requested: held })).toEqual(held);
+    const requested = ['10.63.0.250'];
+    expect(await request(birch, 'old', { requested })).toMatchObject(refused('reserved'));
+    expect(await add(birch, 'old', { requested, adopt: true })).toEqual(requested);
+  });
+
+  test('a minority refuses changes, marks its lists as stale, and says why', async () => {
+    await Promise.all([birch.stop(), cedar.stop()]);
+    await until('alder notices', () => alder.status().waiting.some(({ code }) => code === 'names'));
+    expect((await request(alder, 'late', { waitMs: 200 })).ok).toBe(false);
+    const [list, page] = await Promise.all([alder.listDurable(), alder.listClusterAddresses()]);
+    expect(must(list)).toContainEqual(expect.objectContaining({ name: 'laptop', stale: true }));
+    expect(must(page).missing).toMatchObject([{ stale: true }]);
+  });
+
+  test('a replica restarts on a volume with fsGroup', async () => {
+    const { stateDir } = replica('birch');
+    applyFsGroup(stateDir);
+    birch = await start(cleanup, replica('birch'));
+    cedar = await start(cleanup, replica('cedar'));
+    expect(await lookUp(birch, 'laptop')).toEqual(laptop);
+    expect(statSync(`${stateDir}/key`).mode & 0o777).toBe(0o600);
+  });
+
+  test('a forgotten member stops voting', async () => {
+    await (await join('elm')).untilReady();
+    await until('cedar has four guardians', () => cedar.status().guardians.members.length === 4);
+    await cedar.stop();
+    await until('cedar is forgotten', () => {
+      const { state } = must(alder.aboutForget(cedar.member));
+      if (state === 'none' || state === 'refused') alder.forget(cedar.member);
+      return state === 'done';
+    });
+    await until(
+      'three vote',
+      () => !votersOf(alder).includes(cedar.member) && votersOf(alder).length === 3,
+    );
+  });
+
+  test('the founder leaves across a restart, and the names stay', async () => {
+    must(alder.leave());
+    await alder.stop();
+    alder = await start(cleanup, replica('alder'));
+    await until('alder has left', () => alder.leaving().state === 'left');
+    await alder.stop();
+    expect(await lookUp(birch, 'laptop')).toEqual(laptop);
+    expect(votersOf(birch)).not.toContain(alder.member);
+  });
+
+  test('a new pool for containers is reported, and does not stop the names', async () => {
+    await addPool(birch, 'alder', 'pods=10.65.0.0/20');
+    expect(birch.status().waiting).toContainEqual(expect.objectContaining({ cause: 'absent' }));
+    expect(await add(birch, 'after')).toHaveLength(1);
+  });
+});
+
+describe('a node that also serves containers', () => {
+  const options = quickOptions(home, 'fir');
+  let fir: Agent;
+
+  beforeAll(async () => {
+    fir = await found(cleanup, options, 'pods=10.66.0.0/20');
+    await fir.untilReady();
+    await addPool(fir, 'fir', 'vpn=10.67.0.0/30,durable=only');
+  });
+
+  test('a name may be in both kinds of pool, but one request cannot', async () => {
+    expect(await request(fir, 'vm', { pools: ['pods', 'vpn'] })).toMatchObject(
+      refused('bad-option'),
+    );
+    const both = [...(await add(fir, 'vm')), ...(await add(fir, 'vm', { pools: ['pods'] }))];
+    expect(await lookUp(fir, 'vm')).toEqual(both);
+    expect(must(await fir.releaseDurable({ name: 'vm' }))).toHaveLength(2);
+  });
+
+  test('a full pool grows', async () => {
+    await add(fir, 'first');
+    expect(await request(fir, 'second')).toMatchObject(refused('no-space'));
+    const authority = authorityOf('fir');
+    const { addition } = must(fir.planGrowth('vpn', '10.67.0.0/24', authority.member));
+    must(fir.publishMembership([encodeEntry(signAddition(authority, addition))]));
+    await until('the pool has room', () => add(fir, 'second'));
+  });
+
+  test('a container is told why it gets no address', async () => {
+    const allocator = must(openAllocator({ network: 'test', runDir: `${home}/fir/run` }));
+    await until('the refusal names the setting', async () => {
+      const given = await allocator.allocate({ attachment: 'pod', pools: ['vpn'] });
+      return !given.ok && given.error.message.includes('durable=only');
+    });
+  });
+
+  test('the last member must confirm the end of its names', () => {
+    expect(fir.leave()).toMatchObject(refused('durable'));
+    expect(fir.leave({ releaseDurable: 2 })).toMatchObject(refused('alone'));
+  });
+
+  test('names do not depend on the run directory', async () => {
+    await fir.stop();
+    rmSync(`${home}/fir/run`, { recursive: true });
+    fir = await start(cleanup, options);
+    expect(await add(fir, 'third')).toHaveLength(1);
+  });
+
+  test('its state directory must stay private', async () => {
+    await fir.stop();
+    applyFsGroup(options.stateDir);
+    expect(await createAgent(options)).toMatchObject(refused('state-permissions'));
+  });
+});
