@@ -17,7 +17,10 @@ async function add(agent: Agent, request: DurableRequest): Promise<string[]> {
   return must(await agent.allocateDurable({ waitMs, ...request })).map(({ address }) => address);
 }
 
-describe.each([['ordinary', '']])('%s pools', (kind, property) => {
+describe.each([
+  ['ordinary', ''],
+  ['shared', ',durable=only'],
+])('%s pools', (kind, property) => {
   const specs = [
     'vpn=10.71.0.0/24,range=10.71.0.10-10.71.0.99,exclude=10.71.0.50',
     'six=fd71::/112',

@@ -49,7 +49,9 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
       <TopBar snapshot={snapshot} isHeard={feed.isHeard} pool={pool} onPool={setWish} onGo={go} />
       {scene === undefined ? (
         <main class="map empty">
-          {feed.isHeard ? 'The cluster has no pools.' : 'Waiting for the agent.'}
+          {feed.isHeard
+            ? 'The cluster has no pools with blocks to draw. Search for a durable name to see its address.'
+            : 'Waiting for the agent.'}
         </main>
       ) : (
         <MapPanel

@@ -97,3 +97,26 @@ test('fenced addresses are counted by pool, and are 0 without a migration', asyn
   expect(await metrics.text()).toContain(`hedgerow_fenced_addresses{pool="${pool}"} 64\n`);
   metrics.stop();
 });
+
+test('counts durable addresses in pools of both kinds', async () => {
+  const pool = {
+    prefix: '10.8.0.0/20',
+    blockLength: 26,
+    holdings: [],
+    free: { committed: 0, reserve: 0 },
+  };
+  const status = (): Status => ({
+    ...testAgent.status(),
+    pools: [{ ...pool, name: 'lan', durable: 2 }],
+    sharedNames: {
+      state: 'serving',
+      voters: [],
+      pools: [{ name: 'vpn', prefix: '10.9.0.0/20', names: 3 }],
+    },
+  });
+  const metrics = createMetrics({ ...agent, status }, '1.2.3');
+  const text = await metrics.text();
+  metrics.stop();
+  expect(text).toContain('hedgerow_durable_addresses{pool="lan"} 2');
+  expect(text).toContain('hedgerow_durable_addresses{pool="vpn"} 3');
+});

@@ -149,6 +149,8 @@ function ofSpace(registry: Registry, look: Look): void {
   });
   gauge(registry, 'durable_addresses', 'Durable addresses', ['pool'], (it) => {
     for (const { name, durable = 0 } of look.status.pools) it.set({ pool: name }, durable);
+    for (const { name, names } of look.status.sharedNames?.pools ?? [])
+      it.set({ pool: name }, names);
   });
   const help = 'Addresses that this node may allocate automatically, free or in use';
   gauge(registry, 'pool_capacity_addresses', help, ['pool'], (it) => {

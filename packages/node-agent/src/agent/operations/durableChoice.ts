@@ -56,6 +56,7 @@ async function choose(parts: Needs, methods: DurableMethods, request: DurableReq
   const { name, signal, requested = [] } = request;
   const named = chainsOf(request);
   if (!named.ok) return named;
+  // This lookup waits until the node has confirmed its register.
   const found = await methods.findDurable({
     name,
     pools: [...new Set(named.value.flat())],

@@ -1,6 +1,7 @@
 /** Exports and imports durable allocations. An import changes nothing until it has checked every row. */
 import { must, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, compareAddress, parseAddress } from '@hedgerow/core/address';
+import type { Pool } from '@hedgerow/core/pool';
 import type { DurableMethods } from '../../contract/durable.ts';
 import type {
   DurableConflict,
@@ -9,15 +10,18 @@ import type {
   DurableImportOptions,
   DurableImportRefusal,
 } from '../../contract/durableFiles.ts';
-import { formatFile, parseFile } from '../../support/durableFile/index.ts';
-import type { Row } from '../../support/durableFile/rows.ts';
+import { formatFile, parseFile } from '../../support/durableFile/durableFile.ts';
+import type { NumberedRow, Row } from '../../support/durableFile/rows.ts';
 import { escapeInvisible, plural } from '../../support/text.ts';
 import { eachInTurns, nextTurn } from '../../support/turns.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { allPools } from '../runtime/poolKinds.ts';
 import { type Binding, checkExactly } from './guard.ts';
 import { type ClusterQueries, findObstacles } from './importObstacles.ts';
-import { type Addition, planImport } from './importPlan.ts';
+import { type Addition, locate, planImport } from './importPlan.ts';
 
 type Callees = DurableMethods & ClusterQueries;
+type Imported = ReturnType<DurableFileMethods['importDurable']>;
 
 const sharedKinds = { pools: 'a list of texts?', signal: 'an AbortSignal?' } as const;
 const exportKinds: OptionKinds<DurableExportOptions> = { ...sharedKinds, format: 'a text?' };
@@ -37,29 +41,69 @@ const waitMs = 60_000;
 export function durableFileMethods({ parts }: Binding, agent: Callees): DurableFileMethods {
   return {
     exportDurable: (options = {}) => exportFile(agent, options),
-    async importDurable(data, options = {}) {
-      const given = checkExactly(options, importKinds);
-      if (!given.ok) return given;
-      if (typeof data !== 'string' && !(data instanceof Uint8Array))
-        return refuse('bad-option', 'Pass the content of the file, as a string or as bytes.');
-      const { pools: named, signal, encoding, dryRun } = options;
-      const rows = await parseFile(data, encoding);
-      if (!rows.ok) return rows;
-      const existing = await agent.findDurable({ pools: named, signal });
-      if (!existing.ok) return existing;
-      const { allocations } = existing.value;
-      const pools = [...parts.env.replica.pools.current.values()].filter(
-        ({ name }) => named?.includes(name) ?? true,
-      );
-      const { additions, unchanged, conflicts } = await planImport(rows.value, pools, allocations);
-      const obstacles = await findObstacles({ parts, agent, allocations, options }, additions);
-      if (!obstacles.ok) return obstacles;
-      const all = [...conflicts, ...obstacles.value];
-      if (all.length > 0) return refuseConflicts(all);
-      const done = dryRun ? ok(undefined) : await allocateAll(agent, additions, options);
-      return done.ok ? ok({ added: additions.length, unchanged }) : done;
-    },
+    importDurable: (data, options = {}) => importFile(parts, agent, data, options),
   };
+}
+
+async function importFile(
+  parts: Parts,
+  agent: Callees,
+  data: string | Uint8Array,
+  options: DurableImportOptions,
+): Imported {
+  const given = checkExactly(options, importKinds);
+  if (!given.ok) return given;
+  if (typeof data !== 'string' && !(data instanceof Uint8Array))
+    return refuse('bad-option', 'Pass the content of the file, as a string or as bytes.');
+  const rows = await parseFile(data, options.encoding);
+  if (!rows.ok) return rows;
+  const pools = allPools(parts).filter(({ name }) => options.pools?.includes(name) ?? true);
+  const work = (): Imported => importRows(parts, agent, { rows: rows.value, pools }, options);
+  const isRestore = !options.dryRun && concernsSharedNames(rows.value, pools);
+  return isRestore ? restoring(parts, options, work) : work();
+}
+
+/** True if a row is in a `durable=only` pool. An empty file counts too: it confirms that no name is missing. */
+function concernsSharedNames(rows: readonly NumberedRow[], pools: readonly Pool[]): boolean {
+  const shared = pools.filter(({ durable }) => durable);
+  return shared.length > 0 && (rows.length === 0 || rows.some((row) => locate(row, shared).ok));
+}
+
+/** Lets a name log that has lost its voters recover, and resumes its automatic allocation once the import has succeeded. */
+async function restoring(
+  { sharedNames }: Parts,
+  { signal }: DurableImportOptions,
+  work: () => Imported,
+): Imported {
+  const recovered = await sharedNames.call({ type: 'recover' }, { signal });
+  if (!recovered.ok) return recovered;
+  // Read this first, because the import does not make up for a loss that happens while it runs.
+  const wasSuspended = sharedNames.status()?.isUnverified;
+  const report = await work();
+  if (!report.ok || !wasSuspended) return report;
+  const resumed = await sharedNames.call({ type: 'resume' }, { signal, waitMs });
+  return resumed.ok ? report : resumed;
+}
+
+async function importRows(
+  parts: Parts,
+  agent: Callees,
+  { rows, pools }: { readonly rows: readonly NumberedRow[]; readonly pools: readonly Pool[] },
+  options: DurableImportOptions,
+): Imported {
+  const existing = await agent.findDurable({ pools: options.pools, signal: options.signal });
+  if (!existing.ok) return existing;
+  const { additions, unchanged, conflicts } = await planImport(
+    rows,
+    pools,
+    existing.value.allocations,
+  );
+  const obstacles = await findObstacles({ parts, agent, options }, additions);
+  if (!obstacles.ok) return obstacles;
+  const all = [...conflicts, ...obstacles.value];
+  if (all.length > 0) return refuseConflicts(all);
+  const done = options.dryRun ? ok(undefined) : await allocateAll(agent, additions, options);
+  return done.ok ? ok({ added: additions.length, unchanged }) : done;
 }
 
 async function exportFile(agent: Callees, options: DurableExportOptions): Promise<Result<string>> {
@@ -96,13 +140,20 @@ async function allocateAll(
   { adopt = false, signal }: DurableImportOptions,
 ): Promise<Result<void>> {
   const size = batchSizes[additions.every(({ pool }) => pool.durable) ? 'only' : 'ordinary'];
-  const shared = { adopt, waitMs, ...(signal && { signal }) };
+  // Each call gets a signal of its own, because Node warns about a signal with many listeners.
+  const patience = () => ({ waitMs, ...(signal && { signal: AbortSignal.any([signal]) }) });
   for (let at = 0; at < additions.length; at += size) {
     await nextTurn();
     const batch = additions.slice(at, at + size);
     const outcomes = await Promise.all(
       batch.map(({ name, pool, address }) =>
-        agent.allocateDurable({ ...shared, name, pools: [pool.name], requested: [address] }),
+        agent.allocateDurable({
+          ...patience(),
+          adopt,
+          name,
+          pools: [pool.name],
+          requested: [address],
+        }),
       ),
     );
     const failed = outcomes.find((outcome) => !outcome.ok);

@@ -2,20 +2,21 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix } from '@hedgerow/core/address';
 import { containing } from '@hedgerow/core/estate';
-import { durableKey, maxDurable } from '@hedgerow/core/internal/durable';
+import { durableKey, maxDurable, mostHoldings } from '@hedgerow/core/internal/durable';
 import { durableId } from '@hedgerow/core/internal/durableClaims';
+import { maxNames } from '@hedgerow/core/internal/nameLog';
 import { servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import type { ClusterAddress, ClusterViewMethods } from '../../contract/clusterView.ts';
 import { missingText } from '../../contract/clusterWords.ts';
-import type { DurableAllocation } from '../../contract/durable.ts';
 import type { DurableConflict, DurableImportOptions } from '../../contract/durableFiles.ts';
 import { nameOrId } from '../../support/text.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { placeIn } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { durablePools } from '../runtime/poolKinds.ts';
 import { unavailableHere } from '../runtime/poolsHere.ts';
-import type { Unavailable } from '../runtime/unavailable.ts';
+import { categoryOf, type Unavailable } from '../runtime/unavailable.ts';
 import { whyUnavailable } from './adoption.ts';
 import { type Addition, conflictOf } from './importPlan.ts';
 
@@ -28,8 +29,6 @@ export type ClusterQueries = Pick<
 interface Context {
   readonly parts: Parts;
   readonly agent: ClusterQueries;
-  /** The durable allocations that exist. */
-  readonly allocations: readonly DurableAllocation[];
   readonly options: DurableImportOptions;
 }
 
@@ -39,14 +38,14 @@ export async function findObstacles(
   additions: readonly Addition[],
 ): Promise<Result<readonly DurableConflict[]>> {
   const { parts } = context;
-  const room = checkRoom(context, additions);
+  const room = await checkRoom(parts, additions);
   if (!room.ok) return room;
   const conflicts: DurableConflict[] = [];
   const remote: Addition[] = [];
   const unavailable = new Map<Pool, readonly Unavailable[]>();
   await eachInTurns(additions, (addition) => {
     const { pool } = addition;
-    const prefixes = unavailable.get(pool) ?? unavailableHere(parts, pool);
+    const prefixes = unavailable.get(pool) ?? unavailableFor(parts, pool);
     unavailable.set(pool, prefixes);
     const reason = localObstacle(context, addition, prefixes);
     if (reason !== undefined) conflicts.push(conflictOf(addition, reason));
@@ -57,14 +56,36 @@ export async function findObstacles(
   return more.ok ? ok([...conflicts, ...more.value]) : more;
 }
 
-function checkRoom({ parts }: Context, additions: readonly Addition[]): Result<void> {
-  const total = parts.durable.bound.size + additions.filter(({ pool }) => !pool.durable).length;
-  if (total > Math.max(maxDurable, parts.durable.bound.size))
+async function checkRoom(parts: Parts, additions: readonly Addition[]): Promise<Result<void>> {
+  for (const { name } of durablePools(parts)) {
+    const total =
+      parts.sharedNames.table.count(name) +
+      additions.filter(({ pool }) => pool.name === name).length;
+    if (total > maxNames)
+      return refuse(
+        'limit',
+        `Pool ${name} would have ${total} names, and the limit is ${maxNames}. Nothing was changed. Release names, or use a second pool.`,
+      );
+  }
+  const own = additions.filter(({ pool }) => !pool.durable);
+  const blocks = new Set(parts.durable.blocks.keys());
+  await eachInTurns(own, ({ pool, parsed }) =>
+    blocks.add(formatPrefix(placeIn(pool, parsed).block)),
+  );
+  const total = parts.durable.bound.size + own.length;
+  if (own.length > 0 && (total > maxDurable || blocks.size >= mostHoldings))
     return refuse(
       'limit',
-      `This node would have ${total} durable addresses, and the limit is ${maxDurable}. Nothing was changed. Use a pool with durable=only, which holds more.`,
+      `This node would have ${total} durable addresses in ${blocks.size} blocks, and the limits are ${maxDurable} and ${mostHoldings}. Nothing was changed. Use a pool with durable=only, which holds more.`,
     );
   return ok(undefined);
+}
+
+/** The unavailable prefixes of a pool. In a `durable=only` pool, only its settings count, and not what this host sees. */
+function unavailableFor(parts: Parts, pool: Pool): readonly Unavailable[] {
+  return unavailableHere(parts, pool).filter(
+    (each) => !pool.durable || categoryOf(each) === 'never',
+  );
 }
 
 function localObstacle(
@@ -74,6 +95,7 @@ function localObstacle(
 ): string | undefined {
   if (!servesZone(pool, parts.options.zone))
     return `pool ${pool.name} does not serve this node's zone`;
+  if (pool.durable && pool.disabled) return `pool ${pool.name} is disabled`;
   const holder = pool.durable ? undefined : parts.runDirectory.holder(placeIn(pool, parsed));
   if (holder === undefined)
     return whyUnavailable(pool, unavailable, parsed, options.adopt === true);

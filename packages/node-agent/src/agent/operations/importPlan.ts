@@ -84,7 +84,8 @@ function sourceOf({ row }: Assignment): string {
   return row === undefined ? 'already' : `in row ${row}`;
 }
 
-function locate(row: NumberedRow, pools: readonly Pool[]): Result<Addition> {
+/** Parses the address of a row, and finds its pool among `pools`. */
+export function locate(row: NumberedRow, pools: readonly Pool[]): Result<Addition> {
   if (row.address === '') return refuse('bad-request', 'the address is missing');
   const parsed = parseRequested(row.address.trim());
   if (!parsed.ok) return parsed;

@@ -263,3 +263,19 @@ test.each<[Partial<Status>, string]>([
 ])('a status with %j says whether containers can start', (change, text) => {
   expect(statusText({ ...status, hasOpenBlock: true, ...change }, plain)).toContain(text);
 });
+
+test('counts durable addresses in pools of both kinds', () => {
+  const pools = status.pools.map((pool) => ({ ...pool, durable: 2 }));
+  const sharedNames = {
+    state: 'serving',
+    leader: '12D3b',
+    voters: [status.member, '12D3b'],
+    pools: [{ name: 'vpn', prefix: '10.8.0.0/20', names: 3 }],
+  } as const;
+  const text = statusText({ ...status, pools, sharedNames }, plain);
+  expect(text).toContain('13 in use (2 durable)');
+  expect(text).toContain('3 durable addresses in the cluster\n  voters: alder, birch (leader)');
+  expect(
+    statusText({ ...status, sharedNames: { ...sharedNames, state: 'no-quorum' } }, plain),
+  ).toContain('(may be stale)');
+});

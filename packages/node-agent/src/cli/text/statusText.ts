@@ -53,6 +53,7 @@ export function statusText(
     ...healthText(status, colour, isVerbose),
     selfText(status),
     ...status.pools.map((pool) => poolText(pool, status.nodes)),
+    ...sharedNamesText(status),
     ...offlineText(status),
     ...(status.migrations ?? []).map(migrationText),
     ...checkpointText(status.checkpoint),
@@ -64,6 +65,7 @@ export function statusText(
 /** Says whether containers can start, for the states whose names leave that open. */
 function containersText(status: Status): readonly string[] {
   const { state, hasOpenBlock, areBlocksExpired, waiting } = status;
+  if (status.sharedNames && status.pools.length === 0) return [];
   if (hasOpenBlock === undefined || (state !== 'isolated' && state !== 'joining')) return [];
   if (!hasOpenBlock || areBlocksExpired)
     return [
@@ -87,6 +89,23 @@ function selfText({ member, cluster, network, zone, version, upMs, listen }: Sta
     ['agent', `version ${version}, up ${timeText(upMs)}`],
   ];
   return table(rows.filter(([, value]) => value !== ''));
+}
+
+/** Describes the `durable=only` pools, and the members that store their names. */
+function sharedNamesText(status: Status): readonly string[] {
+  if (status.sharedNames === undefined) return [];
+  const { state, leader, voters, pools } = status.sharedNames;
+  const caveat = state === 'serving' ? '' : ' (may be stale)';
+  const lines = pools.map(
+    ({ name, prefix, names }) =>
+      `pool ${name}  ${prefix}  ${plural(names, 'durable address')} in the cluster${caveat}`,
+  );
+  const members = [status, ...status.peers];
+  const voterNames = voters.map((member) => {
+    const name = nameOrId(members.find((each) => each.member === member) ?? { name: '', member });
+    return member === leader ? `${name} (leader)` : name;
+  });
+  return [[...lines, `  voters: ${voterNames.join(', ') || 'none yet'}`].join('\n')];
 }
 
 function poolText(pool: PoolStatus, nodes: readonly NodeReport[] | undefined): string {

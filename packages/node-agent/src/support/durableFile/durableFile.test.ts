@@ -2,7 +2,7 @@ import { must } from '@hedgerow/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cellOf, nameOfCell } from './cells.ts';
-import { formatFile, parseFile } from './index.ts';
+import { formatFile, parseFile } from './durableFile.ts';
 
 const awkward = [...'\'",;\t|\r\n\0\\ =#1a\u202e\ufeff\ufffd\u00a0\u0085\u{e0041}é', 'name', '\\n'];
 const names = fc.oneof(
@@ -58,6 +58,7 @@ test.each([
   ['address,name\n10.8.0.2,Doe, Jane', 'row 2 has more cells'],
   ['name,address\na,10.8.0.2\n"b,10.8.0.3', 'row 3 has unmatched'],
   ['[{"name": "a"', 'not valid JSON'],
+  ['// saved today\n[\n]', 'not valid JSON'],
   ['{}', 'must be a list'],
   ['[null]', 'entry 1 needs a string as "address"'],
   ['[{"name": 7, "address": "10.8.0.2"}]', 'entry 1 needs a string as "name"'],

@@ -18,5 +18,8 @@ export async function parseFile(
 ): Promise<Result<readonly NumberedRow[]>> {
   const text = decodeFile(data, encoding);
   if (!text.ok) return text;
-  return /^\s*[[{]/.test(text.value) ? parseJson(text.value) : parseCsv(text.value);
+  if (/^\s*[[{]/.test(text.value)) return parseJson(text.value);
+  const rows = await parseCsv(text.value);
+  // A JSON list with other text above it needs the JSON parser's message.
+  return !rows.ok && /^\[\s*({|$)/m.test(text.value) ? parseJson(text.value) : rows;
 }
