@@ -60,6 +60,18 @@ export type {
   DurableImportRefusal,
   DurableImportReport,
 } from './contract/durableFiles.ts';
+export type {
+  Ipam,
+  IpamAllocation,
+  IpamChange,
+  IpamError,
+  IpamErrorCode,
+  IpamList,
+  IpamOptions,
+  IpamRequest,
+  IpamResult,
+  IpamScope,
+} from './contract/ipam.ts';
 export type { EntryCode, JournalEntry } from './contract/journal.ts';
 export type { Log } from './contract/log.ts';
 export type {
@@ -100,3 +112,4 @@ export type {
 } from './contract/status.ts';
 export type { Prepared, TokenReport, TokenWish } from './contract/tokens.ts';
 export { createAgent } from './library/createAgent.ts';
+export { openIpam } from './library/openIpam.ts';

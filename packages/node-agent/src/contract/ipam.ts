@@ -1,0 +1,166 @@
+/** The interface of `openIpam`: one replica of an allocator whose names belong to the cluster. */
+import type { Refusal, Result } from '@hedgerow/core';
+import type { Agent, AgentOptions } from './agent.ts';
+import type { Allocation } from './allocator.ts';
+import type {
+  DurableConflict,
+  DurableExportOptions,
+  DurableImportOptions,
+  DurableImportReport,
+} from './durableFiles.ts';
+
+/** Options of `openIpam`. An empty state directory also needs `create` or `join`. */
+export interface IpamOptions
+  extends Pick<
+    AgentOptions,
+    | 'name'
+    | 'zone'
+    | 'listen'
+    | 'advertise'
+    | 'peers'
+    | 'api'
+    | 'runDir'
+    | 'http'
+    | 'log'
+    | 'tuning'
+    | 'adopt'
+    | 'alone'
+  > {
+  /** The directory with this replica's keys and database. It must outlast the process, and must never be copied. */
+  readonly stateDir: string;
+  /** The pools of a new cluster, such as `vpn=10.8.0.0/20`. Each gets `durable=only`. A later change only causes a warning. */
+  readonly pools?: readonly string[] | undefined;
+  /**
+   * Founds a cluster if the state directory is empty, `join` is absent, and none of `peers` answers. Set it only for the first start
+   * of the first replica: a second cluster would allocate the same addresses. Default: false.
+   */
+  readonly create?: boolean | undefined;
+  /** An invitation from `Ipam.invite`, or a join token. The replica joins with it if the state directory is empty. */
+  readonly join?: string | undefined;
+  /** The display name of a new cluster. Default: `ipam`. */
+  readonly cluster?: string | undefined;
+  /** Cancels the opening. It has no effect afterwards. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Why a call of `openIpam` or `Ipam` failed. docs/how-to/library.md says what to do about each code. */
+export type IpamErrorCode =
+  | 'bad-option'
+  | 'bad-name'
+  | 'bad-request'
+  | 'bad-pool'
+  | 'bad-file'
+  | 'unknown-pool'
+  | 'outside'
+  | 'taken'
+  | 'reserved'
+  | 'held'
+  | 'conflict'
+  | 'no-space'
+  | 'limit'
+  | 'not-ready'
+  | 'aborted'
+  | 'unconfirmed'
+  | 'stopped'
+  | 'state-missing'
+  | 'cluster-exists'
+  | 'cannot-join'
+  | 'cannot-start'
+  | 'left'
+  | 'unknown-member'
+  | 'ambiguous'
+  | 'not-allowed'
+  | 'cannot-remove'
+  | 'storage'
+  | 'failed';
+
+/** The error of a call of `openIpam` or `Ipam`. */
+export interface IpamError extends Refusal<IpamErrorCode> {
+  /** The agent's more specific code, if it has one. */
+  readonly cause?: string;
+  /** With the code `conflict`, every row that cannot be imported. */
+  readonly conflicts?: readonly DurableConflict[];
+}
+
+/** A value, or an error with one of a fixed set of codes. */
+export type IpamResult<T> = Result<T, IpamError>;
+
+/** An address and the name that holds it. */
+export interface IpamAllocation extends Allocation {
+  readonly name: string;
+}
+
+/** A change that `Ipam.watch` reports. */
+export interface IpamChange extends IpamAllocation {
+  readonly type: 'allocated' | 'released';
+}
+
+/** The answer of `Ipam.list`. */
+export interface IpamList {
+  readonly allocations: readonly IpamAllocation[];
+  /** True if no quorum confirmed the list, so it may lack recent changes. */
+  readonly stale: boolean;
+}
+
+/** The options that all calls about addresses accept. */
+export interface IpamScope {
+  /** The names of pools. Default: all `durable=only` pools of the cluster. */
+  readonly pools?: readonly string[] | undefined;
+  /** Ends the wait with `aborted`, or with `unconfirmed` if a change may still take effect. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The options of `Ipam.allocate`. */
+export interface IpamRequest extends IpamScope {
+  /** Allocate exactly these addresses, at most one per pool. */
+  readonly requested?: readonly string[];
+  /** Records a device that already uses the `requested` addresses. Default: false. */
+  readonly adopt?: boolean;
+  /** How long to wait for a quorum, in milliseconds. The default outlasts the failure of a replica. */
+  readonly waitMs?: number;
+}
+
+/** A running replica. Every replica answers for every name, and sees all changes that were confirmed before the call. */
+export interface Ipam extends AsyncDisposable {
+  /** The member id of this replica. */
+  readonly id: string;
+  /** The underlying agent, for its status, members, alarms and pool changes. */
+  readonly agent: Agent;
+  /** Returns the name's address in each pool, and allocates those that it lacks. A name has 1 to 256 bytes of UTF-8. */
+  allocate(
+    name: string,
+    options?: IpamRequest,
+  ): Promise<IpamResult<readonly [IpamAllocation, ...IpamAllocation[]]>>;
+  /** Returns the name's addresses, or an empty list. */
+  lookup(name: string, options?: IpamScope): Promise<IpamResult<readonly IpamAllocation[]>>;
+  /** Releases the name's addresses and returns them. A name without any is not an error. */
+  release(name: string, options?: IpamScope): Promise<IpamResult<readonly IpamAllocation[]>>;
+  /** Lists all allocations. With `allowStale`, a replica without a quorum returns its last state instead of `not-ready`. */
+  list(
+    options?: IpamScope & { readonly allowStale?: boolean | undefined },
+  ): Promise<IpamResult<IpamList>>;
+  /**
+   * Reports the changes of all replicas from this call on, and buffers those that are not read yet. The iteration ends when `signal`
+   * aborts or the replica closes. A replica that was far behind reports only the net changes.
+   */
+  watch(options?: IpamScope): IpamResult<AsyncIterableIterator<IpamChange>>;
+  /** Returns all allocations as the text of a JSON or CSV file. */
+  export(options?: DurableExportOptions): Promise<IpamResult<string>>;
+  /** Allocates the addresses in the content of such a file. It reports every conflict before it changes anything, and is safe to repeat. */
+  import(
+    data: string | Uint8Array,
+    options?: DurableImportOptions,
+  ): Promise<IpamResult<DurableImportReport>>;
+  /**
+   * Returns the secret with which new replicas `join` for `ttlMs` (default: 24 hours). They receive this replica's authority key, so
+   * that each can invite and remove replicas.
+   */
+  invite(options?: { readonly ttlMs?: number }): Promise<IpamResult<string>>;
+  /**
+   * Permanently removes the replica with this name or id, which may be this one. A running replica leaves, and an unreachable one is
+   * forgotten. All names keep their addresses. After `unconfirmed`, the removal continues: repeat the call to wait again.
+   */
+  remove(replica: string, options?: Pick<IpamScope, 'signal'>): Promise<IpamResult<void>>;
+  /** Stops this replica. It stays a member, and releases nothing. */
+  close(): Promise<void>;
+}

@@ -1,0 +1,57 @@
+/** Maps the agent's open set of error codes to the closed set of `IpamErrorCode`. */
+import { type Result, refuse } from '@hedgerow/core';
+import type { IpamErrorCode, IpamResult } from '../contract/ipam.ts';
+
+/** Each public code, with the other codes of the agent that it stands for. */
+export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
+  'bad-option': ['relative-path'],
+  'bad-name': [],
+  'bad-request': ['two-in-one-pool'],
+  'bad-pool': ['pools-overlap'],
+  'bad-file': [],
+  'unknown-pool': [],
+  outside: [],
+  taken: [],
+  reserved: ['excluded'],
+  held: [],
+  conflict: [],
+  'no-space': [],
+  limit: [],
+  'not-ready': ['leaving', 'version-unknown'],
+  aborted: [],
+  unconfirmed: [],
+  stopped: [],
+  'state-missing': [],
+  'cluster-exists': [],
+  'cannot-join': [],
+  'cannot-start': [],
+  left: [],
+  'unknown-member': [],
+  ambiguous: [],
+  'not-allowed': ['not-authority'],
+  'cannot-remove': [],
+  storage: [],
+  failed: [],
+};
+
+/** Gives an error its public code, or `fallback` if it has none. A code that changes is kept as `cause`. */
+export function withPublicCode<T>(
+  result: Result<T>,
+  fallback: IpamErrorCode = 'failed',
+): IpamResult<T> {
+  if (result.ok) return result;
+  const cause = result.error.code;
+  const code = publicCodeOf(cause) ?? fallback;
+  return { ok: false, error: { ...result.error, code, ...(code !== cause && { cause }) } };
+}
+
+function publicCodeOf(cause: string): IpamErrorCode | undefined {
+  if (cause.startsWith('storage-')) return 'storage';
+  const codes = Object.keys(errorCodes) as IpamErrorCode[];
+  return codes.find((code) => code === cause || errorCodes[code].includes(cause));
+}
+
+/** The refusal of a call that its signal ended. */
+export function aborted(): IpamResult<never> {
+  return refuse('aborted', 'The caller aborted the call.');
+}

@@ -1,0 +1,61 @@
+/** Fills an empty state directory. It founds a cluster only on request, and only if nothing suggests that one exists. */
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { type Result, refuse } from '@hedgerow/core';
+import type { Pool } from '@hedgerow/core/pool';
+import { initCluster } from '../agent/setup/initCluster.ts';
+import { joinCluster } from '../agent/setup/joinCluster.ts';
+import type { IpamOptions } from '../contract/ipam.ts';
+import { parseAgentAddress } from '../transport/agentAddress.ts';
+import { aborted, withPublicCode } from './errors.ts';
+import type { Invitation } from './invitation.ts';
+
+/** A peer that accepts no connection within this many milliseconds counts as absent. */
+const probeMs = 3_000;
+
+/** Joins the cluster of the invitation or, with `create`, founds one. */
+export async function joinOrFound(
+  options: IpamOptions,
+  pools: readonly Pool[],
+  invitation: Invitation | undefined,
+): Promise<Result<unknown>> {
+  const { stateDir, create, cluster = 'ipam', peers = [], signal } = options;
+  if (invitation !== undefined) {
+    const joined = await joinCluster({
+      stateDir,
+      token: invitation.token,
+      ...(signal && { signal }),
+    });
+    return withPublicCode(joined, 'cannot-join');
+  }
+  if (!create)
+    return refuse(
+      'state-missing',
+      `${stateDir} holds no replica. If it should, check that its volume is mounted. To add this replica to a cluster, set \`join\` to the result of invite() on a running one. To found a new cluster, set \`create\` for one start.`,
+    );
+  if (pools.length === 0)
+    return refuse('bad-option', '`create` needs `pools`, such as ["vpn=10.8.0.0/20"].');
+  const answers = await Promise.all(peers.map((peer) => isListening(peer, signal)));
+  if (signal?.aborted) return aborted();
+  const running = peers.find((_, at) => answers[at]);
+  if (running !== undefined)
+    return refuse(
+      'cluster-exists',
+      `${stateDir} is empty, but the peer ${running} already runs. No cluster was founded, because it would allocate the same addresses. Set \`join\` to the result of invite() on that replica.`,
+    );
+  return initCluster({ stateDir, cluster, pools });
+}
+
+async function isListening(peer: string, signal: AbortSignal | undefined): Promise<boolean> {
+  const [host, port] = parseAgentAddress(peer).getComponents();
+  const socket = connect({ host: host?.value, port: Number(port?.value), timeout: probeMs });
+  socket.on('timeout', () => socket.destroy(new Error('timeout')));
+  try {
+    await once(socket, 'connect', { signal });
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+  }
+}

@@ -1,0 +1,135 @@
+/** Builds the methods of `Ipam` from those of the agent. They refuse unknown options, and use only `durable=only` pools. */
+import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { checkExactly, stopped } from '../agent/operations/guard.ts';
+import type { Agent } from '../contract/agent.ts';
+import type { Ipam, IpamAllocation, IpamList, IpamResult, IpamScope } from '../contract/ipam.ts';
+import { checkHolderName } from '../support/holderNames.ts';
+import { aborted, withPublicCode } from './errors.ts';
+import { becomeOperator, createInvitation, type Membership } from './invitation.ts';
+import { removeReplica } from './removeReplica.ts';
+import { watchChanges } from './watchChanges.ts';
+
+const scopeKinds = { pools: 'a list of texts?', signal: 'an AbortSignal?' } as const;
+
+/** The options of the methods that accept more than a scope. */
+const kinds = {
+  allocate: {
+    ...scopeKinds,
+    requested: 'a list of texts?',
+    adopt: 'true or false?',
+    waitMs: 'a number?',
+  },
+  list: { ...scopeKinds, allowStale: 'true or false?' },
+  export: { ...scopeKinds, format: 'a text?' },
+  import: { ...scopeKinds, adopt: 'true or false?', dryRun: 'true or false?', encoding: 'a text?' },
+} as const;
+
+/** The agent's types allow an allocation without a name, which a `durable=only` pool never has. */
+type Named<T = readonly IpamAllocation[]> = Promise<Result<T>>;
+
+/** Creates the object that `openIpam` returns. */
+export function ipamHandle(agent: Agent, membership: Membership): Ipam {
+  const closing = new AbortController();
+
+  function check<T extends object>(options: T, expected: OptionKinds<T>): Result<T> {
+    return closing.signal.aborted ? stopped() : checkExactly(options, expected);
+  }
+
+  /** Checks a call's options, and runs it on the pools that they select. */
+  async function inPools<T extends IpamScope, Value>(
+    options: T,
+    expected: OptionKinds<T>,
+    call: (pools: readonly string[]) => Promise<Result<Value>>,
+  ): Promise<IpamResult<Value>> {
+    const given = check(options, expected);
+    if (!given.ok) return withPublicCode(given);
+    if (options.signal?.aborted) return aborted();
+    const pools = selectPools(agent, options);
+    return withPublicCode(pools.ok ? await call(pools.value) : pools);
+  }
+
+  function close(): Promise<void> {
+    closing.abort();
+    return agent.stop();
+  }
+
+  return {
+    id: agent.member,
+    agent,
+    allocate: (name, options = {}) =>
+      inPools(options, kinds.allocate, (pools) => {
+        const { signal, ...request } = options;
+        const allocated = agent.allocateDurable({
+          ...request,
+          ...(signal && { signal }),
+          name,
+          pools,
+        });
+        return allocated as Named<readonly [IpamAllocation, ...IpamAllocation[]]>;
+      }),
+    lookup: (name, options = {}) =>
+      inPools(options, scopeKinds, async (pools) => {
+        const named = checkName(name);
+        if (!named.ok) return named;
+        const found = await (agent.findDurable({ ...options, name, pools }) as Named<IpamList>);
+        return found.ok ? ok(found.value.allocations) : found;
+      }),
+    release: (name, options = {}) =>
+      inPools(options, scopeKinds, async (pools) => {
+        const named = checkName(name);
+        return named.ok ? (agent.releaseDurable({ ...options, name, pools }) as Named) : named;
+      }),
+    list: (options = {}) =>
+      inPools(
+        options,
+        kinds.list,
+        (pools) => agent.findDurable({ ...options, pools }) as Named<IpamList>,
+      ),
+    export: (options = {}) =>
+      inPools(options, kinds.export, (pools) => agent.exportDurable({ ...options, pools })),
+    import: (data, options = {}) =>
+      inPools(options, kinds.import, (pools) => agent.importDurable(data, { ...options, pools })),
+    watch(options = {}) {
+      const given = check(options, scopeKinds);
+      if (!given.ok) return withPublicCode(given);
+      const pools = selectPools(agent, options);
+      return pools.ok ? ok(watchChanges(agent, closing.signal, options)) : withPublicCode(pools);
+    },
+    async invite(options = {}) {
+      const given = check(options, { ttlMs: 'a number?' });
+      return withPublicCode(given.ok ? createInvitation(agent, membership, options) : given);
+    },
+    async remove(replica, options = {}) {
+      const given = check(options, { signal: 'an AbortSignal?' });
+      if (!given.ok) return withPublicCode(given);
+      const operator = becomeOperator(agent, membership);
+      if (!operator.ok) return withPublicCode(operator, 'not-allowed');
+      return withPublicCode(await removeReplica(agent, replica, options.signal), 'cannot-remove');
+    },
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+/** Refuses a missing name, which the agent would take to mean all names. */
+function checkName(name: string): Result<unknown> {
+  const given = checkOptions({ name }, { name: 'a text' });
+  return given.ok ? checkHolderName(name) : given;
+}
+
+function selectPools(agent: Agent, { pools }: IpamScope): Result<readonly string[]> {
+  const all = agent.pools().flatMap(({ name, durable }) => (durable === 'only' ? name : []));
+  if (all.length === 0)
+    return refuse(
+      'unknown-pool',
+      'This cluster has no durable=only pool. Add one with "hedgerow pool add NAME=PREFIX,durable=only".',
+    );
+  if (pools?.length === 0)
+    return refuse('bad-option', '`pools` must name at least one pool. Omit it to use all.');
+  const unknown = pools?.find((name) => !all.includes(name));
+  if (unknown === undefined) return ok(pools ?? all);
+  return refuse(
+    'unknown-pool',
+    `There is no durable=only pool "${unknown}". Available pools: ${all.join(', ')}.`,
+  );
+}

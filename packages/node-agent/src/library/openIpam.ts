@@ -1,0 +1,115 @@
+/** Founds, joins or reopens a replica, whichever its state directory needs. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { decodeGenesis } from '@hedgerow/core/membership';
+import type { Pool } from '@hedgerow/core/pool';
+import type { Agent } from '../contract/agent.ts';
+import type { Ipam, IpamOptions, IpamResult } from '../contract/ipam.ts';
+import { checkUnused, openState } from '../store/index.ts';
+import { nextTurn } from '../support/turns.ts';
+import { createAgent } from './createAgent.ts';
+import { aborted, withPublicCode } from './errors.ts';
+import { joinOrFound } from './firstStart.ts';
+import { ipamHandle } from './handle.ts';
+import { becomeOperator, type Membership, storeAuthorityKey } from './invitation.ts';
+import { type Settings, settingsOf } from './options.ts';
+
+/** A new replica waits this many milliseconds to become part of the quorum. */
+const firstStartMs = 60_000;
+const pollMs = 50;
+
+/**
+ * Starts a replica of an allocator inside this program. It reopens the replica in `stateDir`, without waiting for the others. If that
+ * directory is empty, it joins with `join` or founds a cluster with `create`, and waits until the replica is part of the quorum.
+ * A refusal leaves nothing running, and the call is safe to repeat.
+ */
+export async function openIpam(options: IpamOptions): Promise<IpamResult<Ipam>> {
+  return withPublicCode(await open(options), 'cannot-start');
+}
+
+async function open(options: IpamOptions): Promise<Result<Ipam>> {
+  const settings = settingsOf(options);
+  if (!settings.ok) return settings;
+  const { pools, invitation, agent: agentOptions } = settings.value;
+  const { stateDir } = agentOptions;
+  if (options.signal?.aborted) return aborted();
+  const isNew = checkUnused(stateDir).ok;
+  if (isNew) {
+    const made = await joinOrFound({ ...options, stateDir }, pools, invitation);
+    if (!made.ok) return made;
+  }
+  await nextTurn();
+  const membership = loadMembership(settings.value);
+  if (!membership.ok) return membership;
+  await nextTurn();
+  const started = await createAgent(agentOptions);
+  if (!started.ok) return started;
+  const agent = started.value;
+  const ready = isNew ? await untilVoting(agent, options.signal) : ok(undefined);
+  if (!ready.ok || options.signal?.aborted) {
+    await agent.stop();
+    return ready.ok ? aborted() : ready;
+  }
+  // Allocation needs no operator role. `invite` and `remove` try again, and report a failure.
+  becomeOperator(agent, membership.value);
+  warnOfCreate(agent, options);
+  warnOfPools(membership.value, pools);
+  return ok(ipamHandle(agent, membership.value));
+}
+
+/** Reads the genesis, and stores the invitation's key. It runs at every start, because a crash may have followed the join. */
+function loadMembership({ agent: { stateDir }, invitation }: Settings): Result<Membership> {
+  const state = openState(stateDir);
+  if (!state.ok) return state;
+  const { genesis, network } = state.value.store.identity;
+  state.value.store.close();
+  const membership = { stateDir, genesis };
+  if (invitation === undefined) return ok(membership);
+  if (invitation.network !== network)
+    return refuse(
+      'cannot-join',
+      `The replica in ${stateDir} belongs to another cluster than the invitation. To reopen it, omit \`join\`. To join, use an empty \`stateDir\`.`,
+    );
+  const stored = storeAuthorityKey(membership, invitation);
+  return stored.ok ? ok(membership) : withPublicCode(stored, 'cannot-join');
+}
+
+async function untilVoting(agent: Agent, signal: AbortSignal | undefined): Promise<Result<void>> {
+  const deadline = performance.now() + firstStartMs;
+  while (!isVoting(agent)) {
+    if (signal?.aborted) return aborted();
+    if (performance.now() > deadline)
+      return refuse(
+        'not-ready',
+        'This replica has joined, but has not reached a quorum. Check that the other replicas run and can connect to its `listen` or `advertise` address, then open it again.',
+      );
+    await sleep(pollMs);
+  }
+  return ok(undefined);
+}
+
+function isVoting(agent: Agent): boolean {
+  return agent.status().state === 'ready';
+}
+
+function warnOfCreate(agent: Agent, { create, join }: IpamOptions): void {
+  if (!create || join || agent.members().length < 2) return;
+  process.emitWarning(
+    'openIpam: this replica already has a cluster, so remove `create`. On an empty volume it could found a second one, which would allocate the same addresses.',
+    { code: 'HEDGEROW_CREATE' },
+  );
+}
+
+/** Warns of each pool in the options that the cluster was not founded with. */
+function warnOfPools(membership: Membership, pools: readonly Pool[]): void {
+  const genesis = decodeGenesis(membership.genesis);
+  if (!genesis.ok) return;
+  for (const pool of pools) {
+    if (genesis.value.pools.some((each) => isDeepStrictEqual(each, pool))) continue;
+    process.emitWarning(
+      `openIpam: \`pools\` applies only to a new cluster, and this one was not founded with that definition of "${pool.name}". Remove the option, and change pools with "hedgerow pool".`,
+      { code: 'HEDGEROW_POOLS' },
+    );
+  }
+}

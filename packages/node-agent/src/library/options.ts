@@ -1,0 +1,93 @@
+/** Checks all options of `openIpam` before it changes anything. */
+import { resolve } from 'node:path';
+import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { parseNewPools } from '@hedgerow/core/internal/newPools';
+import type { Pool } from '@hedgerow/core/pool';
+import { checkExactly } from '../agent/operations/guard.ts';
+import { checkAgentOptions, tuningNames } from '../agent/setup/checkOptions.ts';
+import type { AgentOptions } from '../contract/agent.ts';
+import type { IpamOptions } from '../contract/ipam.ts';
+import { parseAgentAddress } from '../transport/agentAddress.ts';
+import { withPublicCode } from './errors.ts';
+import { type Invitation, parseInvitation } from './invitation.ts';
+
+/** The parsed options of `openIpam`. */
+export interface Settings {
+  readonly agent: AgentOptions;
+  readonly pools: readonly Pool[];
+  readonly invitation: Invitation | undefined;
+}
+
+const optionKinds: OptionKinds<IpamOptions> = {
+  stateDir: 'a text',
+  pools: 'a list of texts?',
+  create: 'true or false?',
+  join: 'a text?',
+  cluster: 'a text?',
+  signal: 'an AbortSignal?',
+  name: 'a text?',
+  zone: 'a text?',
+  listen: 'a list of texts?',
+  advertise: 'a list of texts?',
+  peers: 'a list of texts?',
+  api: 'true or false?',
+  runDir: 'a text?',
+  http: 'a text?',
+  log: 'an object?',
+  tuning: 'an object?',
+  adopt: 'true or false?',
+  alone: 'true or false?',
+};
+
+/** Parses the options, and refuses unknown ones. */
+export function settingsOf(options: IpamOptions): Result<Settings> {
+  const given = checkExactly(options, optionKinds);
+  if (!given.ok) return given;
+  const { pools: specs = [], join, create, cluster, signal, ...forAgent } = options;
+  const agent = agentOptionsOf(forAgent);
+  if (!agent.ok) return agent;
+  const pools = parseNewPools(
+    specs.map((spec) => (/,\s*durable=/.test(spec) ? spec : `${spec},durable=only`)),
+  );
+  if (!pools.ok) return withPublicCode(pools, 'bad-pool');
+  // An empty string counts as absent, because that is how templates pass an unset variable.
+  const invitation = join ? parseInvitation(join) : ok(undefined);
+  if (!invitation.ok) return withPublicCode(invitation, 'cannot-join');
+  return ok({ agent: agent.value, pools: pools.value, invitation: invitation.value });
+}
+
+function agentOptionsOf(given: AgentOptions): Result<AgentOptions> {
+  const { stateDir, runDir, tuning = {} } = given;
+  if (stateDir === '') return refuse('bad-option', '`stateDir` must not be empty.');
+  const unknown = Object.keys(tuning).find((key) => !tuningNames.includes(key));
+  if (unknown !== undefined)
+    return refuse(
+      'bad-option',
+      `\`tuning\` has no option "${unknown}". Available options: ${tuningNames.join(', ')}.`,
+    );
+  const addresses = checkAddresses(given);
+  if (!addresses.ok) return addresses;
+  const options = {
+    ...given,
+    stateDir: resolve(stateDir),
+    ...(runDir && { runDir: resolve(runDir) }),
+  };
+  const checked = checkAgentOptions(options);
+  return checked.ok ? ok(options) : checked;
+}
+
+function checkAddresses(options: AgentOptions): Result<void> {
+  for (const name of ['listen', 'advertise', 'peers'] as const) {
+    for (const address of options[name] ?? []) {
+      try {
+        parseAgentAddress(address);
+      } catch {
+        return refuse(
+          'bad-option',
+          `\`${name}\` has "${address}", but needs addresses such as /ip4/192.0.2.1/tcp/4710 or /dns/HOST/tcp/4710.`,
+        );
+      }
+    }
+  }
+  return ok(undefined);
+}

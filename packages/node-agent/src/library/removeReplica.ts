@@ -1,0 +1,93 @@
+/** Removes a replica by whichever of `leave` and `forget` applies, and waits for the outcome. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Agent } from '../contract/agent.ts';
+import { nameOrId } from '../support/text.ts';
+import { aborted } from './errors.ts';
+
+/** The longest wait, in milliseconds. It outlasts the three heartbeats for which a replica that lost power still counts as running. */
+const patienceMs = 300_000;
+const pollMs = 100;
+
+/** Advances a removal. Returns what the removal waits for, or undefined once it is complete. */
+type Step = () => Promise<Result<string | undefined>>;
+
+/** See `Ipam.remove`. */
+export async function removeReplica(
+  agent: Agent,
+  replica: string,
+  signal: AbortSignal | undefined,
+): Promise<Result<void>> {
+  if (signal?.aborted) return aborted();
+  const found = agent.aboutForget(replica);
+  if (!found.ok && found.error.code !== 'self') return found;
+  const step = found.ok ? removalOf(agent, found.value.member) : () => leave(agent);
+  const deadline = performance.now() + patienceMs;
+  for (;;) {
+    const waiting = await step();
+    if (!waiting.ok) return waiting;
+    if (waiting.value === undefined) return ok(undefined);
+    await sleep(pollMs);
+    if (signal?.aborted || performance.now() > deadline)
+      return refuse(
+        'unconfirmed',
+        `The removal of ${replica} has not finished, and may still take effect. Repeat the call. Last state: ${waiting.value}`,
+      );
+  }
+}
+
+async function leave(agent: Agent): ReturnType<Step> {
+  const { state } = agent.leaving();
+  if (state === 'left') return ok(undefined);
+  const able = state === 'no' ? await checkOthersRun(agent, agent.member) : ok(undefined);
+  if (!able.ok) return able;
+  const report = agent.leave();
+  if (!report.ok) return report;
+  return ok(report.value.waiting[0]?.message ?? 'it is leaving.');
+}
+
+/** A replica may stop during its leave, or only seem connected, so each step chooses again between `leave` and `forget`. */
+function removalOf(agent: Agent, member: string): Step {
+  let ordered: 'leave' | 'forget' | undefined;
+  return async () => {
+    const report = agent.aboutForget(member);
+    if (!report.ok) return report;
+    const {
+      isGone,
+      isConnected,
+      preview,
+      state,
+      message = 'it is being forgotten.',
+    } = report.value;
+    if (isGone && state !== 'running') return ok(undefined);
+    if (ordered === 'forget')
+      return state === 'refused' ? refuse('cannot-remove', message) : ok(message);
+    if (isConnected) {
+      if (ordered === 'leave') return ok('it is leaving.');
+      const sent = await orderLeave(agent, member);
+      if (!sent.ok && sent.error.code !== 'not-connected') return sent;
+      if (sent.ok) ordered = 'leave';
+      return ok('it is still connected.');
+    }
+    if (preview?.contactLeftMs) return ok('it has only just stopped answering.');
+    const begun = agent.forget(member, {});
+    ordered = 'forget';
+    return begun.ok ? ok(message) : begun;
+  };
+}
+
+async function orderLeave(agent: Agent, member: string): Promise<Result<unknown>> {
+  const able = await checkOthersRun(agent, member);
+  return able.ok ? agent.orderLeave(member) : able;
+}
+
+/** A leave cannot be undone, and the replicas that stay might have no quorum if one of them is down. */
+async function checkOthersRun(agent: Agent, leaver: string): Promise<Result<void>> {
+  const nodes = await agent.nodes();
+  const down = nodes.filter(({ member, state }) => member !== leaver && state === 'silent');
+  if (down.length === 0) return ok(undefined);
+  return refuse(
+    'cannot-remove',
+    `A running replica cannot leave while others are unreachable: ${down.map(nameOrId).join(', ')}. Start or remove those first. Nothing was changed.`,
+  );
+}
