@@ -1,53 +1,35 @@
-// Two WireGuard gateways allocate their peers' addresses from shared pools. Run it with `npm run example -- wireguard`.
+// Three replicas of a WireGuard controller allocate the addresses of peers. Run it with `npm run example -- wireguard`.
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { type Agent, createAgent, initCluster, joinCluster, must } from '@hedgerow/node-agent';
+import { type Ipam, type IpamOptions, must, openIpam } from '@hedgerow/node-agent';
 
-/** Run this once on each gateway: without a token on the first, and with a token from the first on the others. */
-export async function setUp(home: string, token?: string): Promise<void> {
-  const stateDir = `${home}/state`;
-  const pools = ['vpn=10.8.0.0/20,routes=none', 'vpn6=fd00:8::/112,routes=none'];
-  if (token === undefined) must(initCluster({ stateDir, cluster: 'vpn', pools }));
-  else must(await joinCluster({ stateDir, token }));
+/** Starts a replica. Real replicas listen on a fixed port of an address that the others can reach. */
+async function start(options: IpamOptions): Promise<Ipam> {
+  const pools = ['vpn=10.8.0.0/20', 'vpn6=fd00:8::/112'];
+  return must(await openIpam({ pools, listen: ['/ip4/127.0.0.1/tcp/0'], ...options }));
 }
 
-/** Run this at every start. Real gateways listen on a fixed port of an address that the others can reach. */
-export async function start(home: string, listen = '/ip4/127.0.0.1/tcp/0'): Promise<Agent> {
-  const agent = must(
-    await createAgent({ stateDir: `${home}/state`, runDir: `${home}/run`, listen: [listen] }),
-  );
-  agent.on('alarm', ({ message }) => console.error(message));
-  return agent;
+/** Returns the peer's section for `wg addconf`. The same key gets the same addresses from every replica. */
+async function addPeer(ipam: Ipam, publicKey: string): Promise<string> {
+  const [four, six] = must(await ipam.allocate(publicKey, { pools: ['vpn', 'vpn6'] }));
+  return `[Peer]\nPublicKey = ${publicKey}\nAllowedIPs = ${four.address}/32, ${six?.address}/128\n`;
 }
 
-/** The peer's section for `wg addconf`. The same key always gets the same addresses from this gateway. */
-export async function addPeer(gateway: Agent, publicKey: string): Promise<string> {
-  const request = { name: publicKey, pools: ['vpn', 'vpn6'], waitMs: 60_000 };
-  const [four, six] = must(await gateway.allocateDurable(request));
-  return `[Peer]\nPublicKey = ${publicKey}\nAllowedIPs = ${four?.address}/32, ${six?.address}/128\n`;
-}
+const home = mkdtempSync(`${tmpdir()}/hedgerow-`);
+const east = await start({ stateDir: `${home}/east`, create: true });
+const join = must(await east.invite());
+const west = await start({ stateDir: `${home}/west`, join });
+const north = await start({ stateDir: `${home}/north`, join });
 
-if (process.argv[1] === import.meta.filename) {
-  const home = mkdtempSync(`${tmpdir()}/hedgerow-`);
-  await setUp(`${home}/east`);
-  const east = await start(`${home}/east`);
-  must(await east.untilReady());
-  await setUp(`${home}/west`, must(east.createToken()));
-  let west = await start(`${home}/west`);
+// Real keys come from `wg pubkey`.
+const laptop = randomBytes(32).toString('base64');
+console.log(`# east\n${await addPeer(east, laptop)}`);
 
-  // Real keys come from `wg pubkey`.
-  const laptop = randomBytes(32).toString('base64');
-  const phone = randomBytes(32).toString('base64');
-  console.log(`# east\n${await addPeer(east, laptop)}`);
-  console.log(`# west\n${await addPeer(west, phone)}`);
+await east.close();
+console.log(`# west, while east is down\n${await addPeer(west, laptop)}`);
 
-  await west.stop();
-  west = await start(`${home}/west`);
-  console.log(`# west, after a restart\n${await addPeer(west, phone)}`);
-
-  // Remove a peer from the interface before you release its addresses.
-  must(await west.releaseDurable({ name: phone }));
-  await Promise.all([east.stop(), west.stop()]);
-  rmSync(home, { recursive: true });
-}
+// Remove a peer from the interface before you release its addresses.
+must(await north.release(laptop));
+await Promise.all([west.close(), north.close()]);
+rmSync(home, { recursive: true });

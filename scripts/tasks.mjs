@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { build, buildPrograms, checkTypes } from './build/build.mjs';
+import { build, checkTypes } from './build/build.mjs';
 import { undoGlobalLink } from './setup/globalLink.mjs';
 import { root } from './setup/paths.mjs';
 import { Failure, loud } from './setup/progress.mjs';
@@ -81,7 +81,7 @@ async function installHook(tools) {
 /** npm runs this when it installs from a git URL, packs the root package, or installs in a checkout. */
 async function prepare(tools) {
   undoGlobalLink();
-  await buildPrograms(tools);
+  await build(tools);
   return run(tools, 'scripts/package/prepare.ts', []);
 }
 

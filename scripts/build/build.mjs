@@ -22,11 +22,6 @@ export async function build({ node, env }, args = []) {
   await checkTypes(env);
   stampCompiledPlugin();
   await bundleLibrary(node, env);
-  await buildPrograms({ node, env }, args);
-}
-
-/** Builds only what is in dist/bin. The bundlers read the sources, so they need no compiled packages. */
-export async function buildPrograms({ node, env }, args = []) {
   await bundleAgent(node, env);
   await buildPlugin(node, env, args);
 }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { findQuickJs } from '../plugin/quickjs.mjs';
 import { dist, root } from '../setup/paths.mjs';
 import { fetchNode, isMusl } from '../setup/tools.mjs';
+import { layNpmLibrary } from './contents/npmLibrary.ts';
 import { isScript, layNpmPayload } from './contents/npmPayload.ts';
 import { bundledPackages, nodePart, pluginParts } from './contents/parts.ts';
 
@@ -22,3 +23,4 @@ const parts = [
   ...bundledPackages(),
 ];
 layNpmPayload(root, { node, programOf, parts });
+await layNpmLibrary(root);

@@ -1,11 +1,14 @@
 // An agent inside another program keeps to what its options say.
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
-import { afterEach, expect, it } from 'vitest';
+import { initCluster, joinCluster } from '@hedgerow/node-agent';
+import { afterEach, expect, it, vi } from 'vitest';
+import { callAgent } from '../../packages/node-agent/src/api/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { found, quickOptions } from '../support/embedded.ts';
+import { found, quickOptions, start } from '../support/embedded.ts';
+import { freePort } from '../support/freePort.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -26,4 +29,51 @@ it('lets a freed address rest as long as the options say, for plugins and for bl
     const holdings = agent.status().pools.flatMap((pool) => pool.holdings);
     return holdings.filter(({ use }) => use === 'committed').length === 1;
   });
+});
+
+it('serves the local API and the metrics until it stops, and leaves nothing running if it cannot', async () => {
+  const home = createHome(cleanup);
+  const servers = { api: true, http: `127.0.0.1:${await freePort()}` };
+  const agent = await found(
+    cleanup,
+    { ...quickOptions(home, 'a'), ...servers },
+    'default=10.83.0.0/24',
+  );
+  await new Promise<void>((resolve) => agent.on('ready', resolve));
+  expect(must(await callAgent(join(home, 'a/run'), 'GET /v1/status')).member).toBe(agent.member);
+  expect(await (await fetch(`http://${servers.http}/metrics`)).text()).toContain('hedgerow_');
+
+  const second = { ...quickOptions(home, 'b'), ...servers };
+  await expect(found(cleanup, second, 'default=10.84.0.0/24')).rejects.toThrow(/^http: /);
+  await agent.stop();
+  for (const name of ['a', 'b']) expect(existsSync(join(home, name, 'run/api.sock'))).toBe(false);
+  await start(cleanup, second);
+});
+
+it('warns once of each option that a call ignores', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  cleanup.add('spy', () => warn.mockRestore());
+  const typo: object = { typo: 1 };
+  const home = createHome(cleanup);
+  const options = { ...quickOptions(home, 'a'), tuning: typo, ...typo };
+  const { stateDir } = options;
+  must(initCluster({ stateDir, cluster: 'test', pools: ['default=10.83.0.0/24'], ...typo }));
+  const agent = await start(cleanup, options);
+  must(await agent.untilReady(typo));
+  must(await agent.untilReady(typo));
+  must(await agent.allocate({ pool: 'default', attachment: 'pod', ...typo }));
+  must(agent.release({ attachment: 'pod', ...typo }));
+  must(
+    await joinCluster({ stateDir: join(home, 'b'), token: must(agent.createToken(typo)), ...typo }),
+  );
+  expect(warn.mock.calls.map(([text]) => String(text).split(' has no option "typo"')[0])).toEqual([
+    'initCluster',
+    'createAgent',
+    '`tuning`',
+    'untilReady',
+    'allocate',
+    'release',
+    'createToken',
+    'joinCluster',
+  ]);
 });

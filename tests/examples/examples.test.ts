@@ -18,7 +18,7 @@ const printed: Readonly<Record<string, RegExp>> = {
   'embed.ts': /^pod-1 has 10\.9\.\d+\.\d+\/16, gateway 10\.9\.0\.1$/m,
   'simulate.ts': /^2 runs, \d+ steps, \d+ deployments: all invariants held$/m,
   'wireguard.ts':
-    /# west\n(\[Peer\]\n.*\nAllowedIPs = 10\.8\..*, fd00:8::.*)\n\n# west, after a restart\n\1/,
+    /# east\n(\[Peer\]\n.*\nAllowedIPs = 10\.8\..*, fd00:8::.*)\n\n# west, while east is down\n\1/,
 };
 
 beforeAll(() => mkdirSync(scratch));
@@ -44,8 +44,8 @@ test('an example that is not there is refused with the names of those that are',
   );
 });
 
-test('the blocks of docs/how-to/library.md run as one program', async () => {
-  const page = readFileSync(join(folder, '../docs/how-to/library.md'), 'utf8');
+test('the blocks of docs/how-to/embed-agent.md run as one program', async () => {
+  const page = readFileSync(join(folder, '../docs/how-to/embed-agent.md'), 'utf8');
   const program = [...page.matchAll(/^```js\n(.*?)^```$/gms)].map(([, block]) => block).join('');
   const node = [process.execPath, '--input-type=module', '-e', program];
   const { stdout } = await mustRun('env', ['-C', folder, ...node], { env: { TMPDIR: scratch } });

@@ -31,6 +31,8 @@ describe.skipIf(requires({ binaries: ['git', 'gcc'] }))('npm', { timeout: patien
     const plugin = readFileSync(join(bin, 'hedgerow-ipam'));
     expect(plugin.equals(readFileSync(join(dist, 'bin', 'hedgerow-ipam')))).toBe(true);
     expect(existsSync(join(bin, 'node'))).toBe(false);
+    const load = [process.execPath, '-p', "typeof require('hedgerow').openIpam"];
+    expect(await runAsUser(join(home, 'project'), load)).toContain('function');
   });
 
   it('installs from a git URL without a working C compiler, and over an earlier install', async () => {

@@ -134,7 +134,7 @@ describe('the programs in the READMEs', () => {
 
   it('run with an agent, and beside one', () => {
     const scratch = mkdtempSync(join(folder, 'machine-'));
-    const [agent, allocator] = programsOf('node-agent');
+    const [, agent, allocator] = programsOf('node-agent');
     expect(printed(agent, scratch)).toMatch(
       /^pod-1 has 10\.244\.\d+\.\d+\/16, gateway 10\.244\.0\.1$/m,
     );

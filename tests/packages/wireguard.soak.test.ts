@@ -1,9 +1,9 @@
-// The WireGuard example, on packages installed outside the checkout, keeps its peers' addresses through a power loss on each node.
+// WireGuard gateways on the installed libraries share a pool with containers, and keep their peers' addresses through a power loss on each node.
 // A power loss is SIGKILL, an empty run directory and a new boot id. Only the simulator also loses unflushed writes.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { packLibraries } from '../../scripts/package/formats/npmPackages.ts';
@@ -20,13 +20,20 @@ afterAll(() => cleanup.run());
 
 const driver = `
 import { existsSync } from 'node:fs';
-import { addPeer, setUp, start } from './wireguard.mts';
+import { createAgent, initCluster, joinCluster, must } from '@hedgerow/node-agent';
 const [home, listen, token] = process.argv.slice(2);
-if (!existsSync(home + '/state')) await setUp(home, token);
-const agent = await start(home, listen);
+const stateDir = home + '/state';
+const pools = ['vpn=10.8.0.0/20,routes=none', 'vpn6=fd00:8::/112,routes=none'];
+if (!existsSync(stateDir))
+  must(token ? await joinCluster({ stateDir, token }) : initCluster({ stateDir, cluster: 'vpn', pools }));
+const agent = must(await createAgent({ stateDir, runDir: home + '/run', listen: [listen] }));
+async function addPeer(name) {
+  const [four, six] = must(await agent.allocateDurable({ name, pools: ['vpn', 'vpn6'], waitMs: 60_000 }));
+  return 'AllowedIPs = ' + four.address + '/32, ' + six.address + '/128';
+}
 await agent.untilReady();
 process.on('message', async (keys) => {
-  for (const key of keys) process.send({ key, section: await addPeer(agent, key) });
+  for (const key of keys) process.send({ key, section: await addPeer(key) });
 });
 process.send({ token: agent.createToken().value });
 `;
@@ -115,10 +122,6 @@ test.skipIf(requires({ root: true, netns: true }))(
     const home = createHome(cleanup);
     const project = join(home, 'project');
     await installInProject(project, await packLibraries(home));
-    copyFileSync(
-      new URL('../../examples/wireguard.ts', import.meta.url),
-      join(project, 'wireguard.mts'),
-    );
     writeFileSync(join(project, 'driver.mjs'), driver);
     const east = await createGateway(project, 'east');
     const west = await createGateway(project, 'west');

@@ -35,6 +35,41 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
     return closing.signal.aborted ? stopped() : checkExactly(options, expected);
   }
 
+  function close(): Promise<void> {
+    closing.abort();
+    return agent.stop();
+  }
+
+  return {
+    id: agent.member,
+    agent,
+    ...addressMethods(agent, check),
+    watch(options = {}) {
+      const given = check(options, scopeKinds);
+      if (!given.ok) return withPublicCode(given);
+      const pools = selectPools(agent, options);
+      return pools.ok ? ok(watchChanges(agent, closing.signal, options)) : withPublicCode(pools);
+    },
+    async invite(options = {}) {
+      const given = check(options, { ttlMs: 'a number?' });
+      return withPublicCode(given.ok ? createInvitation(agent, membership, options) : given);
+    },
+    async remove(replica, options = {}) {
+      const given = check(options, { signal: 'an AbortSignal?' });
+      if (!given.ok) return withPublicCode(given);
+      const operator = becomeOperator(agent, membership);
+      if (!operator.ok) return withPublicCode(operator, 'not-allowed');
+      return withPublicCode(await removeReplica(agent, replica, options.signal), 'cannot-remove');
+    },
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+function addressMethods(
+  agent: Agent,
+  check: typeof checkExactly,
+): Pick<Ipam, 'allocate' | 'lookup' | 'release' | 'list' | 'export' | 'import'> {
   /** Checks a call's options, and runs it on the pools that they select. */
   async function inPools<T extends IpamScope, Value>(
     options: T,
@@ -48,14 +83,7 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
     return withPublicCode(pools.ok ? await call(pools.value) : pools);
   }
 
-  function close(): Promise<void> {
-    closing.abort();
-    return agent.stop();
-  }
-
   return {
-    id: agent.member,
-    agent,
     allocate: (name, options = {}) =>
       inPools(options, kinds.allocate, (pools) => {
         const { signal, ...request } = options;
@@ -89,25 +117,6 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
       inPools(options, kinds.export, (pools) => agent.exportDurable({ ...options, pools })),
     import: (data, options = {}) =>
       inPools(options, kinds.import, (pools) => agent.importDurable(data, { ...options, pools })),
-    watch(options = {}) {
-      const given = check(options, scopeKinds);
-      if (!given.ok) return withPublicCode(given);
-      const pools = selectPools(agent, options);
-      return pools.ok ? ok(watchChanges(agent, closing.signal, options)) : withPublicCode(pools);
-    },
-    async invite(options = {}) {
-      const given = check(options, { ttlMs: 'a number?' });
-      return withPublicCode(given.ok ? createInvitation(agent, membership, options) : given);
-    },
-    async remove(replica, options = {}) {
-      const given = check(options, { signal: 'an AbortSignal?' });
-      if (!given.ok) return withPublicCode(given);
-      const operator = becomeOperator(agent, membership);
-      if (!operator.ok) return withPublicCode(operator, 'not-allowed');
-      return withPublicCode(await removeReplica(agent, replica, options.signal), 'cannot-remove');
-    },
-    close,
-    [Symbol.asyncDispose]: close,
   };
 }
 

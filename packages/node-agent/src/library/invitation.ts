@@ -123,8 +123,7 @@ export function becomeOperator(
   { stateDir }: Membership,
 ): Result<AgentKey | undefined> {
   const key = loadAuthorityKey(authorityKeyPath(stateDir));
-  if (!key.ok)
-    return ['key-missing', 'key-passphrase'].includes(key.error.code) ? ok(undefined) : key;
+  if (!key.ok) return ['key-missing', 'key-sealed'].includes(key.error.code) ? ok(undefined) : key;
   if (!agent.authorities().authorities.some((each) => each.key === key.value.member))
     return ok(undefined);
   const { member, network } = agent;

@@ -1,0 +1,59 @@
+// The library that `import ... from 'hedgerow'` loads after an install from a git URL. npm installs only the root package from there,
+// so the code and the types include everything that they import.
+
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { build } from 'esbuild';
+import { root } from '../../setup/paths.mjs';
+
+const packages = join(root, 'packages');
+
+/** Writes `dist/npm/library` below `top`, from the built `@hedgerow/node-agent`. */
+export async function layNpmLibrary(top: string): Promise<void> {
+  const outdir = join(top, 'dist', 'npm', 'library');
+  await build({
+    entryPoints: [join(packages, 'node-agent/dist/bundle/esm/index.js')],
+    outdir,
+    bundle: true,
+    splitting: true,
+    platform: 'node',
+    format: 'esm',
+    minifyWhitespace: true,
+    lineLimit: 160,
+    logLevel: 'error',
+  });
+  copyDeclarations(join(packages, 'node-agent/dist/index.d.ts'), join(outdir, 'types'));
+}
+
+/** Copies a declaration file and all that it imports, and makes every import relative. */
+function copyDeclarations(entry: string, folder: string): void {
+  // npm may leave a folder named node_modules out of a package.
+  const copyOf = (file: string): string =>
+    join(folder, relative(packages, file).replace('core/node_modules/', ''));
+  const specifiers = /(?<=(?:from |import[ (])['"])[^'"\n]+/g;
+  const files = new Set([entry]);
+  for (const file of files) {
+    const place = dirname(copyOf(file));
+    const text = readFileSync(file, 'utf8').replace(specifiers, (specifier) => {
+      const imported = declarationOf(specifier, file);
+      if (imported === undefined) return specifier;
+      files.add(imported);
+      return `./${relative(place, copyOf(imported)).replace(/\.d\.(c?)ts$/, '.$1js')}`;
+    });
+    mkdirSync(place, { recursive: true });
+    writeFileSync(copyOf(file), text.replace(/^\/\/# sourceMappingURL=.*/m, ''));
+  }
+}
+
+/** Finds the declarations of a relative path, of core, or of a dependency of core. Returns undefined for Node's own modules. */
+function declarationOf(specifier: string, importer: string): string | undefined {
+  if (specifier.startsWith('.')) {
+    const path = join(dirname(importer), specifier);
+    return [path.replace(/\.(c?)[jt]s$/, '.d.$1ts'), `${path}.d.ts`].find(existsSync);
+  }
+  const [, name = '', subpath] = /^((?:@[^/]+\/)?[^/]+)(.*)$/.exec(specifier) ?? [];
+  const home = join(packages, name === '@hedgerow/core' ? 'core' : `core/node_modules/${name}`);
+  if (!existsSync(home)) return undefined;
+  const { exports } = JSON.parse(readFileSync(join(home, 'package.json'), 'utf8'));
+  return join(home, exports[`.${subpath}`].types);
+}

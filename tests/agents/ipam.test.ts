@@ -1,0 +1,192 @@
+// Tests `openIpam` with real replicas on loopback.
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Ipam, type IpamOptions, must, openIpam } from '@hedgerow/node-agent';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { errorCodes } from '../../packages/node-agent/src/library/errors.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { createHome } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+
+const cleanup = createCleanup();
+let home = '';
+beforeEach(() => {
+  home = createHome(cleanup);
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  return cleanup.run();
+});
+
+async function tryOpen(name: string, more: Partial<IpamOptions> = {}) {
+  const opened = await openIpam({
+    stateDir: join(home, name),
+    name,
+    pools: ['vpn=10.218.0.0/24'],
+    listen: ['/ip4/127.0.0.1/tcp/0'],
+    ...more,
+  });
+  if (opened.ok) cleanup.add(name, opened.value.close);
+  return opened;
+}
+
+const open = async (name: string, more?: Partial<IpamOptions>) => must(await tryOpen(name, more));
+const add = async (name: string, sponsor: Ipam) =>
+  open(name, { join: must(await sponsor.invite()) });
+const refused = (code: string) => ({ ok: false, error: { code } });
+
+it.each([
+  [{ create: false }, 'state-missing'],
+  [{ create: false, join: '' }, 'state-missing'],
+  [{ create: 'false' }, 'bad-option'],
+  [{ joinn: 'x' }, 'bad-option'],
+  [{ tuning: { heartbeat: 1 } }, 'bad-option'],
+  [{ peers: ['127.0.0.1:4710'] }, 'bad-option'],
+  [{ http: '9710' }, 'bad-option'],
+  [{ pools: [] }, 'bad-option'],
+  [{ pools: ['vpn=10.8.0.0/33'] }, 'bad-pool'],
+  [{ join: 'nonsense' }, 'cannot-join'],
+  [{ signal: AbortSignal.abort() }, 'aborted'],
+])('refuses %j with %s, and creates nothing', async (options: object, code) => {
+  expect(await tryOpen('a', { create: true, ...options })).toMatchObject(refused(code));
+  expect(existsSync(join(home, 'a'))).toBe(false);
+});
+
+it('founds no second cluster while `create` is still set', async () => {
+  const a = await open('a', { create: true });
+  const invitation = must(await a.invite());
+  expect(await tryOpen('b', { create: true, peers: a.agent.listening })).toMatchObject(
+    refused('cluster-exists'),
+  );
+  const b = await open('b', { create: true, join: invitation });
+  expect(b.agent.network).toBe(a.agent.network);
+  await Promise.all([a.close(), b.close()]);
+  expect(await tryOpen('c', { create: true, join: invitation })).toMatchObject(
+    refused('cannot-join'),
+  );
+
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  expect((await open('a', { create: true, pools: ['vpn=10.219.0.0/24'] })).id).toBe(a.id);
+  expect(warn.mock.calls.map(([, how]) => how)).toEqual([
+    { code: 'HEDGEROW_CREATE' },
+    { code: 'HEDGEROW_POOLS' },
+  ]);
+});
+
+it('refuses a cut or foreign invitation, and stores the key after an interrupted join', async () => {
+  const a = await open('a', { create: true });
+  const invitation = must(await a.invite());
+  expect(await tryOpen('b', { join: invitation.slice(0, -4) })).toMatchObject(
+    refused('cannot-join'),
+  );
+  await (await open('other', { create: true })).close();
+  expect(await tryOpen('other', { join: invitation })).toMatchObject(refused('cannot-join'));
+
+  const plain = await open('b', { join: must(a.agent.createToken()) });
+  expect(await plain.invite()).toMatchObject(refused('not-allowed'));
+  await plain.close();
+  const b = await open('b', { join: invitation });
+  expect(must(await b.invite())).toContain('.');
+  rmSync(join(home, 'b/authority.key'));
+  expect(must(await b.invite())).not.toContain('.');
+});
+
+it('has ten methods, each of which checks its options, its signal, and that it is open', async () => {
+  const a = await open('a', { create: true });
+  expect(Object.values(a).filter((each) => typeof each === 'function')).toHaveLength(10);
+  const waiting = (options: object) => [
+    a.allocate('x', options),
+    a.lookup('x', options),
+    a.release('x', options),
+    a.list(options),
+    a.export(options),
+    a.import('[]', options),
+    a.remove('b', options),
+  ];
+  const all = (options: object) => [...waiting(options), a.invite(options), a.watch(options)];
+  for (const call of all({ pool: 'vpn' })) expect(await call).toMatchObject(refused('bad-option'));
+  for (const call of waiting({ signal: AbortSignal.abort() }))
+    expect(await call).toMatchObject(refused('aborted'));
+  for (const method of [a.allocate, a.lookup, a.release]) {
+    expect(await method(undefined as never)).toMatchObject(refused('bad-option'));
+    expect(await method('')).toMatchObject(refused('bad-name'));
+    expect(await method('x', { pools: ['lan'] })).toMatchObject(refused('unknown-pool'));
+  }
+  expect(await a.invite({ ttlMs: -1 })).toMatchObject(refused('bad-option'));
+  expect(await a.remove('a')).toMatchObject({ error: { code: 'cannot-remove', cause: 'alone' } });
+  await a.close();
+  for (const call of all({})) expect(await call).toMatchObject(refused('stopped'));
+});
+
+it('restores an export into a new cluster, after reporting its conflicts', async () => {
+  const [a, b] = [await open('a', { create: true }), await open('b', { create: true })];
+  const laptop = must(await a.allocate('laptop'));
+  const backup = must(await a.export({ format: 'csv' }));
+  must(await b.allocate('phone', { requested: [laptop[0].address] }));
+  expect(await b.import(backup)).toMatchObject({
+    error: { code: 'conflict', conflicts: [{ name: 'laptop' }] },
+  });
+  must(await b.release('phone'));
+  expect(must(await b.import(backup))).toEqual({ added: 1, unchanged: 0 });
+  expect(must(await b.lookup('laptop'))).toEqual(laptop);
+});
+
+it("watches another replica's changes until the signal or the close, and marks a stale list", async () => {
+  const a = await open('a', { create: true });
+  const b = await add('b', a);
+  const c = await add('c', b);
+  const stop = new AbortController();
+  const [short, long] = [must(b.watch({ signal: stop.signal })), must(b.watch())];
+  const [laptop] = must(await a.allocate('laptop'));
+  for (const each of [short, long])
+    expect((await each.next()).value).toEqual({ ...laptop, type: 'allocated' });
+  stop.abort();
+  const allocations = must(await a.allocate('phone'));
+  must(await c.release('laptop'));
+  await long.next();
+  expect((await long.next()).value).toEqual({ ...laptop, type: 'released' });
+  expect((await short.next()).done).toBe(true);
+
+  await Promise.all([a.close(), c.close()]);
+  expect(must(await b.list({ allowStale: true }))).toMatchObject({ allocations, stale: true });
+  expect(await b.lookup('phone', { signal: AbortSignal.timeout(50) })).toMatchObject(
+    refused('aborted'),
+  );
+  await b.close();
+  expect((await long.next()).done).toBe(true);
+});
+
+it('keeps its names while all replicas are replaced in turn', { timeout: 400_000 }, async () => {
+  const a = await open('a', { create: true });
+  const laptop = must(await a.allocate('laptop'));
+  const b = await add('b', a);
+  const c = await add('c', a);
+
+  await a.close();
+  await until('b misses a', () => !must(b.agent.aboutForget('a')).isConnected);
+  expect(await b.remove('b')).toMatchObject(refused('cannot-remove'));
+  must(await b.remove('a'));
+  const d = await add('d', b);
+
+  const e = await add('e', d);
+  must(await b.remove(b.id));
+  await b.close();
+  expect(await tryOpen('b')).toMatchObject(refused('left'));
+
+  const f = await add('f', e);
+  must(await f.remove('c'));
+  await c.close();
+  must(await f.remove('c'));
+
+  await d.close();
+  expect(must(await f.lookup('laptop'))).toEqual(laptop);
+  expect(must(await e.allocate('phone'))[0].address).not.toBe(laptop[0].address);
+  const g = await add('g', f);
+  must(await g.remove('d'));
+  expect(must(await g.list()).allocations).toHaveLength(2);
+});
+
+it('has every error code in the guide', () => {
+  const guide = readFileSync(new URL('../../docs/how-to/library.md', import.meta.url), 'utf8');
+  expect(Object.keys(errorCodes).filter((code) => !guide.includes(`\`${code}\``))).toEqual([]);
+});

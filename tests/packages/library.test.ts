@@ -1,0 +1,79 @@
+// The library of the root package, which an install from a git URL provides, works with no other package installed.
+import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { layNpmLibrary } from '../../scripts/package/contents/npmLibrary.ts';
+import { root } from '../../scripts/setup/paths.mjs';
+import { createCleanup } from '../support/cleanup.ts';
+import { mustRun, run } from '../support/run.ts';
+import { createHome } from '../support/testNode.ts';
+
+const cleanup = createCleanup();
+afterAll(() => cleanup.run());
+let project = '';
+
+beforeAll(async () => {
+  project = createHome(cleanup);
+  const installed = join(project, 'node_modules/hedgerow');
+  await layNpmLibrary(installed);
+  copyFileSync(join(root, 'package.json'), join(installed, 'package.json'));
+  symlinkSync(join(root, 'node_modules/@types'), join(project, 'node_modules/@types'));
+}, 120_000);
+
+const node = (...args: readonly string[]) =>
+  mustRun('env', ['-C', project, process.execPath, ...args]);
+
+function examplesOf(page: string): readonly string[] {
+  const blocks = readFileSync(join(root, page), 'utf8').matchAll(/^```js\n(.*?)^```$/gms);
+  return Array.from(blocks, ([, block = '']) => block);
+}
+
+const [example = '', ...laterExamples] = examplesOf('docs/how-to/library.md');
+
+it('runs the first example of the guide, which founds only on request and keeps its address', async () => {
+  expect(example.trim().split('\n').length).toBeLessThanOrEqual(10);
+  expect(examplesOf('README.md')).toEqual([example]);
+  // Other tests may use the default port.
+  const program = example.replace('openIpam({', "$& listen: ['/ip4/127.0.0.1/tcp/0'],");
+  writeFileSync(join(project, 'app.mjs'), program);
+  await expect(node('app.mjs')).rejects.toThrow('state-missing');
+  const printed = { stdout: `${/\/\/ (10\.[\d.]+)/.exec(example)?.[1]}\n`, stderr: '' };
+  expect(await node('app.mjs', '--create')).toMatchObject(printed);
+  expect(await node('app.mjs')).toMatchObject(printed);
+});
+
+it('runs the rest of the guide, which prints what its comments say', async () => {
+  const program = laterExamples.join('');
+  const { stdout, stderr } = await node('--input-type=module', '-e', program);
+  expect(stdout.trim().split('\n')).toEqual(program.match(/(?<=; \/\/ ).*/g));
+  expect(stderr).toBe('');
+});
+
+it("runs with its servers from esbuild's default bundle, which is CommonJS", async () => {
+  const contents = `import { must, openIpam } from 'hedgerow';
+    const servers = { listen: ['/ip4/127.0.0.1/tcp/0'], api: true, runDir: 'run', http: '127.0.0.1:0' };
+    openIpam({ stateDir: 'bundled', pools: ['vpn=10.8.0.0/24'], create: true, ...servers }).then(must).then(async (ipam) => {
+      console.log(must(await ipam.allocate('laptop'))[0].cidr);
+      await ipam.close();
+    });`;
+  const stdin = { contents, resolveDir: project };
+  const outfile = join(project, 'bundle.cjs');
+  const { warnings } = await build({ stdin, outfile, bundle: true, platform: 'node' });
+  expect(warnings).toEqual([]);
+  expect((await node(outfile)).stdout).toMatch(/^10\.8\.0\.\d+\/24\n$/);
+});
+
+it('has types with which the example compiles, and a misspelt code or option does not', async () => {
+  const program = `${example}
+    const result = await ipam.allocate('phone');
+    if (!result.ok && result.error.code === 'no-space') console.log('full');
+    // @ts-expect-error The code is misspelt.
+    if (!result.ok && result.error.code === 'no-spcae') console.log('full');
+    // @ts-expect-error The option is misspelt.
+    await ipam.list({ alowStale: true });`;
+  writeFileSync(join(project, 'app.mts'), program);
+  const flags = '--noEmit --strict --noUncheckedIndexedAccess --module nodenext --types node';
+  const tsc = [join(root, 'node_modules/.bin/tsc'), ...flags.split(' '), 'app.mts'];
+  expect(await run('env', ['-C', project, ...tsc])).toMatchObject({ code: 0, stdout: '' });
+});
