@@ -1,5 +1,4 @@
 /** Founds, joins or reopens a replica, whichever its state directory needs. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/membership';
@@ -17,7 +16,6 @@ import { type Settings, settingsOf } from './options.ts';
 
 /** A new replica waits this many milliseconds to become part of the quorum. */
 const firstStartMs = 60_000;
-const pollMs = 50;
 
 /**
  * Starts a replica of an allocator inside this program. It reopens the replica in `stateDir`, without waiting for the others. If that
@@ -76,21 +74,13 @@ function loadMembership({ agent: { stateDir }, invitation }: Settings): Result<M
 }
 
 async function untilVoting(agent: Agent, signal: AbortSignal | undefined): Promise<Result<void>> {
-  const deadline = performance.now() + firstStartMs;
-  while (!isVoting(agent)) {
-    if (signal?.aborted) return aborted();
-    if (performance.now() > deadline)
-      return refuse(
-        'not-ready',
-        'This replica has joined, but has not reached a quorum. Check that the other replicas run and can connect to its `listen` or `advertise` address, then open it again.',
-      );
-    await sleep(pollMs);
-  }
-  return ok(undefined);
-}
-
-function isVoting(agent: Agent): boolean {
-  return agent.status().state === 'ready';
+  const timeout = AbortSignal.timeout(firstStartMs);
+  const ready = await agent.untilReady({ signal: AbortSignal.any([timeout, signal ?? timeout]) });
+  if (ready.ok || !timeout.aborted) return ready;
+  return refuse(
+    'not-ready',
+    'This replica has joined, but has not reached a quorum. Check that the other replicas run and can connect to its `listen` or `advertise` address, then open it again.',
+  );
 }
 
 function warnOfCreate(agent: Agent, { create, join }: IpamOptions): void {
