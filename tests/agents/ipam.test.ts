@@ -118,6 +118,20 @@ it('has ten methods, each of which checks its options, its signal, and that it i
   for (const call of all({})) expect(await call).toMatchObject(refused('stopped'));
 });
 
+it('continues in a fallback pool', async () => {
+  const a = await open('a', {
+    create: true,
+    pools: ['vpn=10.218.0.0/24,range=10.218.0.9-10.218.0.9', 'more=10.219.0.0/24'],
+  });
+  const [pools, fallbackPools] = [['vpn'], { vpn: ['more'] }];
+  must(await a.allocate('laptop', { pools }));
+  expect(await a.allocate('phone', { pools })).toMatchObject(refused('no-space'));
+  expect(await a.allocate('phone', { fallbackPools })).toMatchObject(refused('bad-option'));
+  expect(must(await a.allocate('phone', { pools, fallbackPools }))).toMatchObject([
+    { pool: 'more' },
+  ]);
+});
+
 it('restores an export into a new cluster, after reporting its conflicts', async () => {
   const [a, b] = [await open('a', { create: true }), await open('b', { create: true })];
   const laptop = must(await a.allocate('laptop'));

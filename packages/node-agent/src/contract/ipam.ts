@@ -114,6 +114,8 @@ export interface IpamScope {
 export interface IpamRequest extends IpamScope {
   /** Allocate exactly these addresses, at most one per pool. */
   readonly requested?: readonly string[];
+  /** For a pool of `pools`, the pools that supply its address, in turn, when it has no free one. It needs `pools`. */
+  readonly fallbackPools?: Readonly<Record<string, readonly string[]>>;
   /** Records a device that already uses the `requested` addresses. Default: false. */
   readonly adopt?: boolean;
   /** How long to wait for a quorum, in milliseconds. The default outlasts the failure of a replica. */

@@ -2,7 +2,14 @@
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { checkExactly, stopped } from '../agent/operations/guard.ts';
 import type { Agent } from '../contract/agent.ts';
-import type { Ipam, IpamAllocation, IpamList, IpamResult, IpamScope } from '../contract/ipam.ts';
+import type {
+  Ipam,
+  IpamAllocation,
+  IpamList,
+  IpamRequest,
+  IpamResult,
+  IpamScope,
+} from '../contract/ipam.ts';
 import { checkHolderName } from '../support/holderNames.ts';
 import { aborted, withPublicCode } from './errors.ts';
 import { becomeOperator, createInvitation, type Membership } from './invitation.ts';
@@ -17,6 +24,7 @@ const kinds = {
     ...scopeKinds,
     requested: 'a list of texts?',
     adopt: 'true or false?',
+    fallbackPools: 'an object?',
     waitMs: 'a number?',
   },
   list: { ...scopeKinds, allowStale: 'true or false?' },
@@ -85,7 +93,9 @@ function addressMethods(
 
   return {
     allocate: (name, options = {}) =>
-      inPools(options, kinds.allocate, (pools) => {
+      inPools(options, kinds.allocate, async (pools) => {
+        const fallbacks = checkFallbacks(agent, options);
+        if (!fallbacks.ok) return fallbacks;
         const { signal, ...request } = options;
         const allocated = agent.allocateDurable({
           ...request,
@@ -124,6 +134,17 @@ function addressMethods(
 function checkName(name: string): Result<unknown> {
   const given = checkOptions({ name }, { name: 'a text' });
   return given.ok ? checkHolderName(name) : given;
+}
+
+function checkFallbacks(agent: Agent, { pools, fallbackPools = {} }: IpamRequest): Result<unknown> {
+  const fallbacks = Object.values(fallbackPools).flat();
+  if (fallbacks.length === 0) return ok(undefined);
+  if (pools === undefined)
+    return refuse(
+      'bad-option',
+      '`fallbackPools` needs `pools`, which names the pools to try first.',
+    );
+  return selectPools(agent, { pools: fallbacks });
 }
 
 function selectPools(agent: Agent, { pools }: IpamScope): Result<readonly string[]> {
