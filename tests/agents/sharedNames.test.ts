@@ -222,6 +222,17 @@ describe('a node that also serves containers', () => {
     await until('the pool has room', () => add(fir, 'second'));
   });
 
+  test('concurrent requests with a fallback give a name one address', async () => {
+    await addPool(fir, 'fir', 'tiny=10.68.0.0/30,durable=only');
+    const chain = { pools: ['tiny'], fallbackPools: { tiny: ['vpn'] } };
+    const [one, two, again] = await Promise.all(['one', 'two', 'two'].map((name) => add(fir, name, chain)));
+    expect(one).toEqual(['10.68.0.2']);
+    expect(again).toEqual(two);
+    must(await fir.releaseDurable({ name: 'one' }));
+    expect(await add(fir, 'two', chain)).toEqual(two);
+    expect(must(await fir.releaseDurable({ name: 'two' }))).toMatchObject([{ pool: 'vpn' }]);
+  });
+
   test('a container is told why it gets no address', async () => {
     const allocator = must(openAllocator({ network: 'test', runDir: `${home}/fir/run` }));
     await until('the refusal names the setting', async () => {

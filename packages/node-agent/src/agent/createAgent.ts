@@ -61,6 +61,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   // Find and withhold the addresses that are live without a claim, before any member can request space.
   parts.tasks.kernel.start?.();
   await parts.tasks.kernel.look();
+  await nextTurn();
   const listening = await parts.transport.start();
   const found = listening.ok ? parts.runDirectory.found() : listening;
   if (!found.ok) {

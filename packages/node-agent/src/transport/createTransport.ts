@@ -1,6 +1,7 @@
 // Creates the parts of a transport and connects them.
 
 import { RateLimiter } from '@libp2p/utils';
+import { nextTurn } from '../support/turns.ts';
 import { Doorkeeper } from './doorkeeper.ts';
 import { Gate } from './gate.ts';
 import { gossipService } from './gossip.ts';
@@ -14,7 +15,10 @@ const toldSeconds = 600;
 /** Makes a transport; it neither listens nor dials before `start`. */
 export async function createTransport(options: TransportOptions): Promise<Transport> {
   // Import libp2p on demand, so that a program which connects to no member never loads it.
+  // Loading takes tens of milliseconds, so it gets a turn of the event loop to itself.
+  await nextTurn();
   const { createNode, defaultLimits } = await import('./node.ts');
+  await nextTurn();
   const log = sparingLog(options.log ?? (() => {}));
   const limits = { ...defaultLimits, ...options.limits };
   const strangers = new RateLimiter({ points: 1, duration: toldSeconds });

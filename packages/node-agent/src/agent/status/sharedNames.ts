@@ -6,7 +6,7 @@ import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import { givesAddresses } from './readiness.ts';
 
-type Needs = Pick<Parts, 'env' | 'pools' | 'sharedNames'>;
+type Needs = Pick<Parts, 'env' | 'pools' | 'sharedNames' | 'shell'>;
 
 /** The node's state, given the reducer's, and the condition of its replica. */
 export function withReplica(
@@ -30,9 +30,10 @@ export function withReplica(
 }
 
 /** Why the replica does not serve all calls, or why it delays a `leave`. */
-export function waitingForNames({ sharedNames }: Needs): readonly Waiting[] {
+export function waitingForNames({ sharedNames, shell }: Needs): readonly Waiting[] {
   const status = sharedNames.status();
-  if (status === undefined) return [];
+  // A quarantined or departed node takes no part, so starting other members would not help it.
+  if (status === undefined || shell.state.isInDoubt || shell.state.hasLeft) return [];
   const { storageProblem: detail, isHandingOver } = sharedNames;
   const all: Waiting[] = [];
   if (detail !== undefined) all.push(waiting('names', 'storage', { detail }));

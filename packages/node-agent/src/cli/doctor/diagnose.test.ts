@@ -490,3 +490,10 @@ test('up reports the warning about an unusable runtime', () => {
   } as const;
   expect(diagnoseSetUp({ ...well, runtimes: [runtime] }).warnings).toBe(1);
 });
+
+test('an agent with only durable=only pools needs no forwarding', () => {
+  const facts = { ...well, switches: { 'net.ipv4.ip_forward': '0' } };
+  const sharedNames = { state: 'serving', voters: [], pools: [] } as const;
+  expect(diagnose(facts).problems).toBe(1);
+  expect(diagnose({ ...facts, agent: { status: { ...status, sharedNames }, nodes } }).problems).toBe(0);
+});

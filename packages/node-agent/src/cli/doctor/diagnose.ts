@@ -22,14 +22,19 @@ import { checkTunnel } from './tunnel.ts';
 /** Returns at least one finding, unless the check does not apply to this host. */
 type Check = (facts: Facts) => readonly Finding[];
 
-/** The checks by name. Later ones depend on what earlier ones check. */
-export const checks: Readonly<Record<string, Check>> = {
+/** The checks that also apply to an agent that serves no containers. */
+const agentChecks: Readonly<Record<string, Check>> = {
   agent: (facts) => [...checkAgent(facts), ...checkOfflineBlocks(facts)],
   directories: checkDirectories,
   port: checkPorts,
   nodes: checkPeers,
   operators: checkOperators,
   clocks: checkClocks,
+};
+
+/** The checks by name. Later ones depend on what earlier ones check. */
+export const checks: Readonly<Record<string, Check>> = {
+  ...agentChecks,
   pools: checkOverlaps,
   modules: checkKernelModules,
   forwarding: checkForwarding,
@@ -57,12 +62,14 @@ const order: readonly Finding['level'][] = ['problem', 'warning', 'skipped', 'ok
 
 /** Runs all checks, and sorts the most severe findings first. */
 export function diagnose(facts: Facts): Diagnosis {
-  const found = Object.entries(checks).flatMap(([check, look]) =>
+  const { status } = facts.agent;
+  const hasOnlyNames = status?.sharedNames !== undefined && status.pools.length === 0;
+  const found = Object.entries(hasOnlyNames ? agentChecks : checks).flatMap(([check, look]) =>
     look(facts).map((finding): Diagnosed => ({ check, ...finding })),
   );
   const count = (level: Finding['level']): number =>
     found.filter((finding) => finding.level === level).length;
-  const recovery = facts.agent.status?.recovery;
+  const recovery = status?.recovery;
   return {
     problems: count('problem'),
     warnings: count('warning'),
