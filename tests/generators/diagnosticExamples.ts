@@ -222,6 +222,7 @@ export const refusalExamples: Examples<RefusalArguments> = {
     'census-begun': [{ member }],
     'quorum-reachable': [{ member }],
     durable: [{ members: ['birch'], count: 40 }],
+    'heir-full': [{ member: 'birch', heir: 'alder', count: 3000 }],
     'census-incomplete': [{ members }],
   },
   connected: { forget: [{ member }] },

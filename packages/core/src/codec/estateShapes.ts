@@ -4,6 +4,7 @@ import * as z from 'zod';
 import type { Order } from '../entries/order.ts';
 import type { Change, Numbered } from '../estate/changes.ts';
 import type {
+  Bound,
   Estate,
   Guardian,
   GuardianSet,
@@ -37,13 +38,21 @@ const target: z.ZodType<HandoverTarget> = z.strictObject({ member, id: nonce });
 /** The recipient of an address that is in a handover. */
 export const promisedTo: z.ZodExactOptional<z.ZodType<HandoverTarget>> = z.exactOptional(target);
 
+/** The durable addresses of a block. */
+export const bound: Record<keyof Bound, z.ZodExactOptional<z.ZodString>> = {
+  durableKeys: z.exactOptional(
+    z.string().regex(/^(?:[0-9a-v]{12}(?:-\d{1,5})?:[0-9a-f]{1,32}(?: (?!$)|$))+$/),
+  ),
+  durableNames: z.exactOptional(z.string()),
+};
+
 const holding: z.ZodType<Holding> = z.strictObject({
   pool,
   prefix,
   version: counter,
   record: hash,
   use: z.enum(['reserve', 'committed', 'resting']),
-  durableKeys: z.exactOptional(z.string().regex(/^(?:[0-9a-v]{12}:[0-9a-f]{1,32}(?: (?!$)|$))+$/)),
+  ...bound,
   promisedTo,
 });
 
@@ -56,6 +65,7 @@ const outboxEntry: z.ZodType<OutboxEntry> = z.strictObject({
   rest,
   generation,
   promisedTo,
+  ...bound,
 });
 const counters = z.record(member, counter);
 
@@ -89,7 +99,7 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('commit'), ...block }),
   z.strictObject({ kind: z.literal('release'), ...block }),
   z.strictObject({ kind: z.literal('yield'), pool, prefix }),
-  z.strictObject({ kind: z.literal('grant'), ...numbered, generation, promisedTo }),
+  z.strictObject({ kind: z.literal('grant'), ...numbered, generation, promisedTo, ...bound }),
   z.strictObject({
     kind: z.literal('accept'),
     from: member,
@@ -98,6 +108,7 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
     rest,
     generation,
     promisedTo,
+    ...bound,
   }),
   z.strictObject({
     kind: z.enum(['promise', 'cancelPromise']),
@@ -106,9 +117,10 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
     rest,
   }),
   z.strictObject({
-    kind: z.enum(['bindDurable', 'unbindDurable']),
+    kind: z.enum(['bindDurable', 'unbindDurable', 'nameDurable']),
     ...block,
-    key: z.string().regex(/^[0-9a-v]{12}$/),
+    key: z.string().regex(/^[0-9a-v]{12}(?:-\d{1,5})?$/),
+    durableName: z.exactOptional(z.string().regex(/^[^ ]{1,768}$/)),
     offset: z.string().regex(/^(?:0|[1-9a-f][0-9a-f]{0,31})$/),
   }),
   z.strictObject({ kind: z.literal('acknowledged'), to: member, counter }),
@@ -125,6 +137,7 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
     now: z.exactOptional(z.literal(true)),
     order: z.exactOptional(order),
     releaseDurable: z.exactOptional(counter),
+    keepsDurable: z.exactOptional(z.literal(true)),
   }),
   z.strictObject({ kind: z.literal('takeBack'), ...numbered, onward: z.exactOptional(onward) }),
   z.strictObject({ kind: z.literal('rested'), pool, prefix }),

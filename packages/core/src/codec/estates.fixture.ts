@@ -63,7 +63,8 @@ const holding: fc.Arbitrary<Holding> = fc.record(
     version,
     record: hash,
     use: fc.constantFrom('reserve', 'committed', 'resting'),
-    durableKeys: fc.constantFrom('0123456789av:0', '0123456789av:3f vvvvvvvvvvvv:1'),
+    durableKeys: fc.constantFrom('0123456789av:0', '0123456789av:3f vvvvvvvvvvvv-2:1'),
+    durableNames: fc.constantFrom('', 'a%20b é'),
     promisedTo,
   },
   { requiredKeys: ['pool', 'prefix', 'version', 'record', 'use'] },
@@ -126,6 +127,11 @@ export const changes: Record<Change['kind'], fc.Arbitrary<Change>> = {
     rest: isTrue,
   }),
   bindDurable: fc.record({ kind: fc.constant('bindDurable'), ...binding }),
+  nameDurable: fc.record({
+    kind: fc.constant('nameDurable'),
+    ...binding,
+    durableName: fc.constant('a%20b'),
+  }),
   unbindDurable: fc.record({ kind: fc.constant('unbindDurable'), ...binding }),
   yield: fc.record({ kind: fc.constant('yield'), pool, prefix }),
   grant: fc.record(

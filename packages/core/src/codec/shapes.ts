@@ -22,7 +22,7 @@ import { digestLength, toHex } from '../crypto/index.ts';
 import type { MembershipEntry } from '../entries/index.ts';
 import { decodeEntry } from '../entries/index.ts';
 import type { RecordId, SignedRecord } from '../entries/types.ts';
-import { generation, order, promisedTo } from './estateShapes.ts';
+import { bound, generation, order, promisedTo } from './estateShapes.ts';
 import {
   counter,
   hash,
@@ -185,6 +185,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     counter,
     generation,
     promisedTo,
+    ...bound,
     isLeaving: z.literal(true).exactOptional(),
   }),
   z.strictObject({

@@ -40,6 +40,7 @@ export interface RefusalArguments {
     'quorum-reachable': Peer;
     'census-incomplete': Members;
     durable: Members & { readonly count: number };
+    'heir-full': { readonly member: string; readonly heir: string; readonly count: number };
   };
   connected: { forget: Peer };
   timeout: { forget: Timeout & Detail; leave: Timeout };
@@ -116,6 +117,8 @@ export const refusals: Catalogue<RefusalArguments> = {
         'this node has never synchronized with the cluster, so it does not know the other members or their space: run the command on another member, or restart this agent with `--peer` and the address of one. If no other member is left, move the state directory away and run `hedgerow init`',
       durable: ({ members, count }) =>
         `durable addresses would be released: ${count} on ${names(members)}. Once their holders no longer use them, repeat the command with \`releaseDurable\` ${count}`,
+      'heir-full': ({ member, heir, count }) =>
+        `the durable addresses of ${member} (${count}) do not fit the register of ${heir}. Run the command on a member that has fewer, or release them with \`releaseDurable\` ${count}`,
       'census-running': () => 'another census is running on this node: wait until it ends',
       'census-begun': ({ member }) =>
         `a force-forget has already excluded ${member}, so only \`unsafe\` can reclaim its space: \`hedgerow doctor\` prints the command if any is left`,

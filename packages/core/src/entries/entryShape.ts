@@ -162,7 +162,7 @@ function memberProblem(body: unknown, writer: string): Problem {
 function durableProblem(durable: unknown): Problem {
   const isValid =
     isFields(durable) &&
-    hasExactly(durable, ['count', 'serial'], 0) &&
+    hasExactly(durable, ['count', 'serial'], Number(durable.isInheritable === true)) &&
     (durable.count === 0 || isCount(durable.count)) &&
     isCount(durable.serial);
   return isValid ? undefined : 'the durable addresses of a member are not a count and a serial';

@@ -35,8 +35,10 @@ export function canonicalRecordBytes(body: RecordBody): Uint8Array {
 export function canonicalMemberBytes(body: MemberBody): Uint8Array {
   const { network, member, sequence, name, zone, store, nodeAddresses, dial, inPools } = body;
   const fields = [memberTag, network, member, sequence, name, zone, store, nodeAddresses, dial];
-  if (body.durable)
-    return encode([...fields, inPools ?? null, body.durable.count, body.durable.serial]);
+  if (body.durable) {
+    const { count, serial, isInheritable } = body.durable;
+    return encode([...fields, inPools ?? null, count, serial, ...(isInheritable ? [true] : [])]);
+  }
   return encode(inPools === undefined ? fields : [...fields, inPools]);
 }
 

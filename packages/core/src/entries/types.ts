@@ -53,7 +53,12 @@ export interface MemberBody {
   /** Addresses of the host that lie in pools, if any: see `hostPrefixes`. No node allocates them. */
   readonly inPools?: readonly Cidr[];
   /** The member's number of durable addresses, as of its estate's `durableSerial`. Needs feature level 3. */
-  readonly durable?: { readonly count: number; readonly serial: number };
+  readonly durable?: {
+    readonly count: number;
+    readonly serial: number;
+    /** Present if the member's register may need feature level 4. It keeps older agents from joining. */
+    readonly isInheritable?: true;
+  };
 }
 
 /**

@@ -16,6 +16,7 @@ import { applyInherit, applyPublished, applyShut, isShut, toPublish } from './ce
 import type { Change, Changed, Pooling } from './changes.ts';
 import { applyCoalesce } from './coalesce.ts';
 import { applyDurable } from './durable.ts';
+import { boundOf, serialAfter, withBindingsKept } from './durableTransfer.ts';
 import { applyDropCounter, counted, isBelowFloor, stamp } from './floor.ts';
 import { containing, normalise, ofUse, overlapping, without, withPart } from './holdings.ts';
 import { applyPromise, isSameTarget, promiseOf, withPromiseKept } from './promises.ts';
@@ -39,6 +40,7 @@ export function applyChange(estate: Estate, change: Change): Changed {
     case 'cancelPromise':
       return applyPromise(estate, change);
     case 'bindDurable':
+    case 'nameDurable':
     case 'unbindDurable':
       return applyDurable(estate, change);
     case 'yield':
@@ -88,10 +90,11 @@ function applyUse(estate: Estate, pool: string, block: Cidr, from: Use, to: Use)
   }
   if (from === 'committed' && holding.promisedTo !== undefined)
     return refuse('not-committed', `${block} of pool ${pool} is promised to another node`);
-  if (holding.durableKeys !== undefined)
+  const endsHoldDown = from === 'resting' && holding.prefix === block;
+  if (holding.durableKeys !== undefined && !endsHoldDown)
     return refuse('not-committed', `${block} of pool ${pool} has durable addresses`);
   const part = withPromiseKept(estate, { ...holding, prefix: block, use: to });
-  return ok({ ...estate, holdings: withPart(estate.holdings, holding, part) });
+  return ok({ ...estate, holdings: withPart(estate.holdings, holding, withBindingsKept(part)) });
 }
 
 function applyYield(estate: Estate, pool: string, prefix: Cidr): Changed {
@@ -112,11 +115,13 @@ function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed
   const { pool } = record.body;
   const prefix = prefixOf(record.body.prefix);
   const parts = overlapping(estate.holdings, pool, prefix);
-  const use = change.promisedTo?.member === to ? 'committed' : 'reserve';
+  const isDurable = change.durableKeys !== undefined;
+  const use = isDurable || change.promisedTo?.member === to ? 'committed' : 'reserve';
   const covered = parts.every(
     (part) =>
       part.use === use &&
-      part.durableKeys === undefined &&
+      part.durableKeys === change.durableKeys &&
+      (!isDurable || part.prefix === record.body.prefix) &&
       isSameTarget(part.promisedTo, change.promisedTo) &&
       record.body.predecessors.includes(part.record),
   );
@@ -124,14 +129,13 @@ function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed
   if (!covered || !isWhole(parts, record.body.prefix)) {
     return refuse('not-reserve', `${record.body.prefix} is not wholly in reserve here`);
   }
+  const carried = { ...stamp(change.generation), ...promiseOf(change), ...boundOf(change) };
   return ok({
     ...estate,
     holdings: left,
+    ...serialAfter(estate, change),
     out: { ...estate.out, [to]: counter },
-    outbox: [
-      ...estate.outbox,
-      { to, counter, record, ...stamp(change.generation), ...promiseOf(change) },
-    ],
+    outbox: [...estate.outbox, { to, counter, record, ...carried }],
   });
 }
 
@@ -158,7 +162,10 @@ function applyAccept(estate: Estate, change: Change & { kind: 'accept' }): Chang
   if (counter !== last + 1) {
     return refuse('counter', `grant ${counter} from ${from} does not follow ${last}`);
   }
-  const taken = withRecord(estate, record, change.rest, promiseOf(change));
+  const taken = withRecord(estate, record, change.rest, {
+    ...promiseOf(change),
+    ...boundOf(change),
+  });
   if (!taken.ok) return taken;
   const next = { ...taken.value, ...counted(estate, from, counter, change) };
   // Keep a certified reclaim until it is published. After a crash, the guardians that voted for it may be gone.

@@ -23,6 +23,9 @@ export type Change =
       readonly generation?: number;
       /** Grants the open block that is promised to this handover target, instead of reserve. */
       readonly promisedTo?: HandoverTarget;
+      /** Grants the committed block that has exactly these durable addresses, instead of reserve. */
+      readonly durableKeys?: string;
+      readonly durableNames?: string;
     }
   /** Accepts a grant. `counter` is `in[from] + 1`. */
   | {
@@ -33,6 +36,8 @@ export type Change =
       readonly rest?: true;
       readonly generation?: number;
       readonly promisedTo?: HandoverTarget;
+      readonly durableKeys?: string;
+      readonly durableNames?: string;
     }
   /** Drops a prefix, even if it has open blocks, because an authority resolved a dispute in another member's favour. */
   | { readonly kind: 'yield'; readonly pool: string; readonly prefix: Cidr }
@@ -59,15 +64,17 @@ export interface Promising {
 export interface DurableBinding {
   readonly pool: string;
   readonly block: Cidr;
-  /** A hash of the name. */
+  /** A hash of the name. A suffix such as `-2` marks an inherited address of a name that the heir already had. */
   readonly key: string;
   /** The address's position in the block, in hexadecimal. */
   readonly offset: string;
 }
 
-/** Makes an address of a committed block durable, or ends that. */
+/** Makes an address of a committed block durable, ends that, or adds the name to an existing binding. */
 export interface DurableChange extends DurableBinding {
-  readonly kind: 'bindDurable' | 'unbindDurable';
+  readonly kind: 'bindDurable' | 'unbindDurable' | 'nameDurable';
+  /** The escaped name, which the register stores if it has room. Needs feature level 4. */
+  readonly durableName?: string;
 }
 
 /** Adds or grows a pool, by a record of kind `pool` for the holding that contains the keystone. */
@@ -134,6 +141,8 @@ export type Recovery =
       readonly order?: Order;
       /** The number of durable addresses that the operator agreed to release. */
       readonly releaseDurable?: number;
+      /** Passes the durable addresses to the heir instead. Needs feature level 4. */
+      readonly keepsDurable?: true;
       readonly generation?: number;
     }
   /**
@@ -141,7 +150,7 @@ export type Recovery =
    * the space to an heir.
    */
   | ({ readonly kind: 'takeBack'; readonly onward?: Numbered & Stamped } & Numbered)
-  /** Ends a prefix's hold-down, which makes it reserve. */
+  /** Ends a prefix's hold-down, which makes it reserve unless it is promised or has durable addresses. */
   | { readonly kind: 'rested'; readonly pool: string; readonly prefix: Cidr }
   /** Drops the counter of grants from a member. The floor keeps its old grants from being accepted again. */
   | { readonly kind: 'dropCounter'; readonly member: MemberId }

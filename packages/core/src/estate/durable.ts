@@ -2,14 +2,15 @@
  * Durable addresses. The register binds each one to the key of a name, so the owner's guardians know them as well as
  * its own disk.
  *
- * Guarantee: a block with a binding stays committed. A seal ends its bindings only if the operator confirmed their
+ * Guarantee: a block with a binding is never reserve. A seal ends its bindings only if the operator confirmed their
  * number.
  */
 import { prefixOf, sizeOf } from '../address/index.ts';
 import { sha256Hex, utf8 } from '../crypto/bytes.ts';
-import { ok, refuse } from '../result.ts';
-import type { Changed, DurableBinding, DurableChange } from './changes.ts';
-import type { Estate, Holding } from './types.ts';
+import { once } from '../memoized.ts';
+import { ok, type Result, refuse } from '../result.ts';
+import type { Changed, ChangeRefusal, DurableBinding, DurableChange } from './changes.ts';
+import type { Bound, Estate, Holding } from './types.ts';
 
 /** The most durable addresses of one member. */
 export const maxDurable = 16_384;
@@ -21,57 +22,143 @@ export function durableKey(name: string): string {
     .padStart(12, '0');
 }
 
-function entriesOf({ durableKeys }: Holding): readonly string[] {
+/** Returns the hash of the name in a binding's key, without the suffix of a duplicate. */
+export function nameHashOf(key: string): string {
+  return key.slice(0, 12);
+}
+
+/** Escapes the separator of `durableNames`, and the byte order mark, which a decoder could drop. */
+export function escapeName(name: string): string {
+  return name.replace(/[% \ufeff]/g, encodeURIComponent);
+}
+
+/** Returns the `key:offset` entries of one block. */
+export function entriesOf({ durableKeys }: Bound): readonly string[] {
   return durableKeys?.split(' ') ?? [];
 }
 
 /** Returns the durable addresses of one block, each with the key of its name. */
-export function bindingsOf(holding: Holding): readonly DurableBinding[] {
+export function bindingsOf(
+  holding: Pick<Holding, 'pool' | 'prefix' | 'durableKeys'>,
+): readonly DurableBinding[] {
   return entriesOf(holding).map((entry) => {
     const [key = '', offset = ''] = entry.split(':');
     return { pool: holding.pool, block: holding.prefix, key, offset };
   });
 }
 
-const counts = new WeakMap<Holding, number>();
+/** Returns a block's names in the order of `bindingsOf`. An unknown name is empty or missing. */
+export function namesOf({ durableNames }: Bound): readonly string[] {
+  const names = durableNames?.split(' ') ?? [];
+  return names.map((name) => name.replace(/%25|%20|%EF%BB%BF/g, decodeURIComponent));
+}
 
-/** How many durable addresses a member has. */
-export function durableCount({ holdings, durableSerial }: Estate): number {
+const counts = new WeakMap<Bound, number>();
+const weights = new WeakMap<Bound, number>();
+
+/** How many durable addresses these holdings or transfers have. */
+export function countIn(blocks: readonly Bound[]): number {
   let sum = 0;
-  for (const holding of durableSerial === undefined ? [] : holdings) {
-    if (!counts.has(holding)) counts.set(holding, entriesOf(holding).length);
-    sum += counts.get(holding) ?? 0;
-  }
+  for (const block of blocks) sum += once(counts, block, () => entriesOf(block).length);
   return sum;
 }
 
-/** The size of an estate, in holdings. Twelve durable addresses take as many bytes as one holding. */
-export function weightOf(estate: Estate): number {
-  return estate.holdings.length + durableCount(estate) / 12;
+/** How many durable addresses a member has. */
+export function durableCount({ holdings, durableSerial }: Estate): number {
+  return durableSerial === undefined ? 0 : countIn(holdings);
+}
+
+/** The approximate sizes of an encoded holding, and of one entry in `durableKeys`. */
+const holdingBytes = 192;
+const bindingBytes = 16;
+
+/** The size of these holdings with their durable addresses and names, in units of one plain holding. */
+export function weightIn(blocks: readonly Bound[]): number {
+  let bytes = 0;
+  for (const block of blocks) if (block.durableKeys) bytes += once(weights, block, bytesOf);
+  return blocks.length + bytes / holdingBytes;
+}
+
+function bytesOf(block: Bound): number {
+  return countIn([block]) * bindingBytes + utf8(block.durableNames ?? '').length;
+}
+
+/** The size of an estate, in holdings. */
+export function weightOf({ holdings, durableSerial }: Estate): number {
+  return durableSerial === undefined ? holdings.length : weightIn(holdings);
 }
 
 /**
- * Adds or removes one binding. Codes: `nothing` if that is already done, `not-committed`, and `overlap` if another name
- * has the address.
+ * An estate of this weight stores no more names, so that `maxDurable` addresses still fit. Guardians apply this limit
+ * too, so changing it or the weights needs a feature level.
+ */
+export const mostWeightWithNames = 2048;
+
+/**
+ * Adds, names or removes one binding. Codes: `nothing` if that is already done, `not-committed`, and `overlap` if
+ * another name has the address, or the name has inherited another address.
  */
 export function applyDurable(estate: Estate, change: DurableChange): Changed {
-  const { kind, pool, block, key, offset } = change;
+  const { kind, pool, block, offset } = change;
   const holding = estate.holdings.find((each) => each.prefix === block && each.pool === pool);
-  if (holding?.use !== 'committed' || holding.promisedTo !== undefined)
+  const isOpen = holding?.use === 'committed' && holding.promisedTo === undefined;
+  const isHeldDown = holding?.use === 'resting' && kind !== 'bindDurable';
+  if (!isOpen && !isHeldDown)
     return refuse('not-committed', `${block} of pool ${pool} is not open on this node`);
   if (BigInt(`0x${offset}`) >= sizeOf(prefixOf(block)))
     return refuse('not-committed', `the address is outside ${block}`);
+  const next = changedHolding(estate, holding, change);
+  if (!next.ok) return next;
+  const holdings = estate.holdings.map((each) => (each === holding ? next.value : each));
+  return ok({ ...estate, holdings, durableSerial: (estate.durableSerial ?? 0) + 1 });
+}
+
+function changedHolding(
+  estate: Estate,
+  holding: Holding,
+  { kind, pool, key, offset, durableName }: DurableChange,
+): Result<Holding, ChangeRefusal> {
   const entry = `${key}:${offset}`;
   const before = entriesOf(holding);
-  const isNew = kind === 'bindDurable';
-  if (before.includes(entry) === isNew) return refuse('nothing', 'the change was already made');
-  if (isNew && before.some((each) => each.endsWith(`:${offset}`)))
+  const at = before.indexOf(entry);
+  if (at >= 0 === (kind === 'bindDurable')) return refuse('nothing', 'the change was already made');
+  const stored = holding.durableNames?.split(' ') ?? [];
+  const names = before.map((_, index) => stored[index] ?? '');
+  if (kind === 'unbindDurable')
+    return ok(withEntries(holding, before.toSpliced(at, 1), names.toSpliced(at, 1)));
+  const name = durableName && weightOf(estate) < mostWeightWithNames ? durableName : '';
+  if (kind === 'nameDurable') {
+    if (name === '' || names[at] === name) return refuse('nothing', 'there is no name to store');
+    return ok(withEntries(holding, before, names.with(at, name)));
+  }
+  if (before.some((each) => each.endsWith(`:${offset}`)))
     return refuse('overlap', 'another name has the address');
-  const after = isNew ? [...before, entry] : before.filter((each) => each !== entry);
-  const { durableKeys: _, ...plain } = holding;
-  const next = after.length === 0 ? plain : { ...plain, durableKeys: after.join(' ') };
-  const holdings = estate.holdings.map((each) => (each === holding ? next : each));
-  return ok({ ...estate, holdings, durableSerial: (estate.durableSerial ?? 0) + 1 });
+  if (hasKey(estate, pool, key)) return refuse('overlap', 'the name has another address');
+  return ok(withEntries(holding, [...before, entry], [...names, name]));
+}
+
+/**
+ * True if a block of feature level 4, such as an inherited one, has this key. Other blocks are skipped, because
+ * guardians of level 3 must reach the same result.
+ */
+function hasKey({ holdings }: Estate, pool: string, key: string): boolean {
+  return holdings.some(
+    (each) =>
+      each.durableNames !== undefined &&
+      each.pool === pool &&
+      each.durableKeys?.includes(`${key}:`),
+  );
+}
+
+function withEntries(
+  { durableKeys: _, durableNames, ...plain }: Holding,
+  entries: readonly string[],
+  names: readonly string[],
+): Holding {
+  if (entries.length === 0) return plain;
+  const bound = { ...plain, durableKeys: entries.join(' ') };
+  const hasNames = durableNames !== undefined || names.some(Boolean);
+  return hasNames ? { ...bound, durableNames: names.join(' ') } : bound;
 }
 
 /** True if there are no durable addresses, or the operator named their number. */

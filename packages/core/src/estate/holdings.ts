@@ -19,9 +19,10 @@ import type { Cidr, Prefix } from '../address/types.ts';
 import { once } from '../memoized.ts';
 import type { Estate, Holding, Use } from './types.ts';
 
-/** True if two holdings may merge when adjacent: they share a record and a use, and neither is open or promised. */
+/** True if two holdings may merge when adjacent: they share a record and a use, and neither is open, promised or durable. */
 function sameOrigin(a: Holding, b: Holding): boolean {
   if (a.promisedTo !== undefined || b.promisedTo !== undefined) return false;
+  if (a.durableKeys !== undefined || b.durableKeys !== undefined) return false;
   return a.pool === b.pool && a.record === b.record && a.use === b.use && a.use !== 'committed';
 }
 

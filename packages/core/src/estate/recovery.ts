@@ -15,8 +15,9 @@ import { ok, refuse } from '../result.ts';
 import { isShut } from './census.ts';
 import type { Changed, Numbered, Recovery } from './changes.ts';
 import { durableCount, isReleaseConfirmed } from './durable.ts';
+import { boundOf, withArrival } from './durableTransfer.ts';
 import { stamp } from './floor.ts';
-import { containing, heldPrefixes, normalise, overlapping, without } from './holdings.ts';
+import { containing, heldPrefixes, overlapping, without } from './holdings.ts';
 import { promiseOf } from './promises.ts';
 import type { Estate, Holding, OutboxEntry, Stamped } from './types.ts';
 
@@ -107,7 +108,12 @@ export function applyReclaim(
   const { kind, to, counter, records } = change;
   const rests = change.kind === 'reclaim' || change.now !== true;
   if (to === estate.member) return refuse('not-owner', 'a member cannot be its own heir');
-  if (change.kind === 'seal' && !isReleaseConfirmed(durableCount(estate), change.releaseDurable))
+  const keepsDurable = change.kind === 'seal' && change.keepsDurable === true;
+  if (
+    change.kind === 'seal' &&
+    !keepsDurable &&
+    !isReleaseConfirmed(durableCount(estate), change.releaseDurable)
+  )
     return refuse('record', 'the seal does not name the number of durable addresses');
   if (kind === 'reclaim' && isShut(estate, to)) {
     return refuse('shut', `${to} was force-forgotten and cannot be an heir`);
@@ -133,6 +139,7 @@ export function applyReclaim(
       record,
       ...stamp(change.generation),
       ...promiseOf(holding),
+      ...(keepsDurable && boundOf(holding)),
     };
     return use === 'resting' || (use === 'committed' && rests) ? { ...entry, rest: true } : entry;
   });
@@ -190,8 +197,9 @@ export function applyTakeBack(
     record: recordId(body),
     use: rest ? 'resting' : 'reserve',
     ...promised,
+    ...boundOf(entry),
   };
-  return ok({ ...estate, outbox, holdings: normalise([...estate.holdings, holding]) });
+  return ok(withArrival({ ...estate, outbox }, holding));
 }
 
 /**
@@ -226,7 +234,7 @@ function giveOn(
   if (!isReclaim || !isSamePlace(record.body, takeBack, recordId(takeBack))) {
     return refuse('record', 'the record does not hand on what was taken back');
   }
-  const entry: OutboxEntry = { ...onward, ...returned(taken) };
+  const entry: OutboxEntry = { ...onward, ...returned(taken), ...boundOf(taken) };
   return ok({
     ...estate,
     out: { ...estate.out, [to]: counter },

@@ -5,9 +5,10 @@ import { recordId } from '../entries/names.ts';
 import type { SignedRecord } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import type { Changed } from './changes.ts';
-import { normalise, overlapping } from './holdings.ts';
+import { withArrival } from './durableTransfer.ts';
+import { overlapping } from './holdings.ts';
 import { withPromiseKept } from './promises.ts';
-import type { Estate, OutboxEntry, Promised } from './types.ts';
+import type { Bound, Estate, OutboxEntry, Promised } from './types.ts';
 
 /**
  * Adds the record's prefix to the estate, in hold-down if `rest` is set. Refuses if it overlaps a holding or the
@@ -17,7 +18,7 @@ export function withRecord(
   estate: Estate,
   { body }: SignedRecord,
   rest: boolean | undefined,
-  promised: Promised = {},
+  carried: Promised & Bound = {},
 ): Changed {
   if (body.owner !== estate.member) {
     return refuse('not-owner', `the grant is for ${body.owner}, not for this member`);
@@ -36,9 +37,9 @@ export function withRecord(
     version,
     record: recordId(body),
     use: rest ? 'resting' : 'reserve',
-    ...promised,
+    ...carried,
   });
-  return ok({ ...estate, holdings: normalise([...estate.holdings, holding]) });
+  return ok(withArrival(estate, holding));
 }
 
 function overlapsGrant({ record }: OutboxEntry, pool: string, prefix: Prefix): boolean {

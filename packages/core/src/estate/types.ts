@@ -25,16 +25,22 @@ export interface Promised {
   readonly promisedTo?: HandoverTarget;
 }
 
+/** The durable addresses of one block. Outside a committed holding, they need feature level 4. */
+export interface Bound {
+  /** Each address as `key:offset`, with spaces between. Needs feature level 3. */
+  readonly durableKeys?: string;
+  /** The escaped names in the same order, with spaces between. An unknown name is empty. Needs feature level 4. */
+  readonly durableNames?: string;
+}
+
 /** One CIDR piece of what a member owns. */
-export interface Holding extends Promised {
+export interface Holding extends Promised, Bound {
   readonly pool: string;
   readonly prefix: Cidr;
   readonly version: number;
   /** The record by which the member owns this prefix. Holdings split from one record share its id and version. */
   readonly record: RecordId;
   readonly use: Use;
-  /** The durable addresses of a committed block, as `key:offset` with spaces between. Needs feature level 3. */
-  readonly durableKeys?: string;
 }
 
 /** The checkpoint generation that a grant carries, as does a change that makes or accepts grants. */
@@ -44,7 +50,7 @@ export interface Stamped {
 }
 
 /** A grant whose space has left the donor's holdings. The donor resends it until the recipient acknowledges it. */
-export interface OutboxEntry extends Stamped, Promised {
+export interface OutboxEntry extends Stamped, Promised, Bound {
   readonly to: MemberId;
   /** Numbers this estate's grants to `to`, from 1 and without gaps. */
   readonly counter: number;

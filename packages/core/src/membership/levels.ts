@@ -29,6 +29,9 @@ export const handoverLevel = 3;
 /** The level that can read durable addresses in a register and in an announcement. */
 export const durableLevel = 3;
 
+/** The level that can read the names of durable addresses in a register, and transfers that carry such addresses. */
+export const inheritanceLevel = 4;
+
 /** The level that can take a checkpoint. */
 export const checkpointLevel = 2;
 
@@ -72,7 +75,8 @@ export function levelOfPool(pool: Pool | Properties): number {
 /** The lowest level that can read an entry. */
 export function levelOfEntry(entry: SignedEntry): number {
   if (entry.type === 'properties') return levelOfPool(entry.body.properties);
-  if (entry.type === 'member' && entry.body.durable) return durableLevel;
+  if (entry.type === 'member' && entry.body.durable)
+    return entry.body.durable.isInheritable ? inheritanceLevel : durableLevel;
   if (entry.type !== 'addition') return 0;
   return Math.max(levelOfPool(entry.body.pool), entry.body.grows === undefined ? 0 : growthLevel);
 }

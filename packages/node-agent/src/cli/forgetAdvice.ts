@@ -69,6 +69,7 @@ export function checkPreview(
   const obstacle = unsafe ? report.preview.forceObstacle : report.preview.obstacle;
   if (obstacle !== undefined) return refusedBecause(obstacle);
   if (report.durable === undefined || releaseDurable !== undefined) return ok(undefined);
+  if (report.keepsDurable && !unsafe) return ok(undefined);
   return refusedBecause(
     notForgotten('durable', { members: [nameOrId(report)], count: report.durable }),
   );

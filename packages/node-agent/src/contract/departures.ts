@@ -31,6 +31,8 @@ export interface ForgetReport {
   }[];
   /** How many durable addresses the member is known to have, if any. */
   readonly durable?: number;
+  /** Present if a plain `forget` passes those addresses to the heir. */
+  readonly keepsDurable?: true;
   /** This predicts the answer to a `forget`. It is absent if the member is gone, and from agents of earlier releases. */
   readonly preview?: {
     /** This says why a plain `forget` would be refused now. */
@@ -58,6 +60,8 @@ export interface LeaveReport {
   /** The progress of this node's leave. `quarantined` means that a quarantine interrupted it. */
   readonly state: 'no' | 'leaving' | 'left' | 'quarantined';
   readonly waiting: Status['waiting'];
+  /** Present if this node has durable addresses that another member can inherit. */
+  readonly keepsDurable?: true;
   /** Why the leave stopped, and what still runs on the node. */
   readonly message?: string;
 }
@@ -70,7 +74,10 @@ export interface Unsafe {
 
 /** The options of `Agent.leave`. */
 export interface LeaveOptions {
-  /** Confirms that the member's durable addresses are released. If it has any, this must be their number. */
+  /**
+   * Releases the member's durable addresses instead of passing them to an heir, and must be their number. It is required
+   * for the last node, for a force-forget, and while a member is below feature level 4.
+   */
   readonly releaseDurable?: number | undefined;
 }
 

@@ -71,6 +71,8 @@ export interface BlockContext {
   readonly wallMs: () => number;
   /** Writes the claims of a block's durable addresses into its directory, before it opens. */
   readonly prepare?: ((block: BlockRef, directory: string) => FileError) | undefined;
+  /** Restores those claims in a closed block, before it opens again. Returns false if that fails. */
+  readonly restore?: ((block: BlockRef) => boolean) | undefined;
 }
 
 /** Opens a block. If a crash interrupted the block's withdrawal, it finishes that withdrawal instead. */

@@ -5,11 +5,17 @@
  * claims of its bindings already in it, so a bound address never looks free. A claim without a binding is dropped only when this start
  * has confirmed its register, and no write that could bind it is pending.
  *
- * The database has the names, for lists. The register has only their keys, which suffice to answer a name after a restored disk.
+ * The database has the names, for lists. The register has their keys, and from feature level 4 also the names, for an heir.
  * A name is stored before its claim and removed after it, so a claim without a name proves that the database was restored.
  */
 import { ok, type Result } from '@hedgerow/core';
-import { type FileError, namesIn, networkPath, onlyInterface } from '@hedgerow/core/claims';
+import {
+  type FileError,
+  holderAt,
+  namesIn,
+  networkPath,
+  onlyInterface,
+} from '@hedgerow/core/claims';
 import type { Input, NodeState } from '@hedgerow/core/cluster';
 import type { Estate, Holding } from '@hedgerow/core/estate';
 import {
@@ -17,8 +23,14 @@ import {
   bindingsOf,
   type DurableBinding,
   type DurableChange,
+  durableKey,
+  escapeName,
   isWritingDurable,
   knowsDurable,
+  mostWeightWithNames,
+  nameHashOf,
+  namesOf,
+  weightOf,
 } from '@hedgerow/core/internal/durable';
 import {
   addressOf,
@@ -32,10 +44,11 @@ import {
   secureClaim,
 } from '@hedgerow/core/internal/durableClaims';
 import type { AddressReport } from '../contract/addresses.ts';
-import { labelOf, nameOfLabel } from '../support/holderNames.ts';
+import { checkHolderName, labelOf, nameOfLabel } from '../support/holderNames.ts';
 import { stepsPerTurn } from '../support/turns.ts';
 import type { NoteStore } from './blockNotes.ts';
 import type { BlockContext, BlockRef } from './blocks.ts';
+import { VacatedBlocks } from './vacatedBlocks.ts';
 
 const notePrefix = 'durable ';
 
@@ -45,6 +58,11 @@ interface Context extends Pick<BlockContext, 'files' | 'place'> {
   readonly dispatch: (input: Input) => void;
   /** True once this member has left or was forgotten. */
   readonly hasEnded: () => boolean;
+  /** True once every member can read names in a register. */
+  readonly isInheritable: () => boolean;
+  /** A monotonic clock, in milliseconds. */
+  readonly nowMs: () => number;
+  readonly onDuplicate?: (message: string) => void;
   readonly log?: (fields: object, message: string) => void;
   readonly onLost?: (message: string) => void;
 }
@@ -62,11 +80,17 @@ export class DurableAddresses {
   /** Bindings that may have ended without a release. `reconcile` reports those that did. */
   readonly #endangered = new Map<string, [DurableBinding, label: string | undefined]>();
   readonly #contested = new Set<string>();
+  /** Bindings whose name the register lacks. */
+  readonly #unnamed = new Set<string>();
+  /** Inherited bindings of names that this node already had. */
+  readonly #duplicates = new Set<string>();
+  readonly #vacated: VacatedBlocks;
   /** The blocks that have bindings. Each write of the register replaces the map. */
   blocks: ReadonlyMap<string, Holding> = new Map();
 
   constructor(context: Context) {
     this.#context = context;
+    this.#vacated = new VacatedBlocks(context);
   }
 
   /** Reads what earlier starts left. Call it once, with the stored register. */
@@ -113,6 +137,19 @@ export class DurableAddresses {
     return this.#names;
   }
 
+  /** True while `settle` has work that waits only for time to pass. */
+  get isWaiting(): boolean {
+    return this.#vacated.isWaiting;
+  }
+
+  /** The bindings of a name in one pool. Any after the first were inherited. */
+  boundTo(name: Pick<DurableBinding, 'key' | 'pool'>): readonly DurableBinding[] {
+    const inherited = [...this.#duplicates].filter((id) => id.startsWith(name.key)).sort();
+    return [durableId(name), ...inherited]
+      .flatMap((id) => this.#bound.get(id) ?? [])
+      .filter(({ pool }) => pool === name.pool);
+  }
+
   /** When an allocation was made, in ISO 8601. */
   since(id: string): string | undefined {
     const notes = this.#context.notes.notes(notePrefix + id);
@@ -133,6 +170,8 @@ export class DurableAddresses {
     );
     const old = changedBindings(before, this.blocks);
     const fresh = changedBindings(this.blocks, before);
+    const { state } = this.#context;
+    this.#learnNames(before);
     for (const id of new Set([...old.keys(), ...fresh.keys()])) {
       const [was, is] = [old.get(id), fresh.get(id)];
       if (isSame(was, is)) continue;
@@ -141,15 +180,60 @@ export class DurableAddresses {
       this.#unchecked.set(id, was);
       if (isLogged && was) this.#log('released', this.#row(was));
       if (isLogged && is) this.#log('allocated', this.#row(is));
-      if (was && !this.#pending.has(id) && knowsDurable(this.#context.state))
+      this.#trackDuplicate(id, isLogged);
+      if (was && !this.#pending.has(id) && knowsDurable(state) && !state.isLeaving)
         this.#endangered.set(id, [was, this.#label(was)]);
     }
+  }
+
+  /** Stores the names that only the register has, as after an inheritance. Notes those that the register lacks. */
+  #learnNames(before: ReadonlyMap<string, Holding>): void {
+    const notes: Record<string, string> = {};
+    for (const holding of this.blocks.values()) {
+      const { durableKeys, durableNames } = before.get(holding.prefix) ?? {};
+      if (holding.durableKeys === durableKeys && holding.durableNames === durableNames) continue;
+      const names = namesOf(holding);
+      for (const [index, binding] of bindingsOf(holding).entries()) {
+        const id = durableId(binding);
+        const name = names[index];
+        if (!name) this.#unnamed.add(id);
+        if (!name || this.#names.has(id) || !isNameOf(binding, name)) continue;
+        this.#names.set(id, name);
+        notes[notePrefix + id] = JSON.stringify([name]);
+      }
+    }
+    // If this fails, the next start reads the names from the register again.
+    if (Object.keys(notes).length > 0) this.#context.notes.putNotes(notes);
+  }
+
+  #trackDuplicate(id: string, isReported: boolean): void {
+    const binding = this.#bound.get(id);
+    this.#duplicates.delete(id);
+    if (binding === undefined || binding.key === nameHashOf(binding.key)) return;
+    this.#duplicates.add(id);
+    if (!isReported) return;
+    this.#context.onDuplicate?.(
+      `this node inherited ${addressOf(binding)} for ${this.#label(binding) ?? 'a name'}, which already had an address in pool ${binding.pool}. It keeps both. Release the unused one with "hedgerow addr rm --address ADDRESS"`,
+    );
+  }
+
+  /** Restores the claims that a leave removed from a closed block. Returns true if the block may open again. */
+  restore({ prefix }: BlockRef): boolean {
+    const { files, place } = this.#context;
+    const holding = this.blocks.get(prefix);
+    this.#vacated.reset(prefix);
+    return (holding ? bindingsOf(holding) : []).every(
+      (binding) =>
+        secureClaim(this.#context, binding, this.#label(binding)) ||
+        holderAt(files, place, placeOfBinding(binding)) !== undefined,
+    );
   }
 
   /** Writes the claims of a block into its directory, before that is moved into place. */
   prepare({ prefix }: BlockRef, directory: string): FileError {
     const holding = this.blocks.get(prefix);
     const pending = [...this.#pending.values()].filter(({ block }) => block === prefix);
+    this.#vacated.reset(prefix);
     clearPrepared(this.#context.files, directory);
     let error: FileError;
     for (const binding of [...(holding ? bindingsOf(holding) : []), ...pending])
@@ -163,6 +247,7 @@ export class DurableAddresses {
     const since = unnamed.some((id) => this.#bound.has(id)) ? [] : [new Date().toISOString()];
     const stored = this.#putNames(unnamed, JSON.stringify([name, ...since]));
     if (stored.ok) for (const id of unnamed) this.#names.set(id, name);
+    for (const id of unnamed) if (this.#bound.has(id)) this.#unnamed.add(id);
     return stored;
   }
 
@@ -184,6 +269,8 @@ export class DurableAddresses {
     this.#endangered.delete(id);
     if (former && !isSame(former, binding)) this.#report(former, label, 'is no longer stored');
     else if (label) this.name([id], nameOfLabel(label));
+    if (binding && this.#vacated.has(binding))
+      return dropClaims(this.#context, id, undefined, binding) === undefined;
     if (dropClaims(this.#context, id, binding, this.#unchecked.get(id)) !== undefined) return false;
     if (!binding || secureClaim(this.#context, binding, this.#label(binding))) return true;
     if (!this.#contested.has(id)) this.#report(binding, this.#label(binding), 'cannot be claimed');
@@ -205,6 +292,8 @@ export class DurableAddresses {
       this.stored({ holdings: [] }, false);
     } else if (!knowsDurable(state)) return false;
     if (!isWritingDurable(state)) this.#write();
+    for (const binding of this.#vacated.advance(this.blocks).flatMap(bindingsOf))
+      this.recheck(durableId(binding));
     const done: string[] = [];
     for (const id of this.#unchecked.keys()) {
       if (this.claiming.has(id) || this.#pending.has(id) || !this.reconcile(id)) continue;
@@ -219,15 +308,37 @@ export class DurableAddresses {
   /** Submits all changes that were queued since the last register write, as one write. */
   #write(): void {
     const { state, dispatch } = this.#context;
-    const changes: DurableChange[] = [];
+    if (this.#pending.size + this.#unnamed.size === 0) return;
+    const storesNames = this.#context.isInheritable();
+    const changes = storesNames ? this.#missingNames() : [];
     for (const [id, change] of this.#pending) {
       const applied = applyDurable(state.register.value.estate, change);
-      const isStored = this.#bound.has(id) === (change.kind === 'bindDurable');
-      if (applied.ok) changes.push(change);
+      const isNew = change.kind === 'bindDurable';
+      const isStored = isNew ? this.#bound.has(id) : !isSame(this.#bound.get(id), change);
+      if (applied.ok) changes.push(isNew && storesNames ? this.#withName(change) : change);
       else if (isStored || applied.error.code !== 'nothing') this.#pending.delete(id);
       this.recheck(id);
     }
     if (changes.length > 0) dispatch({ type: 'durable', changes });
+  }
+
+  /** The next changes that add names to the register, such as those from before feature level 4. */
+  #missingNames(): DurableChange[] {
+    const { estate } = this.#context.state.register.value;
+    if (weightOf(estate) >= mostWeightWithNames) return [];
+    const changes: DurableChange[] = [];
+    for (const id of this.#unnamed) {
+      const binding = this.#names.has(id) ? this.#bound.get(id) : undefined;
+      const change = binding && this.#withName({ ...binding, kind: 'nameDurable' });
+      if (!change || !applyDurable(estate, change).ok) this.#unnamed.delete(id);
+      else if (changes.push(change) === stepsPerTurn) break;
+    }
+    return changes;
+  }
+
+  #withName(change: DurableChange): DurableChange {
+    const name = this.#names.get(durableId(change));
+    return name === undefined ? change : { ...change, durableName: escapeName(name) };
   }
 
   #putNames(ids: readonly string[], text?: string): Result<void> {
@@ -250,6 +361,11 @@ export class DurableAddresses {
     const name = this.#names.get(durableId(binding));
     return name && labelOf(name);
   }
+}
+
+/** Checks a name that another member wrote against its key. */
+function isNameOf({ key }: DurableBinding, name: string): boolean {
+  return checkHolderName(name).ok && durableKey(name) === nameHashOf(key);
 }
 
 function isSame(one?: DurableBinding, other?: DurableBinding): boolean {

@@ -260,6 +260,8 @@ function reopenStep(context: BlockContext, block: BlockRef): BlockOutcome | unde
   const { files, place, notes } = context;
   const isBack = stateOf(context, block) === 'draining' && isWhole(context, block);
   if (!isBack || notes.get(block.pool, block.prefix) === 'removed') return undefined;
+  if (context.restore?.(block) === false)
+    return { kind: 'waiting', reason: 'cannot claim its durable addresses' };
   const unwritten = noted(context, block, 'open');
   if (unwritten !== undefined) return unwritten;
   const moved = undrainBlock(files, place, block.pool, prefixOf(block.prefix));

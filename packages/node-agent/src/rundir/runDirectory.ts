@@ -50,6 +50,7 @@ export interface RunDirectoryOptions
   readonly notes: NoteStore;
   readonly durable?: DurableAddresses;
   readonly prepare?: BlockContext['prepare'];
+  readonly restore?: BlockContext['restore'];
   readonly pools: readonly Pool[];
   /** The cooldown of pools that set none. Default 30 s. */
   readonly restMs?: number;
@@ -135,7 +136,14 @@ export function createRunDirectory(options: RunDirectoryOptions): Result<RunDire
   if (!notes.ok) return notes;
   const wallMs = options.wallMs ?? Date.now;
   const context = { files, place, notes: notes.value, poolRests: new Map(), restMs, wallMs };
-  return ok(start(options, layout, { ...context, prepare: options.prepare }, bootId));
+  return ok(
+    start(
+      options,
+      layout,
+      { ...context, prepare: options.prepare, restore: options.restore },
+      bootId,
+    ),
+  );
 }
 
 function start(

@@ -28,7 +28,11 @@ import {
   sweep,
 } from '@hedgerow/core/claims';
 import type { BlockUsage } from '@hedgerow/core/cluster';
-import { type DurableBinding, hasEnded } from '@hedgerow/core/internal/durable';
+import {
+  type DurableBinding,
+  hasEnded,
+  isDurableInheritable,
+} from '@hedgerow/core/internal/durable';
 import { bindingAt, durableId, durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import {
   askAboutVm,
@@ -46,7 +50,7 @@ import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
 import type { PoolsByName } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Disk, Machine, RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
-import { readBlockNotes } from '../rundir/blockNotes.ts';
+import { type NoteStore, readBlockNotes } from '../rundir/blockNotes.ts';
 import type { BlockContext } from '../rundir/blocks.ts';
 import { DurableAddresses } from '../rundir/durable.ts';
 import { vmWaiting } from '../rundir/handover.ts';
@@ -123,6 +127,7 @@ export class ClaimsRunDir implements RunDir {
   private readonly delayed = new WeakSet<RunEvent>();
   private node: Machine | undefined;
   private durable: DurableAddresses | undefined;
+  private readonly durableNotes = new Map<string, string>();
   private boots = 0;
   private polls = 0;
   private isDirty = true;
@@ -332,19 +337,31 @@ export class ClaimsRunDir implements RunDir {
     this.isDirty = true;
   }
 
-  /** @internal The durable addresses of the node's running agent, as its disk has them now. Names are not simulated. */
+  /** @internal The durable addresses of the node's running agent, as its disk has them now. Disk faults spare the names. */
   durableOf(node: Machine): DurableAddresses | undefined {
     const { state, replica, disk } = node;
     this.node = node;
     if (state === undefined || replica === undefined) return undefined;
     if (this.durable === undefined) {
-      const notes = { notes: () => ok(new Map()), putNotes: () => ok(undefined) };
+      const { durableNotes } = this;
+      const notes: NoteStore = {
+        notes: () => ok(durableNotes),
+        putNotes(changed) {
+          for (const [key, text] of Object.entries(changed)) {
+            if (text === undefined) durableNotes.delete(key);
+            else durableNotes.set(key, text);
+          }
+          return ok(undefined);
+        },
+      };
       this.durable = new DurableAddresses({
         ...this.context,
         notes,
         state,
         dispatch: (input) => node.take(input),
         hasEnded: () => hasEnded(state, { replica }),
+        isInheritable: () => isDurableInheritable({ replica: node.replica ?? replica }),
+        nowMs: () => node.cluster.nowMs,
       });
       this.durable.load(disk.register.estate);
     }
@@ -421,6 +438,7 @@ export class ClaimsRunDir implements RunDir {
       place,
       notes: notes.value,
       prepare,
+      restore: (block) => (this.node && this.durableOf(this.node)?.restore(block)) ?? true,
       poolRests: new Map(),
       restMs,
       wallMs,

@@ -3,6 +3,7 @@
 import { fakeSigner } from '@hedgerow/core/crypto';
 import { recordId, signRecord } from '@hedgerow/core/entries';
 import { durableCount } from '@hedgerow/core/internal/durable';
+import { answersOf, durableKept } from '@hedgerow/core/internal/durableTesting';
 import { featureLevel } from '@hedgerow/core/internal/levels';
 import {
   allCheckers,
@@ -16,7 +17,7 @@ import {
 import { expect, it } from 'vitest';
 import { dueToForget } from '../agent/forgetting/policy.ts';
 import { type ClaimsRunDir, claimsRunDir } from './claimsRunDir.ts';
-import { answersOf, durableKept, durableNames } from './durable.ts';
+import { durableNames } from './durable.ts';
 
 const options: ClusterOptions = {
   pools: [{ name: 'default', prefix: '10.96.0.0/25', blockLength: 29, subnet: 'pool' }],
@@ -29,7 +30,7 @@ const options: ClusterOptions = {
   },
   runDir: claimsRunDir,
   featureLevels: [featureLevel],
-  checkers: () => [...allCheckers(), durableKept()],
+  checkers: allCheckers,
   faultEvents: [...survivableFaultEvents, durableNames],
 };
 
@@ -170,8 +171,11 @@ it.each(['wipe', 'tidy'] as const)('restores the claims after an accepted loss b
   fill();
 });
 
-it('is forgotten only with the number, also through a guardian', () => {
-  const { cluster, owner, powerOff, wait } = stage(8, { checkers: () => [durableKept()] });
+it('is forgotten only with the number below level 4, also through a guardian', () => {
+  const { cluster, owner, powerOff, wait } = stage(8, {
+    featureLevels: [3],
+    checkers: () => [durableKept()],
+  });
   const guardians = owner.disk.register.estate.guardians.members.map(({ member }) => member);
   const outsider = cluster.nodes.find(
     (each) => each !== owner && !guardians.includes(each.member),

@@ -1,52 +1,34 @@
-/** Runs the agent's durable allocations on simulated nodes, and checks the addresses that callers received. */
-import { formatAddress } from '@hedgerow/core/address';
+/** Runs the agent's durable allocations on simulated nodes, and reports the answers to the checker of S21. */
+
 import {
   type DurableBinding,
   durableCount,
   durableKey,
+  isDurableInheritable,
   knowsDurable,
 } from '@hedgerow/core/internal/durable';
-import { durableId, placeOfBinding } from '@hedgerow/core/internal/durableClaims';
+import { durableId } from '@hedgerow/core/internal/durableClaims';
+import { durableEvents, noteAnswer, noteRelease } from '@hedgerow/core/internal/durableTesting';
 import { durableLevel } from '@hedgerow/core/internal/levels';
 import {
-  type Checker,
+  type Action,
+  action,
   type FaultEvent,
   type Machine,
   Random,
-  type World,
+  survivableFaultEvents,
+  tellForget,
 } from '@hedgerow/core/testing';
 import { checkLevel } from '../agent/admission/levels.ts';
 import type { DurableAddresses } from '../rundir/durable.ts';
 import type { ClaimsRunDir } from './claimsRunDir.ts';
 
-const invariant = 'S21';
 const everyMs = 250;
-const keys = ['a', 'b', 'c', 'd'].map(durableKey);
+const names = ['a', 'b', 'c', 'd'];
 
-interface Answer extends DurableBinding {
-  readonly node: Machine;
-}
-
-const answers = new WeakMap<World, Map<number, Answer>>();
-
-/** The durable allocations that callers have received and not asked to release, by address. */
-export function answersOf(cluster: World): Map<number, Answer> {
-  const known = answers.get(cluster) ?? new Map();
-  answers.set(cluster, known);
-  return known;
-}
-
-/** Callers allocate and release a few names on every node. After the faults, and on a node that leaves, they release all. */
+/** Callers allocate and release a few names on every node. After the faults, they release all. */
 export const durableNames: FaultEvent = {
-  name: 'durableNames',
-  args: [
-    {
-      name: 'pauseMs',
-      says: 'the mean time between two calls on a node',
-      least: 2_000,
-      most: 40_000,
-    },
-  ],
+  ...durableEvents.durableNames,
   hourly: () => 0,
   draw: () => [],
   play(cluster, [pauseMs = 0]) {
@@ -66,14 +48,14 @@ function serve(node: Machine, random: Random | undefined): void {
   const durable = (node.run as ClaimsRunDir).durableOf(node);
   if (!durable || !state || node.pausedUntilMs > cluster.nowMs) return;
   const isBusy = durable.pending.size > 0;
-  const isOver = cluster.healedAtMs !== undefined || node.isLeaving;
+  const isOver = cluster.healedAtMs !== undefined || (node.isLeaving && releasesOnLeave(node));
   if (knowsDurable(state)) {
     for (const [id, binding] of durable.bound) {
       if (durable.pending.has(id)) continue;
       if (isOver) release(node, durable, binding);
-      else answer(node, durable, binding);
+      else if (!node.isLeaving) noteAnswer(node, binding, () => durable.reconcile(id));
     }
-    if (random && !isOver) call(node, durable, random);
+    if (random && !isOver && !node.isLeaving) call(node, durable, random);
   }
   durable.settle();
   if (isBusy || isOver || cluster.nowMs % 5_000 < everyMs) node.pollSoon(1_000);
@@ -81,113 +63,68 @@ function serve(node: Machine, random: Random | undefined): void {
 
 function call(node: Machine, durable: DurableAddresses, random: Random): void {
   const { cluster, state, replica } = node;
-  const key = keys[random.below(keys.length)] ?? '';
+  const name = names[random.below(names.length)] ?? '';
+  const key = durableKey(name);
   const pool = cluster.poolNames[random.below(cluster.poolNames.length)] ?? '';
   const id = durableId({ key, pool });
   if (!state || !replica || durable.pending.has(id)) return;
-  const bound = durable.bound.get(id);
+  const bound = durable.boundTo({ key, pool }).at(-1);
   if (bound) return release(node, durable, bound);
   if (
     (node.featureLevel ?? 0) < durableLevel ||
     !checkLevel({ env: { replica }, shell: { state } }, durableLevel, '').ok
   )
     return;
+  durable.name([id], name);
   durable.reconcile(id);
   const claimed = (node.run as ClaimsRunDir).claimDurable(key, pool);
   if (claimed) durable.change('bindDurable', claimed);
 }
 
-function numberOf({ space }: World, binding: DurableBinding): number {
-  return space.numberOf(binding.pool, formatAddress(placeOfBinding(binding).address));
-}
-
-function release(
-  { cluster, member }: Machine,
-  durable: DurableAddresses,
-  binding: DurableBinding,
-): void {
-  const address = numberOf(cluster, binding);
-  if (answersOf(cluster).get(address)?.node.member === member) answersOf(cluster).delete(address);
+function release(node: Machine, durable: DurableAddresses, binding: DurableBinding): void {
+  noteRelease(node, binding);
   durable.change('unbindDurable', binding);
 }
 
-/** Confirms a stored allocation to its caller, which is assumed to retry until then, and checks it for conflicts. */
-function answer(node: Machine, durable: DurableAddresses, binding: DurableBinding): void {
-  const { cluster } = node;
-  const address = numberOf(cluster, binding);
-  const other = answersOf(cluster).get(address);
-  if (other?.node.member === node.member && other.key === binding.key) return;
-  if (isRemoved(node) || !durable.reconcile(durableId(binding))) return;
-  const given = { ...binding, node };
-  const users = cluster.nodes.filter(
-    (each) =>
-      !isRemoved(each) &&
-      each.containers.running.some(({ addresses }) => addresses.includes(address)),
-  );
-  for (const problem of [
-    other && conflict(other, node),
-    ...users.map((user) => conflict(given, user)),
-  ])
-    if (problem) cluster.violated(invariant, problem);
-  answersOf(cluster).set(address, given);
-  cluster.injected('durableAnswer');
+/** The operator releases the durable addresses of every fourth node that leaves, and any that no member can inherit. */
+function releasesOnLeave({ index, replica }: Machine): boolean {
+  return index % 4 === 3 || !replica || !isDurableInheritable({ replica });
 }
 
-function isRemoved({ cluster, member }: Machine): boolean {
-  return (
-    cluster.givenUp.members.has(member) || cluster.registers.of(member).some(({ sealed }) => sealed)
-  );
-}
+/** A node with durable addresses leaves, or dies and is forgotten. */
+export const removeDurableHolder: FaultEvent = {
+  ...durableEvents.removeDurableHolder,
+  hourly: () => 0,
+  draw: () => [],
+  play(cluster, [which = 0, how = 0]) {
+    const holders = cluster.nodes.filter(
+      ({ isGone, disk }) => !isGone && durableCount(disk.register.estate) > 0,
+    );
+    const holder = holders[which % holders.length];
+    const removal = survivableFaultEvents.find(
+      ({ name }) => name === (how === 0 ? 'leave' : 'die'),
+    );
+    const said = holder && removal?.play(cluster, [holder.index]);
+    if (!holder || !said || how === 0) return said;
+    cluster.after(100_000, () => {
+      const running = cluster.nodes.filter(({ isUp }) => isUp);
+      const heir = running[which % running.length];
+      if (heir && holder.isGone) tellForget(heir, holder.member, how === 2, false);
+    });
+    return said;
+  },
+};
 
-/** Describes a second use of an answered address, unless a limit in safety.md allows it. */
-function conflict(given: Answer, user: Machine): string | undefined {
-  const { node, pool, block } = given;
-  const { cluster } = node;
-  if (isRemoved(node)) return undefined;
-  const what = `${cluster.space.textOf(numberOf(cluster, given))} is durable on ${node.name}, and is allocated again on ${user.name}`;
-  const isCloned = cluster.nodesOf(user.member).length > 1;
-  const wasRestored = [...cluster.wentBack.values()].some(({ store }) =>
-    store.includes(user.member),
+/** Draws a seed's durable workload, which about a third of the seeds have, and up to two removals. */
+export function durableActions(seed: number): readonly Action[] {
+  const random = new Random(seed, 47);
+  if (!random.chance(0.35)) return [];
+  const workload = action(0, durableNames, { pauseMs: Math.round(random.scaled(2_000, 40_000)) });
+  const removals = Array.from({ length: random.below(3) }, () =>
+    action(60_000 + random.below(400_000), removeDurableHolder, {
+      which: random.below(1024),
+      how: random.below(3),
+    }),
   );
-  const isOffline =
-    user === node &&
-    wasRestored &&
-    user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
-  if (!isCloned && !isOffline && !isRemoved(user) && !cluster.isTainted(pool, block)) return what;
-  cluster.excuse(invariant, what);
-  return undefined;
-}
-
-/** The checker of the workload `durableNames`. */
-export function durableKept(): Checker {
-  const confirmed = new Set<string>();
-  return {
-    invariant,
-    says: 'a durable address stays with its name until it is released, or an operator confirms how many are lost',
-    stepped(_, input) {
-      if (input.type === 'forget') confirmed.add(`${input.member} ${input.releaseDurable}`);
-      return undefined;
-    },
-    claimed(node, address) {
-      const given = answersOf(node.cluster).get(address);
-      return given && conflict(given, node);
-    },
-    register({ cluster, name }, before, after) {
-      const count = before === undefined ? 0 : durableCount(before);
-      if (after.sealed)
-        return count === 0 || confirmed.has(`${after.member} ${count}`)
-          ? undefined
-          : `${name} was forgotten without a confirmation of its ${count} durable addresses`;
-      for (const { node, pool, block, key, offset } of answersOf(cluster).values()) {
-        if (node.member !== after.member || isRemoved(node) || cluster.isTainted(pool, block))
-          continue;
-        const holding = after.holdings.find(
-          ({ prefix, use }) => prefix === block && use === 'committed',
-        );
-        if (!holding?.durableKeys?.split(' ').includes(`${key}:${offset}`))
-          return `the register of ${name} lost a durable address in ${block}`;
-      }
-      return undefined;
-    },
-  };
+  return [workload, ...removals];
 }

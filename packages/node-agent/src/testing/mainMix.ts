@@ -21,7 +21,7 @@ import {
   survivableFaultEvents,
 } from '@hedgerow/core/testing';
 import { claimsRunDir } from './claimsRunDir.ts';
-import { durableKept, durableNames } from './durable.ts';
+import { durableActions, durableNames, removeDurableHolder } from './durable.ts';
 import { forgetAfter } from './forgetAfter.ts';
 import { answeredStaysHeld, forgetRunning, probedHoldDownMs } from './probes.ts';
 import { requestActions, requestAddress } from './requests.ts';
@@ -86,6 +86,7 @@ const faultEvents: readonly FaultEvent[] = [
   forgetRunning,
   slowLooks,
   acceptLossAtStart,
+  removeDurableHolder,
 ];
 
 /** The features of a seed. */
@@ -110,21 +111,13 @@ export function mainMix(seed: number): ReturnType<Preset> {
   const size = has('partialMesh') ? 10 + random.below(3) : 3 + random.below(6);
   const afterMs = Math.round(random.scaled(has('defaultTimers') ? 180_000 : 30_000, 300_000));
   const actions = has('forgetAfter') ? [{ atMs: 0, name: forgetAfter.name, args: [afterMs] }] : [];
-  // Use a separate random stream, so that this feature does not change the seed's other choices.
-  const durable = new Random(seed, 47);
-  if (durable.chance(0.35))
-    actions.push({
-      atMs: 0,
-      name: durableNames.name,
-      args: [Math.round(durable.scaled(2_000, 40_000))],
-    });
   const older = featureLevel - 1;
   const options: ClusterOptions = {
     ...poolsOf(has, random),
     tuning: tuningOf(has, random),
     faultEvents,
     runDir: claimsRunDir,
-    checkers: () => [...allCheckers(), durableKept(), answeredStaysHeld()],
+    checkers: () => [...allCheckers(), answeredStaysHeld()],
     checkpoints: { entries: 20, everyMs: Math.round(random.scaled(5_000, 120_000)) },
     featureLevels: has('olderAgents') ? [older, featureLevel, older] : [featureLevel],
     countsWaiters: true,
@@ -143,6 +136,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
     faults: faultsOf(new Random(seed, 33)),
     actions: [
       ...actions,
+      ...durableActions(seed),
       ...scriptedActions(has, seed, lastsMs),
       ...slowLookActions(seed, nodes, lastsMs),
       ...joins,

@@ -84,15 +84,26 @@ const newStrings = [
   'bindDurable',
   'unbindDurable',
   'releaseDurable',
-].map((text) => Buffer.from(String.fromCharCode(0x60 + text.length) + text));
+].map(cborText);
+
+/** The CBOR-encoded names that mark the name or the inheritance of a durable address. */
+const inheritanceStrings = ['durableName', 'durableNames', 'keepsDurable'].map(cborText);
+
+function cborText(text: string): Buffer {
+  return Buffer.from(String.fromCharCode(0x60 + text.length) + text);
+}
+
+function unlessAny(texts: readonly Buffer[], bytes: Uint8Array): Uint8Array | undefined {
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  return texts.some((text) => buffer.includes(text)) ? undefined : bytes;
+}
 
 /**
  * Drops a message that mentions a handover or a durable allocation. Without those fields, an older agent would treat
  * the address as free space.
  */
 function unlessPromised(bytes: Uint8Array): Uint8Array | undefined {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  return newStrings.some((text) => buffer.includes(text)) ? undefined : bytes;
+  return unlessAny([...newStrings, ...inheritanceStrings], bytes);
 }
 
 function decodeReleased(bytes: Uint8Array): ReturnType<typeof decodeMessage> {
@@ -141,12 +152,18 @@ const typesOfVersion11: ReadonlySet<string> = new Set([...typesOfVersion10, 'han
 export const version11: DirectVersion = {
   version: 11,
   encode: (message) =>
-    typesOfVersion11.has(message.type) ? encodeMessage(withoutCause(message)) : undefined,
+    typesOfVersion11.has(message.type)
+      ? unlessAny(inheritanceStrings, encodeMessage(withoutCause(message)))
+      : undefined,
   decode: decodeReleased,
 };
 
 /** The direct protocol of 0.2.1. */
-const version12: DirectVersion = { version: 12, encode: encodeMessage, decode: decodeMessage };
+const version12: DirectVersion = {
+  version: 12,
+  encode: (message) => unlessAny(inheritanceStrings, encodeMessage(message)),
+  decode: decodeMessage,
+};
 
 /** The current version, with all messages. The older encoders must remove any field that it adds to their messages. */
 const version13: DirectVersion = { version: 13, encode: encodeMessage, decode: decodeMessage };

@@ -76,7 +76,7 @@ export function readClaim({ files, place }: Where, id: string): [DurableBinding,
  */
 function addOf(binding: DurableBinding): string {
   return (
-    binding.key.replace(/./g, (char) => char.charCodeAt(0).toString(16)) +
+    binding.key.slice(0, 12).replace(/./g, (char) => char.charCodeAt(0).toString(16)) +
     placeOfBinding(binding).address.value.toString(16)
   );
 }

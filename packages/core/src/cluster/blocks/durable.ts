@@ -3,7 +3,7 @@
 import type { DurableChange } from '../../estate/changes.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Env, Piece } from '../contract/index.ts';
-import { estateOf, mayOpen, type NodeState, type Turn } from '../state/index.ts';
+import { blockKey, estateOf, mayOpen, type NodeState, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 
 /** True once this start has confirmed its register, and has no reason to doubt it. */
@@ -22,7 +22,8 @@ export function onDurable(turn: Turn, changes: readonly DurableChange[]): void {
 
 /** True while a change of durable addresses is queued, proposed or being stored. */
 export function isWritingDurable(state: NodeState): boolean {
-  return isChangeOnItsWay(state, 'bindDurable') || isChangeOnItsWay(state, 'unbindDurable');
+  const kinds = ['bindDurable', 'unbindDurable', 'nameDurable'] as const;
+  return kinds.some((kind) => isChangeOnItsWay(state, kind));
 }
 
 /** True for a block with a durable address. */
@@ -30,6 +31,11 @@ export function hasDurable(state: NodeState, { pool, prefix }: Piece): boolean {
   return estateOf(state).holdings.some(
     (each) => each.durableKeys !== undefined && each.prefix === prefix && each.pool === pool,
   );
+}
+
+/** True while a leaving node waits for this block to become empty. */
+export function isVacating(state: NodeState, { pool, prefix }: Piece): boolean {
+  return state.isLeaving && state.blocks.get(blockKey(pool, prefix))?.phase === 'withdrawing';
 }
 
 /** True once this member has left or was forgotten, and so has no durable addresses. */

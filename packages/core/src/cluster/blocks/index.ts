@@ -6,7 +6,14 @@
  */
 
 export { closeContradicted, watchDisputes } from './disputes.ts';
-export { hasDurable, hasEnded, isWritingDurable, knowsDurable, onDurable } from './durable.ts';
+export {
+  hasDurable,
+  hasEnded,
+  isVacating,
+  isWritingDurable,
+  knowsDurable,
+  onDurable,
+} from './durable.ts';
 export { allowedFor, estateFor } from './estateFor.ts';
 export { onWithheld, recount } from './excluded.ts';
 export { heldDue } from './held.ts';

@@ -132,7 +132,9 @@ export function openAll(turn: Turn, durable: Durable): void {
  */
 export function openMissing(turn: Turn, durable: Durable): void {
   const { state } = turn;
-  if (!state.booted || state.quarantined || state.isLeaving) return;
+  if (!state.booted || state.quarantined) return;
+  // A leaving node may have inherited a block with durable addresses, which it passes on only after withdrawing it.
+  if (state.isLeaving && estateOf(state).durableSerial === undefined) return;
   for (const pool of state.pools.values()) {
     for (const { prefix } of ofUse(estateOf(state).holdings, pool.name, 'committed')) {
       const { phase = 'borrowed' } = state.blocks.get(blockKey(pool.name, prefix)) ?? {};

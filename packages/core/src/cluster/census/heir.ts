@@ -24,7 +24,7 @@ import {
 } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { CensusAnswer, CensusOf, Input } from '../contract/index.ts';
-import { isPublishing, knownDurable, publishProof } from '../guarding/index.ts';
+import { endangeredDurable, isPublishing, publishProof } from '../guarding/index.ts';
 import { isInReach, isOwnSealed } from '../members/index.ts';
 import { reportEnd } from '../recovery/index.ts';
 import { trustAlone } from '../register/index.ts';
@@ -83,7 +83,7 @@ function durableProblem(
   members: readonly MemberId[],
   confirmed?: number,
 ): string | undefined {
-  const count = members.reduce((sum, member) => sum + knownDurable(state, env, member), 0);
+  const count = endangeredDurable(state, env, members);
   return isReleaseConfirmed(count, confirmed)
     ? undefined
     : notForgotten('durable', { members, count });

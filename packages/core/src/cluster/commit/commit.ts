@@ -20,7 +20,7 @@ import { type Change, containing } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { SelfState, Versioned } from '../../register/index.ts';
 import type { Update } from '../../replica/types.ts';
-import { noteReleased, openBlock } from '../blocks/index.ts';
+import { hasDurable, noteReleased, openBlock } from '../blocks/index.ts';
 import { type Input, maxChanges, type Piece } from '../contract/index.ts';
 import { acknowledge, roundSucceeded, sendGrant } from '../exchange/index.ts';
 import {
@@ -268,19 +268,26 @@ export function carryOut(
     case 'release':
       return noteReleased(turn, change.pool, change.block);
     case 'grant':
+      if (change.durableKeys !== undefined)
+        noteReleased(turn, change.record.body.pool, change.record.body.prefix);
       return sendGrant(turn, durable, change);
+    case 'takeBack':
+      if (hasDurable(turn.state, change.record.body))
+        openHandedOver(turn, durable, change.record.body);
+      return;
     case 'rested':
       return openHandedOver(turn, durable, change);
     case 'accept':
-      if (change.promisedTo !== undefined) openHandedOver(turn, durable, change.record.body);
+      if (change.promisedTo !== undefined || change.durableKeys !== undefined)
+        openHandedOver(turn, durable, change.record.body);
       acknowledge(turn, durable, change, update);
       return roundSucceeded(turn, change.record.body.pool);
   }
 }
 
 /**
- * Opens the block of a handover. It is committed on arrival or at the end of its hold-down, and a pod here may already
- * use the address.
+ * Opens the block of a handover, or one with inherited durable addresses. It is committed on arrival or at the end of
+ * its hold-down, and its addresses may already be in use.
  */
 function openHandedOver(turn: Turn, durable: Durable, { pool: name, prefix }: Piece): void {
   const { state } = turn;

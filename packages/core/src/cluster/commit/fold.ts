@@ -3,6 +3,7 @@
 import { overlaps, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { signRecord } from '../../entries/names.ts';
+import { boundOf } from '../../estate/durableTransfer.ts';
 import {
   applyChange,
   type Change,
@@ -15,7 +16,7 @@ import {
 import { isSameTarget, promiseOf } from '../../estate/promises.ts';
 import type { Refusal } from '../../result.ts';
 import { estateFor } from '../blocks/index.ts';
-import { mayCoalesce, ownStamp, refuseGrant } from '../exchange/index.ts';
+import { fitted, mayCoalesce, ownStamp, refuseGrant } from '../exchange/index.ts';
 import {
   type Applied,
   blockKey,
@@ -69,6 +70,8 @@ function whomItShuts(intent: Intent): MemberId | undefined {
 
 /** Turns a queued write into a change of the current estate. Undefined if it changes nothing there. */
 function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefined {
+  if (intent.kind === 'change' && intent.change.kind === 'accept')
+    return fitted(estate, intent.change);
   if (intent.kind === 'change')
     return intent.change.kind !== 'coalesce' || mayCoalesce(turn) ? intent.change : undefined;
   if (intent.kind !== 'grant') return undefined;
@@ -82,15 +85,35 @@ function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefine
   const isPromised = (each: Holding): boolean =>
     each.prefix === intent.prefix && isSameTarget(each.promisedTo, intent.promisedTo);
   const promised = intent.promisedTo && usable.holdings.find(isPromised)?.prefix;
+  const durable = intent.keepsDurable && withdrawnDurable(state, usable, intent);
   const prefix =
     intent.prefix === undefined
       ? pickGrant(estateFor(turn, 'grant', estate), pool, length, minLeft)
-      : (promised ?? reservedBlock(usable, pool, prefixOf(intent.prefix)));
+      : (promised ?? durable?.prefix ?? reservedBlock(usable, pool, prefixOf(intent.prefix)));
   if (prefix === undefined) return undefined;
   const body = grantBody(usable, state.network, pool.name, prefix, intent.to);
   const counter = (estate.out[intent.to] ?? 0) + 1;
   const record = signRecord(env.signer, body);
-  return { kind: 'grant', to: intent.to, counter, record, ...ownStamp(turn), ...promiseOf(intent) };
+  return {
+    kind: 'grant',
+    to: intent.to,
+    counter,
+    record,
+    ...ownStamp(turn),
+    ...promiseOf(intent),
+    ...(durable && boundOf(durable)),
+  };
+}
+
+/** Returns the block that a grant names, if it still has durable addresses and is still out of the run directory. */
+function withdrawnDurable(
+  { blocks }: NodeState,
+  { holdings }: Estate,
+  { pool, prefix }: Extract<Intent, { kind: 'grant' }>,
+): Holding | undefined {
+  const holding = holdings.find((each) => each.prefix === prefix && each.pool === pool);
+  if (holding?.durableKeys === undefined) return undefined;
+  return blocks.get(blockKey(pool, holding.prefix))?.phase === 'withdrawn' ? holding : undefined;
 }
 
 // Invariants of a node's estate, checked before and after each change, in production too. A violation is a bug in

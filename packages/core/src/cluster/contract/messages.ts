@@ -150,6 +150,9 @@ export type Message =
       readonly counter: number;
       /** Present if the grant fulfils the promise of a handover. */
       readonly promisedTo?: HandoverTarget;
+      /** Present if a leaving donor passes on a block with durable addresses. */
+      readonly durableKeys?: string;
+      readonly durableNames?: string;
       /** The donor is leaving, so the recipient must not grant it space. */
       readonly isLeaving?: true;
     }

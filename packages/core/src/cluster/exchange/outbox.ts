@@ -4,6 +4,7 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
+import { boundOf } from '../../estate/durableTransfer.ts';
 import { type Change, type OutboxEntry, stamp } from '../../estate/index.ts';
 import { promiseOf } from '../../estate/promises.ts';
 import type { Message } from '../contract/index.ts';
@@ -38,6 +39,7 @@ function grantMessage({ state }: Turn, entry: OutboxEntry): Message {
     counter,
     ...stamp(generation),
     ...promiseOf(entry),
+    ...boundOf(entry),
   };
   return state.isLeaving ? { ...message, isLeaving: true } : message;
 }

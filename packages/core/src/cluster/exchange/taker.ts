@@ -27,6 +27,7 @@ import { askForDiff, isPublished, isSigned } from '../replication/index.ts';
 import { type Durable, estateOf, raise, send, sliceOf, type Turn } from '../state/index.ts';
 import { acceptedFrom, intend, isAcknowledging, lastAccepting } from '../writes/index.ts';
 import { deferIfUnable, isFull } from './ability.ts';
+import { hasRoomFor, validBindings } from './durable.ts';
 import { isPremature, refuseTooOld } from './generations.ts';
 import { partnerOf } from './partners.ts';
 
@@ -105,6 +106,7 @@ function judge(turn: Turn, from: MemberId, message: Grant): void {
   // A leaving node accepts grants until its register is sealed, and passes them on. Donors take back any later ones.
   if (estateOf(state).sealed) return;
   if (isFull(estateOf(state)) || !mayAccept(turn)) return letWait(turn, from, message);
+  if (!hasRoomFor(estateOf(state), [message])) return letWait(turn, from, message);
   if (isPremature(turn, message)) return letWait(turn, from, message);
   const partner = partnerOf(turn, from);
   if (refuseTooOld(turn, from, message)) {
@@ -126,6 +128,7 @@ function judge(turn: Turn, from: MemberId, message: Grant): void {
           record,
           ...stamp(message.generation),
           ...promiseOf(message),
+          ...validBindings(state, message),
         },
       });
       return;

@@ -1,8 +1,9 @@
 /** What this node knows about the durable addresses of another member, without a quorum of that member's guardians. */
 import type { MemberId } from '../../crypto/types.ts';
-import { durableCount } from '../../estate/durable.ts';
+import { recordId } from '../../entries/names.ts';
+import { countIn, durableCount } from '../../estate/durable.ts';
 import type { Env } from '../contract/index.ts';
-import type { NodeState } from '../state/index.ts';
+import { estateOf, type NodeState } from '../state/index.ts';
 import { latestKept } from './acceptors.ts';
 
 /**
@@ -18,4 +19,24 @@ export function knownDurable(
   const { count = 0, serial = 0 } = replica.members.get(member)?.durable ?? {};
   const kept = latestKept(state, member)?.record.accepted?.cell.value;
   return kept && !kept.sealed && (kept.durableSerial ?? 0) > serial ? durableCount(kept) : count;
+}
+
+/**
+ * How many durable addresses a force-forget of these members would release: their own, and those in the unfinished
+ * transfers from or to them that this node knows of.
+ */
+export function endangeredDurable(
+  state: NodeState,
+  env: Pick<Env, 'replica'>,
+  members: readonly MemberId[],
+): number {
+  const guarded = [...state.keptEpochs.keys()]
+    .filter((owner) => owner !== state.member && !env.replica.registers.isOverridden(owner))
+    .flatMap((owner) => latestKept(state, owner)?.record.accepted?.cell.value ?? []);
+  const transfers = [estateOf(state), ...guarded]
+    .flatMap(({ member, outbox }) =>
+      outbox.filter(({ to }) => members.includes(member) || members.includes(to)),
+    )
+    .filter(({ record }) => env.replica.view.status(recordId(record.body)) === undefined);
+  return members.reduce((sum, each) => sum + knownDurable(state, env, each), countIn(transfers));
 }

@@ -16,7 +16,7 @@ export {
   onAsk,
   takeUp,
 } from './acceptors.ts';
-export { knownDurable } from './durable.ts';
+export { endangeredDurable, knownDurable } from './durable.ts';
 export { saysHeard } from './endsHeard.ts';
 export {
   dropHoldDowns,

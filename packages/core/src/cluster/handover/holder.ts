@@ -90,6 +90,7 @@ function whyNot(turn: Turn, at: Piece, target: HandoverTarget): HandoverRefusal 
   const { used = 0, phase = 'lost' } = state.blocks.get(keyOf(at)) ?? {};
   const isUsed = used > 0 && ['open', 'late', 'lent', 'withdrawing'].includes(phase);
   if (holding?.use !== 'committed' || length !== bitsOf(family) || !isUsed) return 'not-ready';
+  if (holding.durableKeys !== undefined) return 'other-workload';
   if (isGone(turn, target.member)) return 'not-ready';
   if (!mayReceive(state.fences.get(at.pool), target.member)) return 'not-ready';
   if (isMarkedOffline(state, at.pool, at.prefix)) return 'offline';

@@ -18,6 +18,7 @@ import { isBusy } from '../proposing/index.ts';
 import { guardedFrom, openBorn, readOwn } from '../register/index.ts';
 import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
+import { passOnDurable } from './durable.ts';
 
 /**
  * How long a leaving node waits for its open blocks to return to the reserve before it grants that. Example: it owns
@@ -49,6 +50,7 @@ export function leaveDue(turn: Turn): void {
   shutAll(turn, 'leaving');
   if (isOnItsWay(state, ({ kind }) => kind === 'change' || kind === 'grant')) return;
   if (estateOf(state).sealed) return farewell(turn);
+  passOnDurable(turn, (pool) => recipientsOf(turn, pool, heirsOf(turn)));
   if (handOver(turn) || estateOf(state).holdings.length > 0) return;
   if (estateOf(state).outbox.length > 0 || state.inFlight !== undefined) return;
   // Finish a running census before the seal, because members do not answer the census of a sealed node.
@@ -89,17 +91,23 @@ function handOver(turn: Turn): boolean {
   for (const { pool, prefix } of given) {
     const beside = env.replica.view.lookup(pool, besideOf(prefixOf(prefix)))?.owner;
     if (beside !== undefined && isComing(turn, beside)) continue;
-    const able = preferZone(
-      turn,
-      pool,
-      heirs.filter((heir) => mayReceive(state.fences.get(pool), heir)),
-    );
+    const able = recipientsOf(turn, pool, heirs);
     if (able.length === 0) continue;
     const to = able.find((heir) => heir === beside) ?? poorer(turn, pool, able);
     const { length } = prefixOf(prefix);
     intend(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix });
   }
   return given.length > 0;
+}
+
+/** Returns the heirs that should receive space of this pool. */
+function recipientsOf(turn: Turn, pool: string, heirs: readonly MemberId[]): readonly MemberId[] {
+  const { state } = turn;
+  return preferZone(
+    turn,
+    pool,
+    heirs.filter((heir) => mayReceive(state.fences.get(pool), heir)),
+  );
 }
 
 /** Returns the heirs in the pool's zones. If there are none, returns all, so that a zone's last member can leave. */

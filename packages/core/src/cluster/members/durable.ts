@@ -3,9 +3,20 @@
  * force-forget names that number, and a member without guardians learns from the serial that its disk was restored.
  */
 import type { MemberBody } from '../../entries/types.ts';
-import { durableCount } from '../../estate/durable.ts';
+import { countIn, durableCount } from '../../estate/durable.ts';
+import { inheritanceLevel } from '../../membership/levels.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, mayOpen, type State, type Turn } from '../state/index.ts';
+
+/** True if durable addresses can pass to an heir. Any member may become a guardian or an heir, so all need the level. */
+export function isDurableInheritable({ replica }: Pick<Env, 'replica'>): boolean {
+  const { admissions, registers, levels } = replica;
+  if (levels === undefined) return false;
+  if (levels.needed >= inheritanceLevel) return true;
+  return admissions
+    .members()
+    .every((each) => registers.isGone(each) || levels.of(each) >= inheritanceLevel);
+}
 
 /**
  * When the next announcement is due, in monotonic milliseconds. The pause grows with the square of this member's
@@ -17,6 +28,8 @@ export function durableDueMs(state: State, { replica }: Env): number {
   if (durableSerial === undefined || !mayOpen(state)) return Number.POSITIVE_INFINITY;
   const { count = 0, serial = 0 } = replica.members.get(state.member)?.durable ?? {};
   if (serial >= durableSerial) return Number.POSITIVE_INFINITY;
+  // Keep the former number until the heir has accepted, because a force-forget of this node would lose the transfer.
+  if (countIn(estateOf(state).outbox) > 0) return Number.POSITIVE_INFINITY;
   const isFirst = count === 0 && durableCount(estateOf(state)) > 0;
   if (isFirst || state.toldDurableMs === undefined) return 0;
   return state.toldDurableMs + replica.published(state.member).entries ** 2 / 90;
@@ -26,5 +39,9 @@ export function durableDueMs(state: State, { replica }: Env): number {
 export function durableNews({ state, env }: Turn): MemberBody['durable'] {
   if (state.inFlight !== undefined || env.nowMs < durableDueMs(state, env)) return undefined;
   const estate = estateOf(state);
-  return { count: durableCount(estate), serial: estate.durableSerial ?? 0 };
+  return {
+    count: durableCount(estate),
+    serial: estate.durableSerial ?? 0,
+    ...(isDurableInheritable(env) && { isInheritable: true }),
+  };
 }

@@ -5,7 +5,7 @@
  * Never: conclude from silence that an address is free.
  */
 export { announce, onAnnounce, onMembership } from './announce.ts';
-export { durableDueMs } from './durable.ts';
+export { durableDueMs, isDurableInheritable } from './durable.ts';
 export {
   answerMs,
   contactLeftMs,

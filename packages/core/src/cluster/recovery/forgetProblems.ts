@@ -31,6 +31,7 @@ const objections: ReadonlySet<string> = new Set<keyof Causes>([
   'not-operator',
   'starting',
   'durable',
+  'heir-full',
   'quarantined',
 ]);
 

@@ -15,13 +15,15 @@ import type { MemberId } from '../../crypto/types.ts';
 import { signRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { durableCount, isReleaseConfirmed } from '../../estate/durable.ts';
-import { type Change, type Estate, reclaimBodies } from '../../estate/index.ts';
+import { applyChange, type Change, type Estate, reclaimBodies } from '../../estate/index.ts';
+import { estateBytes } from '../../register/estateBytes.ts';
+import { maxEstateBytes } from '../../register/estateRules.ts';
 import { type DecidedCell, silentHeartbeats } from '../../register/index.ts';
-import { ownStamp } from '../exchange/index.ts';
+import { hasRoomFor, ownStamp } from '../exchange/index.ts';
 import { inheritHoldDown } from '../guarding/index.ts';
-import { isOwnSealed, isSilent } from '../members/index.ts';
+import { isDurableInheritable, isOwnSealed, isSilent } from '../members/index.ts';
 import { canTake, replacement, substitution } from '../register/index.ts';
-import type { RecoveryCase, Turn } from '../state/index.ts';
+import { estateOf, type RecoveryCase, type Turn } from '../state/index.ts';
 import { longestPauseMs, type NextStep } from './cases.ts';
 import { endGrants } from './endGrants.ts';
 import {
@@ -98,7 +100,8 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
   if (isForget && !hasValidOrder(turn, recovery))
     return { kind: 'refused', reason: unordered(turn, recovery.owner) };
   const count = isForget ? durableCount(estate) : 0;
-  if (!isReleaseConfirmed(count, recovery.releaseDurable))
+  const keepsDurable = count > 0 && !recovery.releaseDurable && isDurableInheritable(env);
+  if (!keepsDurable && !isReleaseConfirmed(count, recovery.releaseDurable))
     return {
       kind: 'refused',
       reason: forgetRefusal('durable', { members: [recovery.owner], count }),
@@ -113,11 +116,22 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
     counter: (estate.out[state.member] ?? 0) + 1,
     records: bodies.map((body) => signRecord(env.signer, body)),
     ...ownStamp(turn),
-    ...(count > 0 && { releaseDurable: count }),
+    ...(count > 0 && (keepsDurable ? { keepsDurable } : { releaseDurable: count })),
     ...(recovery.now ? { now: true } : {}),
     ...(recovery.order === undefined ? {} : { order: recovery.order }),
   };
+  if (keepsDurable && !canCarry(turn, estate, change)) {
+    const args = { member: recovery.owner, heir: state.member, count };
+    return { kind: 'refused', reason: forgetRefusal('heir-full', args) };
+  }
   return { kind: 'write', changes: [change] };
+}
+
+/** True if the durable addresses fit both the sealed register's outbox and this node's register. */
+function canCarry({ state }: Turn, estate: Estate, seal: Change): boolean {
+  const sealed = applyChange(estate, seal);
+  if (sealed.ok && estateBytes(sealed.value).length > maxEstateBytes) return false;
+  return hasRoomFor(estateOf(state), estate.holdings);
 }
 
 /**

@@ -8,7 +8,14 @@ import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { type OutboxEntry, stamp } from '../../estate/index.ts';
 import { promiseOf } from '../../estate/promises.ts';
-import { dropPassedOn, isPremature, isTakeable, refuseTooOld } from '../exchange/index.ts';
+import {
+  dropPassedOn,
+  hasRoomFor,
+  isPremature,
+  isTakeable,
+  refuseTooOld,
+  validBindings,
+} from '../exchange/index.ts';
 import { mayAccept } from '../register/index.ts';
 import { isInSet, isWhole } from '../replication/index.ts';
 import { estateOf, raise, type Turn } from '../state/index.ts';
@@ -33,6 +40,8 @@ function isRuledLater({ env }: Turn, owner: MemberId, { body }: SignedRecord): b
 /** Returns why this node cannot accept a grant yet, even if the grant's record is valid. */
 function whyNotYet(turn: Turn, owner: MemberId, entry: OutboxEntry): string | undefined {
   if (!mayAccept(turn)) return "this node's register needs guardians first";
+  if (!hasRoomFor(estateOf(turn.state), [entry]))
+    return "this node's register has no room for more durable addresses";
   if (isPremature(turn, entry)) return 'this node needs the first checkpoint';
   if (!refuseTooOld(turn, owner, entry)) return undefined;
   return `grant ${entry.counter} of ${owner} is older than the counters that this node keeps`;
@@ -93,6 +102,7 @@ export function collect(
       record,
       ...stamp(generation),
       ...promiseOf(entry),
+      ...validBindings(state, entry),
     };
     intend(turn, { kind: 'change', change: rest ? { ...change, rest } : change });
   }

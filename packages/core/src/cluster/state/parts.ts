@@ -26,6 +26,8 @@ export type Intent =
        * target.
        */
       readonly promisedTo?: HandoverTarget;
+      /** Present if `prefix` is a withdrawn block that is granted with its durable addresses. */
+      readonly keepsDurable?: true;
     }
   | { readonly kind: 'publish'; readonly entries: readonly SignedEntry[] }
   | { readonly kind: 'republish'; readonly ids: readonly string[] };

@@ -80,7 +80,9 @@ export function onOfflineStored(turn: Turn, failure: string | undefined): void {
 /** Returns a withdrawn block to the reserve, once it is no longer recorded as an offline block. */
 export function release(turn: Turn, block: Piece): void {
   // Reopen a block with durable addresses instead. That restores their claims, which the run directory has lost.
-  if (hasDurable(turn.state, block)) return openAgain(turn, block);
+  // A leaving node keeps it withdrawn, to pass it on.
+  if (hasDurable(turn.state, block))
+    return turn.state.isLeaving ? undefined : openAgain(turn, block);
   const { pool, prefix } = block;
   if (isMarkedOffline(turn.state, pool, prefix))
     sliceOf(turn.state, 'supply').offline?.withdrawn.set(blockKey(pool, prefix), block);

@@ -5,6 +5,7 @@ import { bounded } from './bounded.ts';
 import { checkpointKeeps, endedStayEnded, notDeceived, oneCheckpoint } from './checkpointsSafe.ts';
 import { coalesced } from './coalesced.ts';
 import { convergence, sameViews } from './convergence.ts';
+import { durableKept } from './durableKept.ts';
 import { givenByOwner } from './givenByOwner.ts';
 import { grownSafely } from './grownSafely.ts';
 import { guarded } from './guarded.ts';
@@ -54,6 +55,7 @@ export function allCheckers(): readonly Checker[] {
     withinZone(),
     notFenced(),
     grownSafely(),
+    durableKept(),
     noFalseAlarm(),
     convergence(),
     served(),

@@ -5,5 +5,6 @@
  * Never: change a machine.
  */
 export { allCheckers } from './all.ts';
+export { answersOf, durableKept, noteAnswer, noteRelease } from './durableKept.ts';
 export { outOfService } from './inService.ts';
 export { liveOnce } from './liveOnce.ts';

@@ -124,9 +124,10 @@ export class TakenBlocks {
       if (taken.block < from || taken.block >= to || cluster.givenUp.has(member, taken.block))
         continue;
       if (holding.use === 'resting') taken.heirs.add(member);
-      // A hold-down ends when the block becomes reserve. Only a handover opens it directly, which `handedOver.ts`
-      // checks.
-      if (holding.use !== 'reserve') continue;
+      // A hold-down ends when the block becomes reserve, or opens with durable addresses. A handover also opens it
+      // directly, which `handedOver.ts` checks.
+      const isInherited = holding.use === 'committed' && holding.durableKeys !== undefined;
+      if (holding.use !== 'reserve' && !isInherited) continue;
       this.held.delete(taken);
       const isUnknown = cluster.tainted.has(taken.block) || cluster.liars.has(member);
       if (isUnknown || !taken.heirs.has(member) || this.endOf(cluster, taken)) continue;

@@ -1,17 +1,19 @@
 /** Creates and formats actions with named arguments. */
 import type { Action, Argument, EventName, FaultEvent } from '../contract/index.ts';
 import { allFaultEvents } from './all.ts';
+import { durableEvents } from './durable.ts';
 import { listNodes, listText } from './pick.ts';
 
 /**
  * Creates a script action: this event at this virtual time, in milliseconds. `args` has its arguments by name; `true` means 1, and a
  * list names nodes. An omitted argument takes its minimum. For an event of your own, pass the event itself.
+ * The two events for durable addresses need the preset `mainMix`.
  *
  * Throws on an unknown name, and lists the valid ones.
  */
 export function action(
   atMs: number,
-  event: EventName | FaultEvent,
+  event: EventName | 'durableNames' | 'removeDurableHolder' | FaultEvent,
   args: Readonly<Record<string, number | boolean | readonly number[]>> = {},
 ): Action {
   const { name, args: known = [] } = typeof event === 'string' ? builtIn(event) : event;
@@ -23,10 +25,11 @@ export function action(
   return { atMs, name, args: known.map((each) => numberOf(args[each.name], each, name)) };
 }
 
-function builtIn(name: string): FaultEvent {
-  const event = allFaultEvents.find((each) => each.name === name);
+function builtIn(name: string): Pick<FaultEvent, 'name' | 'args'> {
+  const all = [...allFaultEvents, ...Object.values(durableEvents)];
+  const event = all.find((each) => each.name === name);
   if (event !== undefined) return event;
-  const names = allFaultEvents.map((each) => each.name).join(', ');
+  const names = all.map((each) => each.name).join(', ');
   throw new Error(`no event is named ${name}: ${names}`);
 }
 

@@ -1,5 +1,6 @@
 /** Machines that fail permanently or leave, what operators do about them, and machines that run although they should be off. */
-import { knownDurable } from '../../cluster/guarding/index.ts';
+import { endangeredDurable } from '../../cluster/guarding/index.ts';
+import { isDurableInheritable } from '../../cluster/members/index.ts';
 import { durableCount } from '../../estate/durable.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
@@ -75,9 +76,7 @@ export function tellGiveUp(heir: Machine, lost: readonly string[], now: boolean 
   if (first === undefined) return;
   for (const member of lost) givenUp.members.add(member);
   const { state, replica } = heir;
-  const counts =
-    state && replica ? lost.map((member) => knownDurable(state, { replica }, member)) : [];
-  const releaseDurable = counts.reduce((sum, count) => sum + count, 0);
+  const releaseDurable = state && replica ? endangeredDurable(state, { replica }, lost) : 0;
   heir.take({ type: 'giveUp', orders: [first, ...others], now, releaseDurable });
 }
 
@@ -87,7 +86,7 @@ export const forget: FaultEvent = fault('forget', (cluster, [pick, which = 0, no
   const target = dead[which % Math.max(1, dead.length)];
   const node = nodeAt(cluster, pick);
   if (target === undefined || !node.isUp) return undefined;
-  tellForget(node, target.member, now === 1);
+  tellForget(node, target.member, now === 1, releases(node, target));
   return `${node.name} is told that ${target.name} is gone`;
 });
 
@@ -106,9 +105,14 @@ export const wrongForget: FaultEvent = fault('wrongForget', (cluster, [pick, whi
   if (!isKnown || !isAlone || livingBut(cluster, target) < fewest) return undefined;
   if (!canLose(cluster, target)) return undefined;
   cluster.wronglyForgotten.add(member);
-  tellForget(node, member, now === 1);
+  tellForget(node, member, now === 1, releases(node, target));
   return `${node.name} is told that ${target.name} is gone, which lives`;
 });
+
+/** The operator releases the durable addresses of every fourth machine, and any that no member can inherit. */
+function releases({ replica }: Machine, target: Machine): boolean {
+  return target.index % 4 === 3 || !replica || !isDurableInheritable({ replica });
+}
 
 /** Runs `forget` on `node`, with an authority's key if the node may not order it itself. */
 export function tellForget(

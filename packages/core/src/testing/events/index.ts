@@ -7,6 +7,7 @@
 export { action, actionText } from './action.ts';
 export { allFaultEvents } from './all.ts';
 export { waitForAddress } from './containers.ts';
+export { durableEvents } from './durable.ts';
 export { tellForget, tellGiveUp } from './ends.ts';
 export { nodeAt, rateOf } from './pick.ts';
 export { survivableFaultEvents } from './survivable.ts';

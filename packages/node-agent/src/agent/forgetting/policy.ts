@@ -96,7 +96,7 @@ export function dueToForget(
 function durableProblem({ isDue, peer: { name, durable } }: Judged): readonly string[] {
   if (!isDue || !durable) return [];
   return [
-    `${name} has durable addresses (${durable}), so it is not forgotten automatically; to release them, run "hedgerow forget ${name}"`,
+    `${name} has durable addresses (${durable}), so it is not forgotten automatically; if it is permanently off, run "hedgerow forget ${name}"`,
   ];
 }
 

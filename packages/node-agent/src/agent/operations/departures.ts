@@ -12,7 +12,12 @@ import {
   signLeaveOrder,
 } from '@hedgerow/core/entries';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
-import { isReleaseConfirmed, knownDurable, knowsDurable } from '@hedgerow/core/internal/durable';
+import {
+  isDurableInheritable,
+  isReleaseConfirmed,
+  knownDurable,
+  knowsDurable,
+} from '@hedgerow/core/internal/durable';
 import { previewForget } from '@hedgerow/core/internal/recovery';
 import type {
   DepartureMethods,
@@ -83,7 +88,8 @@ export function onForgotten(parts: DepartureNeeds, event: Forgotten): void {
   parts.departures.forgets.set(event.member, event);
   const { member, outcome } = event;
   const gap = { code: 'allocation-gap', cause: 'forget', member };
-  if (outcome === 'done') parts.log.info(gap, 'all addresses of a forgotten member are released');
+  if (outcome === 'done')
+    parts.log.info(gap, 'all addresses of a forgotten member are released or inherited');
   parts.events.emit('forgotten', event);
 }
 
@@ -173,6 +179,7 @@ function forgetReport(parts: DepartureNeeds, member: MemberId): ForgetReport {
       size: reportedSize(prefix),
     })),
     ...(durable > 0 && { durable }),
+    ...(durable > 0 && isDurableInheritable(env) && { keepsDurable: true }),
     restMs: shell.state.tuning.forgetRestMs,
     state: outcome ?? (isAsked ? 'running' : 'none'),
     ...(message === undefined ? {} : { message: withNames(parts, message) }),
@@ -205,20 +212,18 @@ export function leave(
 ): Result<LeaveReport> {
   const given = checkExactly(options, { releaseDurable: 'a number?' });
   if (!given.ok) return given;
-  const { env, shell, state, departures } = parts;
-  const { members, registers } = env.replica;
-  const others = [...members.keys()].filter(
-    (member) => member !== state.key.member && !registers.isGone(member),
-  );
+  const { shell, state, departures } = parts;
   const { bound, pending } = parts.durable;
   const count = [...new Set([...bound.keys(), ...pending.keys()])].filter(
     (id) => pending.get(id)?.kind !== 'unbindDurable',
   ).length;
-  if (!isReleaseConfirmed(count, options.releaseDurable)) return keepsDurable('This node', count);
+  const releases = count > 0 && (Boolean(options.releaseDurable) || !hasHeir(parts));
+  if (releases && !isReleaseConfirmed(count, options.releaseDurable))
+    return wouldRelease('This node', count);
   // This check follows that of durable addresses, because `hedgerow down` ends the cluster when it gets `alone`.
-  if (others.length === 0) return refusal('alone', 'leave', {});
+  if (isAlone(parts)) return refusal('alone', 'leave', {});
   if (shell.state.quarantined) return refuse('quarantined', whyNotLeaving(parts));
-  if (count > 0 && (pending.size > 0 || !knowsDurable(shell.state)))
+  if (releases && (pending.size > 0 || !knowsDurable(shell.state)))
     return refuse(
       'durable',
       'The durable addresses of this node are changing or unconfirmed. Nothing was changed; try again.',
@@ -231,12 +236,25 @@ export function leave(
     departures.own = 'leaving';
     void tasks.kernel.look().then(() => handOver(parts));
   }
-  for (const binding of bound.values()) parts.durable.change('unbindDurable', binding);
+  if (releases)
+    for (const binding of bound.values()) parts.durable.change('unbindDurable', binding);
   tasks.durable.look();
   return ok(leaveReport(parts));
 }
 
-function keepsDurable(who: string, count: number, where = ''): Result<never> {
+function isAlone({ env, state }: DepartureNeeds): boolean {
+  const { members, registers } = env.replica;
+  return [...members.keys()].every(
+    (member) => member === state.key.member || registers.isGone(member),
+  );
+}
+
+/** True if another member can inherit this node's durable addresses. */
+function hasHeir(parts: DepartureNeeds): boolean {
+  return !isAlone(parts) && isDurableInheritable(parts.env);
+}
+
+function wouldRelease(who: string, count: number, where = ''): Result<never> {
   return refuse(
     'durable',
     `${who} has ${plural(count, 'durable address')}, which leaving would release. Nothing was changed. Once their holders no longer use them, leave${where} with \`releaseDurable\` ${count}.`,
@@ -286,11 +304,12 @@ const holdsUp: ReadonlySet<string> = new Set([
 /** See `Agent.leaving`. */
 export function leaveReport(parts: DepartureNeeds): LeaveReport {
   const { own } = parts.departures;
-  if (own !== 'leaving') return { state: own, waiting: [] };
+  const kept = parts.durable.bound.size > 0 && hasHeir(parts) && { keepsDurable: true as const };
+  if (own !== 'leaving') return { state: own, waiting: [], ...kept };
   if (parts.shell.state.quarantined)
     return { state: 'quarantined', waiting: [], message: whyNotLeaving(parts) };
   const waiting = statusOf(parts).waiting.filter(({ code }) => holdsUp.has(code));
-  return { state: own, waiting };
+  return { state: own, waiting, ...kept };
 }
 
 /**
@@ -361,7 +380,8 @@ async function orderLeave(
   }
   const name = env.replica.members.get(member)?.name ?? '';
   const count = knownDurable(parts.shell.state, env, member);
-  if (count > 0) return keepsDurable(name || member, count, ' on that node');
+  if (count > 0 && !isDurableInheritable(env))
+    return wouldRelease(name || member, count, ' on that node');
   const bytes = Buffer.concat([order.signature, Buffer.from(order.by)]);
   if (await transport.orderLeave(member, bytes)) return ok({ member, name });
   return refuse(

@@ -6,6 +6,7 @@ import { defaultWaitMs } from '@hedgerow/core/claims';
 import {
   type DurableBinding,
   durableKey,
+  isDurableInheritable,
   knowsDurable,
   maxDurable,
   mostHoldings,
@@ -79,6 +80,8 @@ export const selectorKinds: OptionKinds<DurableSelector> = {
 
 const notReady =
   'This node has not confirmed its register, or cannot reach a quorum of its guardians. Nothing was changed. "hedgerow status" shows why.';
+const leaving =
+  'This node is leaving the cluster. Use another node; "hedgerow addr ls --all" shows which one has inherited a name.';
 const unconfirmed =
   'The change is not stored yet, and may still take effect. Repeat the request; "hedgerow status" shows what this node waits for.';
 
@@ -137,15 +140,16 @@ export function durableMethods({ parts, ending }: Binding, tasks: Callees): Dura
 async function allocate(call: Call, request: DurableRequest): Outcome {
   const { parts } = call;
   const { durable, shell } = parts;
-  const slots = slotsOf(parts, request);
-  if (!slots.ok) return slots;
-  const ids = slots.value.map(({ id }) => id);
+  const checked = slotsOf(parts, request);
+  if (!checked.ok) return checked;
+  const slots = checked.value.map((slot) => withInherited(parts, slot));
+  const ids = slots.map(({ id }) => id);
   const isPossible = (): boolean =>
     ids.every((id) => durable.bound.has(id)) || hasConfirmedQuorum(shell.state);
   return exclusively(call, ids, isPossible, async () => {
     const named = durable.name(ids, request.name);
     if (!named.ok && !ids.every((id) => durable.bound.has(id))) return named;
-    const claimed = await claimMissing(call, slots.value, request);
+    const claimed = await claimMissing(call, slots, request);
     if (!claimed.ok) return claimed;
     for (const binding of claimed.value) durable.change('bindDurable', binding);
     if (request.adopt) forgetMachines(call, slots.value);
@@ -153,6 +157,9 @@ async function allocate(call: Call, request: DurableRequest): Outcome {
     const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []);
     if (bindings.length < ids.length || !knowsDurable(shell.state))
       return refuse('unconfirmed', unconfirmed);
+    // The name may have inherited another address while this call waited.
+    const held = slots.map((slot) => checkHeld(parts, slot, request.name)).find((each) => !each.ok);
+    if (held?.ok === false) return held;
     if (ids.every((id) => durable.reconcile(id)))
       return ok(bindings.flatMap((each) => reportOf(parts, each)));
     return refuse(
@@ -186,6 +193,9 @@ async function exclusively(
   if (!(await until(enter)))
     return isBusy() ? refuse('unconfirmed', unconfirmed) : refuse('not-ready', notReady);
   try {
+    // An heir may already have these names, so this node can neither confirm nor release them.
+    if (parts.departures.own !== 'no' && isDurableInheritable(parts.env))
+      return refuse('leaving', leaving);
     return await work();
   } finally {
     for (const id of ids) {
@@ -234,6 +244,23 @@ function slotsOf(
   return ok(slots);
 }
 
+/** Points a slot at the requested one of a name's bindings, or else at the first. Only an heir can have several. */
+function withInherited({ durable }: Needs, slot: Slot): Slot {
+  const all = durable.boundTo({ key: slot.key, pool: slot.pool.name });
+  const chosen = all.find((each) => slot.requested.includes(addressOf(each))) ?? all[0];
+  return chosen ? { ...slot, id: durableId(chosen), key: chosen.key } : slot;
+}
+
+/** Refuses a request for another address than the name has. */
+function checkHeld({ durable }: Needs, { id, pool, requested }: Slot, name: string): Result<void> {
+  const bound = durable.bound.get(id);
+  if (!bound || requested.every((each) => each === addressOf(bound))) return ok(undefined);
+  return refuse(
+    'held',
+    `${labelOf(name)} already has ${addressOf(bound)} in pool ${pool.name}. Release it first; nothing was changed.`,
+  );
+}
+
 /** Claims an address for each slot that has none. After a refusal, `settle` drops those claims. */
 async function claimMissing(
   { parts, signal, until }: Call,
@@ -242,14 +269,11 @@ async function claimMissing(
 ): Promise<Result<readonly DurableBinding[]>> {
   const { name } = request;
   const claimed: DurableBinding[] = [];
-  for (const { id, key, pool, requested } of slots) {
-    const bound = parts.durable.bound.get(id);
-    if (bound && requested.some((each) => each !== addressOf(bound)))
-      return refuse(
-        'held',
-        `${labelOf(name)} already has ${addressOf(bound)} in pool ${pool.name}. Release it first; nothing was changed.`,
-      );
-    if (bound) continue;
+  for (const slot of slots) {
+    const { id, key, pool, requested } = slot;
+    const held = checkHeld(parts, slot, name);
+    if (!held.ok) return held;
+    if (parts.durable.bound.has(id)) continue;
     // Wait for all members to announce the required feature level. One that has just joined does so in a moment.
     await until(() => checkLevel(parts, durableLevel, '').ok);
     const allowed = checkRoom(parts, 1);
@@ -292,7 +316,9 @@ async function release(call: Call, { name, pools: named, address }: DurableSelec
   const matches = (each: DurableBinding): boolean =>
     pools.includes(each.pool) && (text === undefined || addressOf(each) === text);
   const ids = name
-    ? slots.value.map(({ id }) => id)
+    ? slots.value.flatMap(({ id, key, pool }) => [
+        ...new Set([id, ...durable.boundTo({ key, pool: pool.name }).map(durableId)]),
+      ])
     : [...durable.bound.values()].filter(matches).map(durableId);
   const isPossible = (): boolean => hasConfirmedQuorum(shell.state);
   return exclusively(call, ids, isPossible, async () => {

@@ -6,7 +6,7 @@ import type { Address } from '@hedgerow/core/address';
 import { blockOf, bookPool } from '@hedgerow/core/book';
 import { defaultRestMs, defaultRunDir, type RunPlace, runPlace } from '@hedgerow/core/claims';
 import { createNode, type Env, type Input } from '@hedgerow/core/cluster';
-import { hasEnded } from '@hedgerow/core/internal/durable';
+import { hasEnded, isDurableInheritable } from '@hedgerow/core/internal/durable';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Replica } from '@hedgerow/core/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
@@ -61,9 +61,7 @@ export async function assemble(
   const pools = publicationsOf({ ...node, pools: currentPools(), findings }).map(
     ({ file }) => file,
   );
-  const durable = durableOf(node, (message) =>
-    parts.journal.write({ level: 'error', code: 'alarm', cause: 'durable-lost', message }),
-  );
+  const durable = durableOf(node, () => parts.journal);
   const runDirectory = openRunDirectory(node, pools, (reuse) => tasks.kernel.look(reuse), durable);
   if (!runDirectory.ok) return runDirectory;
   const preSharedKeys = PreSharedKeys.open(node);
@@ -172,7 +170,7 @@ function openJournal(log: Log): Pick<Parts, 'events' | 'journal'> {
   return { events, journal };
 }
 
-function durableOf(node: StoredNode, onLost: (message: string) => void): DurableAddresses {
+function durableOf(node: StoredNode, journal: () => Parts['journal']): DurableAddresses {
   const { state, shell, env } = node;
   return new DurableAddresses({
     files: nodeFiles,
@@ -180,7 +178,12 @@ function durableOf(node: StoredNode, onLost: (message: string) => void): Durable
     notes: state.store,
     state: shell.state,
     dispatch: (input) => shell.dispatch(input),
-    onLost,
+    onLost: (message) =>
+      journal().write({ level: 'error', code: 'alarm', cause: 'durable-lost', message }),
+    onDuplicate: (message) =>
+      journal().write({ level: 'warn', code: 'alarm', cause: 'durable-duplicate', message }),
+    isInheritable: () => isDurableInheritable(env),
+    nowMs: () => performance.now(),
     log: (fields, message) => node.log.info(fields, message),
     hasEnded: () => hasEnded(shell.state, env),
   });
@@ -200,6 +203,7 @@ function openRunDirectory(
     notes: state.store,
     durable,
     prepare: (block, directory) => durable.prepare(block, directory),
+    restore: (block) => durable.restore(block),
     member: state.key.member,
     name,
     cluster: state.store.identity.network,

@@ -6,9 +6,12 @@ import type { Tasks } from '../runtime/tasks.ts';
 export function settleDurable({ durable }: Parts): Tasks['durable'] {
   const waiters = new Set<() => void>();
   let isStopped = false;
+  let retry: NodeJS.Timeout | undefined;
   const look: () => void = oncePerTurn(() => {
     if (isStopped) return;
     if (durable.settle()) look();
+    clearTimeout(retry);
+    if (durable.isWaiting) retry = setTimeout(look, 500);
     for (const wake of waiters) wake();
   });
   const until: Tasks['durable']['until'] = (condition, waitMs, signal) =>
@@ -39,6 +42,7 @@ export function settleDurable({ durable }: Parts): Tasks['durable'] {
     until,
     stop() {
       isStopped = true;
+      clearTimeout(retry);
     },
   };
 }

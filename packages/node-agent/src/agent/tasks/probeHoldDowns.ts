@@ -16,6 +16,8 @@ import {
 } from '@hedgerow/core/address';
 import { type RecordId, recordId, type SignedRecord } from '@hedgerow/core/entries';
 import type { Holding } from '@hedgerow/core/estate';
+import { bindingsOf } from '@hedgerow/core/internal/durable';
+import { addressOf } from '@hedgerow/core/internal/durableClaims';
 import { Pools } from '@hedgerow/core/internal/pool';
 import { dueForProbe } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
@@ -152,9 +154,11 @@ function subjectsOf(parts: Needs, pool: Pool, due: readonly Holding[]): readonly
     const { addresses, isSample } = addressesToProbe(pool, versions, hosts, prefix);
     total += addresses.length;
     if (total > mostAddresses && subjects.length > 0) break;
+    // The holders of inherited durable addresses keep running, and no container can get those addresses.
+    const durable = new Set(bindingsOf(holding).map(addressOf));
     const targets = addresses
       .map((address) => targetOf(address, ''))
-      .filter(({ text }) => !parts.probeExempt.has(text));
+      .filter(({ text }) => !parts.probeExempt.has(text) && !durable.has(text));
     const near = exclusions.filter((each) => overlaps(each, prefix));
     const excluded = new Set(
       targets

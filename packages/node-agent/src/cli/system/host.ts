@@ -59,6 +59,8 @@ export interface LocalNode {
   peerCount(): Promise<number | undefined>;
   /** Counts this node's durable allocations. Returns 0 if the agent does not answer. */
   durableCount(): Promise<number>;
+  /** True if a leave would pass this node's durable addresses to another member. */
+  keepsDurable(): Promise<boolean>;
   /** The names of the containers that have addresses. Needs no agent. */
   containers(): Promise<readonly string[]>;
   found(pools: readonly string[]): Promise<Result<unknown>>;

@@ -54,7 +54,7 @@ export function planDown(request: DownRequest, facts: DownFacts): Result<Plan> {
     );
   if (member && !member.end) {
     if (!request.force && facts.canLeave === undefined) steps.unshift(checkStep(request, member));
-    steps.push(request.force ? abandonStep : leaveStep(request, member, facts.peerCount));
+    steps.push(request.force ? abandonStep : leaveStep(request, member, facts));
   }
   if (member) steps.push(retireStep(member));
   if (ownPaths.length > 0) {
@@ -90,14 +90,19 @@ function checkDetached({ attached }: DownFacts): Result<void> {
 }
 
 /**
- * Refuses `down`, before any network is removed, unless the user has confirmed the release of the durable allocations.
+ * Refuses `down`, before any network is removed, if it would release durable allocations without confirmation.
  * If the agent does not answer now, `checkStep` makes this check later.
  */
 function checkDurable(
   { releaseDurable, force }: DownRequest,
-  { member, durableCount: count }: Pick<DownFacts, 'member' | 'durableCount'>,
+  {
+    member,
+    durableCount: count,
+    keepsDurable,
+  }: Pick<DownFacts, 'member' | 'durableCount' | 'keepsDurable'>,
 ): Result<void> {
   if (member?.end) return ok(undefined);
+  if (keepsDurable && !force && !releaseDurable) return ok(undefined);
   if (count === 0 || releaseDurable === count) return ok(undefined);
   return refuse(
     'durable',
@@ -105,9 +110,16 @@ function checkDurable(
   );
 }
 
-function leaveStep(request: DownRequest, member: Member, peerCount: number | undefined): Step {
+function leaveStep(
+  request: DownRequest,
+  member: Member,
+  { peerCount, keepsDurable, durableCount }: DownFacts,
+): Step {
   const { releaseDurable: count = 0 } = request;
-  const release = count > 0 ? `, and release ${plural(count, 'durable address')}` : '';
+  const kept = keepsDurable
+    ? `, and pass ${plural(durableCount, 'durable address')} to another node`
+    : '';
+  const release = count > 0 ? `, and release ${plural(count, 'durable address')}` : kept;
   const run: Step['run'] = (host) => leave(host, member, request);
   if (peerCount !== undefined && peerCount < 1)
     return { title: 'End the cluster', detail: `, because this is its last node${release}`, run };
@@ -143,7 +155,11 @@ function checkStep(request: DownRequest, member: Member): Step {
         );
       const able = await host.node.checkLeave();
       if (!able.ok) return able;
-      return checkDurable(request, { member, durableCount: await host.node.durableCount() });
+      return checkDurable(request, {
+        member,
+        durableCount: await host.node.durableCount(),
+        keepsDurable: await host.node.keepsDurable(),
+      });
     },
   };
 }

@@ -40,6 +40,7 @@ export interface DownFacts extends NetworkFacts {
   /** The containers, running or not, on each network that `down` would remove. */
   readonly attached: readonly Attached[];
   readonly durableCount: number;
+  readonly keepsDurable: boolean;
   readonly peerCount: number | undefined;
   /** This says whether a leave would finish. It is undefined if the agent was not asked. */
   readonly canLeave: Result<unknown> | undefined;
@@ -90,6 +91,7 @@ export async function gatherDownFacts(
     attached: attached.value,
     canLeave: mustAsk ? await host.node.checkLeave() : undefined,
     durableCount: await host.node.durableCount(),
+    keepsDurable: await host.node.keepsDurable(),
     peerCount: await host.node.peerCount(),
     ownPaths: ownPaths(host),
   });

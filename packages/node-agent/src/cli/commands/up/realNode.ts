@@ -53,6 +53,10 @@ export function realNode({ config, io }: Caller, timeout: string): LocalNode {
       return members.ok ? members.value.filter(({ isGone }) => !isGone).length - 1 : undefined;
     },
     durableCount: () => durableCount(run),
+    async keepsDurable() {
+      const report = await callAgent(run, 'GET /v1/leave');
+      return report.ok && report.value.keepsDurable === true;
+    },
     containers: () => containerNames(run),
     found: (pools) =>
       foundCluster({ io, config: { ...config, newCluster: { ...config.newCluster, pools } } }),

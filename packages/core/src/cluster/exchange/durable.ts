@@ -1,0 +1,52 @@
+/** The recipient's checks of a transfer that carries durable addresses. */
+import { prefixOf, sizeOf } from '../../address/index.ts';
+import {
+  bindingsOf,
+  countIn,
+  maxDurable,
+  mostWeightWithNames,
+  weightIn,
+  weightOf,
+} from '../../estate/durable.ts';
+import { boundOf } from '../../estate/durableTransfer.ts';
+import type { Bound, Estate, OutboxEntry } from '../../estate/types.ts';
+import { mostHoldings } from '../contract/index.ts';
+import type { NodeState } from '../state/index.ts';
+
+/** True if the estate has room for these blocks and their durable addresses, not counting the names. */
+export function hasRoomFor(estate: Estate, blocks: readonly Bound[]): boolean {
+  if (countIn(blocks) === 0) return true;
+  const unnamed = blocks.map((block) => ({ ...block, durableNames: '' }));
+  return weightOf(estate) + weightIn(unnamed) <= mostHoldings;
+}
+
+/**
+ * Fits the acceptance of a transfer to the estate. Returns it without names if only the addresses fit, and undefined if
+ * it must wait.
+ */
+export function fitted<T extends Bound>(estate: Estate, accept: T): T | undefined {
+  if (accept.durableKeys === undefined) return accept;
+  if (!hasRoomFor(estate, [accept])) return undefined;
+  return weightOf(estate) + weightIn([accept]) <= mostWeightWithNames
+    ? accept
+    : { ...accept, durableNames: '' };
+}
+
+/**
+ * Returns a transfer's durable addresses if they are distinct addresses of exactly one block. Anything else comes from
+ * a Byzantine member and is left out, because it would violate the invariants of this node's estate.
+ */
+export function validBindings(
+  { pools }: Pick<NodeState, 'pools'>,
+  transfer: Bound & Pick<OutboxEntry, 'record'>,
+): Bound {
+  const { body } = transfer.record;
+  const block = prefixOf(body.prefix);
+  if (block.length !== pools.get(body.pool)?.blockLength) return {};
+  const bound = boundOf(transfer);
+  const offsets = bindingsOf({ ...body, ...bound }).map(({ offset }) => offset);
+  if (offsets.length > maxDurable || new Set(offsets).size < offsets.length) return {};
+  const isValid = (offset: string): boolean =>
+    !/^0./.test(offset) && BigInt(`0x${offset}`) < sizeOf(block);
+  return offsets.every(isValid) ? bound : {};
+}

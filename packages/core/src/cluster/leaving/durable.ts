@@ -1,0 +1,60 @@
+/** A leaving node grants each block with durable addresses to an heir, once the block has left the run directory. */
+import { prefixOf } from '../../address/index.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { countIn, mostWeightWithNames, weightIn } from '../../estate/durable.ts';
+import type { Holding } from '../../estate/index.ts';
+import { estateFor, knowsDurable } from '../blocks/index.ts';
+import { knownDurable } from '../guarding/index.ts';
+import { isDurableInheritable } from '../members/index.ts';
+import { blockKey, estateOf, isMarkedOffline, type NodeState, type Turn } from '../state/index.ts';
+import { intend } from '../writes/index.ts';
+
+/** The limit on unacknowledged grants of such blocks. A grant takes more room in the register than its holding. */
+const mostInFlight = 64;
+
+/** Queues the grants that are due. Call it only while no change is pending. */
+export function passOnDurable(
+  turn: Turn,
+  recipientsOf: (pool: string) => readonly MemberId[],
+): void {
+  const { state, env } = turn;
+  const { durableSerial, outbox } = estateOf(state);
+  if (durableSerial === undefined || !knowsDurable(state)) return;
+  const room = mostInFlight - outbox.filter((entry) => entry.durableKeys).length;
+  const due = estateFor(turn, 'transfer').holdings.filter((each) => isWithdrawn(state, each));
+  for (const { pool, prefix, durableKeys } of due.slice(0, Math.max(0, room))) {
+    if (durableKeys === undefined) {
+      // The block's last name was released after the withdrawal.
+      intend(turn, { kind: 'change', change: { kind: 'release', pool, block: prefix } });
+      continue;
+    }
+    const to = isDurableInheritable(env) ? chooseHeir(turn, recipientsOf(pool)) : undefined;
+    if (to === undefined) continue;
+    const { length } = prefixOf(prefix);
+    intend(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix, keepsDurable: true });
+  }
+}
+
+function isWithdrawn(state: NodeState, { pool, prefix, use, promisedTo }: Holding): boolean {
+  if (use !== 'committed' || promisedTo !== undefined) return false;
+  if (isMarkedOffline(state, pool, prefix)) return false;
+  return state.blocks.get(blockKey(pool, prefix))?.phase === 'withdrawn';
+}
+
+/**
+ * Chooses the lowest member id that seems to have room for all remaining addresses, so that they stay together.
+ * Otherwise chooses the member that has the fewest. Members announce only their number of addresses, so the estimate
+ * assumes that theirs are as scattered as this node's.
+ */
+function chooseHeir({ state, env }: Turn, heirs: readonly MemberId[]): MemberId | undefined {
+  const { holdings, outbox } = estateOf(state);
+  const blocks = [...holdings, ...outbox].filter((each) => each.durableKeys);
+  const count = countIn(blocks);
+  const capacity = (count * mostWeightWithNames) / weightIn(blocks);
+  const load = (heir: MemberId): number => knownDurable(state, env, heir);
+  const sorted = heirs.toSorted();
+  return (
+    sorted.find((heir) => load(heir) + count <= capacity) ??
+    sorted.sort((a, b) => load(a) - load(b))[0]
+  );
+}

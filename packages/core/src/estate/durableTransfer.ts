@@ -1,0 +1,48 @@
+/**
+ * Moves durable addresses between estates, together with their block.
+ *
+ * Guarantees: a block that arrives with bindings is never reserve, and an estate has each key at most once per pool.
+ */
+import { bindingsOf, nameHashOf } from './durable.ts';
+import { normalise } from './holdings.ts';
+import type { Bound, Estate, Holding } from './types.ts';
+
+/**
+ * Returns the durable addresses, if any, to copy into a holding, a grant or an outbox entry. The result then always has
+ * `durableNames`, which marks it as needing feature level 4.
+ */
+export function boundOf({ durableKeys, durableNames = '' }: Bound): Bound {
+  return durableKeys === undefined ? {} : { durableKeys, durableNames };
+}
+
+/** Returns the estate's next `durableSerial` if the block that arrives or leaves has durable addresses. */
+export function serialAfter(estate: Estate, moved: Bound): Pick<Estate, 'durableSerial'> {
+  return moved.durableKeys === undefined ? {} : { durableSerial: (estate.durableSerial ?? 0) + 1 };
+}
+
+/** Commits a holding that has durable addresses and would otherwise be reserve. */
+export function withBindingsKept(holding: Holding): Holding {
+  const mustOpen = holding.durableKeys !== undefined && holding.use === 'reserve';
+  return mustOpen ? { ...holding, use: 'committed' } : holding;
+}
+
+/** Adds a holding that was accepted or taken back, with any durable addresses that it has. */
+export function withArrival(estate: Estate, holding: Holding): Estate {
+  const arrived = withBindingsKept(withUniqueKeys(estate, holding));
+  const holdings = normalise([...estate.holdings, arrived]);
+  return { ...estate, holdings, ...serialAfter(estate, holding) };
+}
+
+/** Gives a suffix to each key that the estate already has in the pool, so that the name keeps both addresses. */
+function withUniqueKeys({ holdings }: Estate, holding: Holding): Holding {
+  if (holding.durableKeys === undefined) return holding;
+  const own = holdings.filter(({ pool }) => pool === holding.pool).flatMap(bindingsOf);
+  const taken = new Set(own.map(({ key }) => key));
+  const entries = bindingsOf(holding).map(({ key, offset }) => {
+    let unique = key;
+    for (let copy = 2; taken.has(unique); copy++) unique = `${nameHashOf(key)}-${copy}`;
+    taken.add(unique);
+    return `${unique}:${offset}`;
+  });
+  return { ...holding, durableKeys: entries.join(' ') };
+}

@@ -1,0 +1,182 @@
+/** S21: follows each durable address that a caller received, through registers and outboxes, until it is released. */
+import { addressOf } from '../../claims/agent/durableClaims.ts';
+import type { DurableBinding } from '../../estate/changes.ts';
+import { bindingsOf, countIn, durableCount, nameHashOf, namesOf } from '../../estate/durable.ts';
+import type { Estate, Holding } from '../../estate/types.ts';
+import type { Checker, Machine, World } from '../contract/index.ts';
+import { newEntries } from '../truth/index.ts';
+
+const invariant = 'S21';
+
+interface Answer extends DurableBinding {
+  /** The node whose register has the binding, in a holding or in its outbox. */
+  node: Machine;
+  /** The recipient, while the binding is in that outbox. */
+  to?: string | undefined;
+  /** The name, once a register has stored it. */
+  name?: string | undefined;
+}
+
+const answers = new WeakMap<World, Map<number, Answer>>();
+
+/** The durable allocations that callers have received and not asked to release, by address. */
+export function answersOf(cluster: World): Map<number, Answer> {
+  const known = answers.get(cluster) ?? new Map();
+  answers.set(cluster, known);
+  return known;
+}
+
+function numberOf({ space }: World, binding: DurableBinding): number {
+  return space.numberOf(binding.pool, addressOf(binding));
+}
+
+/** Records that a caller has asked this node to release an address. */
+export function noteRelease({ cluster, member }: Machine, binding: DurableBinding): void {
+  const address = numberOf(cluster, binding);
+  if (answersOf(cluster).get(address)?.node.member === member) answersOf(cluster).delete(address);
+}
+
+/** Records and checks a new answer to a caller, if the agent's `confirm` succeeds. */
+export function noteAnswer(node: Machine, binding: DurableBinding, confirm: () => boolean): void {
+  const { cluster } = node;
+  const address = numberOf(cluster, binding);
+  const other = answersOf(cluster).get(address);
+  if (other?.node.member === node.member && isSame(other, binding)) return;
+  if (isRemoved(node) || !confirm()) return;
+  const name = find(cluster.registers.of(node.member)[0]?.holdings ?? [], binding)?.name;
+  const given = { ...binding, node, name };
+  const users = cluster.nodes.filter(
+    (each) =>
+      !isRemoved(each) &&
+      each.containers.running.some(({ addresses }) => addresses.includes(address)),
+  );
+  for (const problem of [
+    other && conflict(other, node),
+    ...users.map((user) => conflict(given, user)),
+  ])
+    if (problem) cluster.violated(invariant, problem);
+  answersOf(cluster).set(address, given);
+  cluster.injected('durableAnswer');
+}
+
+function isSame(one: DurableBinding, other: DurableBinding): boolean {
+  return nameHashOf(one.key) === nameHashOf(other.key) && one.offset === other.offset;
+}
+
+function isRemoved({ cluster, member }: Machine): boolean {
+  return (
+    cluster.givenUp.members.has(member) || cluster.registers.of(member).some(({ sealed }) => sealed)
+  );
+}
+
+/** True if an operator has force-forgotten the binding's holder or recipient, which releases it. */
+function isForceForgotten({ node, to = node.member }: Answer): boolean {
+  const { members } = node.cluster.givenUp;
+  return members.has(node.member) || members.has(to);
+}
+
+/** Describes a second use of an answered address, unless a limit in safety.md allows it. */
+function conflict(given: Answer, user: Machine): string | undefined {
+  const { node, pool, block } = given;
+  const { cluster } = node;
+  if (isForceForgotten(given)) return undefined;
+  const what = `${addressOf(given)} is durable on ${node.name}, and is allocated again on ${user.name}`;
+  const isCloned = cluster.nodesOf(user.member).length > 1;
+  const wasRestored = [...cluster.wentBack.values()].some(({ store }) =>
+    store.includes(user.member),
+  );
+  const isOffline = wasRestored && user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
+  if (!isCloned && !isOffline && !isRemoved(user) && !cluster.isTainted(pool, block)) return what;
+  cluster.excuse(invariant, what);
+  return undefined;
+}
+
+type Place = Omit<Holding, 'record' | 'use'> & { readonly to?: string };
+
+/** Looks for a binding in holdings or transfers. */
+function find(
+  places: readonly Place[],
+  binding: DurableBinding,
+): Pick<Answer, 'to' | 'name'> | undefined {
+  for (const place of places.filter(({ prefix }) => prefix === binding.block)) {
+    const index = bindingsOf(place).findIndex((each) => isSame(each, binding));
+    if (index >= 0) return { to: place.to, name: namesOf(place)[index] };
+  }
+  return undefined;
+}
+
+/** Updates an answer after a change of this node's register. Returns what the change lost, if anything. */
+function follow(given: Answer, node: Machine, { holdings, outbox }: Estate): string | undefined {
+  const held = find(
+    holdings.filter(({ use }) => use !== 'reserve'),
+    given,
+  );
+  if (held && given.to === node.member) {
+    given.node = node;
+    node.cluster.injected('durableInherited');
+  }
+  if (given.node.member !== node.member) return undefined;
+  const found =
+    held ??
+    find(
+      outbox.map((entry) => ({ ...entry, ...entry.record.body })),
+      given,
+    );
+  if (found === undefined) return 'a durable address';
+  if (given.name && found.name !== given.name) return 'the name of a durable address';
+  Object.assign(given, found);
+  return undefined;
+}
+
+/** True if a key has two addresses in one pool, or an address has two keys. */
+function isAmbiguous({ holdings }: Estate): boolean {
+  const all = holdings.flatMap(bindingsOf);
+  const keys = new Set(all.map(({ pool, key }) => `${pool} ${key}`));
+  return keys.size < all.length || new Set(all.map(addressOf)).size < all.length;
+}
+
+/** The checker of the workload `durableNames`. */
+export function durableKept(): Checker {
+  const confirmed = new Set<string>();
+
+  /** Checks that a seal carries all bindings, or drops them with the operator's confirmation. */
+  function sealed(
+    { cluster, name, member }: Machine,
+    before: Estate,
+    after: Estate,
+  ): string | undefined {
+    const count = durableCount(before);
+    if (countIn(newEntries(before, after)) >= count) return undefined;
+    if (!confirmed.has(`${member} ${count}`))
+      return `${name} was forgotten without a confirmation of its ${count} durable addresses`;
+    for (const [address, { node, to }] of answersOf(cluster))
+      if (node.member === member && to === undefined) answersOf(cluster).delete(address);
+    return undefined;
+  }
+
+  return {
+    invariant,
+    says: 'a durable address stays with its name until it is released, or an operator confirms how many are lost',
+    stepped(_, input) {
+      if (input.type === 'forget') confirmed.add(`${input.member} ${input.releaseDurable}`);
+      return undefined;
+    },
+    claimed(node, address) {
+      const given = answersOf(node.cluster).get(address);
+      return given && conflict(given, node);
+    },
+    register(node, before, after) {
+      const { cluster, name } = node;
+      if (after.durableSerial !== undefined && isAmbiguous(after))
+        return `the register of ${name} binds a name or an address twice`;
+      const problem = after.sealed && before && sealed(node, before, after);
+      if (problem) return problem;
+      for (const given of answersOf(cluster).values()) {
+        const lost = follow(given, node, after);
+        if (lost && !isForceForgotten(given) && !cluster.isTainted(given.pool, given.block))
+          return `the register of ${name} lost ${lost} in ${given.block}`;
+      }
+      return undefined;
+    },
+  };
+}

@@ -1,0 +1,71 @@
+/**
+ * Decides when a leaving node may remove the durable claims from a block, so that the block can be withdrawn and
+ * granted with its bindings.
+ *
+ * Guarantee: such a block is closed, so no container can get the addresses that then look free.
+ */
+import { prefixOf } from '@hedgerow/core/address';
+import { blockState } from '@hedgerow/core/claims';
+import type { NodeState } from '@hedgerow/core/cluster';
+import type { Holding } from '@hedgerow/core/estate';
+import { type DurableBinding, isVacating } from '@hedgerow/core/internal/durable';
+import type { BlockContext, BlockRef } from './blocks.ts';
+
+/** How long the claims stay after the block has closed, for a plugin whose rename had already begun. */
+const graceMs = 2_000;
+
+interface Context extends Pick<BlockContext, 'files' | 'place'> {
+  readonly state: NodeState;
+  readonly nowMs: () => number;
+}
+
+/** The closed blocks of a leaving node that have durable addresses. */
+export class VacatedBlocks {
+  readonly #context: Context;
+  readonly #closedAtMs = new Map<string, number>();
+  readonly #vacated = new Set<string>();
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /** True while a closed block must still keep its claims. */
+  get isWaiting(): boolean {
+    return this.#closedAtMs.size > this.#vacated.size;
+  }
+
+  /** True if the binding must have no claim now. */
+  has({ pool, block: prefix }: DurableBinding): boolean {
+    return this.#vacated.has(prefix) && this.#isClosed({ pool, prefix });
+  }
+
+  /** Returns the blocks whose claims have just become removable. */
+  advance(blocks: ReadonlyMap<string, Holding>): readonly Holding[] {
+    if (!this.#context.state.isLeaving) return [];
+    const closed = new Map([...blocks].filter(([, block]) => this.#isClosed(block)));
+    for (const known of [this.#closedAtMs, this.#vacated])
+      for (const prefix of known.keys()) if (!closed.has(prefix)) known.delete(prefix);
+    const nowMs = this.#context.nowMs();
+    const due: Holding[] = [];
+    for (const [prefix, block] of closed) {
+      const closedAtMs = this.#closedAtMs.get(prefix) ?? nowMs;
+      this.#closedAtMs.set(prefix, closedAtMs);
+      if (this.#vacated.has(prefix) || nowMs - closedAtMs < graceMs) continue;
+      this.#vacated.add(prefix);
+      due.push(block);
+    }
+    return due;
+  }
+
+  /** Starts the wait again for a block whose claims are written anew. */
+  reset(prefix: string): void {
+    this.#closedAtMs.delete(prefix);
+    this.#vacated.delete(prefix);
+  }
+
+  #isClosed(block: BlockRef): boolean {
+    const { files, place, state } = this.#context;
+    if (!isVacating(state, block)) return false;
+    return blockState(files, place, block.pool, prefixOf(block.prefix)) === 'draining';
+  }
+}
