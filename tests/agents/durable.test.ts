@@ -246,11 +246,10 @@ test('an address stays through a reboot in a pool that is disabled, excludes it,
   );
 });
 
-test('forget needs the number, and the forgotten node then drops its claims', async () => {
+test('forget releases only with the right number, and the forgotten node then drops its claims', async () => {
   const rows = birch.addresses();
   const count = rows.length;
   await until('alder knows the number', () => must(alder.aboutForget('birch')).durable === count);
-  expect(await alder.orderLeave('birch')).toMatchObject(refused('durable'));
   await birch.stop();
   const forget = (releaseDurable?: number) => {
     must(alder.forget('birch', { releaseDurable }));
@@ -259,8 +258,8 @@ test('forget needs the number, and the forgotten node then drops its claims', as
       return report.state !== 'running' && report;
     });
   };
-  await until('only the number is missing', async () =>
-    (await forget()).message?.includes(`released: ${count} on birch`),
+  await until('only the number is wrong', async () =>
+    (await forget(count - 1)).message?.includes(`released: ${count} on birch`),
   );
   expect((await forget(count + 1)).state).toBe('refused');
   expect((await forget(count)).state).toBe('done');
@@ -281,10 +280,10 @@ test('forget needs the number, and the forgotten node then drops its claims', as
   );
 });
 
-test('leave needs the number', async () => {
+test('leave releases only with the right number', async () => {
   const request = { name: 'peer', pools: ['lan'], waitMs };
   must(await cedar.allocateDurable(request));
-  expect(cedar.leave()).toMatchObject(refused('durable'));
+  expect(cedar.leave({ releaseDurable: 2 })).toMatchObject(refused('durable'));
   must(cedar.leave({ releaseDurable: 1 }));
   expect(await cedar.allocateDurable({ ...request, name: 'late' })).toMatchObject(
     refused('leaving'),

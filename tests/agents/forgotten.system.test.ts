@@ -173,8 +173,8 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     expect((await victim.cli('events')).stdout).toContain(`${peer?.address} of peer`);
     expect((await victim.cli(...request)).code).toBe(1);
     const forget = ['forget', member, '--yes', '--now'];
-    await until('only the number is missing', async () =>
-      (await first.cli(...forget)).stderr.includes('--release-durable 1'),
+    await until('only the number is wrong', async () =>
+      (await first.cli(...forget, '--release-durable', '2')).stderr.includes('--release-durable 1'),
     );
     await first.json(...forget, '--release-durable', '1');
     expect(await until('the address is free', () => victim.json(...request))).toEqual([peer]);

@@ -257,7 +257,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
       [alder, 'because this is its last node'],
     ] as const) {
       await until('a durable address is stored', () => host.sh('hedgerow addr add peer'));
-      for (const flag of ['', '--release-durable 2'])
+      for (const flag of ['--release-durable 2', ...(host === alder ? [''] : [])])
         expect(await refusal(host, `hedgerow down --yes ${flag}`)).toContain('--release-durable 1');
       await host.sh('docker network inspect hedgerow');
       expect(await host.sh('hedgerow down --yes --release-durable 1')).toContain(outcome);

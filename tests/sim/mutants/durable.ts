@@ -8,6 +8,10 @@ function killedBy(test: string, ...parts: Parameters<typeof mutant>): Mutant {
   return { ...mutant(...parts), test: [`${agent}/testing/durable.test.ts`, test] };
 }
 
+function inInheritance(test: string, ...parts: Parameters<typeof mutant>): Mutant {
+  return { ...mutant(...parts), test: [`${agent}/testing/durableInheritance.test.ts`, test] };
+}
+
 export const durable: readonly Mutant[] = [
   killedBy(
     'opens offline blocks',
@@ -72,5 +76,93 @@ export const durable: readonly Mutant[] = [
     'cluster/members/announce.ts',
     'durableNews(turn)',
     'undefined',
+  ),
+  inInheritance(
+    'after its hold-down',
+    'durableNotSealed',
+    'a seal drops the bindings that it should carry',
+    'estate/recovery.ts',
+    '...(keepsDurable && boundOf(holding)),',
+    '',
+  ),
+  inInheritance(
+    'after its hold-down',
+    'durableRestedToReserve',
+    'a hold-down of a block with bindings ends in the reserve',
+    'estate/change.ts',
+    'withBindingsKept(part)',
+    'part',
+  ),
+  inInheritance(
+    'after its hold-down',
+    'durableNamesDropped',
+    'a transfer carries only the hashes of names',
+    'estate/durableTransfer.ts',
+    '{ durableKeys, durableNames };',
+    "{ durableKeys, durableNames: '' };",
+  ),
+  inInheritance(
+    'forget --now',
+    'durableArrivesAsReserve',
+    'a block with bindings is accepted as reserve',
+    'estate/durableTransfer.ts',
+    'withBindingsKept(withUniqueKeys(estate, holding))',
+    'withUniqueKeys(estate, holding)',
+  ),
+  inInheritance(
+    'forget --now',
+    'durableKeyTwice',
+    'an heir stores one key for two addresses',
+    'estate/durableTransfer.ts',
+    'taken.has(unique)',
+    'false',
+  ),
+  inInheritance(
+    'containers in the block',
+    'durableNotSent',
+    'a grant message omits the bindings',
+    'cluster/exchange/outbox.ts',
+    '...boundOf(entry),',
+    '',
+  ),
+  inInheritance(
+    'vacated block',
+    'durableReopenedBare',
+    'a closed block opens again without its durable claims',
+    '../../node-agent/src/rundir/keeper.ts',
+    'context.restore?.(block) === false',
+    'false',
+  ),
+  inInheritance(
+    'takes them back',
+    'durableNotTakenBack',
+    'a take-back drops the bindings',
+    'estate/recovery.ts',
+    '...boundOf(entry),',
+    '',
+  ),
+  inInheritance(
+    'both ends',
+    'durableNotPassedOn',
+    'a sealed donor passes a block on without its bindings',
+    'estate/recovery.ts',
+    ', ...boundOf(taken)',
+    '',
+  ),
+  inInheritance(
+    'counts a transfer',
+    'durableTransferUncounted',
+    'a force-forget ignores bindings in an outbox',
+    'cluster/guarding/durable.ts',
+    'countIn(transfers)',
+    '0',
+  ),
+  inInheritance(
+    'all members are upgraded',
+    'durableNamedEarly',
+    'names enter a register that an older guardian must read',
+    'cluster/members/durable.ts',
+    'levels.of(each) >= inheritanceLevel',
+    'true',
   ),
 ];

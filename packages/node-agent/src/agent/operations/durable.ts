@@ -274,6 +274,9 @@ async function claimMissing(
     const held = checkHeld(parts, slot, name);
     if (!held.ok) return held;
     if (parts.durable.bound.has(id)) continue;
+    // The slot is outdated if the name gained or lost an inherited address while this call waited.
+    if (key !== durableKey(name) || withInherited(parts, slot).id !== id)
+      return refuse('unconfirmed', unconfirmed);
     // Wait for all members to announce the required feature level. One that has just joined does so in a moment.
     await until(() => checkLevel(parts, durableLevel, '').ok);
     const allowed = checkRoom(parts, 1);

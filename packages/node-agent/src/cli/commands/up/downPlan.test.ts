@@ -62,6 +62,14 @@ it('needs the exact number of durable addresses', async () => {
   );
 });
 
+it('passes durable addresses on, except with --force or a number', async () => {
+  host.state.durable = 2;
+  host.state.keepsDurable = true;
+  expect(linesOf(await downPlan(host, {})).join()).toContain('pass 2 durable addresses to');
+  for (const request of [{ force: true }, { releaseDurable: 1 }])
+    expect(refusalOf(await downPlan(host, request))).toContain('--release-durable 2');
+});
+
 it('neither leaves nor asks about durable addresses on a forgotten node', async () => {
   host.state.durable = 2;
   host.state.member &&= { ...host.state.member, end: 'forgotten' };

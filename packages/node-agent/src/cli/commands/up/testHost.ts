@@ -44,6 +44,7 @@ class State {
   pools: readonly Pool[] = [];
   peers = 0;
   durable = 0;
+  keepsDurable = false;
   /** The options that the running agent read at its start. */
   agent: { readonly options: string } | undefined;
   savedRules = '-A PREROUTING -j DOCKER\n-A FORWARD -j DOCKER-USER';
@@ -88,6 +89,7 @@ export class FakeHost implements Host {
     clusterId: async () => this.ask(member.network),
     peerCount: async () => this.state.agent && this.state.peers,
     durableCount: async () => this.state.durable,
+    keepsDurable: async () => this.state.keepsDurable,
     containers: async () => this.state.containers,
     found: async (pools) => this.admit('found', pools, 0),
     join: async () => this.admit('join', ['default=10.50.0.0/16'], 2),
