@@ -134,7 +134,7 @@ it('restores the claims before a vacated block opens again', () => {
   leave();
   wait(4_000);
   expect(used()).toBe(0);
-  run.reopen(pool, prefix);
+  run.aim('reopen', pool, prefix);
   expect(used()).toBe(2);
 });
 
@@ -147,8 +147,10 @@ it('takes them back from a recipient that is forgotten', () => {
 });
 
 it('keeps them if both ends of a transfer are forgotten', () => {
-  const { nodes, owner, heir, third, until, forget, interruptTransfer } = stage(5);
+  const { nodes, owner, heir, third, wait, until, forget, interruptTransfer } = stage(6);
   interruptTransfer();
+  // The others replace the dead heir as a guardian, so that they survive the second loss.
+  wait(90_000);
   forget(owner, third);
   forget(heir, third);
   until(() => nodes.flatMap(namesOn).join() === 'a,b');
@@ -167,14 +169,15 @@ it('counts a transfer in a force-forget of its recipient', () => {
 });
 
 it('stores names only once all members are upgraded, and then needs that level', () => {
-  const { nodes, owner, wait } = stage(3, { featureLevels: [3] });
+  const { nodes, owner, wait, until } = stage(3, { featureLevels: [3] });
   for (const node of nodes) {
     expect(namesOn(owner)).toEqual([]);
     expect(owner.replica?.levels?.needed).toBe(3);
     node.crash('upgrade', false);
     node.featureLevel = featureLevel;
     node.start();
-    wait(20_000);
+    until(() => node.state?.booted === true);
+    wait(5_000);
   }
   expect(namesOn(owner)).toEqual(['a', 'b']);
   expect(durableCount(estateOf(owner))).toBe(2);

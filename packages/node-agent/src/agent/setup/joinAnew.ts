@@ -154,7 +154,7 @@ export function liveHolders({
   if (typeof found === 'string')
     return [{ name: `unknown containers (cannot read ${place.boot}: ${found})` }];
   return found.flatMap(({ attachment, claims }) => {
-    // Durable allocations do not count as running containers. They end when the operator forgets their member.
+    // Durable allocations do not count as running containers. They stay with their member until it is forgotten.
     if (attachment.network === durableNetwork) return [];
     const mayLive = claims.some(
       ({ record }) =>

@@ -40,8 +40,20 @@ const maxRows = 8;
 const offlineRisk =
   'A node with --offline-blocks (the default of "hedgerow up") also allocates after a reboot, without reaching any member, and can duplicate addresses: make sure that it cannot boot again.';
 
+function durableLines({ durable, keepsDurable }: ForgetReport, released?: number): string[] {
+  if (!durable) return [];
+  const addresses = plural(durable, 'durable address');
+  return keepsDurable && !released
+    ? [`The new owner of its space keeps its ${addresses} allocated.`]
+    : [`This releases its ${addresses}.`];
+}
+
 /** What will happen when this member is forgotten. */
-export function forgetPlanText(report: ForgetReport, now: boolean): string {
+export function forgetPlanText(
+  report: ForgetReport,
+  now: boolean,
+  releaseDurable?: number,
+): string {
   const { owned } = report;
   const heard = heardText(report);
   const rows = owned.slice(0, maxRows).map((each) => {
@@ -53,7 +65,7 @@ export function forgetPlanText(report: ForgetReport, now: boolean): string {
     owned.length === 0 ? 'This node knows of no address space that it owns.' : 'It owns:',
     ...rows,
     ...(more > 0 ? [`  and ${plural(more, 'more prefix')}`] : []),
-    ...(report.durable ? [`This releases its ${plural(report.durable, 'durable address')}.`] : []),
+    ...durableLines(report, releaseDurable),
     `All its space passes permanently to this node or to one of its guardians. ${restText(report, now)}`,
     'Power it off first: if it still runs, new containers will get the same addresses as its containers.',
     offlineRisk,
@@ -144,7 +156,7 @@ interface Flags {
 /** The flag with which commands that remove a member confirm the release of its durable allocations. */
 export const durableFlag = [
   '--release-durable <count>',
-  'confirm that this many durable addresses are released',
+  'release this many durable addresses instead of passing them to another node',
 ] as const;
 
 /** The value of `durableFlag`. Code: `usage`. */
@@ -208,7 +220,7 @@ const forget: CommandSpec = {
       io.err(
         unsafe
           ? unsafePlanText(plans.value, isNow, await remainingText(context, plans.value))
-          : forgetPlanText(first, isNow),
+          : forgetPlanText(first, isNow, durable.value.releaseDurable),
       );
       const meant = yes ? ok(undefined) : await confirm(io, plans.value.map(nameOrId).join(' '));
       if (!meant.ok) return meant;
