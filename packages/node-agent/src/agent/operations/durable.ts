@@ -152,7 +152,7 @@ async function allocate(call: Call, request: DurableRequest): Outcome {
     const claimed = await claimMissing(call, slots, request);
     if (!claimed.ok) return claimed;
     for (const binding of claimed.value) durable.change('bindDurable', binding);
-    if (request.adopt) forgetMachines(call, slots.value);
+    if (request.adopt) forgetMachines(call, slots);
     if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmed);
     const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []);
     if (bindings.length < ids.length || !knowsDurable(shell.state))
