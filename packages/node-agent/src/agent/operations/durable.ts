@@ -126,9 +126,13 @@ export function durableMethods({ parts, ending }: Binding, tasks: Callees): Dura
     async findDurable(query = {}) {
       const all = await run(list, query);
       if (!all.ok) return all;
+      // An heir may know a name only by its key.
+      const key = query.name === undefined ? '' : durableKey(query.name);
+      const hasKey = (pool: string, address: string): boolean =>
+        parts.durable.boundTo({ key, pool }).map(addressOf).includes(address);
       const allocations = all.value.filter(
         ({ name, pool, address }) =>
-          name === (query.name ?? name) &&
+          (name === (query.name ?? name) || (name === undefined && hasKey(pool, address))) &&
           address === (query.address ?? address) &&
           (query.pools?.includes(pool) ?? true),
       );
