@@ -16,6 +16,7 @@ const options = {
   claims: { type: 'boolean', default: false },
   main: { type: 'boolean', default: false },
   night: { type: 'boolean', default: false },
+  'name-log': { type: 'boolean', default: false },
   trace: { type: 'boolean', default: false },
   help: { type: 'boolean', default: false },
 } as const;
@@ -36,6 +37,7 @@ export interface Arguments {
   readonly script: Script | undefined;
   readonly claims: boolean;
   readonly main: boolean;
+  readonly 'name-log': boolean;
   readonly trace: boolean;
   readonly help: boolean;
 }
@@ -75,6 +77,18 @@ export function readArguments(args: readonly string[]): Arguments {
 const overridden: Readonly<Record<string, readonly string[]>> = {
   main: ['nodes', 'hours', 'faults'],
   night: ['nodes', 'hours', 'faults'],
+  'name-log': [
+    'nodes',
+    'hours',
+    'steps',
+    'faults',
+    'shrink',
+    'checkpoints',
+    'replay',
+    'claims',
+    'main',
+    'night',
+  ],
   replay: ['seed', 'nodes', 'hours', 'steps', 'faults', 'for', 'shrink'],
 };
 

@@ -15,6 +15,7 @@ import { guardians } from './guardians.ts';
 import { handover } from './handover.ts';
 import { inheriting } from './inheriting.ts';
 import { limits } from './limits.ts';
+import { nameLog } from './nameLog.ts';
 import { names } from './names.ts';
 import { offline } from './offline.ts';
 import { ordering } from './ordering.ts';
@@ -56,6 +57,7 @@ export const mutants: readonly Mutant[] = [
   ...bursts,
   ...limits,
   ...names,
+  ...nameLog,
   ...handover,
   ...zones,
   ...durable,

@@ -45,7 +45,8 @@ export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] |
   const absent = voters.filter((voter) => isAbsent(replica, leader, voter));
   const options = lost.map(without);
   if (voters.length > maxVoters) {
-    options.push(...[...leaving, ...absent, ...voters.toReversed()].map(without));
+    const unreachable = voters.filter((voter) => !isReachable(replica, voter));
+    options.push(...[...leaving, ...unreachable, ...voters.toReversed()].map(without));
   } else {
     const hasVacancy = voters.length - leaving.length - absent.length < maxVoters;
     if (hasVacancy) options.push(...spares(replica).map((spare) => [...voters, spare]));

@@ -1,0 +1,110 @@
+// The voting rules of one replica, whose peers the tests play. tests/sim/nameLog runs whole clusters.
+import { expect, it } from 'vitest';
+import type { Body, Header, Message } from './messages.ts';
+import { NameLog } from './nameLog.ts';
+import type { Entry } from './rows.ts';
+import { NameLogLoader } from './storage.ts';
+import { decodeMessage, encodeMessage } from './wire.ts';
+
+const members = ['a', 'b', 'c', 'd', 'e'];
+const at = { index: 1, author: 'first' };
+const header = { store: 'disk', term: 6, at, isLeaving: false, hasLeader: false };
+const entryBy = (author: string): Entry => ({ index: 2, author, rows: [] });
+
+/** Replica `a` of five voters, in term 5. */
+function replica(): NameLog {
+  const loader = new NameLogLoader();
+  const voters = members.map((member) => ({ member, store: 'disk' }));
+  loader.add('head', JSON.stringify({ term: 5, at, generation: 0 }));
+  loader.add('0 voters', JSON.stringify({ kind: 'voters', voters, index: 1 }));
+  const view = {
+    members,
+    departure: () => undefined,
+    pools: new Map(),
+    isCreatorGone: false,
+    isLeaving: false,
+  };
+  const log = new NameLog({ member: 'a', store: 'disk', start: 'A' }, loader, view, 0);
+  log.flush(0);
+  return log;
+}
+
+/** Delivers a message, completes the writes, and returns the replies. */
+function tell(log: NameLog, from: string, message: Body & Partial<Header>): readonly Message[] {
+  log.receive(from, encodeMessage({ ...header, ...message }), 0);
+  const replies: Message[] = [];
+  for (;;) {
+    const { sends, writes } = log.flush(0);
+    for (const { to, bytes } of sends)
+      if (to === from) replies.push(decodeMessage(bytes) as Message);
+    if (writes.size === 0) return replies;
+    log.stored();
+  }
+}
+
+function candidate(): NameLog {
+  const log = replica();
+  tell(log, 'b', { type: 'state', term: 5 });
+  expect(tell(log, 'c', { type: 'state', term: 5 })).toMatchObject([{ type: 'prepare', term: 6 }]);
+  return log;
+}
+
+const refused = [{ type: 'state' }];
+const promised = [{ type: 'promise' }];
+
+it('does not vote in a lower term', () => {
+  const lead = { type: 'lead', entry: entryBy('b') } as const;
+  expect(tell(replica(), 'b', { ...lead, term: 4 })).toMatchObject(refused);
+  expect(tell(replica(), 'b', { ...lead, term: 5 })).toMatchObject([{ type: 'vote' }]);
+});
+
+it('sends a vote only once it is stored', () => {
+  const log = replica();
+  log.receive('b', encodeMessage({ ...header, type: 'lead', entry: entryBy('b') }), 0);
+  expect([...log.flush(0).sends, ...log.flush(0).sends]).toEqual([]);
+  log.stored();
+  expect(log.flush(0).sends.map(({ bytes }) => decodeMessage(bytes)?.type)).toEqual(['vote']);
+});
+
+it('refuses a candidate that lacks a decided entry', () => {
+  const behind = { index: 0, author: '' };
+  expect(tell(replica(), 'b', { type: 'prepare', start: 'B', at: behind })).toMatchObject(refused);
+});
+
+it('promises one candidate per term, and tells clones apart', () => {
+  const log = replica();
+  expect(tell(log, 'b', { type: 'prepare', start: 'B' })).toMatchObject(promised);
+  expect(tell(log, 'b', { type: 'prepare', start: 'clone' })).toMatchObject(refused);
+  expect(tell(log, 'b', { type: 'prepare', start: 'B' })).toMatchObject(promised);
+});
+
+it('refuses a census that omits a member', () => {
+  const prepare = { type: 'prepare', start: 'B' } as const;
+  expect(tell(replica(), 'b', { ...prepare, census: ['a', 'b'] })).toMatchObject(refused);
+  expect(tell(replica(), 'b', { ...prepare, census: members })).toMatchObject(promised);
+});
+
+it('first proposes the vote with the highest term', () => {
+  const log = candidate();
+  const promise = { type: 'promise', start: 'A' } as const;
+  tell(log, 'b', { ...promise, accepted: { term: 3, entry: entryBy('old') } });
+  const [first] = tell(log, 'c', { ...promise, accepted: { term: 4, entry: entryBy('new') } });
+  expect(first).toMatchObject({ type: 'lead', entry: entryBy('new') });
+});
+
+it('does not count a promise from another database', () => {
+  const log = candidate();
+  tell(log, 'd', { type: 'promise', start: 'A', store: 'empty' });
+  tell(log, 'b', { type: 'promise', start: 'A' });
+  expect(log.status(0).leader).toBeUndefined();
+  tell(log, 'c', { type: 'promise', start: 'A' });
+  expect(log.status(0).leader).toBe('a');
+});
+
+it('drops invalid messages, and those of non-members', () => {
+  const log = replica();
+  log.receive('b', Uint8Array.of(255, 1), 0);
+  const rows = [{ kind: 'bound', pool: 'vpn', address: 'FD00::1', name: 'x' }] as const;
+  expect(tell(log, 'b', { type: 'lead', entry: { ...entryBy('b'), rows } })).toEqual([]);
+  expect(tell(log, 'z', { type: 'prepare', start: 'Z' })).toEqual([]);
+});

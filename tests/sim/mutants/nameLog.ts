@@ -1,0 +1,157 @@
+// Mutants of the name log. Its own simulation kills them, by random runs or by a scripted situation, or a unit test does.
+import { type Mutant, mutant } from './types.ts';
+
+const tests = '../../../tests/sim/nameLog';
+type Parts = Parameters<typeof mutant>;
+
+function bySeeds(...parts: Parts): Mutant {
+  return { ...mutant(...parts), test: [`${tests}/simulate.test.ts`, 'keeps its invariants'] };
+}
+
+function bySituation(test: string, ...parts: Parts): Mutant {
+  return { ...mutant(...parts), test: [`${tests}/situations.test.ts`, test] };
+}
+
+function byRule(test: string, ...parts: Parts): Mutant {
+  return { ...mutant(...parts), test: ['nameLog/nameLog.test.ts', test] };
+}
+
+export const nameLog: readonly Mutant[] = [
+  bySeeds(
+    'logLocalRead',
+    'a read is answered without a quorum',
+    'nameLog/nameLog.ts',
+    'if (problem === undefined)',
+    "if (command.type === 'read') replica.answers.push({ call, outcome: { ok: true, value: [] } }); else if (problem === undefined)",
+  ),
+  bySeeds(
+    'logAppliedTwice',
+    'a repeated batch is applied again',
+    'nameLog/leading.ts',
+    'mayBeApplied(replica, batch) ||',
+    '',
+  ),
+  bySeeds(
+    'logInheritsNothing',
+    'a new leader ignores the votes in its promises',
+    'nameLog/election.ts',
+    'role.promises.set(from, message.accepted)',
+    'role.promises.set(from, undefined)',
+  ),
+  bySeeds(
+    'logHalfIsMajority',
+    'half of the voters count as a majority',
+    'nameLog/voters.ts',
+    '* 2 > voters.length',
+    '* 2 >= Math.max(1, voters.length)',
+  ),
+  byRule(
+    'only once it is stored',
+    'logVotesUnstored',
+    'a vote is sent before it is on disk',
+    'nameLog/voting.ts',
+    'sendWhenStored(replica, following.member,',
+    'send(replica, [following.member],',
+  ),
+  bySituation(
+    'absent voter',
+    'logKeepsAbsent',
+    'the spare member is removed instead of the absent voter',
+    'nameLog/voters.ts',
+    '...unreachable,',
+    '',
+  ),
+  bySeeds(
+    'logTakenIgnored',
+    'a requested address is bound although it has a name',
+    'nameLog/execute.ts',
+    'if (holder === undefined) return',
+    'return',
+  ),
+  bySeeds(
+    'logNameIgnored',
+    'a name that has an address gets another',
+    'nameLog/execute.ts',
+    'existing(draft, request) ??',
+    '',
+  ),
+  bySituation(
+    'only member',
+    'logLeavesEarly',
+    'a voter leaves before it is replaced',
+    'nameLog/status.ts',
+    '&& !votes && areVotersInformed(replica)',
+    '',
+  ),
+  bySeeds(
+    'logChunkSkipped',
+    'a snapshot omits the first row of each chunk',
+    'nameLog/catchUp.ts',
+    'for (const row of rows) storage',
+    'for (const row of rows.slice(1)) storage',
+  ),
+  bySituation(
+    'may have lost',
+    'logSilentLoss',
+    'a census hides that it may have lost allocations',
+    'nameLog/census.ts',
+    'if (mayHaveLost)',
+    'if (false)',
+  ),
+  bySituation(
+    'restored disk has forked',
+    'logSilentFork',
+    'a replica discards a conflicting history silently',
+    'nameLog/catchUp.ts',
+    '{ hasForked: true }',
+    '{}',
+  ),
+  byRule(
+    'lower term',
+    'logOldTerm',
+    'a replica votes for a deposed leader',
+    'nameLog/step.ts',
+    'message.term < storage.head.term',
+    'false',
+  ),
+  byRule(
+    'lacks a decided entry',
+    'logPromisesLaggard',
+    'a candidate that lags gets a promise',
+    'nameLog/election.ts',
+    'isBehind || ',
+    '',
+  ),
+  byRule(
+    'one candidate per term',
+    'logPromisesTwice',
+    'two candidates get a promise for one term',
+    'nameLog/election.ts',
+    'hasRival || ',
+    '',
+  ),
+  byRule(
+    'omits a member',
+    'logPartialCensus',
+    'a census may omit a member',
+    'nameLog/election.ts',
+    '!agreesOnMembers(replica, census)',
+    'false',
+  ),
+  byRule(
+    'highest term',
+    'logInheritsOldest',
+    'a new leader proposes the vote with the lowest term',
+    'nameLog/election.ts',
+    'b.term - a.term',
+    'a.term - b.term',
+  ),
+  byRule(
+    'another database',
+    'logEmptyDiskVotes',
+    'a member with a new database counts as its former voter',
+    'nameLog/voters.ts',
+    ' && voter.store === store',
+    '',
+  ),
+];

@@ -1,0 +1,111 @@
+// What happens to the simulated cluster. Each fault returns whether it struck.
+import type { Checker } from './checker.ts';
+import type { Machine } from './machine.ts';
+import type { World } from './world.ts';
+
+/** What the faults of one run share. */
+export interface Stage {
+  readonly world: World;
+  readonly checker: Checker;
+  /** The last member that was destroyed, wiped or revoked, until the voters have replaced it. */
+  casualty?: string | undefined;
+}
+
+type Fault = (stage: Stage, victim: Machine) => boolean;
+
+export const faults: Readonly<Record<string, Fault>> = {
+  crash({ world }, victim) {
+    restart(world, victim);
+    return true;
+  },
+  powerCut({ world }) {
+    for (const machine of world.machines) restart(world, machine);
+    return true;
+  },
+  pause({ world }, victim) {
+    victim.pausedUntilMs = world.nowMs + world.random.scaled(500, 8000);
+    return true;
+  },
+  diskFull({ world }, victim) {
+    victim.diskFullUntilMs = world.nowMs + world.random.scaled(500, 8000);
+    return true;
+  },
+  partition({ world }, victim) {
+    world.cuts.clear();
+    world.isolate(victim, ...world.machines.filter(() => world.random.chance(0.2)));
+    return true;
+  },
+  oneWayCut({ world }, victim) {
+    world.cuts.add(`${victim.member} ${world.pick(world.machines).member}`);
+    return true;
+  },
+  join({ world }) {
+    if (world.machines.length >= 7) return false;
+    world.join();
+    return true;
+  },
+  leave({ world, casualty }, victim) {
+    const staying = world.machines.filter((each) => !each.isLeaving && each !== victim);
+    if (victim.member === casualty || staying.every(({ member }) => member === casualty))
+      return false;
+    victim.leave();
+    return true;
+  },
+  forget(stage, victim) {
+    if (!claimCasualty(stage, victim)) return false;
+    const { world } = stage;
+    world.destroy(victim);
+    world.after(world.random.scaled(100, 8000), () => world.announce(victim.member, 'gone'));
+    return true;
+  },
+  revoke(stage, victim) {
+    if (!claimCasualty(stage, victim)) return false;
+    const { world } = stage;
+    world.announce(victim.member, 'gone');
+    world.after(8000, () => world.destroy(victim));
+    return true;
+  },
+  wipe(stage, victim) {
+    if (!claimCasualty(stage, victim)) return false;
+    victim.wipe();
+    return true;
+  },
+  forceForget({ world, checker, casualty }) {
+    const survivor = world.pick(world.machines);
+    if (checker.isLossPossible || casualty || survivor.isLeaving) return false;
+    const lost = world.machines.filter((each) => each !== survivor && world.random.chance(0.8));
+    for (const machine of lost) world.destroy(machine);
+    for (const { member } of lost) world.announce(member, 'forced');
+    checker.isLossPossible = lost.length > 0;
+    return checker.isLossPossible;
+  },
+};
+
+function restart(world: World, machine: Machine): void {
+  machine.crash();
+  world.after(world.random.scaled(10, 8000), () => {
+    if (world.machines.includes(machine)) machine.start();
+  });
+}
+
+/** The log promises to survive the permanent loss of one voter at a time, if it has at least two. */
+function claimCasualty(stage: Stage, victim: Machine): boolean {
+  const { world, checker } = stage;
+  if (checker.isLossPossible || stage.casualty || !hasSettledVoters(world)) return false;
+  stage.casualty = victim.member;
+  const check = (): void => {
+    if (hasSettledVoters(world)) stage.casualty = undefined;
+    else world.after(500, check);
+  };
+  world.after(9000, check);
+  return true;
+}
+
+function hasSettledVoters({ machines }: World): boolean {
+  const exists = (voter: string): boolean => machines.some(({ member }) => member === voter);
+  return machines.every((machine) => {
+    const status = machine.status();
+    if (machine.isLeaving || !status?.hasJoined) return false;
+    return status.index > 2 && status.voters.length > 1 && status.voters.every(exists);
+  });
+}

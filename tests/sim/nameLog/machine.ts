@@ -1,0 +1,170 @@
+// One simulated node: it runs a replica as the agent does, on a disk whose write in flight may or may not survive a crash.
+import {
+  type NameCommand,
+  NameLog,
+  NameLogLoader,
+  type NameLogOutput,
+  type NameLogStatus,
+  type NameLogView,
+  type NameOutcome,
+} from '@hedgerow/core/internal/nameLog';
+import type { World } from './world.ts';
+
+/** A call without an answer was either never sent, or may still take effect. */
+export type CallResult = NameOutcome | 'unsent' | 'unconfirmed';
+
+export class Machine {
+  readonly member: string;
+  store: string;
+  disk = new Map<string, string>();
+  log: NameLog | undefined;
+  isLeaving = false;
+  pausedUntilMs = 0;
+  diskFullUntilMs = 0;
+  readonly #world: World;
+  readonly #callers = new Map<number, (result: CallResult) => void>();
+  #known: number;
+  #writing: NameLogOutput['writes'] | undefined;
+  #isFlushDue = false;
+
+  constructor(world: World, member: string) {
+    this.#world = world;
+    this.member = member;
+    this.store = world.newId();
+    this.#known = world.membership.length;
+    this.start();
+  }
+
+  start(): void {
+    if (this.log) return;
+    const world = this.#world;
+    const loader = new NameLogLoader();
+    for (const key of [...this.disk.keys()].sort()) loader.add(key, this.disk.get(key) as string);
+    const self = { member: this.member, store: this.store, start: world.newId() };
+    this.log = new NameLog(self, loader, this.#view(), world.nowMs, world.sizes);
+    this.#isFlushDue = false;
+    this.#tick();
+  }
+
+  crash(): void {
+    if (this.#world.nowMs >= this.diskFullUntilMs && this.#world.random.chance(0.5)) this.#write();
+    this.#writing = undefined;
+    this.log = undefined;
+    for (const call of this.#callers.keys()) this.#answer(call, 'unconfirmed');
+  }
+
+  /** Restarts with the same key and a new, empty database. */
+  wipe(): void {
+    this.crash();
+    this.disk = new Map();
+    this.store = this.#world.newId();
+    this.start();
+  }
+
+  leave(): void {
+    this.isLeaving = true;
+    this.log?.setView(this.#view());
+  }
+
+  /** Learns this many changes of the membership. A revoked machine learns nothing more, and keeps running. */
+  learn(length: number): void {
+    if (new Map(this.#world.membership).get(this.member) !== 'member') return;
+    this.#known = Math.max(this.#known, length);
+    this.log?.setView(this.#view());
+  }
+
+  status(): NameLogStatus | undefined {
+    return this.log?.status(this.#world.nowMs);
+  }
+
+  call(command: NameCommand, timeoutMs: number, done: (result: CallResult) => void): void {
+    if (this.log === undefined) return done('unsent');
+    const call = this.log.call(command);
+    this.#callers.set(call, done);
+    this.#flushSoon();
+    this.#later(timeoutMs, (log) => {
+      if (this.#callers.has(call)) this.#answer(call, log.cancel(call) ? 'unconfirmed' : 'unsent');
+    });
+  }
+
+  /** A message may outlive its sender's process, but not the replacement of its sender's database. */
+  receive(from: Machine, store: string, bytes: Uint8Array): void {
+    this.#later(1, (log) => {
+      if (from.store === store) log.receive(from.member, bytes, this.#world.nowMs);
+      this.#flushSoon();
+    });
+  }
+
+  #view(): NameLogView {
+    const standings = new Map(this.#world.membership.slice(0, this.#known));
+    return {
+      members: [...standings.keys()].filter((member) => standings.get(member) === 'member'),
+      departure(member) {
+        const standing = standings.get(member);
+        return standing === 'member' ? undefined : standing;
+      },
+      pools: this.#world.pools,
+      isCreatorGone: [...standings.values()][0] !== 'member',
+      isLeaving: this.isLeaving,
+    };
+  }
+
+  /** Runs an action in the current process, after any pause. */
+  #later(delayMs: number, action: (log: NameLog) => void): void {
+    const { log } = this;
+    this.#world.after(delayMs, () => {
+      if (log === undefined || log !== this.log) return;
+      const pauseMs = this.pausedUntilMs - this.#world.nowMs;
+      if (pauseMs > 0) this.#later(pauseMs, action);
+      else action(log);
+    });
+  }
+
+  #tick(): void {
+    this.#flushSoon();
+    this.#later(100, () => this.#tick());
+  }
+
+  #flushSoon(): void {
+    if (!this.#isFlushDue) this.#later(1, (log) => this.#flush(log));
+    this.#isFlushDue = true;
+  }
+
+  #flush(log: NameLog): void {
+    const world = this.#world;
+    this.#isFlushDue = false;
+    const output = log.flush(world.nowMs);
+    world.observe(this, output);
+    for (const { to, bytes } of output.sends) world.transmit(this, to, bytes);
+    for (const { call, outcome } of output.answers) this.#answer(call, outcome);
+    if (output.writes.size > 0) this.#startWrite(output.writes);
+    if (this.isLeaving && this.status()?.mayLeave) {
+      world.destroy(this);
+      world.announce(this.member, 'gone');
+    }
+  }
+
+  #startWrite(writes: NameLogOutput['writes']): void {
+    const { random, rates, nowMs } = this.#world;
+    this.#writing = writes;
+    const takesMs = random.scaled(1, random.chance(rates.slowDisk) ? 1500 : 10);
+    this.#later(Math.max(takesMs, this.diskFullUntilMs - nowMs), (log) => {
+      this.#write();
+      log.stored();
+      this.#flushSoon();
+    });
+  }
+
+  #write(): void {
+    for (const [key, value] of this.#writing ?? []) {
+      if (value === undefined) this.disk.delete(key);
+      else this.disk.set(key, value);
+    }
+    this.#writing = undefined;
+  }
+
+  #answer(call: number, result: CallResult): void {
+    this.#callers.get(call)?.(result);
+    this.#callers.delete(call);
+  }
+}

@@ -1,0 +1,6 @@
+import { expect, it } from 'vitest';
+import { simulateNameLog } from './simulate.ts';
+
+it.each(Array.from({ length: 300 }, (_, at) => 5000 + at))('seed %i of the name log', (seed) => {
+  expect(simulateNameLog(seed).violation).toBeUndefined();
+});
