@@ -8,7 +8,26 @@ import {
   type NameLogView,
   type NameOutcome,
 } from '@hedgerow/core/internal/nameLog';
-import type { World } from './world.ts';
+import type { Sizes } from '../../../packages/core/src/nameLog/limits.ts';
+import type { Random } from '../../../packages/core/src/testing/chance/random.ts';
+
+export type Standing = 'member' | 'gone' | 'forced';
+
+/** What a machine uses of its world. */
+interface World {
+  readonly nowMs: number;
+  readonly random: Random;
+  readonly sizes: Sizes;
+  readonly pools: NameLogView['pools'];
+  readonly membership: readonly [member: string, standing: Standing][];
+  readonly rates: { readonly slowDisk: number };
+  newId(): string;
+  after(delayMs: number, action: () => void): void;
+  observe(machine: Machine, output: NameLogOutput): void;
+  transmit(from: Machine, to: string, bytes: Uint8Array): void;
+  destroy(machine: Machine): void;
+  announce(member: string, standing: Standing): void;
+}
 
 /** A call without an answer was either never sent, or may still take effect. */
 export type CallResult = NameOutcome | 'unsent' | 'unconfirmed';

@@ -4,9 +4,7 @@ import type { NameCommand, NameLogOutput, NameOutcome } from '@hedgerow/core/int
 import { defaultSizes, type Sizes } from '../../../packages/core/src/nameLog/limits.ts';
 import type { Pool } from '../../../packages/core/src/pool/types.ts';
 import { Random } from '../../../packages/core/src/testing/chance/random.ts';
-import { Machine } from './machine.ts';
-
-type Standing = 'member' | 'gone' | 'forced';
+import { Machine, type Standing } from './machine.ts';
 
 /** The settings of pools by name. Each defaults to the pool `vpn`, 10.0.0.0/28. */
 export function poolsOf(...pools: readonly Partial<Pool>[]): ReadonlyMap<string, BookPool> {
