@@ -225,7 +225,9 @@ describe('a node that also serves containers', () => {
   test('concurrent requests with a fallback give a name one address', async () => {
     await addPool(fir, 'fir', 'tiny=10.68.0.0/30,durable=only');
     const chain = { pools: ['tiny'], fallbackPools: { tiny: ['vpn'] } };
-    const [one, two, again] = await Promise.all(['one', 'two', 'two'].map((name) => add(fir, name, chain)));
+    const [one, two, again] = await Promise.all(
+      ['one', 'two', 'two'].map((name) => add(fir, name, chain)),
+    );
     expect(one).toEqual(['10.68.0.2']);
     expect(again).toEqual(two);
     must(await fir.releaseDurable({ name: 'one' }));

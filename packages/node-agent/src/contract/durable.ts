@@ -4,7 +4,7 @@ import type { AddressWish, Allocation } from './allocator.ts';
 
 /**
  * The argument of `Agent.allocateDurable`. `waitMs` also limits the wait for a quorum. Without `waitMs`, the call waits
- * up to 12 times the default, as long as the node makes progress.
+ * up to 12 times the default, as long as the node makes progress. In a `durable=only` pool, it waits 9 s.
  */
 export interface DurableRequest extends AddressWish {
   /** Any string of 1 to 256 bytes of UTF-8. The names of a `durable=only` pool belong to the cluster; in other pools, each node has its own. */
@@ -56,15 +56,19 @@ export interface DurableAllocation extends Allocation {
 export interface DurableMethods {
   /**
    * Allocates addresses that last until `releaseDurable`, through restarts, reboots and power loss. Resolves once they are on this
-   * node's disk and on a quorum of its guardians. Repeating the call returns the same addresses, in the order of `pools`.
+   * node's disk and on a quorum of its guardians, or, in a `durable=only` pool, on a majority of the voters.
+   * Repeating the call returns the same addresses, in the order of `pools`.
    *
    * Codes: those of `allocate`, `not-ready`, `leaving`, `limit`, `too-old`, `version-unknown`, `storage-...`, and `unconfirmed`. After
    * `unconfirmed` or `stopped`, the allocation may still take effect: repeat the call, or release the name.
    */
   allocateDurable(request: DurableRequest): Promise<Result<readonly DurableAllocation[]>>;
-  /** Releases durable allocations of this node and returns them; an empty list is not an error. Codes: `not-ready`, `unconfirmed`. */
+  /** Releases durable allocations of this node and of `durable=only` pools, and returns them; an empty list is not an error. Codes: `not-ready`, `unconfirmed`. */
   releaseDurable(selector: DurableSelector): Promise<Result<readonly DurableAllocation[]>>;
-  /** The durable allocations of this node. Code: `not-ready`, if it has not confirmed its register within 5 s. */
+  /**
+   * The durable allocations of this node and of `durable=only` pools. Without a quorum, the latter are marked as `stale`. Code:
+   * `not-ready`, if this node has not confirmed its register within 5 s, or a stale list would be empty.
+   */
   listDurable(): Promise<Result<readonly DurableAllocation[]>>;
   /**
    * Looks up durable allocations. In a `durable=only` pool, the answer includes every change that any replica confirmed before the

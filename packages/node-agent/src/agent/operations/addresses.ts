@@ -90,7 +90,7 @@ function releaseAddress(
   if (pool?.durable)
     return refuse(
       'durable',
-      `Pool ${pool.name} has only durable addresses. Run: hedgerow addr rm --address ${formatAddress(address)}`,
+      `Pool ${pool.name} has only durable addresses. Release the name with "hedgerow addr rm NAME".`,
     );
   if (pool !== undefined) {
     const released = parts.runDirectory.release(placeIn(pool, address), isForced);

@@ -27,10 +27,12 @@ function viewOf(
   }));
   const each = <T>(value: T) => new Map(pieces.map(({ owner }) => [owner, value]));
   const view = { pieces: () => pieces, shares: () => each(256n), lookup: () => pieces[0] };
+  const pool = { name: 'p', prefix: '10.0.0.0/16', blockLength: 28, subnet: 'pool' };
+  const pools = { current: new Map([['p', pool]]) };
   const parts = {
-    pools: [{ name: 'p', prefix: '10.0.0.0/16', blockLength: 28, subnet: 'pool' }],
+    pools: [pool],
     shell: { state: { member: 'self', peers: each({ connected: true }) } },
-    env: { replica: { view, members: new Map(), admissions: { members: () => [] } } },
+    env: { replica: { view, pools, members: new Map(), admissions: { members: () => [] } } },
     runDirectory: { listAddresses: async () => [] },
     transport: {
       query: async (_: string, bytes: Buffer) =>

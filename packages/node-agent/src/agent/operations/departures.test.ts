@@ -29,6 +29,7 @@ function node(gone: readonly string[] = []) {
       nowMs: 100,
       replica: {
         members,
+        pools: { current: new Map() },
         present: members,
         registers: { isGone: (member: string) => gone.includes(member), latest: () => undefined },
         admissions: {
@@ -60,7 +61,7 @@ function node(gone: readonly string[] = []) {
     },
     events: new EventEmitter(),
     departures: { forgets: new Map(), own: 'no' },
-    sharedNames: { status: () => undefined, leave: (proceed: () => void) => proceed() },
+    sharedNames: { status: () => undefined, leave: (proceed?: () => void) => proceed?.() },
     durable: { bound: new Map(), pending: new Map() },
     tasks: { durable: { look: () => undefined }, kernel: { look: async () => undefined } },
     log: { info: () => {} },

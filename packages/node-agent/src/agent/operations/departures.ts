@@ -30,6 +30,7 @@ import type {
 import type { NamedMember } from '../../contract/members.ts';
 import { plural } from '../../support/text.ts';
 import type { Forgotten, Parts } from '../runtime/parts.ts';
+import { durablePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { reportedSize } from '../status/mapReport.ts';
 import { namedIn, silentFor } from '../status/peers.ts';
@@ -214,9 +215,11 @@ export function leave(
   if (!given.ok) return given;
   const { shell, state, departures } = parts;
   const { bound, pending } = parts.durable;
-  const count = [...new Set([...bound.keys(), ...pending.keys()])].filter(
+  const own = [...new Set([...bound.keys(), ...pending.keys()])].filter(
     (id) => pending.get(id)?.kind !== 'unbindDurable',
   ).length;
+  // The names of `durable=only` pools end with the last member.
+  const count = own + (isAlone(parts) ? sharedCount(parts) : 0);
   const releases = count > 0 && (Boolean(options.releaseDurable) || !hasHeir(parts));
   if (releases && !isReleaseConfirmed(count, options.releaseDurable))
     return wouldRelease('This node', count);
@@ -240,6 +243,13 @@ export function leave(
     for (const binding of bound.values()) parts.durable.change('unbindDurable', binding);
   tasks.durable.look();
   return ok(leaveReport(parts));
+}
+
+function sharedCount(parts: DepartureNeeds): number {
+  return durablePools(parts).reduce(
+    (sum, { name }) => sum + parts.sharedNames.table.count(name),
+    0,
+  );
 }
 
 function isAlone({ env, state }: DepartureNeeds): boolean {

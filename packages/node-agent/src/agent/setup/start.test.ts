@@ -68,6 +68,7 @@ function node(
       orderLeave: async (member: string) => toldOut.push(member),
       disconnect: (member: string) => cutOff.push(member),
     },
+    sharedNames: { leave: () => {} },
     durable: { load: () => ({ ok: true }) },
   } as unknown as Parts;
   return { parts, told, peers, cutOff, toldOut, notes };

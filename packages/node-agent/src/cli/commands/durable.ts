@@ -37,7 +37,7 @@ interface AddFlags {
 const addrAdd: CommandSpec = {
   group: 'addr',
   usage: 'add <name>',
-  help: 'allocate a durable address, which the name keeps on this node through reboots; safe to repeat',
+  help: 'allocate a durable address, which the name keeps through reboots; safe to repeat',
   setUp: (command) => {
     command
       .option(
@@ -74,7 +74,7 @@ const addrAdd: CommandSpec = {
 const addrRm: CommandSpec = {
   group: 'addr',
   usage: 'rm [name]',
-  help: "release a name's durable addresses on this node",
+  help: "release a name's durable addresses on this node and in durable=only pools",
   setUp: (command) => {
     command
       .option('--pool <name>', 'release only the address of this pool; repeatable', collect)

@@ -495,5 +495,7 @@ test('an agent with only durable=only pools needs no forwarding', () => {
   const facts = { ...well, switches: { 'net.ipv4.ip_forward': '0' } };
   const sharedNames = { state: 'serving', voters: [], pools: [] } as const;
   expect(diagnose(facts).problems).toBe(1);
-  expect(diagnose({ ...facts, agent: { status: { ...status, sharedNames }, nodes } }).problems).toBe(0);
+  expect(
+    diagnose({ ...facts, agent: { status: { ...status, sharedNames }, nodes } }).problems,
+  ).toBe(0);
 });

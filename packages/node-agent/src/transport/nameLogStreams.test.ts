@@ -1,0 +1,45 @@
+import { afterEach, expect, it } from 'vitest';
+import { bytes, closeAll, connect, type Peer, started, until } from './testPeers.ts';
+
+afterEach(closeAll);
+
+/** A member that records the frames that it receives. */
+function receiver(frames: string[], admits: (peer: string) => boolean): Promise<Peer> {
+  const handlers = {
+    onConnected: () => {},
+    onDisconnected: () => {},
+    onMessage: () => {},
+    whyNot: () => '',
+    onKeys: () => {},
+    checkGossip: () => 'ignore' as const,
+    onJoin: () => ({ kind: 'refused', code: 'no', message: 'no' }) as const,
+    onNameLog: (_: string, frame: Uint8Array) => frames.push(Buffer.from(frame).toString()),
+  };
+  return started(2, { handlers, admits });
+}
+
+it('a frame dials a member of a large cluster, also after a disconnection', async () => {
+  const frames: string[] = [];
+  const to = await receiver(frames, () => true);
+  const { transport } = await started(1, { placesOf: () => to.transport.addresses() });
+  for (const text of ['before', 'after']) {
+    await until(() => {
+      transport.sendNameLog(to.member, bytes(text));
+      return frames.includes(text);
+    });
+    await transport.disconnect(to.member);
+  }
+  expect([...new Set(frames)]).toEqual(['before', 'after']);
+});
+
+it('an open stream delivers nothing once its sender is no longer a member', async () => {
+  const frames: string[] = [];
+  const from = await started(1);
+  const to = await receiver(frames, () => frames.length === 0);
+  await connect(from, to);
+  for (const text of ['member', 'revoked']) from.transport.sendNameLog(to.member, bytes(text));
+  await until(() => frames.length > 0);
+  // This round trip follows both frames on the connection.
+  await from.transport.ask(to.member);
+  expect(frames).toEqual(['member']);
+});
