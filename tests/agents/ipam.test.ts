@@ -180,15 +180,24 @@ it('keeps its names while all replicas are replaced in turn', { timeout: 400_000
   await until('b misses a', () => !must(b.agent.aboutForget('a')).isConnected);
   expect(await b.remove('b')).toMatchObject(refused('cannot-remove'));
   must(await b.remove('a'));
+  const returned = await open('a');
+  await until('a learns of its removal', () =>
+    returned.agent.status().alarms.some(({ code }) => code === 'forgotten'),
+  );
+  expect(await returned.allocate('phone')).toMatchObject(refused('left'));
+  await returned.close();
+  expect(await tryOpen('a')).toMatchObject(refused('left'));
   const d = await add('d', b);
 
   const e = await add('e', d);
   must(await b.remove(b.id));
+  expect(await b.lookup('laptop')).toMatchObject(refused('left'));
   await b.close();
   expect(await tryOpen('b')).toMatchObject(refused('left'));
 
   const f = await add('f', e);
   must(await f.remove('c'));
+  expect(f.agent.status().sharedNames?.voters).toHaveLength(3);
   await c.close();
   must(await f.remove('c'));
 
@@ -196,8 +205,18 @@ it('keeps its names while all replicas are replaced in turn', { timeout: 400_000
   expect(must(await f.lookup('laptop'))).toEqual(laptop);
   expect(must(await e.allocate('phone'))[0].address).not.toBe(laptop[0].address);
   const g = await add('g', f);
-  must(await g.remove('d'));
   expect(must(await g.list()).allocations).toHaveLength(2);
+});
+
+it('shrinks from three replicas to one', { timeout: 200_000 }, async () => {
+  const a = await open('a', { create: true });
+  const [b, c] = [await add('b', a), await add('c', a)];
+  const laptop = must(await a.allocate('laptop'));
+  for (const each of [a, b]) {
+    must(await c.remove(each.id));
+    await each.close();
+  }
+  expect(must(await c.release('laptop'))).toEqual(laptop);
 });
 
 it('has every error code in the guide', () => {

@@ -55,3 +55,11 @@ function publicCodeOf(cause: string): IpamErrorCode | undefined {
 export function aborted(): IpamResult<never> {
   return refuse('aborted', 'The caller aborted the call.');
 }
+
+/** The refusal of a replica that has left, was forgotten or was revoked. */
+export function removed(): IpamResult<never> {
+  return refuse(
+    'left',
+    'This replica was removed from its cluster. Use another replica, or open an empty `stateDir` with `join`.',
+  );
+}

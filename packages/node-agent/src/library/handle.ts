@@ -11,7 +11,7 @@ import type {
   IpamScope,
 } from '../contract/ipam.ts';
 import { checkHolderName } from '../support/holderNames.ts';
-import { aborted, withPublicCode } from './errors.ts';
+import { aborted, removed, withPublicCode } from './errors.ts';
 import { becomeOperator, createInvitation, type Membership } from './invitation.ts';
 import { removeReplica } from './removeReplica.ts';
 import { watchChanges } from './watchChanges.ts';
@@ -78,6 +78,8 @@ function addressMethods(
   agent: Agent,
   check: typeof checkExactly,
 ): Pick<Ipam, 'allocate' | 'lookup' | 'release' | 'list' | 'export' | 'import'> {
+  const isRemoved = trackRemoval(agent);
+
   /** Checks a call's options, and runs it on the pools that they select. */
   async function inPools<T extends IpamScope, Value>(
     options: T,
@@ -87,6 +89,7 @@ function addressMethods(
     const given = check(options, expected);
     if (!given.ok) return withPublicCode(given);
     if (options.signal?.aborted) return aborted();
+    if (isRemoved()) return removed();
     const pools = selectPools(agent, options);
     return withPublicCode(pools.ok ? await call(pools.value) : pools);
   }
@@ -128,6 +131,18 @@ function addressMethods(
     import: (data, options = {}) =>
       inPools(options, kinds.import, (pools) => agent.importDurable(data, { ...options, pools })),
   };
+}
+
+/** Returns a function that tells whether the replica has learned of its own removal. */
+function trackRemoval(agent: Agent): () => boolean {
+  let isRemoved = false;
+  agent.on('left', () => {
+    isRemoved = true;
+  });
+  agent.on('alarm', ({ code }) => {
+    isRemoved ||= code === 'forgotten' || code === 'revoked';
+  });
+  return () => isRemoved;
 }
 
 /** Refuses a missing name, which the agent would take to mean all names. */

@@ -3,12 +3,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
+import { endOf } from '../agent/runtime/memberEnd.ts';
 import type { Agent } from '../contract/agent.ts';
 import type { Ipam, IpamOptions, IpamResult } from '../contract/ipam.ts';
 import { checkUnused, openState } from '../store/index.ts';
 import { nextTurn } from '../support/turns.ts';
 import { createAgent } from './createAgent.ts';
-import { aborted, withPublicCode } from './errors.ts';
+import { aborted, removed, withPublicCode } from './errors.ts';
 import { joinOrFound } from './firstStart.ts';
 import { ipamHandle } from './handle.ts';
 import { becomeOperator, type Membership, storeAuthorityKey } from './invitation.ts';
@@ -61,7 +62,10 @@ function loadMembership({ agent: { stateDir }, invitation }: Settings): Result<M
   const state = openState(stateDir);
   if (!state.ok) return state;
   const { genesis, network } = state.value.store.identity;
+  const end = endOf(state.value);
   state.value.store.close();
+  if (!end.ok) return end;
+  if (end.value !== undefined) return removed();
   const membership = { stateDir, genesis };
   if (invitation === undefined) return ok(membership);
   if (invitation.network !== network)

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../contract/agent.ts';
+import type { ForgetReport } from '../contract/departures.ts';
 import { nameOrId } from '../support/text.ts';
 import { aborted } from './errors.ts';
 
@@ -21,6 +22,11 @@ export async function removeReplica(
   if (signal?.aborted) return aborted();
   const found = agent.aboutForget(replica);
   if (!found.ok && found.error.code !== 'self') return found;
+  if (found.ok) {
+    // A removal cannot finish without a quorum. Any lookup shows whether there is one.
+    const quorum = await agent.findDurable({ name: found.value.member, signal });
+    if (!quorum.ok) return quorum;
+  }
   const step = found.ok ? removalOf(agent, found.value.member) : () => leave(agent);
   const deadline = performance.now() + patienceMs;
   for (;;) {
@@ -59,7 +65,7 @@ function removalOf(agent: Agent, member: string): Step {
       state,
       message = 'it is being forgotten.',
     } = report.value;
-    if (isGone && state !== 'running') return ok(undefined);
+    if (isGone && state !== 'running') return ok(remainingDuty(agent, report.value));
     if (ordered === 'forget')
       return state === 'refused' ? refuse('cannot-remove', message) : ok(message);
     if (isConnected) {
@@ -74,6 +80,15 @@ function removalOf(agent: Agent, member: string): Step {
     ordered = 'forget';
     return begun.ok ? ok(message) : begun;
   };
+}
+
+/** A member counts as gone before others have taken over its duties. The caller must not stop it until they have. */
+function remainingDuty(agent: Agent, { member, isConnected }: ForgetReport): string | undefined {
+  if (agent.status().sharedNames?.voters.includes(member)) return 'it still votes.';
+  const guards = agent
+    .members()
+    .some((each) => !each.isGone && each.guardians?.members.includes(member));
+  return isConnected && guards ? 'it is still a guardian.' : undefined;
 }
 
 async function orderLeave(agent: Agent, member: string): Promise<Result<unknown>> {
