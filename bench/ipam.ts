@@ -1,0 +1,65 @@
+// Three replicas of `openIpam` beside an allocator on three etcd members. TMPDIR selects the disk. Run with
+//   npm run bench -- --only ipam [--names 50000] [--write]
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { etcdBin } from '../tests/kubernetes/lab/tools.ts';
+import { createCleanup } from '../tests/support/cleanup.ts';
+import { mustRun } from '../tests/support/run.ts';
+import { createHome } from '../tests/support/testNode.ts';
+import { startEtcd } from './ipam/etcd.ts';
+import { createReplicas } from './ipam/hedgerow.ts';
+import { callers, measure, singles } from './ipam/measure.ts';
+import { growthTable, speedTable, stallTable } from './ipam/report.ts';
+import { circumstances, createSection, machine, progress } from './page.ts';
+
+const { values } = parseArgs({
+  options: {
+    names: { type: 'string', default: '50000' },
+    write: { type: 'boolean', default: false },
+  },
+});
+const names = Number(values.names);
+if (!Number.isInteger(names) || names < 2000 || names > 65_000)
+  throw new Error(`--names must be a whole number from 2000 to 65000, not "${values.names}".`);
+
+const program = join(await etcdBin(), 'etcd');
+const [version] = /[\d.]+/.exec((await mustRun(program, ['--version'])).stdout) ?? [];
+const before = circumstances();
+const section = createSection('The replicated allocator beside etcd');
+const cleanup = createCleanup();
+try {
+  progress('starting etcd');
+  const etcd = await measure(await startEtcd(cleanup, createHome(cleanup), program), names);
+  await cleanup.run();
+
+  progress('starting Hedgerow');
+  const home = createHome(cleanup);
+  const { add, endPhase, stalls } = createReplicas(cleanup, home);
+  const members = [await add(), await add(), await add()];
+  await endPhase('founding and joining');
+  const ours = await measure(members, names, endPhase);
+  await (await add()).allocateEventually();
+  await endPhase('joining with all names');
+
+  section.print(`\`npm run bench -- --only ipam\` fills three members of etcd ${version}, then three replicas of \`openIpam\`, with ${names.toLocaleString('en')} random names of 44 bytes.
+Both use their default settings, loopback and the same disk. On etcd, an allocation is one gRPC transaction that writes a key for the name and one
+for the address if neither exists.
+
+- The ${callers} callers are spread over the members, and are measured while they add the second half of the names. A single caller then adds ${singles} through each member.
+- CPU time and disk writes are sums over the members and their callers.
+- Each member is killed in turn. The takeover is the longest time until both others have allocated again.
+- A stall is the gap between two ticks of a 10 ms timer.
+- In etcd's favor, its traffic is not encrypted, and its callers share a counter, so they never compete for an address. In Hedgerow's favor,
+  its callers run inside the replicas.
+
+Machine: ${machine(home)}; ${before}.
+
+${speedTable(ours, etcd)}
+
+${growthTable(ours, etcd, names)}
+
+${stallTable(stalls)}`);
+} finally {
+  await cleanup.run();
+}
+if (values.write) section.write();

@@ -1,0 +1,82 @@
+// The tables of the comparison with etcd.
+
+import { table } from '../tables.ts';
+import type { Stall } from './host.ts';
+import { callers, type Figures } from './measure.ts';
+
+const format = (value: number): string =>
+  value.toLocaleString('en', { maximumSignificantDigits: 3 });
+const verdict = (goal: string, isMet: boolean): string =>
+  `${goal}: ${isMet ? 'met' : '**missed**'}`;
+
+export function speedTable(ours: Figures, etcd: Figures): string {
+  const row = (
+    work: string,
+    pick: (figures: Figures) => number,
+    goal: string,
+    isMet: (ours: number, etcd: number) => boolean,
+  ) => {
+    const [a, b] = [pick(ours), pick(etcd)];
+    return [work, format(a), format(b), format(a / b), verdict(goal, isMet(a, b))];
+  };
+  return table(
+    ['<work', 'Hedgerow', 'etcd', 'ratio', '<goal'],
+    [
+      row(
+        `allocations a second, ${callers} callers`,
+        ({ large }) => large.concurrent.perSecond,
+        "at least etcd's",
+        (a, b) => a >= b,
+      ),
+      row(
+        'one allocation alone, median ms',
+        ({ large }) => large.alone.medianMs,
+        "at most twice etcd's",
+        (a, b) => a <= 2 * b,
+      ),
+      row(
+        'takeover, ms',
+        ({ takeoverMs }) => takeoverMs,
+        'at most 10 s',
+        (ms) => ms <= 10_000,
+      ),
+    ],
+  );
+}
+
+export function growthTable(ours: Figures, etcd: Figures, names: number): string {
+  const rows = [
+    [`CPU ms, ${callers} callers`, 'concurrent', 'cpuMs'],
+    ['CPU ms, alone', 'alone', 'cpuMs'],
+    [`kB written, ${callers} callers`, 'concurrent', 'writtenKb'],
+    ['kB written, alone', 'alone', 'writtenKb'],
+  ] as const;
+  const sizes = [names / 10, names].map(format);
+  return table(
+    [
+      '<per allocation',
+      ...sizes.map((size) => `etcd, ${size} names`),
+      ...sizes.map((size) => `Hedgerow, ${size} names`),
+      'growth',
+      '<goal',
+    ],
+    rows.map(([label, load, unit]) => {
+      const costs = [etcd.small, etcd.large, ours.small, ours.large].map(
+        (each) => each[load][unit],
+      );
+      const growth = ours.large[load][unit] / ours.small[load][unit];
+      return [label, ...costs.map(format), format(growth), verdict('at most 1.5', growth <= 1.5)];
+    }),
+  );
+}
+
+export function stallTable(stalls: ReadonlyMap<string, readonly Stall[]>): string {
+  return table(
+    ["<longest stall of a host program's event loop", 'CPU ms', 'elapsed ms', '<goal'],
+    [...stalls].map(([phase, all]) => {
+      const cpuMs = Math.max(...all.map((stall) => stall.cpuMs));
+      const elapsedMs = Math.max(...all.map((stall) => stall.elapsedMs));
+      return [phase, format(cpuMs), format(elapsedMs), verdict('at most 100 ms', elapsedMs <= 100)];
+    }),
+  );
+}
