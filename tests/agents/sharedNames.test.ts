@@ -1,7 +1,7 @@
 // Pools with durable=only beside other features, on real agents. The tests of each group build on each other.
 
 import { chmodSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { encodeEntry, signAddition, signProperties } from '@hedgerow/core/entries';
+import { encodeEntry, signAddition, signGiveUp, signProperties } from '@hedgerow/core/entries';
 import {
   type Agent,
   type AgentOptions,
@@ -192,6 +192,35 @@ describe('replicas that serve no containers', () => {
     expect(birch.status().waiting).toContainEqual(expect.objectContaining({ cause: 'absent' }));
     expect(await add(birch, 'after')).toHaveLength(1);
   });
+});
+
+test('the survivor of three recovers by an import, and can then leave at once', async () => {
+  const oak = await found(cleanup, replica('oak'), 'vpn=10.69.0.0/24,durable=only');
+  await oak.untilReady();
+  const ash = await enter(cleanup, replica('ash'), must(oak.createToken({ role: 'operator' })));
+  const yew = await enter(cleanup, replica('yew'), must(oak.createToken()));
+  await until('all vote', () => votersOf(ash).length === 3);
+  const phone = await add(ash, 'phone');
+  const backup = must(await ash.exportDurable());
+  await Promise.all([oak.stop(), yew.stop()]);
+  const orders = [oak, yew].map(({ member }) =>
+    signGiveUp(ash.network, authorityOf('oak'), { member, heir: ash.member }),
+  );
+  await until('both are forgotten', () => {
+    const { state } = must(ash.aboutForget(oak.member));
+    if (state === 'none' || state === 'refused')
+      must(ash.forget(oak.member, { unsafe: { orders } }));
+    return state === 'done';
+  });
+  expect(await request(ash, 'new')).toMatchObject(refused('unverified'));
+  must(await ash.importDurable(backup));
+  expect(await add(ash, 'new')).not.toEqual(phone);
+  const ivy = await enter(cleanup, replica('ivy'), must(ash.createToken()));
+  await ivy.untilReady();
+  must(ash.leave());
+  await until('ash has left', () => ash.leaving().state === 'left');
+  await ash.stop();
+  expect(await lookUp(ivy, 'phone')).toEqual(phone);
 });
 
 describe('a node that also serves containers', () => {

@@ -50,11 +50,12 @@ interface Part {
 /**
  * Splits the records into writes, separating those with a hold-down from those without. `now` waives the hold-down,
  * except for space that the member had itself reclaimed: that may still have been in hold-down, which no member can
- * tell any more.
+ * tell any more. A `durable=only` pool has no containers, and so needs no hold-down.
  */
 function inWrites({ env }: Turn, records: readonly SignedRecord[], now: boolean): readonly Part[] {
   const rests = ({ body }: SignedRecord): boolean =>
-    !now || env.replica.view.kindOf(body.predecessors[0] ?? '') === 'reclaim';
+    !env.replica.pools.current.get(body.pool)?.durable &&
+    (!now || env.replica.view.kindOf(body.predecessors[0] ?? '') === 'reclaim');
   const parts: Part[] = [];
   const cut = (some: readonly SignedRecord[], more: Omit<Part, 'records'>): void => {
     for (let at = 0; at < some.length; at += recordsPerWrite) {
