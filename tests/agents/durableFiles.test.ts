@@ -2,9 +2,11 @@
 
 import { type Agent, type DurableRequest, must } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { runCommand } from '../../packages/node-agent/src/cli/testCli.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, found, quickOptions } from '../support/embedded.ts';
+import { enter, found, quick, quickOptions } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
 const home = createHome(cleanup);
@@ -165,4 +167,48 @@ describe('beside containers', () => {
     });
     expect(must(await birch.importDurable(csv('a,10.76.0.70', 'b,10.76.0.170'))).added).toBe(2);
   });
+});
+
+test('after a majority is lost, only a successful import resumes allocation', async () => {
+  const optionsOf = (name: string) => ({
+    ...quickOptions(home, name),
+    tuning: { ...quick, heartbeatMs: 1_000 },
+  });
+  const { stateDir, runDir } = optionsOf('oak');
+  const oak = await found(
+    cleanup,
+    { ...optionsOf('oak'), api: true },
+    'vpn=10.79.0.0/24,durable=only',
+  );
+  await oak.untilReady();
+  const join = (name: string) => enter(cleanup, optionsOf(name), must(oak.createToken()));
+  const others = [await join('ash'), await join('yew')];
+  await until('all three vote', () => oak.status().sharedNames?.voters.length === 3);
+  await add(oak, { name: 'laptop', pools: ['vpn'] });
+  const backup = must(await oak.exportDurable());
+  await Promise.all(others.map((each) => each.stop()));
+  const forget = [
+    'forget',
+    'ash',
+    'yew',
+    '--unsafe',
+    '--yes',
+    '--authority-key',
+    `${stateDir}/authority.key`,
+  ];
+  await until('the others are forgotten', async () => {
+    const { code, err } = await runCommand(forget, {
+      HEDGEROW_STATE: stateDir,
+      HEDGEROW_RUN: runDir,
+    });
+    if (code !== 0) throw new Error(err);
+    return true;
+  });
+  const allocate = () => oak.allocateDurable({ name: 'phone', pools: ['vpn'], waitMs });
+  expect(await allocate()).toMatchObject(refused('unverified'));
+  must(await oak.importDurable(backup, { dryRun: true }));
+  expect(await oak.importDurable(csv('laptop,10.79.0.99'))).toMatchObject(refused('conflict'));
+  expect(await allocate()).toMatchObject(refused('unverified'));
+  must(await oak.importDurable(backup));
+  expect(must(await allocate())).toHaveLength(1);
 });

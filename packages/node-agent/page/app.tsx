@@ -38,7 +38,7 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
 
   function go({ member, place }: Found): void {
     if (member !== undefined) choose({ member });
-    if (place === undefined) return;
+    if (place === undefined || pools[place.pool] === undefined) return;
     setWish(place.pool);
     choose({ place: place.prefix });
     setFlight({ ...place.prefix });

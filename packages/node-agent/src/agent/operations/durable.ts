@@ -124,7 +124,7 @@ export function durableMethods({ parts, ending }: Binding, tasks: Callees): Dura
     },
     listDurable: () => run(list),
     async findDurable(query = {}) {
-      const all = await run(list, query);
+      const all = await run((call) => list(call, query.name), query);
       if (!all.ok) return all;
       // An heir may know a name only by its key.
       const key = query.name === undefined ? '' : durableKey(query.name);
@@ -338,12 +338,16 @@ async function release(call: Call, { name, pools: named, address }: DurableSelec
   });
 }
 
-async function list({ parts, until }: Call): Outcome {
+/** Lists all allocations, or those of one name. */
+async function list({ parts, until }: Call, name?: string): Outcome {
   const isKnown = (): boolean => knowsDurable(parts.shell.state) && !parts.durable.isRecovering;
   if (!(await until(isKnown))) return refuse('not-ready', notReady);
   const all: DurableAllocation[] = [];
-  await eachInTurns([...parts.durable.bound.values()], (each) =>
-    all.push(...reportOf(parts, each)),
+  const { bound, names } = parts.durable;
+  const ids = [...bound.keys()].filter((id) => name === undefined || names.get(id) === name);
+  await eachInTurns(
+    ids.flatMap((id) => bound.get(id) ?? []),
+    (each) => all.push(...reportOf(parts, each)),
   );
   return ok(all);
 }

@@ -140,15 +140,14 @@ async function allocateAll(
   { adopt = false, signal }: DurableImportOptions,
 ): Promise<Result<void>> {
   const size = batchSizes[additions.every(({ pool }) => pool.durable) ? 'only' : 'ordinary'];
-  // Each call gets a signal of its own, because Node warns about a signal with many listeners.
-  const patience = () => ({ waitMs, ...(signal && { signal: AbortSignal.any([signal]) }) });
+  const patience = { waitMs, ...(signal && { signal }) };
   for (let at = 0; at < additions.length; at += size) {
     await nextTurn();
     const batch = additions.slice(at, at + size);
     const outcomes = await Promise.all(
       batch.map(({ name, pool, address }) =>
         agent.allocateDurable({
-          ...patience(),
+          ...patience,
           adopt,
           name,
           pools: [pool.name],
