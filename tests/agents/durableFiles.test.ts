@@ -1,6 +1,7 @@
 // Export, import, adoption and the choice of pools, on real agents.
 
 import { type Agent, type DurableRequest, must } from '@hedgerow/node-agent';
+import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runCommand } from '../../packages/node-agent/src/cli/testCli.ts';
 import { createCleanup } from '../support/cleanup.ts';
@@ -129,15 +130,16 @@ describe('beside containers', () => {
     expect(await add(alder, { name: 'vm', pools: ['west', 'east'] })).toEqual([
       expect.stringMatching(/^10\.74\./),
     ]);
-    expect(alder.status().pools.find(({ name }) => name === 'east')?.durable).toBe(1);
+    expect(alder.status().pools.find(({ name }) => name === 'east')?.durableAddresses).toBe(1);
     expect(await alder.allocateDurable({ name: 'vm', pools: ['west'] })).toMatchObject(
       refused('outside'),
     );
   });
 
   test("a fallback's free address comes before one that is kept for a container", async () => {
-    must(await alder.allocate({ pool: 'sticky', attachment: 'db', stickyName: 'db', waitMs }));
-    must(alder.release({ attachment: 'db' }));
+    const pods = must(openAllocator({ network: 'pods', runDir: `${home}/alder/run` }));
+    must(await pods.allocate({ pools: ['sticky'], attachment: 'db', stickyName: 'db', waitMs }));
+    must(pods.release({ attachment: 'db' }));
     expect(
       await add(alder, { name: 'late', pools: ['sticky'], fallbackPools: { sticky: ['east'] } }),
     ).toEqual([expect.stringMatching(/^10\.74\./)]);

@@ -107,7 +107,7 @@ test('counts durable addresses in pools of both kinds', async () => {
   };
   const status = (): Status => ({
     ...testAgent.status(),
-    pools: [{ ...pool, name: 'lan', durable: 2 }],
+    pools: [{ ...pool, name: 'lan', durableAddresses: 2 }],
     sharedNames: {
       state: 'serving',
       voters: [],

@@ -148,7 +148,8 @@ function ofSpace(registry: Registry, look: Look): void {
         it.set({ pool: own.pool, use }, own[use]);
   });
   gauge(registry, 'durable_addresses', 'Durable addresses', ['pool'], (it) => {
-    for (const { name, durable = 0 } of look.status.pools) it.set({ pool: name }, durable);
+    for (const { name, durableAddresses = 0 } of look.status.pools)
+      it.set({ pool: name }, durableAddresses);
     for (const { name, names } of look.status.sharedNames?.pools ?? [])
       it.set({ pool: name }, names);
   });

@@ -123,7 +123,7 @@ export interface PoolStatus {
   /** Free addresses in open blocks, and addresses in reserve. Capped at 2^53 - 1. */
   readonly free: { readonly committed: number; readonly reserve: number };
   /** How many durable addresses this node has in the pool. Absent if it has none. */
-  readonly durable?: number;
+  readonly durableAddresses?: number;
   /** Present if the pool allocates no new addresses. */
   readonly disabled?: true;
   /** Present if the pool does not serve this node: the node's zone, or '', and those of the pool. */

@@ -38,11 +38,10 @@ export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
   const durable = durableCount({
     ...estate,
     holdings: estate.holdings.filter((each) => each.pool === name),
-    outbox: [],
   });
   return {
     ...{ name, prefix, blockLength, holdings, free: { committed, reserve } },
-    ...(durable > 0 && { durable }),
+    ...(durable > 0 && { durableAddresses: durable }),
     ...(pool.disabled === true ? { disabled: true } : {}),
     ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
     ...(isHoldDownExtended(shell.state, name) ? { holdDownExtended: true } : {}),

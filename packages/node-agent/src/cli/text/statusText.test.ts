@@ -265,7 +265,7 @@ test.each<[Partial<Status>, string]>([
 });
 
 test('counts durable addresses in pools of both kinds', () => {
-  const pools = status.pools.map((pool) => ({ ...pool, durable: 2 }));
+  const pools = status.pools.map((pool) => ({ ...pool, durableAddresses: 2 }));
   const sharedNames = {
     state: 'serving',
     leader: '12D3b',

@@ -113,7 +113,7 @@ function poolText(pool: PoolStatus, nodes: readonly NodeReport[] | undefined): s
   const used = committed.reduce((sum, holding) => sum + holding.used, 0);
   const blocks = `${plural(committed.length, 'block')} of /${pool.blockLength}`;
   const left = `, ${pool.free.committed} free, ${amount(pool.free.reserve)} in reserve`;
-  const durable = pool.durable ? ` (${pool.durable} durable)` : '';
+  const durable = pool.durableAddresses ? ` (${pool.durableAddresses} durable)` : '';
   const free = `${used} in use${durable}${pool.disabled || pool.outsideZone ? '' : left}`;
   const rows = rowsOf(pool.holdings);
   const title = `pool ${pool.name}  ${pool.prefix}  ${blocks}: ${free}`;
