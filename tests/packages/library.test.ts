@@ -68,12 +68,14 @@ it('has types with which the example compiles, and a misspelt code or option doe
   const program = `${example}
     const result = await ipam.allocate('phone');
     if (!result.ok && result.error.code === 'no-space') console.log('full');
-    // @ts-expect-error The code is misspelt.
     if (!result.ok && result.error.code === 'no-spcae') console.log('full');
-    // @ts-expect-error The option is misspelt.
     await ipam.list({ alowStale: true });`;
   writeFileSync(join(project, 'app.mts'), program);
   const flags = '--noEmit --strict --noUncheckedIndexedAccess --module nodenext --types node';
   const tsc = [join(root, 'node_modules/.bin/tsc'), ...flags.split(' '), 'app.mts'];
-  expect(await run('env', ['-C', project, ...tsc])).toMatchObject({ code: 0, stdout: '' });
+  const { stdout } = await run('env', ['-C', project, ...tsc]);
+  expect(stdout.trim().split('\n')).toEqual([
+    expect.stringContaining('no-spcae'),
+    expect.stringContaining('alowStale'),
+  ]);
 });
