@@ -2,6 +2,7 @@ import { census } from './census.ts';
 import { checkpoints } from './checkpoints.ts';
 import { grants } from './grants.ts';
 import { leaving } from './leaving.ts';
+import { nameLog } from './nameLog.ts';
 import { names } from './names.ts';
 import { recovery } from './recovery.ts';
 import { registers } from './registers.ts';
@@ -16,4 +17,5 @@ export const regressions: readonly Regression[] = [
   ...census,
   ...checkpoints,
   ...names,
+  ...nameLog,
 ];

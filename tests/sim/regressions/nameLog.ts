@@ -1,0 +1,4 @@
+// Fixed bugs in the name log.
+import { existing, type Regression } from './regression.ts';
+
+export const nameLog: readonly Regression[] = [existing('logKeepsAbsent')];
