@@ -7,3 +7,8 @@ export function shuffled<T>(items: readonly T[], random: Random): T[] {
   const left = [...items];
   return items.flatMap(() => left.splice(random.below(left.length), 1));
 }
+
+/** Returns one of the items. The list must not be empty. */
+export function pick<T>(random: Random, items: readonly T[]): T {
+  return items[random.below(items.length)] as T;
+}

@@ -1,0 +1,37 @@
+// An npm project outside the checkout, with the packed library and the program that uses it.
+
+import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { packLibraries } from '../../scripts/package/formats/npmPackages.ts';
+import { installInProject } from '../packages/user.ts';
+
+/** The program's path inside a project. */
+export const programFile = 'src/replicas/program.ts';
+
+/** Packs and installs the build. Returns the project's folder. */
+export async function createProject(home: string): Promise<string> {
+  const project = join(home, 'project');
+  await installInProject(project, ['--no-audit', ...(await packLibraries(home))]);
+  for (const file of ['replicas/program.ts', 'support/remote.ts'])
+    cpSync(join(import.meta.dirname, '..', file), join(project, 'src', file));
+  writeFileSync(join(project, 'src/package.json'), '{ "type": "module" }');
+  return project;
+}
+
+/** Here `NameLog.call` queues a command for the leader. The bundler may number the variables and break the line. */
+const quorumRead = /(replica\d*)\s*\.\s*queue\s*\.\s*set\(\s*(call\d*),\s*(command\d*)\s*\)/;
+/** Confirms a read at once, so that the replica answers from its own copy. */
+const localRead =
+  '($3.type === "read" ? $1.answers.push({ call: $2, outcome: { ok: true, value: [] } }) : $&)';
+
+/** Returns the folder of a copy of the project, in which the installed library reads without a quorum. */
+export function withoutQuorumRead(project: string): string {
+  const copy = `${project}-patched`;
+  cpSync(project, copy, { recursive: true });
+  const bundles = globSync(join(copy, 'node_modules/@hedgerow/node-agent/dist/bundle/esm/*.js'));
+  const files = bundles.filter((file) => quorumRead.test(readFileSync(file, 'utf8')));
+  if (files.length === 0) throw new Error(`The library lacks ${quorumRead}: update the patch.`);
+  for (const file of files)
+    writeFileSync(file, readFileSync(file, 'utf8').replace(quorumRead, localRead));
+  return copy;
+}

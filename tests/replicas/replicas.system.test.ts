@@ -1,0 +1,73 @@
+// Three replicas of the installed library answer as one allocator would. CHAOS_SEED selects another seed.
+
+import { cpSync, globSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Random } from '@hedgerow/core/testing';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { requires } from '../support/requires.ts';
+import { createHome } from '../support/testNode.ts';
+import { findViolation } from './checker.ts';
+import { type Cluster, createCluster } from './cluster.ts';
+import { partition } from './faults.ts';
+import { createProject, withoutQuorumRead } from './project.ts';
+import { deposeLeader, killAll, replaceAll, restartAll, startThree } from './schedule.ts';
+
+const seed = Number(process.env['CHAOS_SEED'] ?? 1);
+const needs = { root: true, netns: true, binaries: ['nft', 'npm'] };
+
+function keepEvidence({ home, recording }: Cluster): void {
+  const folder = mkdtempSync(join(tmpdir(), 'hedgerow-replicas-'));
+  for (const log of globSync('*.log', { cwd: home })) cpSync(join(home, log), join(folder, log));
+  writeFileSync(join(folder, 'history.json'), JSON.stringify(recording));
+  process.stderr.write(`The history and the replicas' logs are in ${folder}.\n`);
+}
+
+describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=${seed}`, () => {
+  const [installation, cleanup] = [createCleanup(), createCleanup()];
+  let project: string;
+  let cluster: Cluster;
+
+  beforeAll(async () => {
+    project = await createProject(createHome(installation));
+  });
+  afterAll(() => installation.run());
+  afterEach(async ({ task }) => {
+    try {
+      await killAll(cluster);
+      const { completed, unconfirmed, problems } = cluster.recording;
+      cluster.note(
+        `${completed.length} calls succeeded, and ${unconfirmed.length} are unconfirmed`,
+      );
+      process.stderr.write(`${[...cluster.timeline, ...new Set(problems)].join('\n')}\n`);
+      if (task.result?.state === 'fail') keepEvidence(cluster);
+    } finally {
+      await cleanup.run();
+    }
+  });
+
+  it('are linearizable while all three are replaced', async () => {
+    cluster = await createCluster(cleanup, project, seed);
+    await startThree(cluster);
+    await replaceAll(cluster, new Random(seed));
+    await restartAll(cluster);
+    for (const replica of cluster.replicas)
+      await expect.poll(() => replica.remote().call('voters')).toHaveLength(3);
+    await killAll(cluster);
+    expect(findViolation(cluster.recording)).toBeUndefined();
+    expect(cluster.recording.problems).toEqual([]);
+  });
+
+  it('are not linearizable without the quorum read', async () => {
+    cluster = await createCluster(cleanup, withoutQuorumRead(project), seed);
+    await startThree(cluster);
+    await deposeLeader(cluster, partition);
+    await killAll(cluster);
+    const { completed, unconfirmed } = cluster.recording;
+    expect(findViolation({ completed, unconfirmed })).toBeDefined();
+    // The changes alone still pass, so the reads cause the violation.
+    const changes = completed.filter(({ method }) => method === 'allocate' || method === 'release');
+    expect(findViolation({ completed: changes, unconfirmed })).toBeUndefined();
+  });
+});

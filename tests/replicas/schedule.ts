@@ -1,0 +1,88 @@
+// The order of faults and replacements. The seed fixes the choices, but not how the processes interleave.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Random } from '@hedgerow/core/testing';
+import { pick, shuffled } from '../support/shuffled.ts';
+import { until } from '../support/until.ts';
+import type { Cluster, Replica } from './cluster.ts';
+import { type Fault, kill, partition, pause } from './faults.ts';
+
+const faults = [kill, pause, partition];
+const departures = [
+  'removes itself',
+  'is removed while it runs',
+  'is removed after its death',
+] as const;
+
+export async function startThree(cluster: Cluster): Promise<void> {
+  const founder = await cluster.add();
+  await cluster.add(founder);
+  await cluster.add(founder);
+  await cluster.untilServing(cluster.replicas);
+}
+
+/** Strikes the leader until the other replicas have taken over, then waits until all serve again. */
+export async function deposeLeader(cluster: Cluster, fault: Fault): Promise<void> {
+  const leader = await until('a replica leads', () => findLeader(cluster));
+  cluster.note(`${fault.name} the leader ${leader.name}`);
+  await fault(leader, async () => {
+    await cluster.untilServing(allBut(cluster, leader));
+    cluster.note('the others serve');
+  });
+  await cluster.untilServing(cluster.replicas);
+}
+
+/** Replaces each replica in a different way. Each fault strikes once before a replacement, and once during one. */
+export async function replaceAll(cluster: Cluster, random: Random): Promise<void> {
+  const before = shuffled(faults, random);
+  const during = shuffled(faults, random);
+  const ways = shuffled(departures, random);
+  for (const old of [...cluster.replicas]) {
+    await deposeLeader(cluster, before.pop() as Fault);
+    const departure = ways.pop();
+    if (departure === 'is removed after its death') await old.kill();
+    const victim = pick(random, allBut(cluster, old));
+    const successor = await cluster.add(pick(random, allBut(cluster, old)));
+    const remover = departure === 'removes itself' ? old : successor;
+    const fault = during.pop() as Fault;
+    cluster.note(`${old.name} ${departure}; ${fault.name} ${victim.name}`);
+    // This fault may leave no quorum, so it ends after a time instead of after progress.
+    await Promise.all([
+      remove(cluster, old, remover),
+      sleep(random.below(200)).then(() => fault(victim, () => sleep(random.below(3000)))),
+    ]);
+    await cluster.untilServing(cluster.replicas);
+  }
+}
+
+/** Kills all replicas at once, so that later answers must come from their disks. */
+export async function restartAll(cluster: Cluster): Promise<void> {
+  cluster.note('kill all');
+  await killAll(cluster);
+  await Promise.all([...cluster.replicas].map((replica) => replica.start()));
+  await cluster.untilServing(cluster.replicas);
+}
+
+export async function killAll({ replicas }: Cluster): Promise<void> {
+  await Promise.all([...replicas].map((replica) => replica.kill()));
+}
+
+async function remove(cluster: Cluster, old: Replica, remover: Replica): Promise<void> {
+  // The library refuses a removal while a fault endangers the quorum, and a user then repeats it.
+  await until(`${old.name} is removed`, async () => {
+    await remover.remote().call('remove', old.name);
+    return true;
+  });
+  await old.kill();
+  cluster.replicas.delete(old);
+  cluster.note(`${old.name} is gone`);
+}
+
+async function findLeader({ replicas }: Cluster): Promise<Replica | undefined> {
+  for (const replica of replicas) if (await replica.remote().call('isLeader')) return replica;
+  return undefined;
+}
+
+function allBut({ replicas }: Cluster, excluded: Replica): readonly Replica[] {
+  return [...replicas].filter((replica) => replica !== excluded);
+}
