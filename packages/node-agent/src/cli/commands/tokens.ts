@@ -48,7 +48,8 @@ async function roleOutcome(
   );
   if (!after.ok || after.value?.role !== role)
     return `warning: ${who} does not have the role ${role} yet. Check "hedgerow member ls", and repeat the command if it does not change.`;
-  return `${who} now has the role ${role} (was ${before.role}).`;
+  const unneeded = before.name === '' ? '' : ' It does not need the token below.';
+  return `${who} now has the role ${role} (was ${before.role}).${unneeded}`;
 }
 
 const group = 'token';
@@ -114,10 +115,6 @@ const tokenCreate: CommandSpec = {
     if (!admitted.ok) return admitted;
     if (before.value !== undefined)
       io.err(await roleOutcome(config, before.value, wish.value.role ?? 'member', isByAuthority));
-    // Print no token after a change of role. A member without a name has not joined yet, and still needs one.
-    const isRoleChange =
-      isByAuthority && before.value?.name && before.value.role !== flags.value.role;
-    if (isRoleChange && !config.json) return made;
     for (const warning of tokenWarnings(made.value.token)) io.err(`warning: ${warning}`);
     return say(context, made.value, ({ token }) => token);
   },
