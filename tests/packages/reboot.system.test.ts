@@ -73,3 +73,33 @@ describe.skipIf(requires(needs))('a host that boots alone', { timeout }, () => {
     expect((await peer.try('systemctl is-active hedgerow')).stdout).toContain('inactive');
   });
 });
+
+describe.skipIf(requires(needs))('a clean shutdown', { timeout }, () => {
+  const cleanup = createCleanup();
+  afterAll(() => cleanup.run(), timeout);
+
+  it('is followed by the start of the Podman containers that ran', async () => {
+    const subnets = await createSubnets(cleanup);
+    const host = await createBareHost(cleanup, {
+      name: 'cedar',
+      on: await subnets.addHost('cedar'),
+      home: createHome(cleanup),
+      debian: await builtPackage(),
+      runtimes: ['podman'],
+    });
+    // The scopes stand in for those of Podman's systemd cgroup manager, which these hosts cannot use.
+    await host.sh(`${install}; hedgerow up
+      start() {
+        systemd-run --scope --unit libpod-$1 podman run -d --name $1 --restart $2 --network hedgerow \\
+          busybox sh -c 'trap "exit 0" TERM; sleep 100000 & wait'
+      }
+      start stopped always; podman stop -t 0 stopped
+      for policy in no always on-failure unless-stopped; do start $policy $policy; done`);
+    expect(await host.sh('systemctl show -p Before libpod-always.scope')).toContain('hedgerow');
+    await host.shutDown();
+    await host.powerOn();
+    const running = (): Promise<string> => host.sh('podman ps --format {{.Names}} | sort | xargs');
+    await expect.poll(running, patiently).toBe('always on-failure unless-stopped');
+    expect(await host.sh('grep -c . /var/lib/hedgerow/podman-running')).toBe('4');
+  });
+});

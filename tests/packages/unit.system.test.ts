@@ -21,7 +21,12 @@ describe.skipIf(requires({ binaries: ['systemd-analyze'] }))('units of packages'
     const root = createHome(cleanup);
     const units = join(root, 'usr/lib/systemd/system');
     cpSync('/usr/lib/systemd/system', units, { recursive: true, verbatimSymlinks: true });
-    const ours = [...services, 'hedgerow-docker.socket', 'hedgerow-podman.service'];
+    const ours = [
+      ...services,
+      'hedgerow-docker.socket',
+      'hedgerow-podman.service',
+      'hedgerow-podman-shutdown.service',
+    ];
     for (const unit of ours) cpSync(fileOf(unit), join(units, unit));
     const paths = ours.map((unit) => `/usr/lib/systemd/system/${unit}`);
     const verify = ['verify', '--man=no', `--root=${root}`, ...paths];

@@ -63,6 +63,7 @@ export async function layPayload(
   // Where Podman looks for drivers of networks, by the name that they are asked for.
   copy(builtProgram('hedgerow-netavark', target), 'lib/netavark/hedgerow', 0o755);
   for (const unit of units) copy(fileOf(unit), `lib/systemd/system/${unit}`);
+  copy(fileOf('libpod-scope.conf'), 'lib/systemd/system/libpod-.scope.d/hedgerow.conf');
   copy(fileOf('podman-restart.conf'), 'lib/systemd/system/podman-restart.service.d/hedgerow.conf');
   // Where Docker looks for drivers.
   copy(fileOf('hedgerow.spec'), 'lib/docker/plugins/hedgerow.spec');
@@ -80,6 +81,7 @@ const units = [
   'hedgerow-docker.service',
   'hedgerow-docker.socket',
   'hedgerow-podman.service',
+  'hedgerow-podman-shutdown.service',
 ];
 
 /** Of Debian's compiler. */

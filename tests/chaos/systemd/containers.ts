@@ -27,6 +27,7 @@ export async function startServices(server: Server): Promise<void> {
     ['docker', 'always'],
     ['docker', 'unless-stopped'],
     ['podman', 'always'],
+    ['podman', 'unless-stopped'],
   ] as const) {
     const name = `${server.name}-${runtime}-${policy}`;
     await server.sh(runCommand(runtime, name, policy));

@@ -15,7 +15,7 @@ describe.skipIf(requires(needs))('the checks of the run on systemd hosts', () =>
   afterAll(() => cleanup.run());
 
   it('find a partition, a duplicate, a wrong answer, and containers in the wrong state', async () => {
-    const site = await createSite(cleanup, 0, 'defaults');
+    const site = await createSite(cleanup, 0, { settings: 'defaults', hasPodmanRestart: false });
     await setUp(site, 2);
     await checkService(site, site.servers);
     const [alder, birch] = site.servers as [Server, Server];

@@ -22,9 +22,12 @@ export const needs: Needs = {
 export async function runSeed(seed: number): Promise<void> {
   const schedule = drawSchedule(seed);
   const cleanup = createCleanup();
-  const site = await createSite(cleanup, seed, schedule.settings);
+  const site = await createSite(cleanup, seed, schedule);
   const watch = setInterval(() => checkSafety(site), 500);
-  note(site, `${schedule.hosts} host(s), ${schedule.settings}`);
+  note(
+    site,
+    `${schedule.hosts} host(s), ${schedule.settings}, podman-restart: ${schedule.hasPodmanRestart}`,
+  );
   try {
     await setUp(site, schedule.hosts);
     await checkService(site, site.servers);

@@ -52,6 +52,8 @@ export interface Schedule {
   readonly hosts: number;
   /** The last two turn offline blocks off, so a host that boots alone must refuse containers at first. */
   readonly settings: 'defaults' | 'no offline blocks' | 'small pool';
+  /** Whether the hosts enable Podman's own podman-restart.service. */
+  readonly hasPodmanRestart: boolean;
   readonly faults: readonly Fault[];
 }
 
@@ -113,5 +115,10 @@ export function drawSchedule(seed: number): Schedule {
     const lengthMs = (losesPower ? aloneMs : 4_000) + random.below(10_000);
     faults.push({ kind: 'partition', inside, outside, losesPower, lengthMs });
   }
-  return { hosts, settings, faults: shuffled(faults, random) };
+  return {
+    hosts,
+    settings,
+    faults: shuffled(faults, random),
+    hasPodmanRestart: random.chance(0.5),
+  };
 }

@@ -25,6 +25,7 @@ export interface Site {
   readonly cleanup: Cleanup;
   readonly subnets: Subnets;
   readonly settings: Schedule['settings'];
+  readonly hasPodmanRestart: boolean;
   /** The current hosts, by position. */
   readonly servers: Server[];
   /** Every host of the run, including the replaced ones. */
@@ -45,7 +46,7 @@ export const retryMs = 8_000;
 export async function createSite(
   cleanup: Cleanup,
   seed: number,
-  settings: Site['settings'],
+  { settings, hasPodmanRestart }: Pick<Schedule, 'settings' | 'hasPodmanRestart'>,
 ): Promise<Site> {
   const subnets = await createSubnets(cleanup);
   await shellIn(
@@ -59,6 +60,7 @@ export async function createSite(
     cleanup,
     subnets,
     settings,
+    hasPodmanRestart,
     failure,
     servers: [],
     installed: [],
@@ -79,7 +81,8 @@ export async function installServer(site: Site, name: string, reused?: Host): Pr
   });
   const server: Server = { ...host, name, network, wanted: new Set(), stopped: new Set() };
   site.installed.push(server);
-  await host.sh('systemctl enable --now podman-restart; apt install ./*.deb; rm ./*.deb');
+  if (site.hasPodmanRestart) await host.sh('systemctl enable --now podman-restart');
+  await host.sh('apt install ./*.deb; rm ./*.deb');
   note(site, `${name} is installed at ${host.address}`);
   return server;
 }

@@ -1,8 +1,15 @@
-/** `hedgerow podman-restart`, which hedgerow-podman.service runs at each boot. */
+/** `hedgerow podman-restart`, which systemd runs at each boot, and with `--record` at each shutdown. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, refuse } from '@hedgerow/core';
-import { type Exec, findWaiting, startWaiting } from '../../integrations/restart/podman.ts';
+import {
+  type Exec,
+  findWaiting,
+  runsToResume,
+  startWaiting,
+} from '../../integrations/restart/podman.ts';
 import { Retry, supplyOf, tickMs } from '../../integrations/restart/retry.ts';
+import { readRecord, writeRecord } from '../../integrations/restart/shutdownRecord.ts';
+import { StartLog } from '../../integrations/restart/startLog.ts';
 import { runProgram } from '../../support/programs.ts';
 import type { CommandSpec } from './types.ts';
 
@@ -20,15 +27,28 @@ const exec: Exec = async (program, ...args) => {
 export const podmanRestart: CommandSpec = {
   usage: 'podman-restart',
   help: 'after a boot, start the Podman containers that have a restart policy, once this node can allocate',
-  async run({ config }) {
-    const found = await findWaiting(exec);
+  setUp: (command) => {
+    command.option(
+      '--record',
+      'start nothing; if the host is shutting down, record which containers run',
+    );
+  },
+  async run({ config, command }) {
+    const recorded = readRecord(config.state);
+    if (!recorded.ok) return recorded;
+    if (command.opts<{ record?: boolean }>().record) {
+      const runs = await runsToResume(exec, recorded.value);
+      return runs.ok ? writeRecord(config.state, runs.value) : runs;
+    }
+    const found = await findWaiting(exec, recorded.value);
     if (!found.ok) return found;
     const { createLog } = await import('../createLog.ts');
     const log = createLog(config.logLevel);
     let waiting = found.value;
     log.info({ containers: waiting.map(({ Name }) => Name) }, 'containers to start');
+    const startLog = new StartLog(log);
     const attempt = async (): Promise<boolean> => {
-      waiting = await startWaiting(exec, waiting, log);
+      waiting = await startWaiting(exec, waiting, startLog);
       return waiting.length === 0;
     };
     const retry = new Retry(() => supplyOf(config.run), attempt);

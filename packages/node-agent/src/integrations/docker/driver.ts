@@ -4,6 +4,7 @@ import { ok, type Result } from '@hedgerow/core';
 import type { Log } from '../../agent/index.ts';
 import { openAllocator } from '../../allocator/index.ts';
 import { Retry, supplyOf, tickMs } from '../restart/retry.ts';
+import { StartLog } from '../restart/startLog.ts';
 import { type DriverState, networkName, releaseAddress, requestAddress } from './addresses.ts';
 import { createLook } from './compare.ts';
 import { readNetworks } from './engine.ts';
@@ -56,9 +57,10 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   const kept = openKept(`${stateDir}/docker-kept`);
   if (!kept.ok) return kept;
   const end = new AbortController();
+  const startLog = new StartLog(log);
   const retry = new Retry(
     () => supplyOf(runDir),
-    () => startRefused(engine, log, end.signal),
+    () => startRefused(engine, startLog, end.signal),
   );
   const state: DriverState = {
     allocator: allocator.value,
@@ -74,7 +76,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   const socket = options.socket ?? (handed ? undefined : defaultSocket);
   const listening = await listen(server, socket);
   if (!listening.ok) return listening;
-  log.info({ socket: socket ?? 'of systemd' }, 'answers Docker');
+  log.info({ socket: socket ?? 'passed by systemd' }, 'listening for requests from Docker');
   const look = createLook({
     ...state,
     ask: () => readNetworks(engine),

@@ -3,15 +3,20 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { silent } from '../../contract/log.ts';
+import { StartLog } from '../restart/startLog.ts';
 import { retryNote, startRefused } from './refused.ts';
 
 const refusal = `remote: no free address (${retryNote})`;
 const refused = { policy: 'always', error: refusal, status: 'exited', mode: 'hedgerow' };
 const { signal } = new AbortController();
 
-async function attempt(containers: Record<string, Partial<typeof refused>>, startError = '') {
+async function attempt(
+  containers: Record<string, Partial<typeof refused>>,
+  startError = '',
+  log = new StartLog(silent),
+) {
   const home = mkdtempSync(join(tmpdir(), 'hg-refused-'));
   const started: string[] = [];
   const server = createServer(({ url = '' }, response) => {
@@ -43,9 +48,9 @@ async function attempt(containers: Record<string, Partial<typeof refused>>, star
     rmSync(home, { recursive: true });
   });
   const socket = join(home, 'engine.sock');
-  expect(await startRefused(socket, silent, signal), 'while Docker is down').toBe(false);
+  expect(await startRefused(socket, log, signal), 'while Docker is down').toBe(false);
   await new Promise<void>((resolve) => server.listen(socket, resolve));
-  return { isDone: await startRefused(socket, silent, signal), started };
+  return { isDone: await startRefused(socket, log, signal), started };
 }
 
 it('starts refused containers, then those that share their network, and no others', async () => {
@@ -79,4 +84,15 @@ it.each([
     sidecar: { mode: 'container:web', error },
   });
   expect(result).toEqual({ isDone: true, started });
+});
+
+it('logs which container waits, once for each reason', async () => {
+  const warn = vi.fn();
+  const log = new StartLog({ ...silent, warn });
+  const reasons = [`for 5 s: ${refusal}`, `for 2 min: ${refusal}`, `no quorum (${retryNote})`];
+  for (const reason of reasons) await attempt({ web: {} }, reason, log);
+  expect(warn.mock.calls.map(([fields]) => fields)).toEqual([
+    { container: 'web', reason: expect.stringContaining('no free address') },
+    { container: 'web', reason: expect.stringContaining('no quorum') },
+  ]);
 });

@@ -5,7 +5,7 @@
  * It survives restarts of the driver, the daemon and the host, and a container that ran and was then stopped has none.
  */
 import { ok, type Result } from '@hedgerow/core';
-import type { Log } from '../../agent/index.ts';
+import type { StartLog } from '../restart/startLog.ts';
 import {
   type Container,
   readContainer,
@@ -38,7 +38,7 @@ function wantsToRun({ isIdle, restartPolicy }: Container): boolean {
  */
 export async function startRefused(
   engine: string,
-  log: Log,
+  log: StartLog,
   signal: AbortSignal,
 ): Promise<boolean> {
   const idle = await readIdleContainers(engine, signal);
@@ -80,7 +80,7 @@ async function runsOnHedgerow(
 async function start(
   engine: string,
   { id, name }: Container,
-  log: Log,
+  log: StartLog,
   signal: AbortSignal,
 ): Promise<Outcome> {
   // Read the container again, because the user may have changed it while earlier ones were starting.
@@ -89,11 +89,15 @@ async function start(
   if (!current.value?.error || !wantsToRun(current.value)) return 'never';
   const started = await startContainer(engine, id, signal);
   if (started.ok) {
-    log.info({ container: name }, 'started a container that had got no address');
+    log.started(name);
     return 'started';
   }
   const { code, message } = started.error;
-  if (code === 'engine' || isRefusal(message)) return 'later';
-  log.warn({ container: name, error: message }, 'cannot start a container that had got no address');
+  if (code === 'engine') return 'later';
+  if (isRefusal(message)) {
+    log.waits(name, message);
+    return 'later';
+  }
+  log.failed(name, message);
   return 'never';
 }

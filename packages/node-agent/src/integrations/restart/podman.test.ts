@@ -1,8 +1,15 @@
 // Which containers are started after a boot, with the answers of Podman 5.4.
 import { must, ok, refuse } from '@hedgerow/core';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { silent } from '../../contract/log.ts';
-import { type Exec, findWaiting, type PodmanContainer, startWaiting } from './podman.ts';
+import {
+  type Exec,
+  findWaiting,
+  type PodmanContainer,
+  runsToResume,
+  startWaiting,
+} from './podman.ts';
+import { StartLog } from './startLog.ts';
 
 const [never, early, late] = [
   '0001-01-01T00:00:00Z',
@@ -20,9 +27,13 @@ function container(Id: string, Name = 'always', state = {}, network = 'pods'): P
   };
 }
 
-function podman(all: readonly PodmanContainer[], { hasFailed = false, startError = '' } = {}) {
+function podman(
+  all: readonly PodmanContainer[],
+  { hasFailed = false, startError = '', system = 'stopping' } = {},
+) {
   const started: string[] = [];
   const exec: Exec = async (program, verb, ...args) => {
+    if (verb === 'show') return ok(`${system}\n`);
     if (program === 'systemctl') return hasFailed ? ok('') : refuse('install', '');
     if (verb === 'network') return ok('[{"name":"pods","driver":"hedgerow"},{"name":"podman"}]');
     if (verb === 'ps') return ok(all.map(({ Id }) => Id).join('\n'));
@@ -47,7 +58,7 @@ it.each([
     container('no-policy', ''),
     container('foreign', 'always', {}, 'podman'),
   ];
-  const waiting = must(await findWaiting(podman(all, { hasFailed }).exec));
+  const waiting = must(await findWaiting(podman(all, { hasFailed }).exec, []));
   expect(waiting.map(({ Id }) => Id)).toEqual(ids);
 });
 
@@ -58,7 +69,7 @@ it('leaves alone what the user has stopped, run or removed meanwhile', async () 
     container('ran', 'always', { StartedAt: late }),
     container('web'),
   ]);
-  expect(await startWaiting(exec, waiting, silent)).toEqual([]);
+  expect(await startWaiting(exec, waiting, new StartLog(silent))).toEqual([]);
   expect(started).toEqual(['web']);
 });
 
@@ -67,5 +78,44 @@ it.each([
   ['crun: executable file not found', 0],
 ])('after "%s", %i container waits', async (startError, count) => {
   const all = [container('web')];
-  expect(await startWaiting(podman(all, { startError }).exec, all, silent)).toHaveLength(count);
+  expect(
+    await startWaiting(podman(all, { startError }).exec, all, new StartLog(silent)),
+  ).toHaveLength(count);
+});
+
+it('logs once why a container waits', async () => {
+  const all = [container('web')];
+  const startError = 'netavark: plugin "hedgerow" failed: exit code 1, message: no quorum';
+  const warn = vi.fn();
+  const log = new StartLog({ ...silent, warn });
+  await startWaiting(podman(all, { startError }).exec, all, log);
+  await startWaiting(podman(all, { startError }).exec, all, log);
+  expect(warn.mock.calls.map(([fields]) => fields)).toEqual([
+    { container: 'web', reason: 'no quorum' },
+  ]);
+});
+
+it.each(['always', 'unless-stopped', 'on-failure'])(
+  'resumes a container with the policy %s after a clean shutdown',
+  async (policy) => {
+    const stopped = container('stopped', policy, { FinishedAt: late });
+    const host = (state: object): Exec =>
+      podman([container('web', policy, { FinishedAt: late, ...state }), stopped]).exec;
+    const recorded = must(await runsToResume(host({ Status: 'running' }), []));
+    expect(must(await findWaiting(host({}), recorded))).toMatchObject([{ Id: 'web' }]);
+    expect(must(await runsToResume(host({}), recorded)), 'still waiting').toEqual(recorded);
+    expect(must(await runsToResume(host({ StoppedByUser: true }), recorded)), 'cancelled').toEqual(
+      [],
+    );
+    expect(must(await findWaiting(host({ StartedAt: late }), recorded)), 'ran and stopped').toEqual(
+      [],
+    );
+  },
+);
+
+it('records nothing new while the host stays up', async () => {
+  const { exec } = podman([container('web', 'always', { Status: 'running' })], {
+    system: 'running',
+  });
+  expect(must(await runsToResume(exec, ['earlier']))).toEqual(['earlier']);
 });

@@ -5,8 +5,8 @@
  * It is left alone once its user has started, stopped or removed it.
  */
 import { ok, type Result } from '@hedgerow/core';
-import type { Log } from '../../agent/index.ts';
 import { rowsOf } from '../../host/routes/runIp.ts';
+import type { StartLog } from './startLog.ts';
 
 /** Runs a program, and returns its output. The message of a refusal has its error output. */
 export type Exec = (program: string, ...args: string[]) => Promise<Result<string>>;
@@ -34,28 +34,53 @@ interface Network {
 
 /** Podman's errors for a failed network set-up, with netavark and with its CNI backend. */
 const networkFailure = /plugin "hedgerow"|plugin type=/;
+/** The text that Podman and netavark put before the plugin's own message. */
+const netavarkPreamble = /^.*plugin "hedgerow" failed: exit code \d+, message: /s;
 
-/** The containers that should run after this boot, and do not. */
-export async function findWaiting(exec: Exec): Promise<Result<readonly PodmanContainer[]>> {
-  const networks = await exec('podman', 'network', 'ls', '--format=json');
-  if (!networks.ok) return networks;
-  const ours = rowsOf<Network>(networks.value).filter(usesHedgerow);
-  if (ours.length === 0) return ok([]);
-  const all = await inspectAll(exec);
-  if (!all.ok) return all;
+/** Returns the containers that should run after this boot, and do not. `recorded` is the last result of `runsToResume`. */
+export async function findWaiting(
+  exec: Exec,
+  recorded: readonly string[],
+): Promise<Result<readonly PodmanContainer[]>> {
+  const ours = await inspectOurs(exec);
+  if (!ours.ok) return ours;
   const { ok: hasFailed } = await exec('systemctl', 'is-failed', 'podman-restart.service');
-  const isOurs = ({ NetworkSettings }: PodmanContainer): boolean =>
-    ours.some(({ name }) => Object.hasOwn(NetworkSettings?.Networks ?? {}, name));
   const isDue = (each: PodmanContainer): boolean =>
-    wasInterrupted(each) || (hasFailed && policyOf(each) === 'always');
-  return ok(all.value.filter(wantsToRun).filter(isOurs).filter(isDue));
+    wasInterrupted(each) ||
+    recorded.includes(runOf(each)) ||
+    (hasFailed && policyOf(each) === 'always');
+  return ok(ours.value.filter(wantsToRun).filter(isDue));
+}
+
+/**
+ * Returns what to record at shutdown: the runs of the containers that are running, or still waiting since the boot.
+ * While the host stays up it returns `recorded` unchanged, because the user could still stop a container.
+ */
+export async function runsToResume(
+  exec: Exec,
+  recorded: readonly string[],
+): Promise<Result<readonly string[]>> {
+  const system = await exec('systemctl', 'show', '--property=SystemState', '--value');
+  if (!system.ok) return system;
+  if (system.value.trim() !== 'stopping') return ok(recorded);
+  const ours = await inspectOurs(exec);
+  if (!ours.ok) return ours;
+  const isDue = (each: PodmanContainer): boolean =>
+    ['running', 'paused'].includes(each.State.Status) ||
+    (wantsToRun(each) && recorded.includes(runOf(each)));
+  return ok(ours.value.filter(isDue).map(runOf));
+}
+
+/** Identifies the container's last run, so that a record stops applying once the container has started again. */
+function runOf({ Id, State }: PodmanContainer): string {
+  return `${Id} ${Date.parse(State.StartedAt)}`;
 }
 
 /** Tries once to start each container, and returns those that need another attempt. */
 export async function startWaiting(
   exec: Exec,
   waiting: readonly PodmanContainer[],
-  log: Log,
+  log: StartLog,
 ): Promise<readonly PodmanContainer[]> {
   const left: PodmanContainer[] = [];
   for (const container of waiting) if (!(await settle(exec, container, log))) left.push(container);
@@ -66,7 +91,7 @@ export async function startWaiting(
 async function settle(
   exec: Exec,
   { Id, Name, State }: PodmanContainer,
-  log: Log,
+  log: StartLog,
 ): Promise<boolean> {
   const inspected = await exec('podman', 'container', 'inspect', Id);
   if (!inspected.ok) return inspected.error.message.includes('no such container');
@@ -74,11 +99,29 @@ async function settle(
   if (!current || !wantsToRun(current) || current.State.StartedAt !== State.StartedAt) return true;
   const started = await exec('podman', 'start', Id);
   if (started.ok) {
-    log.info({ container: Name }, 'started a container');
+    log.started(Name);
     return true;
   }
-  log.warn({ container: Name, error: started.error.message }, 'cannot start a container');
-  return !networkFailure.test(started.error.message);
+  const { message } = started.error;
+  if (networkFailure.test(message)) {
+    log.waits(Name, message.replace(netavarkPreamble, ''));
+    return false;
+  }
+  log.failed(Name, message);
+  return true;
+}
+
+/** Inspects the containers that are on a Hedgerow network. */
+async function inspectOurs(exec: Exec): Promise<Result<readonly PodmanContainer[]>> {
+  const networks = await exec('podman', 'network', 'ls', '--format=json');
+  if (!networks.ok) return networks;
+  const ours = rowsOf<Network>(networks.value).filter(usesHedgerow);
+  if (ours.length === 0) return ok([]);
+  const all = await inspectAll(exec);
+  if (!all.ok) return all;
+  const isOurs = ({ NetworkSettings }: PodmanContainer): boolean =>
+    ours.some(({ name }) => Object.hasOwn(NetworkSettings?.Networks ?? {}, name));
+  return ok(all.value.filter(isOurs));
 }
 
 async function inspectAll(exec: Exec): Promise<Result<readonly PodmanContainer[]>> {

@@ -1,0 +1,34 @@
+/** Stores which runs of Podman containers the last shutdown interrupted, one per line. */
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ok, type Result, refuse } from '@hedgerow/core';
+
+const fileName = 'podman-running';
+
+/** Reads the record, which is empty if its file does not exist. Code: `install`. */
+export function readRecord(stateDir: string): Result<readonly string[]> {
+  try {
+    return ok(readFileSync(join(stateDir, fileName), 'utf8').split('\n'));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return ok([]);
+    return refuse('install', `Cannot read which Podman containers ran at shutdown: ${error}`);
+  }
+}
+
+/** Replaces the record atomically. Code: `install`. */
+export function writeRecord(stateDir: string, runs: readonly string[]): Result<undefined> {
+  const path = join(stateDir, fileName);
+  try {
+    if (runs.length === 0) rmSync(path, { force: true });
+    else {
+      writeFileSync(`${path}.new`, runs.join('\n'), { mode: 0o600, flush: true });
+      renameSync(`${path}.new`, path);
+    }
+    return ok(undefined);
+  } catch (error) {
+    return refuse(
+      'install',
+      `Cannot record which Podman containers run: ${error}. After the boot, start them with "podman start".`,
+    );
+  }
+}

@@ -1,0 +1,34 @@
+/** Logs the attempts to start containers, for Docker and Podman alike. */
+import type { Log } from '../../agent/index.ts';
+
+/** Logs why a container waits once, and again only when the reason changes. */
+export class StartLog {
+  readonly #log: Log;
+  /** The last logged reason of each waiting container, by name. */
+  readonly #reasons = new Map<string, string>();
+
+  constructor(log: Log) {
+    this.#log = log;
+  }
+
+  /** Reports a failed start that will be retried. */
+  waits(container: string, reason: string): void {
+    // Ignore durations, because they change with every attempt.
+    const stable = reason.replace(/\b[\d.]+ ?(ms|s|min|m|h|d)\b/g, '');
+    if (this.#reasons.get(container) === stable) return;
+    this.#reasons.set(container, stable);
+    this.#log.warn({ container, reason }, 'a container is waiting for an address');
+  }
+
+  /** Reports a successful start. */
+  started(container: string): void {
+    this.#reasons.delete(container);
+    this.#log.info({ container }, 'started a container');
+  }
+
+  /** Reports a failed start that will not be retried. */
+  failed(container: string, error: string): void {
+    this.#reasons.delete(container);
+    this.#log.warn({ container, error }, 'cannot start a container, and will not retry');
+  }
+}
