@@ -92,6 +92,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
     'no-hello': [{}],
     behind: [{}],
     suspended: [{}],
+    offline: [{}],
     'offline-expired': [{ time: '2026-03-02T21:15:07Z' }],
     'offline-clock': [{ time: '2026-03-02T09:15:07Z' }],
   },

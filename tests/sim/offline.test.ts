@@ -1,8 +1,10 @@
 // Offline blocks: machines reboot while they are cut off.
+import { waitingOf } from '@hedgerow/core/cluster';
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { edgeSites } from './mutants/edgeSites.ts';
+import { at, minute, separate, wait } from './mutants/stage.ts';
 
 it.each(['rebootedAlone', 'wipedOffline', 'closedAndReopened'] as const)(
   '%s, with the files and the code of the agent and the plugin',
@@ -43,3 +45,39 @@ it.each([1, 2, 3])('fits offline blocks to the containers of %i nodes that reboo
   expect(most).toBeGreaterThan(1);
   expect(most).toBeLessThanOrEqual(32);
 });
+
+it.each([2, 3])(
+  'one of %i nodes boots alone, keeps a static block closed, and says why',
+  (nodes) => {
+    const block = '10.96.3.0/26';
+    const pools = [
+      { name: 'default', prefix: '10.96.0.0/22', blockLength: 26, subnet: 'pool', static: [block] },
+    ] as const;
+    const options = { pools, offlineBlocks: 256, fitsOfflineBlocks: true };
+    const cluster = new testing.Cluster(1, nodes, { ...options, checkers: testing.allCheckers });
+    const node = at(cluster, 0);
+    const request = (): string | undefined => {
+      for (let ms = 0; ms < 3_000; ms += 200) {
+        node.take({ type: 'wanted', pool: 'default', requested: '10.96.3.9/32' });
+        wait(cluster, 200);
+      }
+      return node.state?.blocks.get(`default ${block}`)?.phase;
+    };
+    wait(cluster, 2 * minute);
+    expect(request()).toBe('open');
+    for (const other of cluster.nodes.slice(1)) separate(cluster, node, other);
+    node.crash('reboot', true);
+    node.containers.reboot();
+    node.start();
+    wait(cluster, 20_000);
+    expect(request()).toBe(undefined);
+    const starts = node.state && waitingOf(node.state).filter(({ code }) => code === 'start');
+    expect(starts).toMatchObject([
+      { cause: 'offline', message: expect.not.stringContaining('alone') },
+    ]);
+    cluster.links.mendAll();
+    wait(cluster, 4 * minute);
+    expect(request()).toBe('open');
+    expect(cluster.violation).toBe(undefined);
+  },
+);

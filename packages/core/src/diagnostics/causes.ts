@@ -47,6 +47,7 @@ function isEffect({ code, cause, args = {} }: Reported, present: Present): boole
       return present.waiting('quorum') || present.waiting('guardians');
     case 'quorum/unreachable':
     case 'start/confirmation':
+    case 'start/offline':
     case 'leaving/no-recipient':
       return present.waiting('connection');
     case 'space/owners-unreachable':
@@ -87,11 +88,14 @@ export function causesAndEffects<Entry extends Reported>({
  */
 export function effectText({
   code,
+  cause,
   args = {},
   title = code,
 }: Reported & { readonly title?: string }): string {
   if (code === 'space' && 'pool' in args)
     return `This node has ${args['free'] === 0 ? 'no' : 'few'} free addresses of pool ${args['pool']}.`;
+  if (code === 'start' && cause === 'offline')
+    return 'Only offline blocks are usable, so containers with fixed addresses in other blocks wait.';
   if (code !== 'quorum') return `${title}.`;
   const allocation = args['allocation'];
   if (allocation === 'continues') return 'This node has no quorum, and cannot open more blocks.';

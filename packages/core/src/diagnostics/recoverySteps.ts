@@ -54,8 +54,8 @@ type Wording = (
 ) => Omit<RecoveryStep, keyof Remedy>;
 
 const withKey = '--authority-key FILE';
-const holdDown = (ms: number): string =>
-  `Addresses that may have been in use stay in hold-down for ${durationText(ms)}. If the pool cannot spare them and none of those containers still runs, add \`--now\`; it has no effect afterwards.`;
+const holdDown = (addresses: string, ms: number): string =>
+  `${addresses} stay in hold-down for ${durationText(ms)}. If you need them sooner, for example as fixed addresses, and none of those containers still runs, add \`--now\`; it has no effect afterwards.`;
 
 /** The wording of each action. */
 export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
@@ -87,12 +87,12 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
     risk: 'Their containers stop. The machines can return only as new members.',
   }),
   forget: (members, { isOperator, holdDownMs }) => ({
-    summary: `Forget each of these members that is permanently off, to reclaim its address space: ${names(members)}. ${holdDown(holdDownMs)}`,
+    summary: `Forget each of these members that is permanently off, to reclaim its address space: ${names(members)}. ${holdDown('Addresses that may have been in use', holdDownMs)}`,
     commands: members.map((each) => `hedgerow forget ${each}${isOperator ? '' : ` ${withKey}`}`),
     risk: 'If the member still runs containers, their addresses are allocated again after the hold-down. Power it off first.',
   }),
   'force-forget': (members, { holdDownMs }) => ({
-    summary: `Too few guardians are left for a plain \`forget\`. Only if you have checked that all of these members are permanently off, force-forget them together: ${names(members)}. Run this on one node only. If it fails, wait a minute before you repeat it. ${holdDown(holdDownMs)}`,
+    summary: `Too few guardians are left for a plain \`forget\`. Only if you have checked that all of these members are permanently off, force-forget them together: ${names(members)}. Run this on one node only. If it fails, wait a minute before you repeat it. ${holdDown('All their addresses', holdDownMs)}`,
     commands: [`hedgerow forget ${members.join(' ')} --unsafe ${withKey}`],
     risk: 'This cannot be undone. If one of them still runs beyond a network partition, or a member that joined them since, the cluster splits in two and both parts allocate the same addresses.',
   }),

@@ -56,6 +56,7 @@ export interface WaitingArguments {
     'no-hello': None;
     behind: None;
     suspended: None;
+    offline: None;
     'offline-expired': { readonly time: string };
     'offline-clock': { readonly time: string };
   };
@@ -261,6 +262,8 @@ export const waits: Catalogue<WaitingArguments> = {
         "the agent cannot finish starting until it has the cluster's latest checkpoint. It takes that once members that it knows confirm it; otherwise the alarm `checkpoint` follows within three heartbeats",
       'no-hello': () =>
         "the agent cannot finish starting: a connected member does not confirm its state, probably because another agent uses this node's key. Stop the copy. Do not start this agent with `alone`: that would duplicate addresses",
+      offline: () =>
+        'only offline blocks are usable until other members confirm the state of this node. Start them or repair the network',
       'offline-expired': ({ time }) =>
         `the offline blocks expired at ${time}, half the hold-down after this node last confirmed them. Restore the connection to its guardians`,
       'offline-clock': ({ time }) =>

@@ -121,11 +121,11 @@ export function obstacleText(
     case 'in-use':
       return isSingle
         ? `a durable name or a container there uses the address. Release or stop it first; ${show} names it`
-        : `durable names or containers there use that block. Release or stop them, or allocate on ${name}`;
+        : `durable names or containers there use that block. Choose an address in another /${blockOf(pool, address).length} block, release or stop them, or allocate on ${name}`;
     case 'idle':
       return `no container uses it, but it moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s${detail && `, and ${detail}`}. Try again then, raise \`waitMs\`, or allocate on ${name}`;
     case 'hold-down':
-      return `it is in hold-down, because its previous owner was forgotten. The hold-down lasts 24 h by default; ${show} prints the time left`;
+      return `it is in hold-down, because its previous owner was forgotten. The hold-down lasts 24 h by default; ${show} prints the time left. To shorten it, restart that agent with a lower hold-down, after reading the risk in docs/runbooks/full-pool.md`;
     case 'unreachable':
       return `that node is unreachable${detail && `, and ${detail}`}. Restore the connection, or run \`hedgerow forget ${name}\` if it is permanently off`;
     case 'requester':

@@ -6,6 +6,7 @@ import type { Waiting } from '../contract/index.ts';
 import { isReachable } from '../members/index.ts';
 import { abstainingOf, awaitsConfirmation, guardiansOf } from '../register/index.ts';
 import { isSetOutdated, type NodeState } from '../state/index.ts';
+import { isServingOffline } from '../supply/index.ts';
 
 /** Why a start has not booted yet. `others`: the other members, if the caller knows them. */
 export function waitingForStart(state: NodeState, others: readonly MemberId[] = []): Waiting {
@@ -20,7 +21,8 @@ export function waitingForStart(state: NodeState, others: readonly MemberId[] = 
         guardians: members.length,
       });
     const voting = members.filter((each) => isReachable(state, each) && !lost.includes(each));
-    if (voting.length < quorum) return waiting('start', 'no-quorum', {});
+    if (voting.length < quorum)
+      return waiting('start', isServingOffline(state) ? 'offline' : 'no-quorum', {});
     // In a cluster that shrank below three, a node is its own only guardian.
     if (!awaitsConfirmation(state) && members.some((each) => each !== state.member)) {
       const waitMs = silentHeartbeats * state.tuning.heartbeatMs;
@@ -35,6 +37,7 @@ export function waitingForStart(state: NodeState, others: readonly MemberId[] = 
   if (!state.needsConfirmation)
     return waiting('start', state.listensUntilMs > 0 ? 'listening' : 'first-write', {});
   if (isPassedOver(state)) return waiting('start', 'no-hello', {});
+  if (isServingOffline(state)) return waiting('start', 'offline', {});
   const members = others.filter((each) => !isReachable(state, each));
   return waiting('start', 'confirmation', { members });
 }

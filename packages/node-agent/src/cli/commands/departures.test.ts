@@ -32,6 +32,12 @@ describe('before a member is forgotten', () => {
       expect(text).toMatch(/--offline-blocks .*cannot boot again/);
   });
 
+  test('a force-forget says that all space is in hold-down, and how to reuse fixed addresses', () => {
+    const text = unsafePlanText([report], false, 'alder');
+    expect(text).toMatch(/ALL of these addresses.*24 h\.\n.*fixed addresses.*--now/);
+    expect(unsafePlanText([report], true, 'alder')).not.toContain('add --now');
+  });
+
   test('--now says that nothing rests', () => {
     expect(forgetPlanText(report, true)).toMatch(/immediately \(--now\)/);
     expect(forgetPlanText(report, true)).not.toContain('hold-down');

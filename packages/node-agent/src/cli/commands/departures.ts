@@ -54,7 +54,7 @@ export function forgetPlanText(report: ForgetReport, now: boolean): string {
     ...rows,
     ...(more > 0 ? [`  and ${plural(more, 'more prefix')}`] : []),
     ...(report.durable ? [`This releases its ${plural(report.durable, 'durable address')}.`] : []),
-    `All its space passes permanently to this node or to one of its guardians. ${restText(report, now)}`,
+    `All its space passes permanently to this node or to one of its guardians. ${restText('Addresses that may have been in use', report, now)}`,
     'Power it off first: if it still runs, new containers will get the same addresses as its containers.',
     offlineRisk,
     'It can return only as a new member, with an empty state directory.',
@@ -93,7 +93,7 @@ export function unsafePlanText(
     ...rows,
     'This node polls every remaining member, and takes over the part of that space that no other member owns.',
     'A member that answers rejects their grants and stops guarding their registers. This cannot be undone after the',
-    `first answer. ${first === undefined ? '' : restText(first, now)}`,
+    `first answer. ${first === undefined ? '' : restText('ALL of these addresses, used or not,', first, now)}`,
     'Addresses can be duplicated if one of them still runs, or if a running member is unknown to this node.',
     `The remaining members that this node knows: ${remaining}.`,
     'STOP if a host is missing, such as one that joined while this node was off. Wait until "hedgerow member ls" lists it here.',
@@ -112,9 +112,12 @@ async function remainingText({ config }: Caller, lost: readonly ForgetReport[]):
     .join(', ');
 }
 
-function restText({ restMs }: ForgetReport, now: boolean): string {
+function restText(addresses: string, { restMs }: ForgetReport, now: boolean): string {
   if (now) return 'The addresses can be allocated again immediately (--now).';
-  return `Addresses that may have been in use are allocated again only after a hold-down of ${timeText(restMs)}.`;
+  return [
+    `${addresses} are allocated again only after a hold-down of ${timeText(restMs)}.`,
+    'To reuse fixed addresses at once, add --now, but only if none of the old containers still runs. It has no effect afterwards.',
+  ].join('\n');
 }
 
 /** The warning for `--now` on a member whose space has already passed to an heir; undefined for any other member. */

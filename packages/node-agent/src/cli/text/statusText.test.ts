@@ -263,3 +263,13 @@ test.each<[Partial<Status>, string]>([
 ])('a status with %j says whether containers can start', (change, text) => {
   expect(statusText({ ...status, hasOpenBlock: true, ...change }, plain)).toContain(text);
 });
+
+test('a node that allocates from offline blocks is not called "not ready"', () => {
+  const waiting: Status['waiting'] = [
+    { code: 'connection', message: 'no connection to birch' },
+    { code: 'start', cause: 'offline', title: 'The node is not ready', message: '' },
+  ];
+  const text = statusText({ ...status, state: 'isolated', hasOpenBlock: true, waiting }, plain);
+  expect(text).toMatch(/Containers can start.*fixed addresses in other blocks wait/s);
+  expect(text).not.toContain('not ready');
+});

@@ -6,7 +6,7 @@ type Options = Readonly<Record<string, unknown>>;
 
 /** The sentence with which `up` announces that it turns on offline blocks. */
 export const offlineText =
-  'With offline blocks, this host starts its containers even if it boots alone, except in small pools. "--offline-blocks 0" turns them off';
+  'With offline blocks, this host starts its containers even if it boots alone, except those in small pools or with fixed addresses outside these blocks. "--offline-blocks 0" turns offline blocks off';
 
 /** True if `up` may turn on offline blocks: the options neither set them, nor make them unsafe or useless. */
 export function suitsOfflineBlocks(options: Options): boolean {
