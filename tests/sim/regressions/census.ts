@@ -205,6 +205,33 @@ export const census: readonly Regression[] = [
     test: ['cluster/census/takeBack.test.ts', 'completes a published take-back'],
   },
   {
+    name: 'fencedReclaimUnproven',
+    says: 'an owner cannot publish a reclaim by a force-forgotten member, so it never answers the census',
+    patches: [
+      {
+        file: 'cluster/replication/published.ts',
+        search: 'to === heir && !isWhole(record)',
+        replace: 'false',
+      },
+    ],
+    test: [
+      'cluster/recovery/takeBack.test.ts',
+      'a census recovers an unaccepted reclaim, with 1 of 5 members lost',
+    ],
+  },
+  {
+    name: 'fencingOvertakesReclaim',
+    says: 'a fencing write that was queued earlier drops an unpublished reclaim from the outbox',
+    patches: [
+      {
+        file: 'cluster/commit/fold.ts',
+        search: 'unprovenReclaims(turn, estate, fenced).length > 0',
+        replace: 'false',
+      },
+    ],
+    test: ['cluster/recovery/takeBack.test.ts', 'a queued fencing write'],
+  },
+  {
     name: 'takeBackWhileFencing',
     says: 'a donor publishes a take-back during the write that drops the grant',
     patches: [

@@ -21,8 +21,9 @@ import {
 } from '../contract/index.ts';
 import { feed, latestKept } from '../guarding/index.ts';
 import { isReachable, knownMembers } from '../members/index.ts';
-import { dropRecovery, ensureInSet, publishedTakeBacks } from '../recovery/index.ts';
+import { dropRecovery, ensureInSet, publishedTakeBacks, withOwnVotes } from '../recovery/index.ts';
 import { isStuck, ownStuck } from '../register/index.ts';
+import { unprovenReclaims } from '../replication/index.ts';
 import {
   type Counting,
   estateOf,
@@ -164,6 +165,9 @@ function shutOut(turn: Turn, owners: readonly MemberId[]): boolean {
   for (const member of missing) {
     const isComing = isChangeOnItsWay(state, 'shut', (change) => change.member === member);
     if (isComing) continue;
+    const unproven = unprovenReclaims(turn, estate, member);
+    for (const record of unproven) ensureInSet(turn, withOwnVotes(turn, record));
+    if (unproven.length > 0) continue;
     for (const change of publishedTakeBacks(turn, estate, member))
       intend(turn, { kind: 'change', change });
     intend(turn, { kind: 'change', change: { kind: 'shut', member } });

@@ -16,6 +16,7 @@ import { isSameTarget, promiseOf } from '../../estate/promises.ts';
 import type { Refusal } from '../../result.ts';
 import { estateFor } from '../blocks/index.ts';
 import { mayCoalesce, ownStamp, refuseGrant } from '../exchange/index.ts';
+import { unprovenReclaims } from '../replication/index.ts';
 import {
   type Applied,
   blockKey,
@@ -43,6 +44,10 @@ export function fold(turn: Turn, intents: readonly Intent[]): Folded {
   const changes: Change[] = [];
   const shut = new Set(intents.map(whomItShuts));
   for (const intent of intents) {
+    // This node may have learned of a reclaim after it queued the fencing of the heir. The census publishes that record
+    // first, and then queues the change again.
+    const fenced = whomItShuts(intent);
+    if (fenced !== undefined && unprovenReclaims(turn, estate, fenced).length > 0) continue;
     // Refuse a grant to a member that this same write bars for a force-forget: the census would have to take the grant
     // back at once.
     const isLate = intent.kind === 'grant' && shut.has(intent.to);

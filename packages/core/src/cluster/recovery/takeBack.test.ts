@@ -1,9 +1,12 @@
-import { expect, it } from 'vitest';
+import { assert, expect, it } from 'vitest';
+import { outOfService } from '../../testing/checkers/index.ts';
+import { tellGiveUp } from '../../testing/events/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
 import { grown, lose } from '../../testing/run/lossFixtures.ts';
 import { latestKept } from '../guarding/index.ts';
 
-it('an owner takes back a reclaim whose heir was forgotten before accepting it', () => {
+/** A guardian reclaimed the reserve of a stopped owner, and died before it accepted the space. The owner runs again. */
+function withUnacceptedReclaim() {
   const cluster = grown(5);
   const [owner, ...others] = cluster.nodes as [SimNode, ...SimNode[]];
   const reclaimAt = ({ state }: SimNode) =>
@@ -19,8 +22,44 @@ it('an owner takes back a reclaim whose heir was forgotten before accepting it',
   owner.start();
   cluster.runUntil(cluster.nowMs + 60_000);
   expect(owner.disk.register.estate.outbox[0]?.record.body.kind).toBe('reclaim');
+  return { cluster, owner, heir, others };
+}
+
+it('an owner takes back a reclaim whose heir was forgotten before accepting it', () => {
+  const { cluster, owner, heir } = withUnacceptedReclaim();
   owner.take({ type: 'forget', member: heir.member, now: true });
   cluster.runUntil(cluster.nowMs + 300_000);
   expect(owner.disk.register.estate.outbox).toEqual([]);
   expect(cluster.violation).toBe(undefined);
+});
+
+it.each([1, 3, 4])(
+  'a census recovers an unaccepted reclaim, with %i of 5 members lost',
+  (count) => {
+    const { cluster, owner, heir, others } = withUnacceptedReclaim();
+    const alsoLost = others.filter((each) => each !== heir).slice(0, count - 1);
+    lose(cluster, alsoLost);
+    cluster.runUntil(cluster.nowMs + 60_000);
+    const named = [heir, ...alsoLost].map(({ member }) => member);
+    // A census for a member that still has its quorum starts only after a plain `forget` has failed.
+    assert(owner.state);
+    Object.assign(owner.state, { failedForgets: new Set(named) });
+    tellGiveUp(owner, named);
+    cluster.runUntil(cluster.nowMs + 300_000);
+    expect(owner.forgotten).toMatchObject(named.map(() => ({ outcome: 'done' })));
+    expect(owner.disk.register.estate.unpublished).toBe(undefined);
+    expect(outOfService(cluster)).toBe(undefined);
+    expect(cluster.violation).toBe(undefined);
+  },
+);
+
+it('a queued fencing write leaves an unpublished reclaim in the outbox', () => {
+  const { cluster, owner, heir } = withUnacceptedReclaim();
+  const { outbox } = owner.disk.register.estate;
+  assert(owner.state);
+  Object.assign(owner.state, {
+    queue: [{ kind: 'change', change: { kind: 'shut', member: heir.member } }],
+  });
+  cluster.runUntil(cluster.nowMs + 60_000);
+  expect(owner.disk.register.estate.outbox).toEqual(outbox);
 });

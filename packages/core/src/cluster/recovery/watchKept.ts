@@ -154,7 +154,7 @@ function endOwnGrants(turn: Turn): void {
  * Attaches the votes of this node's guardians to a record that reclaimed its space. Starts a read if it does not have
  * them yet.
  */
-function withOwnVotes(turn: Turn, record: SignedRecord): SignedRecord {
+export function withOwnVotes(turn: Turn, record: SignedRecord): SignedRecord {
   if (isWhole(record)) return record;
   const { member, register } = turn.state;
   const { epoch = 0, decided } = register.proven ?? {};

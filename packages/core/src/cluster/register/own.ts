@@ -91,13 +91,15 @@ export function readOwn(turn: Turn): void {
 }
 
 /**
- * True if a member reclaimed reserve from this node while it was cut off, and departed before accepting it. Taking that
- * space back needs the votes of this node's guardians, which alone prove the reclaim.
+ * True if a member reclaimed reserve from this node while it was cut off, did not accept it, and has departed or is
+ * being force-forgotten. Recovering that space needs the votes of this node's guardians, which alone prove the reclaim.
  */
 function hasUntaken(turn: Turn): boolean {
   const { registers } = turn.env.replica;
+  const named = turn.state.censuses.answered?.of.owners ?? [];
+  const isLost = (member: MemberId): boolean => registers.isGone(member) || named.includes(member);
   return estateOf(turn.state).outbox.some(
-    ({ to, record }) => !isWhole(record) && registers.isGone(to) && !isInSet(turn, record),
+    ({ to, record }) => !isWhole(record) && isLost(to) && !isInSet(turn, record),
   );
 }
 

@@ -14,7 +14,7 @@ export {
   endNew,
   firstLookEndsMs,
 } from './compare.ts';
-export { isInSet, isPublished, isSigned, isWhole } from './published.ts';
+export { isInSet, isPublished, isSigned, isWhole, unprovenReclaims } from './published.ts';
 export { absorb, receiveUpdate } from './receive.ts';
 export {
   onSyncIds,

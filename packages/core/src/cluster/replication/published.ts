@@ -1,6 +1,8 @@
 /** Checks whether a record is in the replicated set, where it survives the loss of this node. */
+import type { MemberId } from '../../crypto/types.ts';
 import { entryId, recordId, verifyRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
+import type { Estate } from '../../estate/index.ts';
 import type { Turn } from '../state/index.ts';
 
 /**
@@ -41,4 +43,18 @@ export function isInSet(turn: Turn, record: SignedRecord): boolean {
   if (isThere || hasFallen || replica.view.isVouched(record) || isPublished(turn, record))
     return true;
   return !isSigned(turn, record);
+}
+
+/**
+ * Returns the records with which `heir` reclaimed space from this estate, and which the replicated set lacks. The
+ * guardians' votes prove such a record only while it is in the outbox, so it must be published before it leaves.
+ */
+export function unprovenReclaims(
+  turn: Turn,
+  { outbox }: Estate,
+  heir: MemberId,
+): readonly SignedRecord[] {
+  return outbox
+    .filter(({ to, record }) => to === heir && !isWhole(record) && !isInSet(turn, record))
+    .map(({ record }) => record);
 }
