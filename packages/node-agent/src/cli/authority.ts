@@ -163,7 +163,6 @@ function passphraseIn(file: string, opens?: (passphrase: string) => boolean): Re
   }
 }
 
-
 /**
  * Caches an authority key that was piped in, so that it need not be stored on a member. A stream can be read only once,
  * but a command may sign several times.
@@ -230,7 +229,6 @@ export async function admission(
   const sequence = Math.floor(Date.now() / 1000);
   return signAdmission(signer, { ...body, sequence, salt: randomBytes(16).toString('hex') });
 }
-
 
 /**
  * An authority's order to forget a member or make it leave, encoded for the API. It may be absent on an operator, whose

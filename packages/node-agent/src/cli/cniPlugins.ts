@@ -92,7 +92,6 @@ function newestGlibc(file: Buffer): number {
   return Math.max(0, ...Array.from(versions, ([, minor]) => Number(minor)));
 }
 
-
 /** The most symbolic links that Linux follows in one path. */
 const mostLinks = 40;
 
@@ -124,7 +123,6 @@ function linkAt(path: string): string | undefined {
     return undefined;
   }
 }
-
 
 /**
  * The newest CNI version that every runtime accepts. libcni 1.1 (containerd 1.6 and 1.7) rejects newer results, and

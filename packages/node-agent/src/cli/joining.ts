@@ -83,7 +83,6 @@ export function waitMsOf(command: Command): Result<number> {
   return refuse('usage', `--wait must be a duration, such as 10m, not "${wait}".`);
 }
 
-
 /**
  * The sources of a join token, of which exactly one must be given. Standard input and files are offered because every
  * user of the machine can read arguments in the process list.

@@ -31,7 +31,6 @@ export function isContained(surroundings: Surroundings): boolean {
   return surroundings === 'pod' || surroundings === 'container';
 }
 
-
 /** Where the packages put the unit of the agent. */
 const units = ['/usr/lib/systemd/system', '/lib/systemd/system'];
 
@@ -73,7 +72,6 @@ function agentWords(command: Command): readonly string[] {
   }
   return words;
 }
-
 
 /** Where `docs/` is, relative to the program's bundle: in the Debian package, archive and image, and in the npm package. */
 const places = ['../../share/doc/hedgerow', '..'];

@@ -157,7 +157,6 @@ async function otherCluster(
   );
 }
 
-
 /**
  * `hedgerow rejoin TOKEN` readmits a machine that was forgotten, has left, or has a damaged database. It is safe to run
  * at every boot, because it does nothing on a current member.

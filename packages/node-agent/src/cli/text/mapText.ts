@@ -151,7 +151,6 @@ function shareRow(
   ];
 }
 
-
 /** One character of a pool's map, which stands for an equal share of the pool, with its owner and usage. */
 interface Cell {
   /** The member that owns most of the cell. Undefined if it is excluded, or its owner is unknown. */

@@ -140,7 +140,6 @@ async function renewToken(manager: Manager, self: string): Promise<Result<unknow
   return written;
 }
 
-
 /** How long to wait for a pool to be added. It takes milliseconds, unless the keystone's owner is unreachable. */
 const additionMs = 5_000;
 

@@ -52,7 +52,6 @@ export async function ensureKey(client: KubernetesClient, name: string): Promise
   return written.ok || written.error.code !== 'conflict' ? written : ok(undefined);
 }
 
-
 /**
  * Refuses an empty authority Secret, unless an annotation says that the key is kept elsewhere. Without that, the key
  * was lost by accident, as in a reinstallation. Code: `key-missing`.
