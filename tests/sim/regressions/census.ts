@@ -232,6 +232,18 @@ export const census: readonly Regression[] = [
     test: ['cluster/recovery/takeBack.test.ts', 'a queued fencing write'],
   },
   {
+    name: 'grantToRetiredUnadvised',
+    says: "no node advises the census that a forgotten donor's grant to a retired member needs",
+    patches: [
+      {
+        file: 'cluster/census/mayTake.ts',
+        search: 'if (owesRetired(turn, member)) return true;',
+        replace: '',
+      },
+    ],
+    test: ['cluster/census/stranded.test.ts', 'needs a census once its recipient is retired'],
+  },
+  {
     name: 'takeBackWhileFencing',
     says: 'a donor publishes a take-back during the write that drops the grant',
     patches: [

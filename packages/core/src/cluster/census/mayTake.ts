@@ -109,9 +109,23 @@ export function isStranded(turn: Knowledge & Moment, member: MemberId): boolean 
   // heir is lost too.
   const heir = registers.overridden.get(member)?.heir;
   if (heir !== undefined) return registers.isGone(heir) || !seemsAlive(turn, heir);
+  if (owesRetired(turn, member)) return true;
   const { pauseMs = 0 } = state.recoveries.get(member) ?? state.errands.get(member) ?? {};
   const isStalled = pauseMs >= longestPauseMs(turn) || isTried(state, member);
   return isStalled || !seemsToHaveQuorum(turn, member);
+}
+
+/**
+ * True if this node's copy of the donor's register has a grant to a retired member, and the view still assigns that
+ * space to the donor. Guardians cannot settle such a grant, because the recipient's register is deleted.
+ */
+function owesRetired({ state, env }: Knowledge, donor: MemberId): boolean {
+  const { replica } = env;
+  const outbox = latestKept(state, donor)?.record.accepted?.cell.value.outbox ?? [];
+  return outbox.some(
+    ({ to, record: { body } }) =>
+      isRetired(replica, to) && replica.view.lookup(body.pool, body.prefix)?.owner === donor,
+  );
 }
 
 /** True once recovery through the member's guardians has failed here, or a census has ended it. */
