@@ -273,7 +273,7 @@ test('forget needs the number, and the forgotten node then drops its claims', as
   const move = () => alder.allocateDurable({ name: 'new', pools: ['lan'], requested, waitMs: 500 });
   await expect
     .poll(async () => inFlags(JSON.stringify(await move())), { timeout: waitMs })
-    .toMatch(/--now.*24 h/);
+    .toMatch(/hold-down.*24 h.*shorten/);
   birch = await start(cleanup, { ...optionsOf('birch'), bootId });
   await until('the claims are gone', () => birch.addresses().length === 0);
   expect(await birch.allocateDurable({ name: 'vm', pools: ['lan'], waitMs: 0 })).toMatchObject(

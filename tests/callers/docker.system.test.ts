@@ -54,7 +54,8 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
   it('gives the address that was asked for, or says who has it', async () => {
     const [first, second] = hosts;
     await first.type(page.after('Start containers on any host:'));
-    await first.type(page.after('on the host that created the cluster:'));
+    const [, ...words] = page.after('on the host that created the cluster:').trim().split(' ');
+    expect(await first.node.cli(...words)).toMatchObject({ code: 0 });
     const fixed = page.after('on the second, and so on:');
     await first.type(fixed);
     expect(await heldOn(first)).toContain('10.244.201.9');
