@@ -64,11 +64,11 @@ function kindOf(file: string): Kind | undefined {
   return KINDS.find(({ patterns }) => patterns.some((glob) => matchesGlob(file, glob)));
 }
 
-/** The Kubernetes cluster takes minutes, most of them waiting. It starts first, so that the other files run meanwhile. */
+/** The Kubernetes cluster and the systemd hosts under faults take minutes, mostly waiting. They start first, so that the other files run meanwhile. */
 class ClusterFirst extends BaseSequencer {
   override async sort(specifications: TestSpecification[]): Promise<TestSpecification[]> {
     const isCluster = ({ moduleId }: TestSpecification): number =>
-      Number(moduleId.endsWith('/kubernetes/cluster.system.test.ts'));
+      Number(/\/(kubernetes\/cluster|systemd\/hosts)\.system\.test\.ts$/.test(moduleId));
     return (await super.sort(specifications)).sort((a, b) => isCluster(b) - isCluster(a));
   }
 }

@@ -36,7 +36,7 @@ describe.skipIf(requires(needs)).each(readdirSync(upRecordingsDir))('the files i
   const startAgent = `hedgerow init --pool default=10.45.0.0/16 --pool six=fd00:45::/64 >&2
     systemctl start hedgerow; hedgerow status --wait ready >&2`;
 
-  it('hand their rules to the agent, which changes only the comments', async () => {
+  it('hand their rules to the agent, which keeps their order and adds isolation', async () => {
     const { stdout } = await withFiles(`
       rules() { (iptables-save; ip6tables-save) | grep '^-A'; }
       taken() { while rules | grep 'comment hedgerow ' >&2; do sleep 0.2; done; }
@@ -49,7 +49,9 @@ describe.skipIf(requires(needs)).each(readdirSync(upRecordingsDir))('the files i
       .trim()
       .split('\n\n');
     expect(before).toContain('MASQUERADE');
-    expect(after).toEqual([before, before]);
+    const isolation = /^-A FORWARD -d \S+ -o hedgerow\+ .* -j DROP\n/gm;
+    expect(after.map((rules) => rules.match(isolation)?.length)).toEqual([2, 2]);
+    expect(after.map((rules) => rules.replace(isolation, ''))).toEqual([before, before]);
   });
 
   it('stay in charge if the script is edited', async () => {

@@ -48,6 +48,9 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('the network be
   beforeAll(async () => {
     cluster = await createRoutedCluster(cleanup, 'vxlan');
     [a, b] = cluster.members;
+    // The tests compare routes, so the others must not reclaim the reserve of a while its link is down.
+    for (const other of cluster.members.slice(1))
+      await restart(other, 'vxlan', '--reclaim-delay', '1h');
   });
   afterAll(() => cleanup.run());
 
@@ -65,7 +68,16 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('the network be
   test('large downloads cross a small path that sends no ICMP', async () => {
     const [pa, pb] = await Promise.all([startPod(cluster, a), startPod(cluster, b)]);
     await shellIn(cluster.router, 'nft insert rule inet cloud forward udp length gt 1380 drop');
-    await restart(a, 'vxlan', '--forwarding', 'on', '--tunnel-mtu', '1350');
+    await restart(
+      a,
+      'vxlan',
+      '--forwarding',
+      'on',
+      '--tunnel-mtu',
+      '1350',
+      '--reclaim-delay',
+      '1h',
+    );
     await untilReached(pa, pb);
     for (const address of pb.addresses) expect(await download(pa, pb, address)).toBe(1_000_000);
     for (const address of pa.addresses) expect(await download(pb, pa, address)).toBe(1_000_000);
@@ -89,7 +101,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('the network be
       ['host-gw', 'via 198.18.2.2'],
       ['export', 'table 104'],
     ])('what it deletes comes back with routes: %s', async (mode, expected) => {
-      await restart(a, mode);
+      await restart(a, mode, '--reclaim-delay', '1h');
       await expect.poll(() => shellIn(a.host, ownState), patience).toContain(expected);
       const before = await shellIn(a.host, ownState);
       await shellIn(a.host, runNetworkd);

@@ -3,14 +3,16 @@
 import { expect } from 'vitest';
 import type { Page } from '../callers/docPage.ts';
 
-/** Replaces what differs between runs: tokens, ids, versions, durations, numbers and the width of columns. */
+/** Replaces what differs between runs: tokens, ids, versions, durations, numbers, the width of columns, and further open blocks. */
 function withoutValues(text: string): string {
   return text
     .replaceAll(/(hedgerow2-|sha256:|12D3KooW)[\w…-]+/g, 'ID')
     .replaceAll(/\+dev\.\w+/g, '')
     .replaceAll(/\d+ (s|min)( \d+ s)?\b/g, 'DURATION')
     .replaceAll(/\d+/g, 'N')
-    .replaceAll(/ +/g, ' ');
+    .replaceAll(/ +/g, ' ')
+    .replaceAll('N blocks', 'N block')
+    .replaceAll(/^ \S+ committed N of N in use\n/gm, '');
 }
 
 /** Checks that `output` contains the sample below the paragraph that ends with `end`. A line `...` stands for omitted lines. */
