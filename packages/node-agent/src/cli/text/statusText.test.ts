@@ -279,3 +279,13 @@ test('counts durable addresses in pools of both kinds', () => {
     statusText({ ...status, sharedNames: { ...sharedNames, state: 'no-quorum' } }, plain),
   ).toContain('(may be stale)');
 });
+
+test('a node that allocates from offline blocks is not called "not ready"', () => {
+  const waiting: Status['waiting'] = [
+    { code: 'connection', message: 'no connection to birch' },
+    { code: 'start', cause: 'offline', title: 'The node is not ready', message: '' },
+  ];
+  const text = statusText({ ...status, state: 'isolated', hasOpenBlock: true, waiting }, plain);
+  expect(text).toMatch(/Containers can start.*fixed addresses in other blocks wait/s);
+  expect(text).not.toContain('not ready');
+});
