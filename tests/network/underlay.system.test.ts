@@ -34,7 +34,11 @@ const runNetworkd = String.raw`ip rule add to 192.0.2.0/24 table 99
   ip link add added type bridge
   await "! ip rule | grep -q 'lookup 99'"
   ip link delete added
-  for link in $(ls /sys/class/net | grep -E '^(eth0|hedgerow)'); do ip link set $link down; ip link set $link up; done
+  for link in $(ls /sys/class/net | grep ^hedgerow); do ip link set $link down; ip link set $link up; done
+  # If the link returns while networkd still removes its address, networkd fails to configure it.
+  ip link set eth0 down
+  await "! ip -4 address show dev eth0 | grep -q inet"
+  ip link set eth0 up
   await "ip route | grep -q default"
   kill $!; wait`;
 
