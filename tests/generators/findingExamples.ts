@@ -87,6 +87,7 @@ export const findingExamples: Examples<FindingArguments> = {
     'docker-chains': [{ command }],
     'forward-policy': [{}],
   },
+  'dns-lookup': { failed: [{ origin: 'this host', detail: 'ECONNREFUSED' }] },
   'kernel-module': { missing: [{ module: 'vxlan', remedy }] },
   plugin: { missing: [{ directories: ['/opt/cni/bin'] }], broken: [{ path: plugin, detail }] },
   network: {

@@ -39,5 +39,11 @@ export const warningExamples: Examples<WarningArguments> = {
   'forget-paused': { 'cut-off': [{}], storage: [{ detail }] },
   'no-operator': { 'none-left': [promotion, { ...promotion, sponsors: [] }] },
   'one-operator': { only: [{ ...promotion, operator: 'alder' }] },
+  'dns-incomplete': {
+    members: [{ count: 70, limit: 64 }],
+    names: [{ count: 2100, limit: 2000 }],
+    invalid: [{ name: 'my group.shop.default' }],
+    files: [{ detail: 'ENOSPC' }],
+  },
   'few-keys': { one: [{}], two: [{}] },
 };

@@ -80,6 +80,7 @@ const units = [
   'hedgerow.service',
   'hedgerow-docker.service',
   'hedgerow-docker.socket',
+  'hedgerow-dns.service',
   'hedgerow-podman.service',
   'hedgerow-podman-shutdown.service',
 ];

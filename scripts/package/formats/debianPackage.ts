@@ -48,7 +48,7 @@ Architecture: ${target.debian}
 Maintainer: The Hedgerow maintainers <maintainers@hedgerow.invalid>
 Installed-Size: ${size}
 Depends: libc6 (>= 2.28)
-Recommends: iproute2, nftables, iptables, containernetworking-plugins
+Recommends: iproute2, nftables, iptables, containernetworking-plugins, dnsmasq-base
 Section: net
 Priority: optional
 Description: IP address management for containers, with no central datastore

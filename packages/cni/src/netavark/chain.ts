@@ -81,10 +81,14 @@ const missingInterface: Readonly<Record<string, string>> = {
 export function chainOf(connection: Connection): Result<readonly PluginConfig[]> {
   const main = mainPlugin(connection.network);
   if (!main.ok) return main;
-  const { addresses: ips, mac } = connection;
+  const { addresses: ips, mac, aliases } = connection;
   const { cniVersion: version, name, type } = main.value;
   const common = { cniVersion: version, name };
-  const runtimeConfig = { ips, ...(mac === '' ? {} : { mac }) };
+  const runtimeConfig = {
+    ips,
+    ...(mac === '' ? {} : { mac }),
+    ...(aliases.length === 0 ? {} : { aliases: { [connection.network.name]: aliases } }),
+  };
   const chain: PluginConfig[] = [{ ...main.value, runtimeConfig }];
   // ptp always generates a MAC address, so the tuning plugin must set the requested one.
   if (type === 'ptp' && mac !== '') chain.push({ ...common, type: 'tuning', runtimeConfig });

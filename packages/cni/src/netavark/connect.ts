@@ -1,5 +1,7 @@
 /** `setup` and `teardown`: a container gets its interface and its addresses, and gives them back. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { defaultRunDir } from '@hedgerow/core/claims';
+import { dnsDomain, dnsProbePath } from '@hedgerow/core/internal/podNames';
 import type { JsonObject } from '../contract/fields.ts';
 import { chainOf, isMasked, type PluginConfig } from './chain.ts';
 import { mask, unmask } from './masquerade.ts';
@@ -32,7 +34,7 @@ export function setUp(port: DriverPort, connection: Connection, netns: string): 
   const masked = isMasked(connection.network)
     ? mask(port, cidrs, ownerOf(connection))
     : ok(undefined);
-  if (masked.ok) return statusOf(prevResult, connection);
+  if (masked.ok) return statusOf(prevResult, connection, searchDomains(port, connection));
   removeAll(port, chain.value, subject);
   return masked;
 }
@@ -93,8 +95,18 @@ function remove(port: DriverPort, config: PluginConfig, subject: Subject): Resul
   return removed;
 }
 
+/** Returns the domain of containers if names are on, and if this network's queries pass through the host. */
+function searchDomains(port: DriverPort, { network }: Connection): readonly string[] {
+  if (network.options['type'] === 'macvlan' || network.isInternal) return [];
+  return port.exists(dnsProbePath(defaultRunDir)) ? [dnsDomain] : [];
+}
+
 /** Converts a CNI result to the network status that `podman inspect` shows. */
-function statusOf(result: JsonObject, { interfaceName }: Connection): Result<JsonObject> {
+function statusOf(
+  result: JsonObject,
+  { interfaceName }: Connection,
+  search: readonly string[],
+): Result<JsonObject> {
   const own = objectsIn(result, 'interfaces').find(
     (each) => textIn(each, 'name') === interfaceName && textIn(each, 'sandbox') !== '',
   );
@@ -105,7 +117,7 @@ function statusOf(result: JsonObject, { interfaceName }: Connection): Result<Jso
     gateway: textIn(each, 'gateway') || null,
   }));
   return ok({
-    dns_search_domains: [],
+    dns_search_domains: search,
     dns_server_ips: [],
     interfaces: { [interfaceName]: { mac_address: textIn(own, 'mac'), subnets } },
   });

@@ -42,6 +42,7 @@ function call(
     log: () => undefined,
     uid: () => uid,
     words: () => words,
+    exists: () => false,
     isProgram: (path) =>
       /^\/usr\/(lib\/cni\/|sbin\/nft|bin\/nsenter)/.test(path) &&
       !path.endsWith(`/${lacks || '?'}`),

@@ -12,6 +12,7 @@ export interface Ended {
 export interface DriverPort extends Pick<Port, 'env' | 'readInput' | 'answer' | 'log' | 'uid'> {
   /** The command-line arguments, without the program's name. */
   words(): readonly string[];
+  exists(path: string): boolean;
   /** True for a file that may be run. */
   isProgram(path: string): boolean;
   /** Runs the command `words`, with `variables` added to the environment. It inherits standard error. */

@@ -22,6 +22,7 @@ export function rehearse(): void {
       log: () => undefined,
       uid: () => 0,
       words: () => [verb, '/n'],
+      exists: () => false,
       isProgram: () => true,
       run: () => ({ status: 0, output: JSON.stringify(verb === 'setup' ? given : {}) }),
     };

@@ -22,6 +22,7 @@ export interface Connection {
   readonly network: Network;
   readonly containerId: string;
   readonly containerName: string;
+  readonly aliases: readonly string[];
   readonly interfaceName: string;
   readonly addresses: readonly string[];
   /** The requested MAC address, or '' for any. */
@@ -53,11 +54,12 @@ export function readConnection(value: unknown): Result<Connection> {
   const interfaceName = textIn(wish, 'interface_name');
   if (containerId === '' || interfaceName === '')
     return strange('a container with the name of its interface');
-  const { static_ips: addresses } = wish;
+  const { static_ips: addresses, aliases } = wish;
   return ok({
     network: network.value,
     containerId,
     containerName: textIn(said, 'container_name'),
+    aliases: Array.isArray(aliases) ? aliases.map(String) : [],
     interfaceName,
     addresses: Array.isArray(addresses) ? addresses.map(String) : [],
     mac: textIn(wish, 'static_mac'),

@@ -14,6 +14,7 @@ export const quickjsDriverPort: DriverPort = {
     String.fromCharCode(...readBytes('/proc/self/cmdline', maxWordsBytes))
       .split('\0')
       .slice(1, -1),
+  exists: (path) => os.stat(path)[0] !== null,
   isProgram(path) {
     const [stat] = os.stat(path);
     return stat !== null && (stat.mode & os.S_IFMT) === os.S_IFREG && (stat.mode & 0o111) !== 0;

@@ -21,6 +21,7 @@ import {
 import { attach } from '@hedgerow/core/internal/allocation';
 import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
+import { readAliases } from '../contract/aliases.ts';
 import { addAnswer } from '../contract/answer.ts';
 import { readNames } from '../contract/cniArgs.ts';
 import { type CniResult, cniError } from '../contract/errors.ts';
@@ -106,6 +107,7 @@ export const add: Verb = (request) => {
       return found;
     },
     ...names.value,
+    ...readAliases(config),
   };
   const guest = findGuest(port, context, agent, [...now.values()], skipped);
   const held = attach({ ...context, guest }, chains.map(withFallbacks));

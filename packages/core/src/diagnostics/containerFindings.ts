@@ -26,6 +26,7 @@ export interface ContainerFindingArguments {
     'docker-chains': { readonly command: string };
     'forward-policy': None;
   };
+  'dns-lookup': { failed: { readonly origin: string; readonly detail: string } };
   'kernel-module': { missing: Remedied & { readonly module: string } };
 }
 
@@ -105,6 +106,20 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
           'the policy of the FORWARD chain is ACCEPT, where Docker normally sets DROP, so this host routes packets for its neighbours',
         remedy: 'unless it routes for other machines or VMs, run: iptables -P FORWARD DROP',
         severity: 'warning',
+      }),
+    },
+  },
+  'dns-lookup': {
+    title: 'The names of containers do not resolve',
+    severity: 'critical',
+    impact: 'Containers on this host reach others only by address.',
+    steps,
+    runbook,
+    messages: {
+      failed: ({ origin, detail }) => ({
+        message: `a lookup in hedgerow.internal from ${origin} failed: ${detail}`,
+        remedy:
+          'run "systemctl restart hedgerow-dns" or, without systemd, "hedgerow dns". If that does not help, let your firewall accept redirected packets on UDP port 4753',
       }),
     },
   },

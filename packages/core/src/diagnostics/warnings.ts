@@ -53,6 +53,12 @@ export interface WarningArguments {
   'forget-paused': { 'cut-off': None; storage: { readonly detail: string } };
   'no-operator': { 'none-left': Promotion };
   'one-operator': { only: Promotion & { readonly operator: string } };
+  'dns-incomplete': {
+    members: { readonly count: number; readonly limit: number };
+    names: { readonly count: number; readonly limit: number };
+    invalid: { readonly name: string };
+    files: { readonly detail: string };
+  };
   'few-keys': { one: None; two: None };
 }
 
@@ -272,6 +278,31 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
       only: (args) => ({
         message: `${args.operator} is the only operator: if it is lost, ${args.sponsors.length === 1 ? noAdmission : 'no member may forget members'}`,
         remedy: promote(args),
+      }),
+    },
+  },
+  'dns-incomplete': {
+    title: 'Some containers have no name in DNS',
+    severity: 'warning',
+    impact: 'Other containers reach them only by address.',
+    steps,
+    runbook: 'docs/how-to/names.md#limits',
+    messages: {
+      members: ({ count, limit }) => ({
+        message: `the cluster has ${count} members, but this node resolves the names of only ${limit}`,
+        remedy: 'Use another service discovery for a cluster of this size, and set "dns: off"',
+      }),
+      names: ({ count, limit }) => ({
+        message: `the containers of this node have ${count} names, but only ${limit} fit in its list`,
+        remedy: 'Remove aliases, or move containers to other hosts',
+      }),
+      invalid: ({ name }) => ({
+        message: `the container name ${JSON.stringify(name)} is not valid in DNS`,
+        remedy: 'Rename the container. Between dots, use 1 to 63 letters, digits, "-" and "_"',
+      }),
+      files: ({ detail }) => ({
+        message: `the agent cannot update the names of containers: ${detail}`,
+        remedy: 'Make sure that the run directory is writable and has free space',
       }),
     },
   },

@@ -19,6 +19,7 @@ import type { Task, Tasks } from './runtime/tasks.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
 import { type Start, startOf } from './setup/start.ts';
 import { announceAddresses } from './tasks/announcing.ts';
+import { serveNames } from './tasks/dns.ts';
 import { settleDurable } from './tasks/durable.ts';
 import { greet, runEffects } from './tasks/effects.ts';
 import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
@@ -88,6 +89,7 @@ export function createTasks(parts: Parts): Tasks {
     hints: createOwnerHints(parts),
     lan,
     names: watchNames(parts),
+    dns: serveNames(parts),
     durable: settleDurable(parts),
     host: watchHost(parts, {
       onLook: () => lan.refresh(),
@@ -126,6 +128,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.effects,
     { start: boot },
     // The following tasks need a reducer that has started.
+    tasks.dns,
     tasks.host,
     announceAddresses(parts),
     tasks.migrationHolds,

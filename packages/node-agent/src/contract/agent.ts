@@ -55,6 +55,11 @@ export interface AgentOptions {
    * Default: change nothing, unless `hedgerow up` of 0.2.0 set up this node and its script is unedited.
    */
   readonly forwarding?: 'on' | 'off';
+  /**
+   * `on`: exchange the names of containers with other members, and divert queries for `hedgerow.internal` to `hedgerow dns`, with iptables.
+   * `off`: remove those rules. Default: no names.
+   */
+  readonly dns?: 'on' | 'off';
   readonly tuning?: Partial<Tuning>;
   /** The cooldown: how long a released address stays unused, unless the node has no other free one. Default: 30 s. */
   readonly restMs?: number;

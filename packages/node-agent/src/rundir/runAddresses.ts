@@ -2,6 +2,7 @@
 
 import type { Result } from '@hedgerow/core';
 import {
+  type Address,
   compareAddress,
   formatAddress,
   formatPrefix,
@@ -10,6 +11,7 @@ import {
 } from '@hedgerow/core/address';
 import {
   type Area,
+  type Attachment,
   areaPath,
   blockPath,
   type Files,
@@ -25,6 +27,7 @@ import {
 import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { areas, parseAddressName } from '@hedgerow/core/internal/scans';
 import type { AddressHolder, AddressReport, PodUse, ReleaseReport } from '../contract/addresses.ts';
+import { type DockerNames, endpointKey, readDockerNames } from '../host/dns/dockerFile.ts';
 import type { ClaimList, Namespaces } from '../host/leaks/index.ts';
 import { single } from '../support/addresses.ts';
 import { atOnce, eachInTurns, inTurns, type Steps } from '../support/turns.ts';
@@ -95,6 +98,7 @@ function* addressSteps(
   accepts: AddressFilter = () => true,
 ): Steps<readonly AddressReport[]> {
   const reports: AddressReport[] = [];
+  const dockerName = dockerNameReader(place);
   for (const { pool, block } of blocksOf(files, place, durable)) {
     if (!accepts(pool, block)) continue;
     const names = namesInAreas(files, (area) => blockPath(place, pool, area, block));
@@ -111,7 +115,7 @@ function* addressSteps(
       const row = stored?.get(address.value);
       if (row && !owner && durable?.bound.has(row.container)) reports.push(row);
       if (owner === undefined) continue;
-      const pod = podOf(files, place, owner);
+      const pod = dockerName(owner, address) ?? podOf(files, place, owner);
       reports.push({
         address: formatAddress(address),
         pool,
@@ -125,6 +129,18 @@ function* addressSteps(
     }
   }
   return reports;
+}
+
+/** Returns a function that finds the name of a Docker container. It reads the driver's file at most once. */
+function dockerNameReader({
+  root,
+}: RunPlace): (owner: Attachment, address: Address) => string | undefined {
+  let names: DockerNames | undefined;
+  return ({ network, containerId }, address) => {
+    if (network !== 'docker') return undefined;
+    names ??= readDockerNames(root);
+    return names[endpointKey(containerId, formatAddress(address))]?.[0];
+  };
 }
 
 /** The block of each claimed address, by the address's file name. Reads only the blocks' directories. */

@@ -25,7 +25,8 @@ export async function handleQueries(
       replies.consume(remotePeer.toString());
       const signal = AbortSignal.timeout(timeoutMs);
       const frames = lpStream(stream, { maxDataLength: maxQuestionBytes });
-      const reply = await handlers.onQuery?.((await frames.read({ signal })).subarray());
+      const question = (await frames.read({ signal })).subarray();
+      const reply = await handlers.onQuery?.(question, remotePeer.toString());
       if (reply === undefined) throw new Error('the question is malformed');
       await frames.write(reply, { signal });
       await stream.close({ signal });

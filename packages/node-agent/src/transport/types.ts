@@ -100,7 +100,7 @@ interface TransportHandlers {
   /** Answers a member's `askAlarms`. */
   onAskedAlarms?(): Uint8Array | undefined;
   /** Answers a member's `query`. */
-  onQuery?(question: Uint8Array): Promise<Uint8Array | undefined>;
+  onQuery?(question: Uint8Array, from: MemberId): Promise<Uint8Array | undefined>;
   /** Answers a member's `askToLook`. */
   onAskedToLook?(): Promise<Uint8Array | undefined>;
   /**

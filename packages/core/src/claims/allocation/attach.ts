@@ -13,7 +13,7 @@ import { addOf, beAnswered, claimId, endAdd } from '../layout/ending.ts';
 import { type HeldAddress, isAbsent, isHeld } from '../layout/entry.ts';
 import { claimsOf, listClaim } from '../layout/list.ts';
 import { isMarked, unmarkedText } from '../layout/marks.ts';
-import { namePod } from '../layout/podName.ts';
+import { namePod, storeAliases } from '../layout/podName.ts';
 import { sightOf } from '../layout/record.ts';
 import { endRest } from '../layout/resting.ts';
 import type { PoolWish } from '../messages/wanted.ts';
@@ -37,6 +37,8 @@ export interface AttachContext extends Omit<WishContext, 'newClaim' | 'nameKey' 
   readonly repeat?: 'refuse' | 'answer';
   /** The container's display name, such as `default/web-1`. */
   readonly pod?: string;
+  /** @internal These are the container's further names in DNS. */
+  readonly aliases?: readonly string[];
   /**
    * The name, within its network, for which sticky pools keep the addresses. One attachment has it at a time, and its
    * successors get the same addresses.
@@ -144,11 +146,12 @@ function claimAll(
 
 /** Records the container's display name, and binds its addresses in sticky pools to its sticky name. */
 function noteNames(
-  { files, place, attachment, add, pod, nameKey }: Claiming,
+  { files, place, attachment, add, pod, aliases, nameKey }: Claiming,
   wishes: readonly PoolWish[],
   chosen: readonly Chosen[],
 ): void {
   if (pod !== undefined) namePod(files, place, attachment, add, pod);
+  if (aliases !== undefined) storeAliases(files, place, attachment, aliases);
   for (const [at, { held, isSecond }] of chosen.entries()) {
     const chain = chainOf(wishes[at] as PoolWish);
     if (!chain.some(({ pool }) => pool.name === held.pool && pool.stickyMs)) continue;

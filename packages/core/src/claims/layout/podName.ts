@@ -24,6 +24,29 @@ export function namePod(
   files.symlink(pod, endingPath(place, attachment, `${add}${mark}`));
 }
 
+/** This placeholder for an ADD's id names the link that lists a container's aliases. */
+const aliasesId = 'a'.repeat(16);
+
+/** Stores a container's network aliases, which must contain no spaces. If that fails, only its name resolves. */
+export function storeAliases(
+  files: Files,
+  place: RunPlace,
+  attachment: Attachment,
+  aliases: readonly string[],
+): void {
+  files.symlink(aliases.join(' '), endingPath(place, attachment, aliasesId));
+}
+
+/** Reads the network aliases that the runtime passed for an attachment. */
+export function aliasesOf(
+  files: Files,
+  place: RunPlace,
+  attachment: Attachment,
+): readonly string[] {
+  const read = files.readlink(endingPath(place, attachment, aliasesId));
+  return typeof read === 'string' ? [] : read.target.split(' ');
+}
+
 /** An attachment for messages: `lab/web-1 (pods/8f1c:eth0)` where its container has a name. */
 export function calledText(attachment: Attachment, pod: string | undefined): string {
   const text = ownerText(attachment);

@@ -96,8 +96,8 @@ const replies: { [Type in keyof Replies]: z.ZodType<Replies[Type]> } = {
 };
 
 /** Checks the length first, because validating a long list of malformed items would stall the agent. */
-function boundedList<T>(item: z.ZodType<T>): z.ZodType<T[]> {
-  return z.custom((list) => Array.isArray(list) && list.length <= pageRows).pipe(z.array(item));
+export function boundedList<T>(item: z.ZodType<T>, most: number = pageRows): z.ZodType<T[]> {
+  return z.custom((list) => Array.isArray(list) && list.length <= most).pipe(z.array(item));
 }
 
 function encode(value: unknown): Uint8Array {

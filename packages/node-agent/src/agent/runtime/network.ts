@@ -48,6 +48,7 @@ export async function openTransport(
         void tellRevoked(env, transport, peer);
         if (preSharedKeys.told !== undefined) transport.tellKeys(preSharedKeys.told, peer);
         parts().routes?.update();
+        parts().tasks.dns.connected(peer);
       },
       onDisconnected: (peer, isSilent) => {
         guests.disconnected(peer);
@@ -89,7 +90,7 @@ function requestHandlers(
     onAskedAlarms: () => requests()?.alarms(),
     onAskedRoutes: () => requests()?.routes(),
     onAskedToLook: async () => requests()?.look(),
-    onQuery: async (question) => requests()?.query(question),
+    onQuery: async (question, from) => requests()?.query(question, from),
     onOrdered: (order) => requests()?.obey(order),
   };
 }

@@ -1,5 +1,6 @@
 /** Connects the kernel loop to a running node. The kernel's state follows ownership, and never decides it. */
 
+import { existsSync } from 'node:fs';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { seemsAlive } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
@@ -55,6 +56,7 @@ export function openRoutes(needs: Needs): {
     routeModeOf(options).writesRoutes ||
     options.preserveSource !== undefined ||
     options.forwarding !== undefined ||
+    options.dns !== undefined ||
     scriptState(options.stateDir) !== 'absent';
   if (!isManaging) return { routes: undefined, routeProblems: () => [] };
   const routes = new Routing(needs);
@@ -155,6 +157,7 @@ class Routing implements Routes {
       tunnelAddresses: allocated?.addresses ?? [],
       probeRoutes: this.#probeRoutes,
       script: scriptState(options.stateDir),
+      lacksIpv6: options.dns === 'on' && !existsSync('/proc/net/if_inet6'),
     });
   }
 

@@ -1,5 +1,6 @@
 /** The shape of background work, and what each task offers to the rest of the agent. Only a task changes its own state. */
 import type { Effect } from '@hedgerow/core/cluster';
+import type { MemberId } from '@hedgerow/core/crypto';
 
 /** Creating a task starts no timer and writes nothing. `createAgent` starts and stops all tasks in a fixed order. */
 export interface Task {
@@ -43,6 +44,12 @@ export interface Tasks {
     /** Resolves with true once the condition holds, or with false after `waitMs` or when the signal aborts. */
     until(condition: () => boolean, waitMs: number, signal: AbortSignal): Promise<boolean>;
   };
+  readonly dns: Task & {
+    /** Asks a member that has just connected for the names of its containers. */
+    connected(member: MemberId): void;
+    /** Answers a question about those names. It returns undefined for any other question. */
+    answer(question: Uint8Array, from: MemberId): Uint8Array | undefined;
+  };
   readonly effects: Task;
   readonly host: Task & {
     /** Looks at the networks now, if the task is running. */
@@ -60,7 +67,7 @@ export interface RequestHandlers {
   about(): Uint8Array;
   alarms(): Uint8Array;
   routes(): Uint8Array;
-  query(question: Uint8Array): Promise<Uint8Array | undefined>;
+  query(question: Uint8Array, from: MemberId): Promise<Uint8Array | undefined>;
   /** Looks at this host's containers again. */
   look(): Promise<Uint8Array>;
   /** Takes a revocation or an order to leave. */

@@ -22,6 +22,7 @@ const optionKinds: OptionKinds<AgentOptions> = {
   tunnelMtu: 'a number?',
   exportTable: 'a number?',
   preserveSource: 'a text?',
+  dns: 'a text?',
   forwarding: 'a text?',
   tuning: 'an object?',
   restMs: 'a number?',
@@ -49,7 +50,13 @@ export function checkAgentOptions(options: AgentOptions): Result<unknown> {
   if (!offline.ok) return offline;
   const routing = checkRouting(options);
   if (!routing.ok) return routing;
-  for (const name of ['probeAddresses', 'holdDownProbe', 'preserveSource', 'forwarding'] as const) {
+  for (const name of [
+    'probeAddresses',
+    'holdDownProbe',
+    'preserveSource',
+    'forwarding',
+    'dns',
+  ] as const) {
     const mode = options[name] ?? 'off';
     if (mode !== 'on' && mode !== 'off')
       return refuse('bad-option', `${name} is "${mode}", but must be on or off.`);

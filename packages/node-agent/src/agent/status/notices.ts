@@ -17,6 +17,7 @@ export function noticeFields(
 ): Pick<Status, 'notices' | 'warnings' | 'membershipWarnings'> {
   const notices = [
     ...parts.reports.hostWarnings,
+    ...(parts.reports.dnsWarnings ?? []),
     ...parts.findings.foreign.warnings,
     ...unservedWarnings(parts),
     ...(isWhole ? [...forgetPaused(parts), ...membershipWarnings(parts)] : []),

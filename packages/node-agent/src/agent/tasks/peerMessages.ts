@@ -12,7 +12,10 @@ import { alarmsToTell } from '../status/nodes.ts';
 import { every } from './schedule.ts';
 
 /** Creates the task that answers other members' requests. Once started, it answers until the transport stops. */
-export function answerRequests(parts: Parts, tasks: LeaveCallees): Tasks['requests'] {
+export function answerRequests(
+  parts: Parts,
+  tasks: LeaveCallees & Pick<Tasks, 'dns'>,
+): Tasks['requests'] {
   let handlers: RequestHandlers | undefined;
   return {
     handlers: () => handlers,
@@ -21,7 +24,8 @@ export function answerRequests(parts: Parts, tasks: LeaveCallees): Tasks['reques
         about: () => aboutOf(parts),
         alarms: () => alarmsToTell(parts),
         routes: () => routesToTell(parts),
-        query: (question) => answerQuery(parts, question),
+        query: async (question, from) =>
+          tasks.dns.answer(question, from) ?? answerQuery(parts, question),
         look: () => answerLook(parts),
         obey: (order) => void (hearRevocation(parts, order) || obeyLeave(parts, tasks, order)),
       };

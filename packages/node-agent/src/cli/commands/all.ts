@@ -5,6 +5,7 @@ import { checkpointCommands } from './checkpoints.ts';
 import { controller } from './controller.ts';
 import { departureCommands } from './departures.ts';
 import { disputeCommands } from './disputes.ts';
+import { dns } from './dns.ts';
 import { docker } from './docker.ts';
 import { doctor } from './doctor.ts';
 import { durableCommands } from './durable.ts';
@@ -26,7 +27,7 @@ import { down, up } from './up.ts';
 
 /** The commands under each heading of `hedgerow --help`, in order. */
 export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
-  'Set up and run a node': [up, down, init, join, agent, ...installCommands],
+  'Set up and run a node': [up, down, init, join, agent, dns, ...installCommands],
   'Inspect and troubleshoot': [
     status,
     map,

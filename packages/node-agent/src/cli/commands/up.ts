@@ -9,7 +9,11 @@ import { durableFlag } from './departures.ts';
 import type { CommandSpec } from './types.ts';
 
 /** The options that `up` stores unless the user sets them. */
-const upDefaults: Readonly<Record<string, string>> = { routes: modeOfUp.name, forwarding: 'on' };
+const upDefaults: Readonly<Record<string, string>> = {
+  routes: modeOfUp.name,
+  forwarding: 'on',
+  dns: 'on for a new host that has dnsmasq',
+};
 
 /** `hedgerow up` sets up this host. It succeeds only if the host is ready for containers. */
 export const up: CommandSpec = {

@@ -30,6 +30,7 @@ type Defaulted = 'listen' | 'advertise' | 'name' | 'zone' | 'routes' | 'leakColl
 type Optional =
   | 'preserveSource'
   | 'forwarding'
+  | 'dns'
   | 'probeAddresses'
   | 'holdDownProbe'
   | 'forgetAfterMs';
@@ -259,6 +260,14 @@ export const daemonOptions: readonly OptionSpec[] = [
     otherwise: 'leave the firewall alone',
     field: 'forwarding',
     agent: 'forwarding',
+  },
+  {
+    key: 'dns',
+    ...types.onOff,
+    help: 'on or off: resolve containers as NAME.hedgerow.internal; needs iptables and dnsmasq',
+    otherwise: 'off',
+    field: 'dns',
+    agent: 'dns',
   },
   {
     key: 'leak-collection',

@@ -11,6 +11,7 @@ import {
   checkPorts,
 } from './agentChecks.ts';
 import { checkNetworks, checkPlugin } from './cniChecks.ts';
+import { checkNames } from './dns.ts';
 import type { Facts } from './facts.ts';
 import type { Diagnosed, Finding } from './findings.ts';
 import { checkBridges, checkFirewall, checkForwarding, checkRoutes } from './hostChecks.ts';
@@ -42,6 +43,7 @@ export const checks: Readonly<Record<string, Check>> = {
   networks: checkNetworks,
   runtimes: checkRuntimes,
   packets: checkPackets,
+  names: checkNames,
 };
 
 /** The result of `hedgerow doctor`. */

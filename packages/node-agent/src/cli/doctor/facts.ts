@@ -8,7 +8,7 @@ import type { Config } from '../config/index.ts';
 import type { MissingModule } from '../system/kernelModules.ts';
 import type { NetworkLink, Runtime } from '../system/runtime.ts';
 import type { ForwardChain } from './firewall/chains.ts';
-import type { MainPlugin, PacketFacts } from './packets/types.ts';
+import type { Lookup, MainPlugin, PacketFacts } from './packets/types.ts';
 
 /** All facts about a host that the checks of `hedgerow doctor` use. */
 export interface Facts {
@@ -44,6 +44,8 @@ export interface Facts {
   readonly runtimes?: readonly RuntimeFacts[] | undefined;
   /** The kernel modules that this host needs and lacks. */
   readonly modules?: readonly MissingModule[];
+  /** This is the lookup from the host itself. It is undefined while names are off. */
+  readonly lookup?: Lookup | undefined;
   readonly packets?: readonly PacketFacts[];
   /** How to install the standard CNI plugins on this host. */
   readonly pluginAdvice?: string;

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { Refusal } from '@hedgerow/core';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
+import { dnsProbePath } from '@hedgerow/core/internal/podNames';
 import { apiSocketPath, callAgent } from '../../api/index.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';
@@ -30,6 +31,8 @@ import {
 import { bridgeSwitches } from './hostChecks.ts';
 import { gatherKernel } from './kernel.ts';
 import { gatherPackets } from './packets/gather.ts';
+import { lookUp } from './packets/lookup.ts';
+import { onHost } from './packets/namespace.ts';
 import { answersInTunnel } from './packets/tunnelNeighbour.ts';
 import { gatherRuntimes } from './runtimes.ts';
 
@@ -48,6 +51,7 @@ export async function gatherFacts(config: Config, places: CniPlaces, host: Host)
     ...node,
     runtimes,
     modules: neededModules(modules, { ...config, routes: (node.agent.status ?? config).routes }),
+    lookup: existsSync(dnsProbePath(config.run)) ? await lookUp(onHost, '127.0.0.1') : undefined,
     pluginAdvice: installAdvice(host, ['cni-plugins']),
   };
   return { ...facts, packets: await gatherPackets(facts, host) };

@@ -5,13 +5,16 @@ import type { Diagnosed } from './findings.ts';
 
 /**
  * Returns the problems and warnings that `up` reports. A full pool is only a warning, since the host is set up
- * correctly.
+ * correctly. So is a failed lookup, because containers run without names.
  */
 export function diagnoseSetUp(facts: Facts): Diagnosis {
   const all = diagnose(facts);
   const findings = all.findings
     .filter((each) => each.level === 'problem' || each.level === 'warning')
-    .map((each): Diagnosed => (isFullPool(each) ? { ...each, level: 'warning' } : each));
+    .map(
+      (each): Diagnosed =>
+        isFullPool(each) || each.code === 'dns-lookup' ? { ...each, level: 'warning' } : each,
+    );
   const problems = findings.filter(({ level }) => level === 'problem').length;
   return { ...all, findings, problems, warnings: findings.length - problems };
 }

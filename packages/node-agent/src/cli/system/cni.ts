@@ -1,6 +1,7 @@
 /** The networks of the runtimes that call the standard CNI plugins: Podman, containerd and Nomad. */
 
 import { basename, dirname, join } from 'node:path';
+import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import type { PoolReport } from '../../contract/pools.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { type CniFiles, confDir, fileName, nomadDir } from './cniFiles.ts';
@@ -65,14 +66,14 @@ export async function cniRuntime(
       files.networks.some(({ path, usesHedgerow }) => usesHedgerow && dirname(path) === directory),
     ranges: [],
     obstacle: existing?.usesHedgerow === false ? nameTaken : unsupported,
-    async create(target, pools) {
+    async create(target, pools, hasDns = false) {
       if (!version.ok) return version;
       const links = standardPlugins.map((plugin) =>
         link(target, join(binDir, plugin), findPlugin(target, plugin)),
       );
       const network = existing
         ? {}
-        : { [join(directory, fileName)]: networkText(pools, version.value) };
+        : { [join(directory, fileName)]: networkText(pools, version.value, hasDns) };
       return writeOwn(target, Object.assign(pluginLink(target), ...links, network));
     },
   };
@@ -92,9 +93,14 @@ export function ptpPlugin(pools: readonly Pick<PoolReport, 'name' | 'prefix'>[])
   return { type: 'ptp', capabilities: { ips: true }, ipam };
 }
 
-function networkText(pools: readonly PoolReport[], cniVersion: string): string {
+function networkText(pools: readonly PoolReport[], cniVersion: string, hasDns: boolean): string {
+  const main = ptpPlugin(pools);
+  const naming = {
+    capabilities: { ...main.capabilities, aliases: true },
+    ipam: { ...main.ipam, dns: { search: [dnsDomain] } },
+  };
   const plugins = [
-    ptpPlugin(pools),
+    hasDns ? { ...main, ...naming } : main,
     { type: 'portmap', capabilities: { portMappings: true } },
     // Nomad does not bring up a container's loopback interface itself.
     { type: 'loopback' },

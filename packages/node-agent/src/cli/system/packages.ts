@@ -17,6 +17,7 @@ const usualNames: Manager['names'] = {
 };
 
 const debian = {
+  dnsmasq: 'dnsmasq-base',
   'cni-plugins': 'containernetworking-plugins',
   'kernel-modules': 'linux-image-$(uname -r)',
 };

@@ -42,7 +42,7 @@ export interface Runtime {
   /** True if the runtime reads its networks from files, and one of them uses Hedgerow. */
   readonly hasFile?: boolean;
   /** Creates the network unless it exists. `pools` has at most one pool of each family, IPv4 first. */
-  create(host: Host, pools: readonly PoolReport[]): Promise<Result<unknown>>;
+  create(host: Host, pools: readonly PoolReport[], hasDns?: boolean): Promise<Result<unknown>>;
   /** Removes the network that `up` created. It is present only if the runtime itself stores such a network. */
   readonly remove?: (host: Host) => Promise<Result<unknown>>;
 }

@@ -1,5 +1,6 @@
 /** Decides what the kernel should hold. Pure: it neither reads nor changes the host. */
 import type { Pool } from '@hedgerow/core/pool';
+import { withDns } from './dnsRules.ts';
 import { desiredForwarding } from './forwarding.ts';
 import { withIsolation } from './isolation.ts';
 import { routeModeOf } from './modes/all.ts';
@@ -28,7 +29,7 @@ export function desiredState(inputs: KernelInputs): KernelState {
       ...(forwarding.firewall ? [clampTable(network, clamped)] : []),
     ],
   };
-  return withIsolation(state, inputs);
+  return withDns(withIsolation(state, inputs), inputs);
 }
 
 /**
@@ -52,6 +53,6 @@ export function emptyState(network: string, pools: Pools): KernelState {
       ...sourceTables(network, pools, 'off'),
     ],
     poolFilter: poolFilter(network),
-    firewall: { rules: [], sources: [], scriptRules: 'keep' },
+    firewall: { rules: [], sources: [], scriptRules: 'keep', coversBothFamilies: true },
   };
 }

@@ -1,6 +1,7 @@
 export { thisKernel } from './access.ts';
 export { isPodBridge, onlyRouted, routeProblems } from './desired.ts';
 export { desiredState, emptyState, unmanagedState } from './desiredState.ts';
+export { diversion, dnsPort } from './dnsRules.ts';
 export { type Route, tableOf } from './kernel.ts';
 export { KernelLoop } from './loop.ts';
 export { modeOfUp, routeModeOf } from './modes/all.ts';

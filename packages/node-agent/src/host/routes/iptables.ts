@@ -28,6 +28,8 @@ export interface FirewallRule {
   readonly text: string;
   /** If set, the rule is skipped on a host that lacks its chain. */
   readonly isOptional?: true;
+  /** If the kernel refuses a table, the other rules are written without those that have this flag. */
+  readonly isDispensable?: true;
 }
 
 /** The rules that iptables and firewalld should have. */
@@ -40,6 +42,8 @@ export interface Firewall {
    * they are until the script has added its own.
    */
   readonly scriptRules: 'replace' | 'keep' | 'await';
+  /** If this is set, leftover rules are also removed in an address family that has no pool. */
+  readonly coversBothFamilies?: true;
 }
 
 interface Cluster {
@@ -54,13 +58,37 @@ interface Cluster {
 export async function planFirewall(
   kernel: KernelAccess,
   cluster: Cluster,
-  { rules, scriptRules }: Firewall,
+  firewall: Firewall,
+  family: 4 | 6,
+): Promise<readonly Repair[]> {
+  const repairs = await planTransactions(kernel, cluster, firewall, family);
+  const rules = firewall.rules.filter(({ isDispensable }) => !isDispensable);
+  if (repairs.length === 0 || rules.length === firewall.rules.length) return repairs;
+  const apply = async (): Promise<undefined> => {
+    try {
+      // The raw table comes before nat here, so that no query is redirected without its conntrack zone.
+      for (const repair of repairs.toReversed()) await repair.apply();
+    } catch (error) {
+      const essential = await planTransactions(kernel, cluster, { ...firewall, rules }, family);
+      for (const repair of essential) await repair.apply();
+      throw error;
+    }
+  };
+  return [{ changes: repairs.flatMap(({ changes }) => changes), apply }];
+}
+
+async function planTransactions(
+  kernel: KernelAccess,
+  cluster: Cluster,
+  { rules, scriptRules, coversBothFamilies }: Firewall,
   family: 4 | 6,
 ): Promise<readonly Repair[]> {
   const program = family === 4 ? 'iptables' : 'ip6tables';
   const wanted = rules.filter((rule) => rule.family === family);
-  if (wanted.length === 0 && !cluster.pools.some((pool) => familyOf(pool) === family)) return [];
+  const isUnused = wanted.length === 0 && !cluster.pools.some((pool) => familyOf(pool) === family);
+  if (isUnused && !coversBothFamilies) return [];
   const saved = await kernel.run(`${program}-save`, []);
+  if (isUnused && saved.status !== 0) return [];
   if (saved.status === notInstalled && wanted.length === 0) return [];
   const listing = outputOf(`${program}-save`, saved);
   const isScripts = (line: string): boolean => placeOfScriptRule(line, cluster.pools) !== undefined;

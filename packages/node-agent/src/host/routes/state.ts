@@ -51,6 +51,7 @@ export type KernelOptions = Pick<
   | 'exportTable'
   | 'preserveSource'
   | 'forwarding'
+  | 'dns'
 >;
 
 /** Everything that the desired state depends on. */
@@ -84,4 +85,6 @@ export interface KernelInputs {
   /** Temporary routes to a forgotten member's blocks, to check before the hold-down ends whether its containers run. */
   readonly probeRoutes: readonly Route[];
   readonly script: ScriptState;
+  /** This is true if the kernel runs without IPv6. */
+  readonly lacksIpv6?: boolean;
 }

@@ -9,6 +9,7 @@ import { type DriverState, networkName, releaseAddress, requestAddress } from '.
 import { createLook } from './compare.ts';
 import { readNetworks } from './engine.ts';
 import { openKept } from './kept.ts';
+import { followNames } from './names.ts';
 import { defaultSocket } from './places.ts';
 import { releasePool, requestPool } from './pools.ts';
 import { startRefused } from './refused.ts';
@@ -84,11 +85,12 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   });
   const looking = repeat(look, lookMs, end.signal);
   const retrying = repeat(() => retry.tick(), tickMs, end.signal);
+  const naming = followNames(options, end.signal);
   return ok({
     async close() {
       end.abort();
       await new Promise((resolve) => server.close(resolve));
-      await Promise.all([looking, retrying]);
+      await Promise.all([looking, retrying, naming]);
     },
   });
 }

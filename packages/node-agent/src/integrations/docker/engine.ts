@@ -251,7 +251,7 @@ function noAnswer(socket: string, error: unknown): Result<never> {
 }
 
 /** A GET request to Docker's API. Returns undefined for 404, and throws on other failures. */
-async function get(socket: string, path: string, end?: AbortSignal): Promise<unknown> {
+export async function get(socket: string, path: string, end?: AbortSignal): Promise<unknown> {
   const { status, text } = await send(socket, 'GET', path, end);
   if (status === 404) return undefined;
   if (status !== 200) throw new Error(text.trim());

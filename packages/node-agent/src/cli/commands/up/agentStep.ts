@@ -10,7 +10,11 @@ import type { Step } from './runner.ts';
  * Returns the step of `up` that starts the agent and waits until it can allocate. Without the systemd service, the user
  * must start the agent, and Docker's driver if a runtime needs it.
  */
-export function agentStep(hasService: boolean, runtimes: readonly Runtime[]): Step {
+export function agentStep(
+  hasService: boolean,
+  runtimes: readonly Runtime[],
+  hasDns: boolean,
+): Step {
   if (hasService)
     return {
       title: 'Start the service hedgerow',
@@ -21,7 +25,7 @@ export function agentStep(hasService: boolean, runtimes: readonly Runtime[]): St
   return {
     title: 'Check that "hedgerow agent" runs',
     detail: '; without systemd, you start it',
-    run: (host) => checkStarted(host, needsDriver),
+    run: (host) => checkStarted(host, needsDriver, hasDns),
   };
 }
 
@@ -31,11 +35,17 @@ async function startService(host: Host): Promise<Result<unknown>> {
   return untilReady(host, ' See "journalctl -u hedgerow", then repeat "hedgerow up".');
 }
 
-async function checkStarted(host: Host, needsDriver: boolean): Promise<Result<unknown>> {
+async function checkStarted(
+  host: Host,
+  needsDriver: boolean,
+  hasDns: boolean,
+): Promise<Result<unknown>> {
   const hasAgent = await host.node.isRunning();
   const lacksDriver = needsDriver && !(await host.isListening(defaultSocket));
   if (hasAgent && !lacksDriver) return untilReady(host);
-  const commands = needsDriver ? '"hedgerow agent" and "hedgerow docker"' : '"hedgerow agent"';
+  const commands = ['agent', ...(needsDriver ? ['docker'] : []), ...(hasDns ? ['dns'] : [])]
+    .map((name) => `"hedgerow ${name}"`)
+    .join(' and ');
   return refuse(
     'agent-down',
     `This host is a member, but has no systemd service for Hedgerow. Run ${commands} in the background or from your init system. Then repeat "hedgerow up" to finish.`,

@@ -9,6 +9,7 @@ import { type Host, hasService, type Member, systemctl } from '../../system/host
 import { removeOwn } from '../../system/ownFiles.ts';
 import { networkName } from '../../system/runtime.ts';
 import { recordPools } from './abandon.ts';
+import { stopDns } from './dns.ts';
 import type { DownFacts } from './facts.ts';
 import { removeFirewalldLeftovers } from './firewalldLeftovers.ts';
 import { removeScriptRules } from './forwarding.ts';
@@ -195,6 +196,8 @@ function retireStep(member: Member): Step {
       // Check for containers again, because one may have started since the plan was made.
       const idle = checkIdle(await host.node.containers());
       if (!idle.ok) return idle;
+      const silenced = await stopDns(host);
+      if (!silenced.ok) return silenced;
       if (member.network === '') host.tell(unknownCluster);
       else await host.node.removeRouting(member.network);
       await removeFirewalldLeftovers(host, member.network);

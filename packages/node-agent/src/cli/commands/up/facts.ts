@@ -1,5 +1,6 @@
 /** Gathers the facts about the host from which `up` and `down` plan their steps. It changes nothing. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { dnsObstacle } from '../../system/dnsmasq.ts';
 import { type Host, hasService, type Member } from '../../system/host.ts';
 import { type MissingModule, missingModules } from '../../system/kernelModules.ts';
 import { gatherNetworks, type NetworkFacts } from '../../system/networks.ts';
@@ -8,11 +9,12 @@ import { installAdvice } from '../../system/packages.ts';
 import { hostRanges, type UsedRange } from '../../system/ranges.ts';
 import { networkName, type Runtime } from '../../system/runtime.ts';
 import { liveAddresses } from './abandon.ts';
+import { type DnsFacts, isDnsEnabled } from './dns.ts';
 import { gatherMembership, type MembershipFacts } from './membership.ts';
 import { gatherSettings, type SettingsFacts } from './settings.ts';
 
 /** The input of `planUp`. */
-export interface UpFacts extends NetworkFacts {
+export interface UpFacts extends NetworkFacts, DnsFacts {
   readonly hasService: boolean;
   readonly missingPrograms: readonly string[];
   /** How to install `missingPrograms` on this host. */
@@ -62,6 +64,8 @@ export async function gatherUpFacts(host: Host, skip: readonly string[]): Promis
     hasService: hasService(host),
     missingPrograms,
     installAdvice: installAdvice(host, missingPrograms),
+    dnsObstacle: await dnsObstacle(host),
+    isDnsEnabled: isDnsEnabled(host),
     missingModules: await missingModules(host),
     settings: settings.value,
     membership: membership.value,

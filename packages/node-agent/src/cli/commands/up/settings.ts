@@ -18,7 +18,8 @@ const stored = [
   ...daemonOptions,
 ];
 
-type Settings = Readonly<Record<string, unknown>>;
+/** These are options of the agent, by their keys in a configuration file. */
+export type Settings = Readonly<Record<string, unknown>>;
 
 /** What `up` knows of the user's config.yaml and of its own up.yaml. */
 export interface SettingsFacts {

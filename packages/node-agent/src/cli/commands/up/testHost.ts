@@ -33,6 +33,7 @@ class State {
   ]);
   programs = new Set(['ip', 'nft', 'iptables', 'dockerd', 'podman', 'containerd', 'nomad']);
   networks: Record<'docker' | 'podman', object[]> = { docker: [], podman: [] };
+  dnsmasqVersion = '2.90';
   podmanInfo = 'netavark 5.4.2';
   cniVersions = ['0.4.0', '1.0.0'];
   /** The link types whose modules the kernel lacks. */
@@ -147,6 +148,7 @@ export class FakeHost implements Host {
         ? refuse('install', 'Error: Unknown device type.')
         : done;
     if (program.endsWith('-save')) return ok(this.state.savedRules);
+    if (program === 'dnsmasq') return ok(`Dnsmasq version ${this.state.dnsmasqVersion}`);
     if (program === 'ip') return ok(JSON.stringify(this.state.routes));
     if (program === 'docker' || program === 'podman') return this.engine(program, args);
     if (program === 'systemctl') return this.systemctl(args);
@@ -165,6 +167,12 @@ export class FakeHost implements Host {
 
   private systemctl(args: readonly string[]): Result<string> {
     if (!this.exists('/run/systemd/system')) return refuse('install', 'No systemd.');
+    if (args.includes('hedgerow-dns.service')) {
+      const link = '/etc/systemd/system/multi-user.target.wants/hedgerow-dns.service';
+      if (args[0] === 'enable') this.write(link, '');
+      else this.remove(link);
+      return done;
+    }
     if (args[0] === 'stop') return this.change({ agent: undefined });
     if (args.includes('hedgerow')) return this.startAgent();
     return this.change(args.includes('hedgerow-docker.socket') ? { hasDriver: true } : {});

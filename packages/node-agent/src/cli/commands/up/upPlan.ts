@@ -4,6 +4,7 @@ import { checkModules } from '../../system/kernelModules.ts';
 import { checkFree, type UsedRange } from '../../system/ranges.ts';
 import { networkName, type Runtime } from '../../system/runtime.ts';
 import { agentStep } from './agentStep.ts';
+import { planDns } from './dns.ts';
 import type { UpFacts } from './facts.ts';
 import { forwardingStep } from './forwarding.ts';
 import { memberOutcome, planMembership } from './membership.ts';
@@ -32,13 +33,15 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
   const membership = planMembership(request, facts.membership, [...used, ...facts.hostRanges]);
   if (!membership.ok) return membership;
   const usable = runtimes.filter(({ obstacle }) => obstacle === undefined);
+  const dns = planDns(settings.value, facts);
   return ok({
-    notices: [...membership.value.notices, ...warnings(facts)],
+    notices: [...membership.value.notices, ...warnings(facts), ...dns.notices],
     steps: [
       ...membership.value.steps,
-      ...settingsSteps(settings.value, facts.settings),
-      agentStep(facts.hasService, usable),
-      ...networkSteps(usable, used),
+      ...settingsSteps(dns.settings, facts.settings),
+      agentStep(facts.hasService, usable, dns.isOn),
+      ...dns.steps,
+      ...networkSteps(usable, used, dns.isOn),
       forwardingStep(option, facts.settings),
     ],
   });
@@ -60,7 +63,11 @@ function warnings({ cni, runtimes }: UpFacts): readonly string[] {
  * Returns the steps that create each runtime's network. They choose and check the pools when they run, because only a
  * running agent knows the pools.
  */
-function networkSteps(runtimes: readonly Runtime[], used: readonly UsedRange[]): readonly Step[] {
+function networkSteps(
+  runtimes: readonly Runtime[],
+  used: readonly UsedRange[],
+  hasDns: boolean,
+): readonly Step[] {
   return runtimes.map((runtime, at) => ({
     title: `Create the ${runtime.name} network ${networkName}`,
     detail: ', unless it exists',
@@ -76,7 +83,7 @@ function networkSteps(runtimes: readonly Runtime[], used: readonly UsedRange[]):
       }
       const free = checkFree(pools.value, used, memberOutcome);
       if (!free.ok) return free;
-      return runtime.create(host, pools.value);
+      return runtime.create(host, pools.value, hasDns);
     },
   }));
 }

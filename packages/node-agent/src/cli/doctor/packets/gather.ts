@@ -6,6 +6,7 @@ import type { Host } from '../../system/host.ts';
 import { installAdvice } from '../../system/packages.ts';
 import type { Facts } from '../facts.ts';
 import { attach, detach, type Places } from './attach.ts';
+import { lookUpAtGateway } from './lookup.ts';
 import { openNamespace } from './namespace.ts';
 import { probedNetworks } from './networks.ts';
 import { type Targets, tracePaths } from './paths.ts';
@@ -28,7 +29,9 @@ export function gatherPackets(facts: Facts, host: Host): Promise<readonly Packet
     const skipped = obstacleTo(network, facts, host);
     const outcome: Outcome = skipped
       ? { skipped }
-      : await probe(network, places, targets).catch(({ message }: Error) => ({ skipped: message }));
+      : await probe(network, places, targets, facts.lookup !== undefined).catch(
+          ({ message }: Error) => ({ skipped: message }),
+        );
     return { label: network.label, repair: network.repair, paths: [], ...outcome };
   });
   return Promise.all(probes);
@@ -49,7 +52,12 @@ function obstacleTo(network: ProbedNetwork, facts: Facts, host: Host): string | 
   return isOff ? 'forwarding is off' : undefined;
 }
 
-async function probe(network: ProbedNetwork, places: Places, targets: Targets): Promise<Outcome> {
+async function probe(
+  network: ProbedNetwork,
+  places: Places,
+  targets: Targets,
+  hasDns: boolean,
+): Promise<Outcome> {
   const namespace = await openNamespace();
   let sources: readonly string[] = [];
   try {
@@ -61,6 +69,7 @@ async function probe(network: ProbedNetwork, places: Places, targets: Targets): 
     sources = attached.value;
     return {
       paths: await Promise.all(sources.map((each) => tracePaths(namespace, each, targets))),
+      lookup: hasDns ? await lookUpAtGateway(namespace) : undefined,
     };
   } finally {
     await detach(namespace, network, sources, places);

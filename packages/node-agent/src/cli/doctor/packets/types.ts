@@ -53,6 +53,11 @@ export interface Paths {
   readonly wayOut?: WayOut | undefined;
 }
 
+/** This is the outcome of a lookup in the domain of containers. */
+export interface Lookup {
+  readonly failure?: string;
+}
+
 /** The probe of one network. */
 export interface PacketFacts extends Pick<ProbedNetwork, 'label' | 'repair'> {
   /** Why the probe could not run, if that is no fault of the network. */
@@ -60,4 +65,5 @@ export interface PacketFacts extends Pick<ProbedNetwork, 'label' | 'repair'> {
   /** Why the network could not attach the namespace. */
   readonly failure?: string;
   readonly paths: readonly Paths[];
+  readonly lookup?: Lookup | undefined;
 }

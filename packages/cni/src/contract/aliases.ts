@@ -1,0 +1,12 @@
+/** Reads the `aliases` capability, in which Podman passes a container's further names for each network. */
+import type { AttachContext } from '@hedgerow/core/claims';
+import { isObject, type JsonObject } from './fields.ts';
+
+/** Returns the aliases on this network. It skips malformed ones, because a name must not keep a container from starting. */
+export function readAliases({ name, runtimeConfig }: JsonObject): Pick<AttachContext, 'aliases'> {
+  const byNetwork = isObject(runtimeConfig) ? runtimeConfig['aliases'] : undefined;
+  const listed = isObject(byNetwork) ? byNetwork[String(name)] : undefined;
+  if (!Array.isArray(listed)) return {};
+  const aliases = listed.filter((each) => typeof each === 'string' && /^[\w.-]{1,253}$/.test(each));
+  return aliases.length === 0 ? {} : { aliases };
+}

@@ -1,0 +1,146 @@
+/**
+ * Exchanges the names of containers between members. A member always sends its whole list, so a lost message leaves
+ * nothing behind. Lists are untrusted: only valid names for addresses that the sender owns are served.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import type { MemberId } from '@hedgerow/core/crypto';
+import * as z from 'zod';
+import {
+  dnsLimits,
+  listOf,
+  type NameList,
+  type NameRecord,
+  recordsOf,
+  servedRecords,
+} from '../../host/dns/names.ts';
+import type { Transport } from '../../transport/index.ts';
+import { boundedList, decode } from '../operations/addressQueries.ts';
+import { inSequence } from './schedule.ts';
+
+/** The exchange needs these facts and services of its node. */
+interface Cluster extends Pick<Transport, 'query'> {
+  readonly self: MemberId;
+  /** Returns undefined for anything but the canonical text of an address that has an owner. */
+  ownerOf(address: string): MemberId | undefined;
+}
+
+interface Source {
+  list: NameList;
+  /** This caches the records whose addresses the member owns. */
+  owned?: readonly NameRecord[] | undefined;
+  readonly ask: (flag: boolean) => Promise<void>;
+}
+
+/** A node waits this long between two questions to one member, however often that member announces a change. */
+const askPauseMs = 250;
+
+const questions = z.object({ type: z.enum(['names', 'changed']) });
+const entries = boundedList(
+  z.tuple([z.string(), boundedList(z.string(), 2 * dnsLimits.addresses)]),
+  dnsLimits.names,
+);
+
+function encode(value: unknown): Uint8Array {
+  return Buffer.from(JSON.stringify(value));
+}
+
+/** Holds the latest list of each member, including this node's own. */
+export class NameExchange {
+  /** This number grows whenever a list, or the owner of an address, may have changed. */
+  revision = 0;
+  readonly #cluster: Cluster;
+  readonly #sources = new Map<MemberId, Source>();
+  #turn = 0;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Drops the names of all other members, and asks the new ones. Until a new member answers, it has its `stored` names. */
+  setMembers(members: readonly MemberId[], stored: (member: MemberId) => NameList): void {
+    for (const member of this.#sources.keys()) {
+      if (members.includes(member)) continue;
+      this.#sources.delete(member);
+      this.revision++;
+    }
+    for (const member of members) {
+      if (this.#sources.has(member)) continue;
+      this.#sources.set(member, {
+        list: stored(member),
+        ask: inSequence(() => this.#fetch(member)),
+      });
+      this.revision++;
+      void this.ask(member);
+    }
+  }
+
+  /** Sets this node's list, and tells the other members if it has changed. */
+  publish(list: NameList): void {
+    if (!this.#store(this.#cluster.self, list)) return;
+    for (const member of this.#others())
+      void this.#cluster.query(member, encode({ type: 'changed' }));
+  }
+
+  /** Asks a member for its list. Without a valid reply, its last list stays. */
+  async ask(member: MemberId): Promise<void> {
+    if (member !== this.#cluster.self) await this.#sources.get(member)?.ask(false);
+  }
+
+  /** Asks the next member in turn, which makes up for a lost announcement. */
+  askNext(): void {
+    const others = this.#others();
+    const member = others[this.#turn++ % others.length];
+    if (member !== undefined) void this.ask(member);
+  }
+
+  /** Answers `names` and `changed`, and returns undefined for any other question. */
+  answer(bytes: Uint8Array, from: MemberId): Uint8Array | undefined {
+    const question = decode(questions, bytes);
+    if (question === undefined) return undefined;
+    if (question.type === 'names')
+      return encode([...(this.#sources.get(this.#cluster.self)?.list ?? [])]);
+    void this.ask(from);
+    return encode({});
+  }
+
+  /** Has all addresses checked again, because a list may arrive before or after the record of a grant. */
+  ownershipChanged(): void {
+    for (const source of this.#sources.values()) source.owned = undefined;
+    this.revision++;
+  }
+
+  /** Returns the records to serve for each member. */
+  served(isReachable: (member: MemberId) => boolean): ReadonlyMap<MemberId, readonly NameRecord[]> {
+    const byMember = new Map<MemberId, readonly NameRecord[]>();
+    for (const [member, source] of this.#sources) {
+      source.owned ??= recordsOf(source.list).filter(
+        ([, address]) => this.#cluster.ownerOf(address) === member,
+      );
+      byMember.set(member, source.owned);
+    }
+    return servedRecords(byMember, isReachable);
+  }
+
+  #others(): readonly MemberId[] {
+    return [...this.#sources.keys()].filter((member) => member !== this.#cluster.self);
+  }
+
+  async #fetch(member: MemberId): Promise<void> {
+    if (!this.#sources.has(member)) return;
+    const reply = await this.#cluster.query(member, encode({ type: 'names' }));
+    const sent = typeof reply === 'string' ? undefined : decode(entries, reply);
+    if (sent !== undefined) this.#store(member, listOf(recordsOf(new Map(sent))));
+    await sleep(askPauseMs, undefined, { ref: false });
+  }
+
+  /** Returns true if the member's list has changed. */
+  #store(member: MemberId, list: NameList): boolean {
+    const source = this.#sources.get(member);
+    if (source === undefined || isDeepStrictEqual(source.list, list)) return false;
+    source.list = list;
+    source.owned = undefined;
+    this.revision++;
+    return true;
+  }
+}

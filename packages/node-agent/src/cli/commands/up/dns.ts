@@ -1,0 +1,67 @@
+/** Decides whether `up` turns on the names of containers, and starts or stops their service. */
+import { ok, type Result } from '@hedgerow/core';
+import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { truthOf } from '../../config/values.ts';
+import { type Host, systemctl } from '../../system/host.ts';
+import type { Plan, Step } from './runner.ts';
+import type { Settings, SettingsFacts } from './settings.ts';
+
+/** `planDns` needs these facts about the host. */
+export interface DnsFacts {
+  readonly settings: SettingsFacts;
+  readonly hasService: boolean;
+  /** This says why the host cannot serve names, and what to do. */
+  readonly dnsObstacle: string | undefined;
+  readonly isDnsEnabled: boolean;
+}
+
+interface DnsPlan extends Plan {
+  readonly isOn: boolean;
+  /** These are the options to store. */
+  readonly settings: Settings;
+}
+
+const unit = 'hedgerow-dns.service';
+
+const startStep: Step = {
+  title: 'Start the service hedgerow-dns',
+  detail: `, which resolves containers as NAME.${dnsDomain}`,
+  run: (host) => systemctl(host, 'enable', '--now', unit),
+};
+
+const stopStep: Step = { title: 'Stop the service hedgerow-dns', run: stopDns };
+
+/** Plans the names. They are on by default only for a new host whose firewall the agent manages. */
+export function planDns(settings: Settings, facts: DnsFacts): DnsPlan {
+  const { users, isNewHost } = facts.settings;
+  const { dns, forwarding } = { ...settings, ...users };
+  const isWanted =
+    dns === undefined ? isNewHost && truthOf(String(forwarding)) : truthOf(String(dns));
+  const off = { isOn: false, settings, notices: [], steps: facts.isDnsEnabled ? [stopStep] : [] };
+  if (!isWanted) return off;
+  if (facts.dnsObstacle !== undefined)
+    return {
+      ...off,
+      settings: 'dns' in settings ? { ...settings, dns: 'off' } : settings,
+      notices: [
+        `note: container names are off, because ${facts.dnsObstacle}. Then run "hedgerow up --dns on"`,
+      ],
+    };
+  return {
+    isOn: true,
+    settings: dns === undefined ? { ...settings, dns: 'on' } : settings,
+    notices: [],
+    steps: facts.hasService ? [startStep] : [],
+  };
+}
+
+/** Returns true if systemd starts dnsmasq at each boot. */
+export function isDnsEnabled(host: Host): boolean {
+  return host.exists(`/etc/systemd/system/multi-user.target.wants/${unit}`);
+}
+
+/** Stops and disables the service, if it is enabled. */
+export async function stopDns(host: Host): Promise<Result<unknown>> {
+  if (!isDnsEnabled(host)) return ok(undefined);
+  return systemctl(host, 'disable', '--now', unit);
+}

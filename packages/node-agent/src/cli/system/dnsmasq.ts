@@ -1,0 +1,48 @@
+/** Knows how dnsmasq is started, and what a host needs to serve the names of containers. */
+import { dnsDomain, dnsHostsPath } from '@hedgerow/core/internal/podNames';
+import { diversion, dnsPort } from '../../host/routes/index.ts';
+import type { Host } from './host.ts';
+import { installAdvice } from './packages.ts';
+
+/** Returns arguments with which dnsmasq serves only the agent's files, forwards nothing, and gives up root. */
+export function dnsmasqArguments(runDir: string): readonly string[] {
+  return [
+    '--keep-in-foreground',
+    '--conf-file=/dev/null',
+    '--pid-file=',
+    '--log-facility=-',
+    '--user=nobody',
+    `--port=${dnsPort}`,
+    '--no-resolv',
+    '--no-hosts',
+    `--local=/${dnsDomain}/`,
+    `--hostsdir=${dnsHostsPath(runDir)}`,
+  ];
+}
+
+/** Says why this host's dnsmasq is unusable, and what to do. Older versions may keep serving a removed name. */
+export async function dnsmasqObstacle(host: Host): Promise<string | undefined> {
+  if (!host.isInstalled('dnsmasq'))
+    return `dnsmasq is not installed: ${installAdvice(host, ['dnsmasq'])}`;
+  const printed = await host.exec('dnsmasq', '--version');
+  if (!printed.ok) return `${printed.error.message}: reinstall dnsmasq`;
+  const [version = 'unknown', major, minor] = /(\d+)\.(\d+)/.exec(printed.value) ?? [];
+  if (Number(major) > 2 || (major === '2' && Number(minor) >= 90)) return undefined;
+  return `the version of dnsmasq is ${version}: install 2.90 or later`;
+}
+
+/** Says why this host cannot serve names, and what to do. It tries the firewall rules in an empty network namespace. */
+export async function dnsObstacle(host: Host): Promise<string | undefined> {
+  const obstacle = await dnsmasqObstacle(host);
+  if (obstacle !== undefined) return obstacle;
+  const programs = host.exists('/proc/net/if_inet6') ? ['iptables', 'ip6tables'] : ['iptables'];
+  for (const program of programs) {
+    for (const { table, text } of diversion) {
+      const rule = ['-w', '-t', table, '-A', 'OUTPUT', ...text.split(' ')];
+      const tried = await host.exec('unshare', '--net', program, ...rule);
+      if (!tried.ok)
+        return `${program} refuses a rule that needs the kernel modules xt_string, ts_kmp, xt_CT and xt_REDIRECT: ${installAdvice(host, ['kernel-modules'])}`;
+    }
+  }
+  return undefined;
+}

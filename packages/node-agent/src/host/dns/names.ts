@@ -1,0 +1,89 @@
+/** Decides which names a member publishes, and which names a host serves. It is pure. */
+import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { familyOf } from '../../support/addresses.ts';
+
+/** This maps each name, without the domain, to its addresses. */
+export type NameList = ReadonlyMap<string, readonly string[]>;
+
+/** This pairs a name with one of its addresses. */
+export type NameRecord = readonly [name: string, address: string];
+
+export const dnsLimits = {
+  /** A node opens at most this many connections on demand. */
+  members: 64,
+  names: 2000,
+  /** A member's list must fit in one reply of the query protocol. */
+  listBytes: 250_000,
+  /** This many addresses of one family fit in a UDP answer. Queries over TCP are not diverted. */
+  addresses: 12,
+} as const;
+
+/** `doctor` looks up this record, which every host serves. */
+export const probeRecord: NameRecord = ['_probe', '127.0.0.1'];
+
+/** Returns true if a container may have this name. Such a name has no character with a meaning in a hosts file. */
+export function isDnsName(name: string): boolean {
+  if (name === probeRecord[0] || `${name}.${dnsDomain}`.length > 253) return false;
+  return name.split('.').every((label) => /^[a-z0-9_][a-z0-9_-]{0,62}$/.test(label));
+}
+
+/** Converts a display name. Nomad's `namespace/job/group@region` becomes `group.job.namespace`. */
+export function fromDisplayName(pod: string): string {
+  return pod
+    .replace(/@[^@/]*$/, '')
+    .split('/')
+    .reverse()
+    .join('.');
+}
+
+/** Groups records by name, and omits invalid names and the addresses beyond the limit. */
+export function listOf(records: readonly NameRecord[]): NameList {
+  const list = new Map<string, readonly string[]>();
+  for (const [name, address] of records) if (isDnsName(name)) addRecord(list, name, address);
+  return list;
+}
+
+/** Returns false if the name already has this address, or as many of its family as it may have. */
+function addRecord(list: Map<string, readonly string[]>, name: string, address: string): boolean {
+  const present = list.get(name) ?? [];
+  const ofFamily = present.filter((each) => familyOf(each) === familyOf(address));
+  if (present.includes(address) || ofFamily.length >= dnsLimits.addresses) return false;
+  list.set(name, [...present, address]);
+  return true;
+}
+
+/** Lists one record for each address of each name. */
+export function recordsOf(list: NameList): readonly NameRecord[] {
+  return [...list].flatMap(([name, addresses]) =>
+    addresses.map((address): NameRecord => [name, address]),
+  );
+}
+
+/** Returns as many of the first names as a member may publish. */
+export function withinLimits(list: NameList): NameList {
+  let bytes = 0;
+  const fitting = [...list].slice(0, dnsLimits.names).filter((entry) => {
+    bytes += JSON.stringify(entry).length + 1;
+    return bytes <= dnsLimits.listBytes;
+  });
+  return new Map(fitting);
+}
+
+/** Selects the records to serve for each member. An unreachable member loses the names that a reachable one has too. */
+export function servedRecords(
+  byMember: ReadonlyMap<string, readonly NameRecord[]>,
+  isReachable: (member: string) => boolean,
+): ReadonlyMap<string, readonly NameRecord[]> {
+  const reachable = [...byMember].filter(([member]) => isReachable(member));
+  const current = new Set(reachable.flatMap(([, records]) => records.map(([name]) => name)));
+  const all = new Map<string, readonly string[]>();
+  const served = new Map<string, readonly NameRecord[]>();
+  for (const [member, records] of byMember) {
+    const kept = isReachable(member) ? records : records.filter(([name]) => !current.has(name));
+    served.set(
+      member,
+      kept.filter(([name, address]) => addRecord(all, name, address)),
+    );
+  }
+  return served;
+}

@@ -1,0 +1,59 @@
+/** Diverts the queries that contain the domain of containers to dnsmasq. No other query is touched. It is pure. */
+import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { familyOf } from '../../support/addresses.ts';
+import type { FirewallRule } from './iptables.ts';
+import type { KernelInputs, KernelState } from './state.ts';
+
+/** dnsmasq listens on this port. */
+export const dnsPort = 4753;
+
+/** A query spells each label with its length in front, and ends the name with an empty label. */
+const encodedDomain = [...dnsDomain.split('.'), '']
+  .map((label) => `|${label.length.toString(16).padStart(2, '0')}|${label}`)
+  .join('');
+const match = `-p udp --dport 53 -m string --algo kmp --icase --hex-string ${encodedDomain}`;
+
+/** These two rules divert a query. Without its own conntrack zone, other queries from the same socket would follow it. */
+export const diversion: readonly Pick<FirewallRule, 'table' | 'text'>[] = [
+  { table: 'raw', text: `${match} -j CT --zone-orig 4710` },
+  { table: 'nat', text: `${match} -j REDIRECT --to-ports ${dnsPort}` },
+];
+
+/** Only diverted queries reach dnsmasq. firewalld needs no rule, because it accepts redirected packets itself. */
+const inputRules = [
+  `-p udp --dport ${dnsPort} -m conntrack --ctstate DNAT -j ACCEPT`,
+  `-p udp --dport ${dnsPort} -m conntrack ! --ctstate ESTABLISHED -j DROP`,
+  `-p tcp --dport ${dnsPort} -m conntrack ! --ctstate ESTABLISHED -j DROP`,
+];
+
+/** Adds the rules of the option `dns` in both families, because a name server's family need not be that of a pool. */
+export function withDns(
+  state: KernelState,
+  { options, pools, lacksIpv6 }: KernelInputs,
+): KernelState {
+  if (options.dns === undefined) return state;
+  const firewall = state.firewall ?? { rules: [], sources: [], scriptRules: 'keep' };
+  const routed = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
+  const families: readonly (4 | 6)[] = lacksIpv6 ? [4] : [4, 6];
+  const own = options.dns === 'on' ? families.flatMap((family) => rulesOf(family, routed)) : [];
+  // These rules come first, because the raw table accepts traffic between pools, where a name server may run.
+  const rules = [...own, ...firewall.rules];
+  return { ...state, firewall: { ...firewall, rules, coversBothFamilies: true } };
+}
+
+function rulesOf(family: 4 | 6, pools: readonly string[]): readonly FirewallRule[] {
+  const common = { family, place: 'first' } as const;
+  const sources = pools.filter((pool) => familyOf(pool) === family).map((pool) => `-s ${pool}`);
+  // A Docker container with a second network may send its queries through that network's bridge.
+  const origins = [...sources, '-i br-+'];
+  const diverting = diversion.flatMap(({ table, text }) => [
+    { table, chain: 'OUTPUT', text },
+    ...origins.map((origin) => ({ table, chain: 'PREROUTING', text: `${origin} ${text}` })),
+  ]);
+  return [
+    ...inputRules.map(
+      (text): FirewallRule => ({ ...common, table: 'filter', chain: 'INPUT', text }),
+    ),
+    ...diverting.map((rule): FirewallRule => ({ ...common, ...rule, isDispensable: true })),
+  ];
+}
