@@ -36,11 +36,11 @@ export interface Site {
 }
 
 const fileBytes = 5_000_000;
-const extraPackages = ['ufw', 'firewalld', 'dbus', 'wireguard-go', 'wireguard-tools'];
+const extraPackages = ['ufw', 'firewalld', 'dbus', 'wireguard-go', 'wireguard-tools', 'dnsmasq-base'];
 
 const urlOf = (host: string): string => `http://${isIPv6(host) ? `[${host}]` : host}/file`;
 
-/** Returns everything by which other containers address this one. */
+/** Returns the addresses of a container. */
 async function addressesOf(inContainer: Member['inContainer']): Promise<readonly string[]> {
   const listed = await inContainer('ip address show eth0');
   const addresses = listed.match(/(?<=inet6? )[^/]+(?=.*scope global)/g);
@@ -56,7 +56,9 @@ async function startContainer(row: Row, name: string, host: BareHost): Promise<M
   const sum = await inContainer(
     `head -c ${fileBytes} /dev/urandom >/tmp/file; httpd -h /tmp; md5sum /tmp/file`,
   );
-  const urls = (await addressesOf(inContainer)).map(urlOf);
+  // ctr passes no container name to CNI plugins.
+  const names = row.runtime === 'cni' ? [] : [`web-${name}.hedgerow.internal`];
+  const urls = [...(await addressesOf(inContainer)), ...names].map(urlOf);
   return { name, host, inContainer, urls, md5: sum.slice(0, 32) };
 }
 

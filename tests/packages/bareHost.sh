@@ -35,6 +35,8 @@ if [ ! -s etc/machine-id ]; then
   ln -sf multi-user.target usr/lib/systemd/system/default.target
   # What the scripts of the packages would have done.
   echo docker:x:999: >>etc/group
+  echo nobody:x:65534:65534::/:/bin/false >>etc/passwd
+  echo nogroup:x:65534: >>etc/group
   touch etc/resolv.conf
   printf '%s\n' 'Package: libc6' 'Status: install ok installed' 'Version: 2.41' 'Architecture: all' 'Maintainer: -' 'Description: -' >var/lib/dpkg/status
   touch var/lib/dpkg/info/libc6.list

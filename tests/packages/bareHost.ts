@@ -92,6 +92,9 @@ export async function createBareHost(cleanup: Cleanup, options: Options): Promis
     mkdirSync(dirname(join(disk, 'upper', path)), { recursive: true });
     writeFileSync(join(disk, 'upper', path), text, { mode: 0o755 });
   }
+  // A resolver needs some server to ask. Without one, the runtimes would fall back to public servers.
+  if (extraPackages.includes('dnsmasq-base'))
+    writeFileSync(join(disk, 'upper/etc/resolv.conf'), `nameserver ${on.address}\n`);
   mkdirSync(join(disk, 'upper/root'));
   copyFileSync(debian, join(disk, 'upper/root', basename(debian)));
   const args = [name, await debianRoot('forky', [...packages, ...extraPackages]), disk];

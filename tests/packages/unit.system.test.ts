@@ -24,6 +24,7 @@ describe.skipIf(requires({ binaries: ['systemd-analyze'] }))('units of packages'
     const ours = [
       ...services,
       'hedgerow-docker.socket',
+      'hedgerow-dns.service',
       'hedgerow-podman.service',
       'hedgerow-podman-shutdown.service',
     ];

@@ -66,6 +66,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
         debian,
         on: await subnets.addHost(name),
         runtimes: ['containerd', ...more],
+        extraPackages: more.includes('docker') ? ['dnsmasq-base'] : [],
       });
     [alder, birch, cedar] = await Promise.all([
       create('alder', 'docker'),
@@ -103,17 +104,11 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     const dockerd = await alder.sh('cat /run/docker.pid');
     first = await alder.sh(readme.after('host with Docker:').replace(install, ''));
     expect(first).toMatch(/loss of the first host: add 2 more hosts.*authority.key/);
-    web = lastLine(first);
+    web = await alder.sh('docker exec web hostname -i');
     const script = readme.after('On the second host:').replace(install, '');
-    const second = await birch.sh(script.replace('TOKEN', tokenIn(first)).replace('ADDRESS', web));
+    const second = await birch.sh(script.replace('TOKEN', tokenIn(first)));
     expect(second).toContain('3 packets received');
     expect(second).toContain('Hosts: birch (this host), alder.');
-    // In a second cluster, ADDRESS would be the container's own.
-    const selfPing = lastLine(script.trim()).replace(
-      /ping .*/,
-      () => "sh -c 'ping -c 1 -W 1 $(hostname -i)'",
-    );
-    expect((await birch.try(selfPing)).stdout).toContain(' 0 packets received');
     token = tokenIn(second);
     expect(second).toMatch(/Step 1 of \d: Join.*here use default\..*On the next host,/s);
     const repeated = await birch.sh('hedgerow up');
@@ -241,6 +236,20 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     await alder.sh(`hedgerow status --wait ready
       docker run --rm --network hedgerow busybox sh -ec 'until ping -c 1 -W 1 ${peer}; do :; done; ping -c 1 ${cedar.address}'`);
     expect(await alder.sh('iptables -S FORWARD')).toContain('-P FORWARD DROP');
+  });
+
+  it('runs the Compose application of the Docker guide, through a reboot of both hosts', async () => {
+    const guide = openPage('how-to/docker.md');
+    const parts = [[alder, 'db'], [birch, 'app']] as const;
+    for (const [host, name] of parts) {
+      const text = shellWord(guide.file(`${name}/compose.yaml`));
+      await host.sh(`mkdir ${name}; cd ${name}; echo ${text} >compose.yaml; docker compose up -d`);
+    }
+    const query = 'cd app; docker compose exec -T app timeout 5 wget -qO- http://db/hostname';
+    await until('app reaches db', () => birch.sh(query), 120_000);
+    await Promise.all([alder.reboot(), birch.reboot()]);
+    await until('app reaches db again', () => birch.sh(query), 240_000);
+    for (const [host, name] of parts) await host.sh(`cd ${name}; docker compose down -t 0`);
   });
 
   it("removes all but the user's files, also after kills and on the last node", async () => {

@@ -68,6 +68,6 @@ function containerOf(pid: number): Container | undefined {
 }
 
 /** Returns the URL at which other containers ask this one for its name. */
-export function urlOf({ addresses }: Container): string {
-  return `http://${addresses[0]}/hostname`;
+export function urlOf({ name }: Container): string {
+  return `http://${name}.hedgerow.internal/hostname`;
 }

@@ -78,6 +78,7 @@ export async function installServer(site: Site, name: string, reused?: Host): Pr
     home: createHome(site.cleanup),
     runtimes: ['containerd', 'docker', 'podman'],
     debian: await builtPackage(),
+    extraPackages: ['dnsmasq-base'],
   });
   const server: Server = { ...host, name, network, wanted: new Set(), stopped: new Set() };
   site.installed.push(server);

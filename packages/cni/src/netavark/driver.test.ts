@@ -30,7 +30,7 @@ const masked = {
 function call(
   words: readonly string[],
   said: unknown,
-  { refuse = '', code = 7, uid = 0, lacks = '', has = 'lo' } = {},
+  { refuse = '', code = 7, uid = 0, lacks = '', has = 'lo', hasDns = false } = {},
 ) {
   const called: Called[] = [];
   const answers: string[] = [];
@@ -42,7 +42,7 @@ function call(
     log: () => undefined,
     uid: () => uid,
     words: () => words,
-    exists: () => false,
+    exists: () => hasDns,
     isProgram: (path) =>
       /^\/usr\/(lib\/cni\/|sbin\/nft|bin\/nsenter)/.test(path) &&
       !path.endsWith(`/${lacks || '?'}`),
@@ -215,4 +215,10 @@ it('refuses what is not for it, in words', () => {
       status: 1,
       answer: { error: expect.stringContaining(text) },
     });
+});
+
+it('passes aliases on, and returns only a search domain while names are on', () => {
+  const { answer, called } = call(['setup', '/n'], connection({}, { aliases: ['db'] }), { hasDns: true });
+  expect(answer).toMatchObject({ dns_search_domains: ['hedgerow.internal'], dns_server_ips: [] });
+  expect(called[0]?.config).toMatchObject({ runtimeConfig: { aliases: { pods: ['db'] } } });
 });

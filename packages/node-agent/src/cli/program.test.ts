@@ -92,7 +92,7 @@ describe('help that was asked for', () => {
     expect(code).toBe(0);
     const offered = out.split('\n').map((line) => /^ {2}([a-z][a-z-]+)/.exec(line)?.[1]);
     const names = [
-      'up down init join agent install uninstall',
+      'up down init join agent dns install uninstall',
       'status map doctor events addr run-dir checkpoint',
       'pool dispute',
       'member token leave forget rejoin key authority',

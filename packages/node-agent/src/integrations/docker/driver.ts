@@ -69,8 +69,12 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
     isAgentMissing: false,
     onRefused: () => retry.request(),
   };
+  let requests = 0;
   const server = createCallServer(
-    (path, said) => answerCall(state, path, said),
+    (path, said) => {
+      if (path === '/IpamDriver.RequestAddress') requests++;
+      return answerCall(state, path, said);
+    },
     (error) => log.error({ error: String(error) }, 'internal error in the driver'),
   );
   const handed = isHanded(process.env, process.pid);
@@ -85,7 +89,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   });
   const looking = repeat(look, lookMs, end.signal);
   const retrying = repeat(() => retry.tick(), tickMs, end.signal);
-  const naming = followNames(options, end.signal);
+  const naming = followNames({ ...options, requestCount: () => requests }, end.signal);
   return ok({
     async close() {
       end.abort();

@@ -13,6 +13,8 @@ interface Options {
   readonly engine: string;
   readonly lookMs: number;
   readonly log: Pick<Log, 'warn'>;
+  /** Counts Docker's requests for addresses. */
+  requestCount(): number;
 }
 
 interface Endpoint {
@@ -44,8 +46,10 @@ export async function followNames(options: Options, signal: AbortSignal): Promis
   while (!signal.aborted) {
     try {
       const path = dockerNamesPath(options.runDir);
-      if (existsSync(dnsProbePath(options.runDir))) await followEvents(options, signal);
-      else if (existsSync(path)) rmSync(path);
+      if (existsSync(dnsProbePath(options.runDir))) {
+        await followEvents(options, signal);
+        await untilDockerReturns(options, signal);
+      } else if (existsSync(path)) rmSync(path);
     } catch (error) {
       const { message } = error as Error;
       if (message !== lastFailure && !signal.aborted)
@@ -54,6 +58,15 @@ export async function followNames(options: Options, signal: AbortSignal): Promis
     }
     await sleep(retryMs, undefined, { signal }).catch(() => undefined);
   }
+}
+
+/** Waits for Docker's next request, or for the next look. An earlier call would make systemd start a Docker that the user has just stopped. */
+async function untilDockerReturns(options: Options, signal: AbortSignal): Promise<void> {
+  const { runDir, lookMs, requestCount } = options;
+  const before = requestCount();
+  const endMs = performance.now() + lookMs;
+  while (requestCount() === before && performance.now() < endMs && existsSync(dnsProbePath(runDir)))
+    await sleep(batchMs, undefined, { signal });
 }
 
 /** Returns when Docker closes its stream of events, or when names are turned off. */

@@ -209,6 +209,7 @@ describe('networks', () => {
     must(await up(host));
     expect(host.read(conflist)).toBe('edited');
     expect(host.err).toEqual([
+      expect.stringContaining('names are off'),
       expect.stringContaining(`cannot check ${userFile}`),
       expect.stringContaining(`kept ${conflist}`),
     ]);

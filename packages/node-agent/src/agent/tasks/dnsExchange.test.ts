@@ -1,0 +1,103 @@
+// The lists of members become hosts files, whatever those lists contain.
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { expect, it, onTestFinished } from 'vitest';
+import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
+import { fromDisplayName, listOf, withinLimits } from '../../host/dns/names.ts';
+import { NameExchange } from './dnsExchange.ts';
+
+const json = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
+const db = ['db', ['10.0.1.1']];
+
+/** Creates the exchange of alder, whose peer birch sends this reply. */
+async function alderWith(reply: unknown) {
+  const birch = { reply, questions: [] as string[] };
+  const owners = new Map([['10.0.0.1', 'alder'], ['10.0.1.1', 'birch'], ['fd00::1', 'birch']]);
+  const exchange = new NameExchange({
+    self: 'alder',
+    ownerOf: (address) => owners.get(address),
+    async query(_member, question) {
+      birch.questions.push(JSON.parse(String(question)).type);
+      return birch.reply === undefined ? 'unreachable' : json(birch.reply);
+    },
+  });
+  exchange.setMembers(['alder', 'birch'], () => listOf([['stored', '10.0.1.1']]));
+  await exchange.ask('birch');
+  const served = (isReachable = true): string[] =>
+    [...exchange.served((member) => isReachable || member === 'alder').values()].flat().map(String);
+  return { exchange, birch, owners, served };
+}
+
+it('serves only addresses that the sender owns at present', async () => {
+  const { exchange, owners, served } = await alderWith([['db', ['10.0.0.1', '10.0.1.1', 'fd00::1', '10.0.2.1']]]);
+  expect(served()).toEqual(['db,10.0.1.1', 'db,fd00::1']);
+  owners.set('10.0.2.1', 'birch').delete('10.0.1.1');
+  exchange.ownershipChanged();
+  expect(served()).toEqual(['db,fd00::1', 'db,10.0.2.1']);
+});
+
+it('omits names that are not plain labels', async () => {
+  const names = ['a\n', 'a\n10.0.0.1 b', 'a b', 'a#', '', 'a..b', '*', '_probe', 'x'.repeat(64), 'my_db.1'];
+  const { served } = await alderWith(names.map((name) => [name, ['10.0.1.1']]));
+  expect(served()).toEqual(['my_db.1,10.0.1.1']);
+});
+
+it.each([
+  ['no', undefined],
+  ['a malformed', [[1, 2]]],
+  ['an oversized', Array(2001).fill(db)],
+])('keeps the stored names after %s reply', async (_, reply) => {
+  expect((await alderWith(reply)).served()).toEqual(['stored,10.0.1.1']);
+});
+
+it('replaces a whole list after an announcement, or in turn', async () => {
+  const { exchange, birch, served } = await alderWith([db]);
+  birch.reply = [];
+  exchange.answer(json({ type: 'changed' }), 'birch');
+  await expect.poll(served, { timeout: 30_000 }).toEqual([]);
+  birch.reply = [db];
+  exchange.askNext();
+  await expect.poll(served, { timeout: 30_000 }).toEqual(['db,10.0.1.1']);
+});
+
+it('announces only changes, and leaves other questions alone', async () => {
+  const { exchange, birch } = await alderWith([]);
+  exchange.publish(listOf([['web', '10.0.0.1']]));
+  exchange.publish(listOf([['web', '10.0.0.1']]));
+  expect(birch.questions).toEqual(['names', 'changed']);
+  expect(exchange.answer(json({ type: 'names' }), 'birch')).toEqual(json([['web', ['10.0.0.1']]]));
+  expect(exchange.answer(json({ type: 'totals' }), 'birch')).toBeUndefined();
+});
+
+it('prefers a reachable member, and drops one that has ended', async () => {
+  const { exchange, served } = await alderWith([db, ['cache', ['10.0.1.1']]]);
+  exchange.publish(listOf([['db', '10.0.0.1']]));
+  expect(served()).toEqual(['db,10.0.0.1', 'db,10.0.1.1', 'cache,10.0.1.1']);
+  expect(served(false)).toEqual(['db,10.0.0.1', 'cache,10.0.1.1']);
+  exchange.setMembers(['alder'], () => new Map());
+  expect(served()).toEqual(['db,10.0.0.1']);
+});
+
+it('bounds addresses, names and bytes', () => {
+  const numbers = [...Array(2100).keys()];
+  expect(listOf(numbers.map((at) => ['web', `fd00::${at}`])).get('web')).toHaveLength(12);
+  expect(withinLimits(listOf(numbers.map((at) => [`c${at}`, '10.0.0.1']))).size).toBe(2000);
+  const long = withinLimits(listOf(numbers.map((at) => ['a.'.repeat(100) + at, '10.0.0.1'])));
+  expect(long.size).toBeGreaterThan(1000);
+  expect(json([...long]).length).toBeLessThan(256 * 1024);
+});
+
+it('names a Nomad group', () => {
+  expect(fromDisplayName('default/store/api@global')).toBe('api.store.default');
+});
+
+it('reads its files back, and removes those of former members', () => {
+  const run = mkdtempSync(`${tmpdir()}/names-`);
+  onTestFinished(() => rmSync(run, { recursive: true }));
+  writeHosts(run, new Map([['birch', [['db', '10.0.1.1']]]]));
+  expect([...readHosts(run, 'birch')]).toEqual([db]);
+  writeHosts(run, new Map());
+  expect(readdirSync(`${run}/dns/hosts`)).toEqual(['probe']);
+  clearHosts(run);
+  expect(readdirSync(`${run}/dns/hosts`)).toEqual([]);
+});

@@ -1,0 +1,47 @@
+// The driver follows a fake Docker through an event and a restart.
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer, type ServerResponse } from 'node:http';
+import { tmpdir } from 'node:os';
+import { expect, it, onTestFinished } from 'vitest';
+import { readDockerNames } from '../../host/dns/dockerFile.ts';
+import { clearHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
+import { followNames } from './names.ts';
+
+it('keeps the names of containers current while names are on', { timeout: 120_000 }, async () => {
+  const runDir = mkdtempSync(`${tmpdir()}/names-`);
+  const engine = `${runDir}/docker.sock`;
+  const endpoint = { MacAddress: '02:01', IPAddress: '10.0.0.2', Aliases: ['db'] };
+  const container = { Name: '/first', NetworkSettings: { Networks: { hedgerow: endpoint } } };
+  const streams: ServerResponse[] = [];
+  const docker = createServer(({ url = '' }, response) => {
+    if (url.startsWith('/events')) {
+      streams.push(response);
+      response.flushHeaders();
+    } else response.end(JSON.stringify(url === '/containers/json' ? [{ Id: 'c' }] : container));
+  }).listen(engine);
+  await once(docker, 'listening');
+  writeHosts(runDir, new Map());
+  const end = new AbortController();
+  let requests = 0;
+  const options = { runDir, engine, lookMs: 3_600_000, log: { warn: () => undefined } };
+  const following = followNames({ ...options, requestCount: () => requests++ }, end.signal);
+  onTestFinished(async () => {
+    end.abort();
+    await following;
+    docker.close();
+    rmSync(runDir, { recursive: true });
+  });
+  const expectNames = (names: readonly string[] | undefined): Promise<void> =>
+    expect.poll(() => readDockerNames(runDir)['02-01 10.0.0.2'], { timeout: 30_000 }).toEqual(names);
+
+  await expectNames(['first', 'db']);
+  container.Name = '/renamed';
+  streams[0]?.write('{}');
+  await expectNames(['renamed', 'db']);
+  streams[0]?.destroy();
+  container.Name = '/restarted';
+  await expectNames(['restarted', 'db']);
+  clearHosts(runDir);
+  await expectNames(undefined);
+});

@@ -1,0 +1,59 @@
+// Real agents, dnsmasq and iptables resolve the names of containers in both families. The tests share the cluster, in order.
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { requires } from '../support/requires.ts';
+import { shellIn } from '../support/subnets.ts';
+import { resolveIn, turnNamesOn } from './namedCluster.ts';
+import { createRoutedCluster, doctor, type Member, type Pod, type RoutedCluster, restart, startPod } from './routedCluster.ts';
+
+const binaries = ['ptp', 'nft', 'iptables', 'dnsmasq', 'busybox', 'setpriv'];
+const patience = { timeout: 60_000, interval: 250 };
+const timeout = 300_000;
+
+describe.skipIf(requires({ root: true, netns: true, binaries }))('names', { timeout }, () => {
+  const cleanup = createCleanup();
+  let cluster: RoutedCluster;
+  let a: Member;
+  let b: Member;
+  let db: Pod;
+  const expectDb = (...lookup: Parameters<typeof resolveIn>): Promise<void> =>
+    expect.poll(() => resolveIn(...lookup), patience).toEqual(db.addresses);
+
+  beforeAll(async () => {
+    cluster = await createRoutedCluster(cleanup, 'vxlan');
+    [a, b] = cluster.members;
+    for (const member of [a, b]) await turnNamesOn(cleanup, cluster, member);
+    db = await startPod(cluster, b, { runtimeConfig: { aliases: { pods: ['Store'] } } }, 'db');
+  }, timeout);
+  afterAll(() => cleanup.run());
+
+  it('resolve with their aliases, on hosts and in containers', async () => {
+    for (const server of ['127.0.0.1', '::1']) await expectDb(a.host, 'db.lab', server);
+    const web = await startPod(cluster, a);
+    for (const server of db.addresses) await expectDb(web, 'store', server);
+    expect(await doctor(a)).toContain('names of containers resolve from this host');
+  });
+
+  it('return after a flush of the firewall', async () => {
+    await shellIn(a.host, 'nft flush ruleset');
+    await expectDb(a.host, 'store');
+  });
+
+  it("outlast a restart while their host's agent is down", async () => {
+    await b.agent.stop();
+    await restart(a, 'vxlan', '--forwarding', 'on', '--dns', 'on');
+    await expectDb(a.host, 'store');
+  });
+
+  it('end, with their rules, when their host turns them off', async () => {
+    await restart(b, 'vxlan', '--forwarding', 'on', '--dns', 'off');
+    await expect.poll(() => resolveIn(a.host, 'store'), patience).toEqual([]);
+    await expect.poll(() => shellIn(b.host, 'iptables-save; ip6tables-save'), patience).not.toMatch(/--dport (47)?53/);
+  });
+
+  it('fail in doctor while dnsmasq does not run', async () => {
+    const [, , c] = cluster.members;
+    await restart(c, 'vxlan', '--dns', 'on');
+    expect(await doctor(c)).toContain('a lookup in hedgerow.internal from this host failed');
+  });
+});
