@@ -3,7 +3,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { resolveIn, turnNamesOn } from '../tests/network/namedCluster.ts';
-import { createRoutedCluster, type Member, type Pod, restart, startPod } from '../tests/network/routedCluster.ts';
+import {
+  createRoutedCluster,
+  type Member,
+  type Pod,
+  restart,
+  startPod,
+} from '../tests/network/routedCluster.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { usageWithChildren } from '../tests/support/processUsage.ts';
 import { until } from '../tests/support/until.ts';
@@ -25,12 +31,19 @@ async function idleRow(label: string, { agent }: Member): Promise<string[]> {
   const before = await until('usage', () => usageWithChildren(agent.pid));
   await sleep(idleMs);
   const after = await until('usage', () => usageWithChildren(agent.pid));
-  return [label, (((after.cpuMs - before.cpuMs) * 60_000) / idleMs).toFixed(0), after.residentMb.toFixed(0)];
+  return [
+    label,
+    (((after.cpuMs - before.cpuMs) * 60_000) / idleMs).toFixed(0),
+    after.residentMb.toFixed(0),
+  ];
 }
 
 async function timeLookup({ host }: Member, name: string, { addresses }: Pod): Promise<number> {
   const beganMs = performance.now();
-  await until(`${name} resolves`, async () => String(await resolveIn(host, `${name}.lab`)) === String(addresses));
+  await until(
+    `${name} resolves`,
+    async () => String(await resolveIn(host, `${name}.lab`)) === String(addresses),
+  );
   return performance.now() - beganMs;
 }
 
@@ -49,7 +62,11 @@ try {
     await first.remove();
     times.moved.push(await timeLookup(a, name, await startPod(cluster, c, {}, name)));
   }
-  const rows = Object.entries(times).map(([label, ms]) => [label, median(ms).toFixed(0), Math.max(...ms).toFixed(0)]);
+  const rows = Object.entries(times).map(([label, ms]) => [
+    label,
+    median(ms).toFixed(0),
+    Math.max(...ms).toFixed(0),
+  ]);
   const section = createSection('Names in DNS');
   section.print(`A container starts on one host and then moves to a second, ${values.runs} times (\`npm run bench -- --only dns\`). A time runs from the end of
 the ADD until a third host resolves exactly the new addresses. The goal is 2,000 ms. The agents have the short timers of the tests.

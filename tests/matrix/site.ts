@@ -36,7 +36,14 @@ export interface Site {
 }
 
 const fileBytes = 5_000_000;
-const extraPackages = ['ufw', 'firewalld', 'dbus', 'wireguard-go', 'wireguard-tools', 'dnsmasq-base'];
+const extraPackages = [
+  'ufw',
+  'firewalld',
+  'dbus',
+  'wireguard-go',
+  'wireguard-tools',
+  'dnsmasq-base',
+];
 
 const urlOf = (host: string): string => `http://${isIPv6(host) ? `[${host}]` : host}/file`;
 

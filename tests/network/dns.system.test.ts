@@ -4,7 +4,15 @@ import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { resolveIn, turnNamesOn } from './namedCluster.ts';
-import { createRoutedCluster, doctor, type Member, type Pod, type RoutedCluster, restart, startPod } from './routedCluster.ts';
+import {
+  createRoutedCluster,
+  doctor,
+  type Member,
+  type Pod,
+  type RoutedCluster,
+  restart,
+  startPod,
+} from './routedCluster.ts';
 
 const binaries = ['ptp', 'nft', 'iptables', 'dnsmasq', 'busybox', 'setpriv'];
 const patience = { timeout: 60_000, interval: 250 };
@@ -48,7 +56,9 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('names', { time
   it('end, with their rules, when their host turns them off', async () => {
     await restart(b, 'vxlan', '--forwarding', 'on', '--dns', 'off');
     await expect.poll(() => resolveIn(a.host, 'store'), patience).toEqual([]);
-    await expect.poll(() => shellIn(b.host, 'iptables-save; ip6tables-save'), patience).not.toMatch(/--dport (47)?53/);
+    await expect
+      .poll(() => shellIn(b.host, 'iptables-save; ip6tables-save'), patience)
+      .not.toMatch(/--dport (47)?53/);
   });
 
   it('fail in doctor while dnsmasq does not run', async () => {

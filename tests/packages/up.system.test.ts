@@ -240,7 +240,10 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
 
   it('runs the Compose application of the Docker guide, through a reboot of both hosts', async () => {
     const guide = openPage('how-to/docker.md');
-    const parts = [[alder, 'db'], [birch, 'app']] as const;
+    const parts = [
+      [alder, 'db'],
+      [birch, 'app'],
+    ] as const;
     for (const [host, name] of parts) {
       const text = shellWord(guide.file(`${name}/compose.yaml`));
       await host.sh(`mkdir ${name}; cd ${name}; echo ${text} >compose.yaml; docker compose up -d`);

@@ -218,7 +218,9 @@ it('refuses what is not for it, in words', () => {
 });
 
 it('passes aliases on, and returns only a search domain while names are on', () => {
-  const { answer, called } = call(['setup', '/n'], connection({}, { aliases: ['db'] }), { hasDns: true });
+  const { answer, called } = call(['setup', '/n'], connection({}, { aliases: ['db'] }), {
+    hasDns: true,
+  });
   expect(answer).toMatchObject({ dns_search_domains: ['hedgerow.internal'], dns_server_ips: [] });
   expect(called[0]?.config).toMatchObject({ runtimeConfig: { aliases: { pods: ['db'] } } });
 });

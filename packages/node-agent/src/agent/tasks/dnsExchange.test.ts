@@ -12,7 +12,11 @@ const db = ['db', ['10.0.1.1']];
 /** Creates the exchange of alder, whose peer birch sends this reply. */
 async function alderWith(reply: unknown) {
   const birch = { reply, questions: [] as string[] };
-  const owners = new Map([['10.0.0.1', 'alder'], ['10.0.1.1', 'birch'], ['fd00::1', 'birch']]);
+  const owners = new Map([
+    ['10.0.0.1', 'alder'],
+    ['10.0.1.1', 'birch'],
+    ['fd00::1', 'birch'],
+  ]);
   const exchange = new NameExchange({
     self: 'alder',
     ownerOf: (address) => owners.get(address),
@@ -29,7 +33,9 @@ async function alderWith(reply: unknown) {
 }
 
 it('serves only addresses that the sender owns at present', async () => {
-  const { exchange, owners, served } = await alderWith([['db', ['10.0.0.1', '10.0.1.1', 'fd00::1', '10.0.2.1']]]);
+  const { exchange, owners, served } = await alderWith([
+    ['db', ['10.0.0.1', '10.0.1.1', 'fd00::1', '10.0.2.1']],
+  ]);
   expect(served()).toEqual(['db,10.0.1.1', 'db,fd00::1']);
   owners.set('10.0.2.1', 'birch').delete('10.0.1.1');
   exchange.ownershipChanged();
@@ -37,7 +43,18 @@ it('serves only addresses that the sender owns at present', async () => {
 });
 
 it('omits names that are not plain labels', async () => {
-  const names = ['a\n', 'a\n10.0.0.1 b', 'a b', 'a#', '', 'a..b', '*', '_probe', 'x'.repeat(64), 'my_db.1'];
+  const names = [
+    'a\n',
+    'a\n10.0.0.1 b',
+    'a b',
+    'a#',
+    '',
+    'a..b',
+    '*',
+    '_probe',
+    'x'.repeat(64),
+    'my_db.1',
+  ];
   const { served } = await alderWith(names.map((name) => [name, ['10.0.1.1']]));
   expect(served()).toEqual(['my_db.1,10.0.1.1']);
 });

@@ -6,20 +6,24 @@ import type { KernelState } from './state.ts';
 import { FakeKernel, testInputs } from './testKernel.ts';
 
 function stateWith(dns: 'on' | 'off'): KernelState {
-  return desiredState(testInputs({ options: { routes: 'vxlan', forwarding: 'on', dns }, lacksIpv6: true }));
+  return desiredState(
+    testInputs({ options: { routes: 'vxlan', forwarding: 'on', dns }, lacksIpv6: true }),
+  );
 }
 
 function createKernel(): FakeKernel {
   const kernel = new FakeKernel();
   kernel.missing.add('ip6tables-save');
-  for (const chain of ['raw OUTPUT', 'nat OUTPUT', 'nat PREROUTING', 'filter INPUT']) kernel.chains.set(chain, []);
+  for (const chain of ['raw OUTPUT', 'nat OUTPUT', 'nat PREROUTING', 'filter INPUT'])
+    kernel.chains.set(chain, []);
   return kernel;
 }
 
 it('puts its rules ahead of a final REJECT and of the accept between pools', async () => {
   const kernel = createKernel();
   kernel.chains.set('filter INPUT', ['-j REJECT']);
-  const targets = (chain: string) => kernel.chains.get(chain)?.map((rule) => /-j (\w+)/.exec(rule)?.[1]);
+  const targets = (chain: string) =>
+    kernel.chains.get(chain)?.map((rule) => /-j (\w+)/.exec(rule)?.[1]);
   expect((await applyState(stateWith('on'), kernel)).failures).toEqual({});
   expect(targets('filter INPUT')).toEqual(['ACCEPT', 'DROP', 'DROP', 'REJECT']);
   expect(targets('raw PREROUTING')).toEqual(['CT', 'CT', 'ACCEPT']);
@@ -31,7 +35,9 @@ it('still masquerades if the kernel lacks the string match', async () => {
   const kernel = createKernel();
   const run = kernel.run.bind(kernel);
   kernel.run = async (program, args, input) =>
-    input?.includes('-m string') ? { status: 1, stdout: '', stderr: 'no string match' } : run(program, args, input);
+    input?.includes('-m string')
+      ? { status: 1, stdout: '', stderr: 'no string match' }
+      : run(program, args, input);
   const { failures } = await applyState(stateWith('on'), kernel);
   expect(failures['IPv4 firewall rules']).toContain('no string match');
   expect(kernel.chains.get('nat POSTROUTING')?.join()).toContain('MASQUERADE');

@@ -33,7 +33,9 @@ it('keeps the names of containers current while names are on', { timeout: 120_00
     rmSync(runDir, { recursive: true });
   });
   const expectNames = (names: readonly string[] | undefined): Promise<void> =>
-    expect.poll(() => readDockerNames(runDir)['02-01 10.0.0.2'], { timeout: 30_000 }).toEqual(names);
+    expect
+      .poll(() => readDockerNames(runDir)['02-01 10.0.0.2'], { timeout: 30_000 })
+      .toEqual(names);
 
   await expectNames(['first', 'db']);
   container.Name = '/renamed';

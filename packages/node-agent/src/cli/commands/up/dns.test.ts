@@ -14,7 +14,11 @@ beforeEach(() => {
 /** Says whether the agent, systemd and the CNI network each have names on. */
 function switches(): readonly boolean[] {
   const network = host.read('/etc/cni/net.d/zz-hedgerow.conflist');
-  return [host.read(upConfigFile).includes('dns: on'), isDnsEnabled(host), network.includes('hedgerow.internal')];
+  return [
+    host.read(upConfigFile).includes('dns: on'),
+    isDnsEnabled(host),
+    network.includes('hedgerow.internal'),
+  ];
 }
 
 it.each([
