@@ -71,10 +71,10 @@ it('replaces a whole list after an announcement, or in turn', async () => {
   const { exchange, birch, served } = await alderWith([db]);
   birch.reply = [];
   exchange.answer(json({ type: 'changed' }), 'birch');
-  await expect.poll(served, { timeout: 30_000 }).toEqual([]);
+  await expect.poll(() => served(), { timeout: 30_000 }).toEqual([]);
   birch.reply = [db];
   exchange.askNext();
-  await expect.poll(served, { timeout: 30_000 }).toEqual(['db,10.0.1.1']);
+  await expect.poll(() => served(), { timeout: 30_000 }).toEqual(['db,10.0.1.1']);
 });
 
 it('announces only changes, and leaves other questions alone', async () => {

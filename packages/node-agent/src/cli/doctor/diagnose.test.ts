@@ -114,6 +114,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     { agent: { status, nodes: [node('birch', 'silent', 0)] } },
     /^warning birch cannot be reached/,
   ],
+  ['names', { lookup: { failure: 'ETIMEOUT' } }, /^problem .*ETIMEOUT.*restart hedgerow-dns/],
   [
     'modules',
     { modules: [{ module: 'vxlan', use: 'tunnel', remedy: 'reboot' }] },
