@@ -25,6 +25,7 @@ const { values } = parseArgs({
 });
 const idleMs = Number(values.idle) * 1000;
 const cleanup = createCleanup();
+const began = circumstances();
 
 async function idleRow(label: string, { agent }: Member): Promise<string[]> {
   await sleep(idleMs / 2);
@@ -71,7 +72,7 @@ try {
   section.print(`A container starts on one host and then moves to a second, ${values.runs} times (\`npm run bench -- --only dns\`). A time runs from the end of
 the ADD until a third host resolves exactly the new addresses. The goal is 2,000 ms. The agents have the short timers of the tests.
 
-Machine: ${machine('.')}; ${circumstances()}.
+Machine: ${machine('.')}; ${began}.
 
 ${table(['<container', 'median, ms', 'slowest, ms'], rows)}
 
