@@ -139,6 +139,7 @@ function tidy(project: ProjectReflection): void {
 const TASKS: Readonly<Record<string, readonly string[]>> = {
   'Wait, listen and stop': ['Agent'],
   'Allocate, find and release addresses': ['AddressMethods', 'DurableMethods'],
+  'Export and import durable addresses': ['DurableFileMethods'],
   'Read the status': ['StatusMethods', 'ClusterViewMethods'],
   'Change pools': ['PoolMethods'],
   'Admit members and change keys': ['TokenMethods', 'MemberMethods'],
