@@ -6,7 +6,7 @@ import { shellIn } from '../support/subnets.ts';
 import { hedgerow } from '../support/testNode.ts';
 import { type Member, type RoutedCluster, restart } from './routedCluster.ts';
 
-/** Restarts the agent with names on, and starts dnsmasq with the capabilities of its unit. */
+/** Restarts the agent with names on, and starts dnsmasq as on a host without systemd. */
 export async function turnNamesOn(
   cleanup: Cleanup,
   { home }: RoutedCluster,

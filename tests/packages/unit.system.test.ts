@@ -10,7 +10,11 @@ import { mustRun, run } from '../support/run.ts';
 import { createHome } from '../support/testNode.ts';
 
 /** On systemd's scale from 0 (nothing can happen) to 10. */
-const worstExposures = { 'hedgerow.service': 2.5, 'hedgerow-docker.service': 1.5 } as const;
+const worstExposures = {
+  'hedgerow.service': 2.5,
+  'hedgerow-docker.service': 1.5,
+  'hedgerow-dns.service': 1.5,
+} as const;
 const services = Object.keys(worstExposures);
 
 describe.skipIf(requires({ binaries: ['systemd-analyze'] }))('units of packages', () => {
@@ -24,7 +28,6 @@ describe.skipIf(requires({ binaries: ['systemd-analyze'] }))('units of packages'
     const ours = [
       ...services,
       'hedgerow-docker.socket',
-      'hedgerow-dns.service',
       'hedgerow-podman.service',
       'hedgerow-podman-shutdown.service',
     ];

@@ -118,6 +118,13 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     expect(await alder.sh('iptables -S FORWARD')).toContain('-P FORWARD DROP');
   });
 
+  it('runs dnsmasq without privileges, also if only root can read the configuration', async () => {
+    await birch.sh('chmod 600 /etc/hedgerow/config.yaml; systemctl restart hedgerow-dns');
+    await until('the name resolves', () => birch.sh('getent hosts web.hedgerow.internal'), 60_000);
+    const status = await birch.sh('cat /proc/$(systemctl show -P MainPID hedgerow-dns)/status');
+    expect(status).toMatch(/^Name:\tdnsmasq$.*^Uid:\t[1-9].*^CapBnd:\t0+$/ms);
+  });
+
   it('prints what the docs show for up, status and doctor', async () => {
     expectSample(first, openPage('how-to/install.md'), '(the token is shortened):');
     for (const [command, page] of [
