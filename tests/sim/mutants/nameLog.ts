@@ -61,6 +61,14 @@ export const nameLog: readonly Mutant[] = [
     '...unreachable,',
     '',
   ),
+  bySituation(
+    'distant member',
+    'logNeverCurrent',
+    'a slow member never becomes a voter of a busy log',
+    'nameLog/voters.ts',
+    'nowMs - firstMissing.appliedMs < silenceMs',
+    'false',
+  ),
   bySeeds(
     'logTakenIgnored',
     'a requested address is bound although it has a name',

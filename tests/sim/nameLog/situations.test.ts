@@ -225,3 +225,16 @@ describe('the cluster', () => {
     expect(a.log?.table.list('vpn')).toEqual(c.log?.table.list('vpn'));
   });
 });
+
+it('a distant member becomes a voter while the others are busy', () => {
+  const { world, a } = cluster(3);
+  const keepBusy = (): void => {
+    a.call({ type: 'read' }, 10_000, () => world.after(1, keepBusy));
+  };
+  keepBusy();
+  const distant = world.join();
+  const transmit = world.transmit.bind(world);
+  world.transmit = (from, to, bytes) =>
+    world.after(from === distant ? 600 : 1, () => transmit(from, to, bytes));
+  expect(world.run(15_000, () => distant.status()?.hasJoined === true)).toBe(true);
+});

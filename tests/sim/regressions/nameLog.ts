@@ -1,4 +1,7 @@
 // Fixed bugs in the name log.
 import { existing, type Regression } from './regression.ts';
 
-export const nameLog: readonly Regression[] = [existing('logKeepsAbsent')];
+export const nameLog: readonly Regression[] = [
+  existing('logKeepsAbsent'),
+  existing('logNeverCurrent'),
+];

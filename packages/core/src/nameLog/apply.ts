@@ -46,7 +46,7 @@ export function applySnapshot(
 
 function remember(replica: Replica, entry: Entry): void {
   const after = replica.storage.head.at;
-  replica.tail.set(after.index, { after, entry });
+  replica.tail.set(after.index, { after, entry, appliedMs: replica.nowMs });
   replica.tailWeight += entryWeight(entry);
   if (replica.tailWeight <= replica.sizes.tailRows) return;
   for (const [index, oldest] of replica.tail) {

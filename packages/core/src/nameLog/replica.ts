@@ -103,7 +103,7 @@ export interface Replica {
   heartbeatAtMs: number;
 
   /** The latest entries by the index of their predecessor, the oldest first. */
-  readonly tail: Map<number, Step>;
+  readonly tail: Map<number, Step & { readonly appliedMs: number }>;
   tailWeight: number;
   readonly uploads: Map<MemberId, Upload>;
   download?: Download | undefined;

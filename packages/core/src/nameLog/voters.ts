@@ -1,10 +1,10 @@
 /** Quorums, and how the voters follow the cluster's membership. */
 import type { MemberId } from '../crypto/types.ts';
-import { absenceMs, maxVoters } from './limits.ts';
+import { absenceMs, maxVoters, silenceMs } from './limits.ts';
 import { contact, type Electorate, type Leader, type Replica } from './replica.ts';
 import type { Voter } from './types.ts';
 
-/** How many entries a member may lag and still become a voter. */
+/** How many entries a member may lag and still become a voter, however old they are. */
 const maxLag = 16;
 
 /** True if more than half of the voters pass the test. */
@@ -62,12 +62,19 @@ function isAbsent(replica: Replica, { sinceMs }: Leader, voter: Voter): boolean 
 
 /** The members that do not vote, want to stay, and have a current copy of the table. */
 function spares(replica: Replica): readonly Voter[] {
-  const { table, head } = replica.storage;
+  const { table } = replica.storage;
   return replica.view.members.flatMap((member) => {
     if (table.voters.some((voter) => voter.member === member)) return [];
     const peer = contact(replica, member);
     if (peer === undefined || peer.isLeaving) return [];
-    const isCurrent = peer.at.index >= Math.max(1, head.at.index - maxLag);
-    return isCurrent ? [{ member, store: peer.store }] : [];
+    return isCurrent(replica, peer.at.index) ? [{ member, store: peer.store }] : [];
   });
+}
+
+/** True if a table at this index lacks only few or recent entries. A busy leader decides many during one round trip to a slow member. */
+function isCurrent({ storage, tail, nowMs }: Replica, index: number): boolean {
+  if (index === 0) return false;
+  if (index >= storage.head.at.index - maxLag) return true;
+  const firstMissing = tail.get(index);
+  return firstMissing !== undefined && nowMs - firstMissing.appliedMs < silenceMs;
 }
