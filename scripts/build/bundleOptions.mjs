@@ -103,6 +103,12 @@ const patches = [
     'while (true)',
     'while (this.buffer.byteLength > 0)',
   ],
+  // The reader would likewise throw for every frame whose length takes more than one byte.
+  [
+    /utils.dist.src.stream-utils\.js$/,
+    'lengthBuffer.append(buf);',
+    'lengthBuffer.append(buf); if (decodeLength === varint.decode && buf.get(0) > 127) continue;',
+  ],
 ];
 
 const withPatches = {

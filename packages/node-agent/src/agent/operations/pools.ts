@@ -195,7 +195,8 @@ function reportOf(parts: Needs, pool: Pool): PoolReport {
     quota: pool.quota ?? Math.round(state.tuning.quota * 100),
     ...watermarksOf(state, pool),
   };
-  const { disabled: _, ...enabled } = pool;
+  // A pool's capacity is cached by object, so only a disabled pool is replaced with this copy.
+  const { disabled, ...enabled } = pool;
   const properties = poolProperties
     .map(({ field, unset }) => [field, local[field] ?? pool[field] ?? unset])
     .filter(([, value]) => value !== undefined);
@@ -204,7 +205,7 @@ function reportOf(parts: Needs, pool: Pool): PoolReport {
     ...(pool.grownFrom && { grownFrom: pool.grownFrom }),
     ...Object.fromEntries(properties),
     ...(pool.durable && { durable: pool.durable, routes: 'none', restMs: 0 }),
-    ...(isQuotaWaived(state, enabled) && { isQuotaWaived: true }),
+    ...(isQuotaWaived(state, disabled ? enabled : pool) && { isQuotaWaived: true }),
     ...outsideZoneOf(parts, pool),
     ...emptyZonesOf(parts, pool),
     kept: keptIn(parts, pool),
