@@ -2,11 +2,11 @@
 import { mkdirSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
-import { createAgent as startAgent } from '../agent/createAgent.ts';
 import { createOutlet } from '../agent/runtime/outlet.ts';
 import type { ApiServer } from '../api/server.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
+import { nextTurn } from '../support/turns.ts';
 
 /**
  * Opens the state directory, starts the agent and connects to the cluster. A refusal leaves nothing running. Codes: `bad-option`,
@@ -14,6 +14,9 @@ import { fileErrorText } from '../support/fileErrorText.ts';
  * servers, `already-running`, `socket` and `http`.
  */
 export async function createAgent(options: AgentOptions): Promise<Result<Agent>> {
+  // The agent is most of the library's code. Loading it here shortens the stall that importing the library causes.
+  const { createAgent: startAgent } = await import('../agent/createAgent.ts');
+  await nextTurn();
   const started = await startAgent(options);
   if (!started.ok) return started;
   const agent = started.value;

@@ -29,7 +29,7 @@ import {
 } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
-import { askToJoin, type JoinQuestion } from '../../transport/index.ts';
+import type { JoinQuestion } from '../../transport/index.ts';
 import { type Born, beBorn } from './born.ts';
 import { settleFounding } from './initCluster.ts';
 
@@ -60,6 +60,8 @@ export async function joinCluster(options: JoinOptions): Promise<Result<Born>> {
   const { stateDir, nowMs = Date.now(), signal } = options;
   const absolute = checkAbsolute('stateDir', stateDir);
   if (!absolute.ok) return absolute;
+  // Only a program that connects to members loads the transport.
+  const { askToJoin } = await import('../../transport/index.ts');
   const unused = checkUnused(stateDir);
   if (!unused.ok) return unused;
   const token = decodeToken(options.token);
