@@ -4,6 +4,7 @@ import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packLibraries } from '../../scripts/package/formats/npmPackages.ts';
 import { installInProject } from '../packages/user.ts';
+import type { Cleanup } from '../support/cleanup.ts';
 
 /** The program's path inside a project. */
 export const programFile = 'src/replicas/program.ts';
@@ -24,14 +25,15 @@ const quorumRead = /(replica\d*)\s*\.\s*queue\s*\.\s*set\(\s*(call\d*),\s*(comma
 const localRead =
   '($3.type === "read" ? $1.answers.push({ call: $2, outcome: { ok: true, value: [] } }) : $&)';
 
-/** Returns the folder of a copy of the project, in which the installed library reads without a quorum. */
-export function withoutQuorumRead(project: string): string {
-  const copy = `${project}-patched`;
-  cpSync(project, copy, { recursive: true });
-  const bundles = globSync(join(copy, 'node_modules/@hedgerow/node-agent/dist/bundle/esm/*.js'));
+/** Makes the installed library read without a quorum, until the cleanup runs. */
+export function removeQuorumRead(cleanup: Cleanup, project: string): void {
+  const folder = join(project, 'node_modules/@hedgerow/node-agent/dist/bundle/esm');
+  const bundles = globSync(join(folder, '*.js'));
   const files = bundles.filter((file) => quorumRead.test(readFileSync(file, 'utf8')));
   if (files.length === 0) throw new Error(`The library lacks ${quorumRead}: update the patch.`);
-  for (const file of files)
-    writeFileSync(file, readFileSync(file, 'utf8').replace(quorumRead, localRead));
-  return copy;
+  for (const file of files) {
+    const original = readFileSync(file, 'utf8');
+    cleanup.add(file, () => writeFileSync(file, original));
+    writeFileSync(file, original.replace(quorumRead, localRead));
+  }
 }

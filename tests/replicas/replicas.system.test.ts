@@ -10,9 +10,8 @@ import { requires } from '../support/requires.ts';
 import { createHome } from '../support/testNode.ts';
 import { findViolation } from './checker.ts';
 import { type Cluster, createCluster } from './cluster.ts';
-import { partition } from './faults.ts';
-import { createProject, withoutQuorumRead } from './project.ts';
-import { deposeLeader, killAll, replaceAll, restartAll, startThree } from './schedule.ts';
+import { createProject, removeQuorumRead } from './project.ts';
+import { killAll, readFromIsolatedLeader, replaceAll, restartAll, startThree } from './schedule.ts';
 
 const seed = Number(process.env['CHAOS_SEED'] ?? 1);
 const needs = { root: true, netns: true, binaries: ['nft', 'npm'] };
@@ -51,6 +50,7 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
     cluster = await createCluster(cleanup, project, seed);
     await startThree(cluster);
     await replaceAll(cluster, new Random(seed));
+    await readFromIsolatedLeader(cluster);
     await restartAll(cluster);
     for (const replica of cluster.replicas)
       await expect.poll(() => replica.remote().call('voters')).toHaveLength(3);
@@ -60,9 +60,10 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
   });
 
   it('are not linearizable without the quorum read', async () => {
-    cluster = await createCluster(cleanup, withoutQuorumRead(project), seed);
+    removeQuorumRead(cleanup, project);
+    cluster = await createCluster(cleanup, project, seed);
     await startThree(cluster);
-    await deposeLeader(cluster, partition);
+    await readFromIsolatedLeader(cluster);
     await killAll(cluster);
     const { completed, unconfirmed } = cluster.recording;
     expect(findViolation({ completed, unconfirmed })).toBeDefined();

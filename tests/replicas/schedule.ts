@@ -6,6 +6,7 @@ import { pick, shuffled } from '../support/shuffled.ts';
 import { until } from '../support/until.ts';
 import type { Cluster, Replica } from './cluster.ts';
 import { type Fault, kill, partition, pause } from './faults.ts';
+import { record } from './workload.ts';
 
 const faults = [kill, pause, partition];
 const departures = [
@@ -22,7 +23,7 @@ export async function startThree(cluster: Cluster): Promise<void> {
 }
 
 /** Strikes the leader until the other replicas have taken over, then waits until all serve again. */
-export async function deposeLeader(cluster: Cluster, fault: Fault): Promise<void> {
+async function deposeLeader(cluster: Cluster, fault: Fault): Promise<void> {
   const leader = await until('a replica leads', () => findLeader(cluster));
   cluster.note(`${fault.name} the leader ${leader.name}`);
   await fault(leader, async () => {
@@ -30,6 +31,19 @@ export async function deposeLeader(cluster: Cluster, fault: Fault): Promise<void
     cluster.note('the others serve');
   });
   await cluster.untilServing(cluster.replicas);
+}
+
+/** Isolates the leader, and asks it for a name that the others have allocated since. Any answer is stale, because no caller releases that name. */
+export async function readFromIsolatedLeader(cluster: Cluster): Promise<void> {
+  const call = ({ name, remote }: Replica, method: 'allocate' | 'lookup') =>
+    record(name, remote(), cluster.recording, { method, name: 'unseen', timeoutMs: 60_000 });
+  const leader = await until('a replica leads', () => findLeader(cluster));
+  cluster.note(`read from the isolated leader ${leader.name}`);
+  await partition(leader, async () => {
+    for (const other of allBut(cluster, leader))
+      await until(`${other.name} allocates`, () => call(other, 'allocate'));
+    await call(leader, 'lookup');
+  });
 }
 
 /** Replaces each replica in a different way. Each fault strikes once before a replacement, and once during one. */

@@ -32,6 +32,35 @@ export interface Recording {
   readonly problems: string[];
 }
 
+/** Makes one call and records it. Returns whether it succeeded. */
+export async function record(
+  replica: string,
+  remote: Remote<Program>,
+  recording: Recording,
+  request: Request,
+): Promise<boolean> {
+  const { method, name, requested } = request;
+  const start = performance.now();
+  const result = await remote.call('perform', request).catch((error) => {
+    if (!remote.wasKilled()) throw error;
+    return { ok: false, error: { code: 'stopped' } } as const;
+  });
+  if (result.ok) {
+    recording.completed.push({
+      ...answerTo(request, result.value),
+      start,
+      end: performance.now(),
+      replica,
+    });
+  } else if (unknownOutcomes.includes(result.error.code)) {
+    if (method === 'allocate' || method === 'release')
+      recording.unconfirmed.push({ method, name, requested, start });
+  } else if (![...outages, ...(requested ? conflicts : [])].includes(result.error.code)) {
+    recording.problems.push(`${replica}: ${method} ${name}: ${JSON.stringify(result.error)}`);
+  }
+  return result.ok;
+}
+
 /** Calls a replica until its process ends. Resolves when every call is recorded. */
 export async function callAtRandom(
   replica: string,
@@ -39,32 +68,10 @@ export async function callAtRandom(
   recording: Recording,
   random: Random,
 ): Promise<void> {
-  async function record(request: Request): Promise<void> {
-    const { method, name, requested } = request;
-    const start = performance.now();
-    const result = await remote.call('perform', request).catch((error) => {
-      if (!remote.wasKilled()) throw error;
-      return { ok: false, error: { code: 'stopped' } } as const;
-    });
-    if (result.ok) {
-      recording.completed.push({
-        ...answerTo(request, result.value),
-        start,
-        end: performance.now(),
-        replica,
-      });
-    } else if (unknownOutcomes.includes(result.error.code)) {
-      if (method === 'allocate' || method === 'release')
-        recording.unconfirmed.push({ method, name, requested, start });
-    } else if (![...outages, ...(requested ? conflicts : [])].includes(result.error.code)) {
-      recording.problems.push(`${replica}: ${method} ${name}: ${JSON.stringify(result.error)}`);
-    }
-  }
-
   async function runCaller(methods: readonly Request['method'][]): Promise<void> {
     try {
       while (!remote.wasKilled()) {
-        await record(drawRequest(methods, random));
+        await record(replica, remote, recording, drawRequest(methods, random));
         await sleep(random.below(100));
       }
     } catch (error) {
