@@ -42,6 +42,14 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('names', { time
     expect(await doctor(a)).toContain('names of containers resolve from this host');
   });
 
+  it('cause a warning for as long as a container has an invalid one', async () => {
+    const status = async (): Promise<string> => JSON.stringify(await b.agent.status());
+    const pod = await startPod(cluster, b, {}, 'x'.repeat(64));
+    await expect.poll(status, patience).toContain('is not valid in DNS');
+    await pod.remove();
+    await expect.poll(status, patience).not.toContain('is not valid in DNS');
+  });
+
   it('return after a flush of the firewall', async () => {
     await shellIn(a.host, 'nft flush ruleset');
     await expectDb(a.host, 'store');

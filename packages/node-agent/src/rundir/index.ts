@@ -10,5 +10,5 @@ export { createLoss, type Loss } from './loss.ts';
 export { nodeFiles } from './nodeFiles.ts';
 export { prepareRoot, readBootId, readUptimeSeconds, rootProblem } from './prepareRoot.ts';
 export { watchReleases } from './releaseWatch.ts';
-export { claimedNames, claimsStamp } from './runAddresses.ts';
+export { claimedNames } from './runAddresses.ts';
 export { createRunDirectory, type RunDirectory } from './runDirectory.ts';

@@ -53,6 +53,7 @@ export async function openTransport(
       onDisconnected: (peer, isSilent) => {
         guests.disconnected(peer);
         shell.dispatch({ type: 'disconnected', peer, isSilent });
+        parts().tasks.dns.disconnected();
       },
       onNameLog: (from, frame) => parts().sharedNames.receive(from, frame),
       whyNot: (peer) => whyNot(node, peer),

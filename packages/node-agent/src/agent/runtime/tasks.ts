@@ -47,6 +47,8 @@ export interface Tasks {
   readonly dns: Task & {
     /** Asks a member that has just connected for the names of its containers. */
     connected(member: MemberId): void;
+    /** Checks again which members are reachable, because their names take precedence. */
+    disconnected(): void;
     /** Answers a question about those names. It returns undefined for any other question. */
     answer(question: Uint8Array, from: MemberId): Uint8Array | undefined;
   };

@@ -1,29 +1,30 @@
 /** Keeps the hosts files equal to the names of the cluster's containers. With names off, it starts no timer and asks no member. */
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { formatAddress } from '@hedgerow/core/address';
+import { attachmentsPath } from '@hedgerow/core/claims';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { seemsAlive } from '@hedgerow/core/internal/recovery';
 import { dockerNamesPath } from '../../host/dns/dockerFile.ts';
 import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
-import { dnsLimits } from '../../host/dns/names.ts';
-import { claimsStamp, nodeFiles } from '../../rundir/index.ts';
-import { textOrEmpty } from '../../support/files.ts';
-import { inTurns } from '../../support/turns.ts';
+import { TreeWatch } from '../../support/treeWatch.ts';
 import { locate, ownerIn } from '../operations/addressViews.ts';
 import { placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { NameExchange } from './dnsExchange.ts';
-import { localNames } from './dnsLocal.ts';
-import { every, unlessRunning } from './schedule.ts';
+import { localNames, servedMembers } from './dnsLocal.ts';
+import { every, inSequence } from './schedule.ts';
 
-const tickMs = 350;
-const writePauseMs = 1000;
-const askEveryMs = 5000;
-/** An ADD stores its names after it has claimed an address, so the claims are read for this long after a change. */
-const settleMs = 1500;
-/** The claims are read, and the files are compared, this often even if nothing seems to have changed. */
-const refreshMs = 10_000;
+/** Changes within this time share one update. */
+const batchMs = 100;
+/** The agent waits this long after it has read the claims or written the files, which bounds the cost of a burst. */
+const pauseMs = { read: 350, write: 1000 };
+/** Events cause all updates. In case one was missed, the agent reads its claims and asks one member this often. */
+const refreshMs = 120_000;
+/** An update that has failed is repeated after this time. */
+const retryMs = 5000;
 /** After a start, all members count as reachable for this long, so that a shared name keeps its addresses. */
 const connectMs = 5000;
 
@@ -32,16 +33,22 @@ export function serveNames(parts: Parts): Tasks['dns'] {
   return new NameService(parts);
 }
 
+type Job = 'read' | 'write';
+
 class NameService {
   readonly #parts: Parts;
   readonly #exchange: NameExchange;
-  readonly #run = unlessRunning(() => this.#tick().catch((error: Error) => this.#fail(error)));
-  readonly #timers = [every(tickMs, this.#run), every(askEveryMs, () => this.#exchange.askNext())];
-  #claims = { stamp: '', atMs: -Infinity };
-  #written = { stamp: '', atMs: -Infinity };
-  #readMs = -Infinity;
-  #localWarnings: readonly Condition[] = [];
-  #isStopped = false;
+  readonly #watches: readonly TreeWatch[];
+  readonly #read = this.#batched('read', () => this.#readClaims());
+  readonly #write = this.#batched('write', () => this.#writeFiles());
+  readonly #refresh = every(refreshMs, () => {
+    this.#exchange.askNext();
+    this.#read();
+    this.#write();
+  });
+  readonly #warnings: Record<Job, readonly Condition[]> = { read: [], write: [] };
+  #isConnecting = true;
+  #isRunning = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -49,7 +56,13 @@ class NameService {
       self: parts.state.key.member,
       query: (member, question) => parts.transport.query(member, question),
       ownerOf: (address) => ownerOf(parts, address),
+      onChange: this.#write,
     });
+    const place = placeOf(parts);
+    this.#watches = [
+      new TreeWatch(attachmentsPath(place), 2, this.#read),
+      new TreeWatch(dirname(dockerNamesPath(place.root)), 0, this.#read),
+    ];
   }
 
   start(): void {
@@ -59,13 +72,21 @@ class NameService {
     }
     for (const event of ['ownership', 'pools'] as const)
       this.#parts.events.on(event, () => this.#exchange.ownershipChanged());
-    for (const timer of this.#timers) timer.start();
-    void this.#run();
+    this.#parts.events.on('members', this.#write);
+    this.#isRunning = true;
+    this.#updateMembers();
+    this.#read();
+    this.#write();
+    this.#refresh.start();
+    setTimeout(() => {
+      this.#isConnecting = false;
+      this.#write();
+    }, connectMs).unref();
   }
 
   stop(): void {
-    this.#isStopped = true;
-    for (const timer of this.#timers) timer.stop();
+    this.#isRunning = false;
+    for (const part of [this.#refresh, this.#exchange, ...this.#watches]) part.stop();
     // `leave` removes the rules that keep other machines from querying dnsmasq, so no name may remain.
     const { env, state } = this.#parts;
     if (env.replica.registers.isGone(state.key.member)) this.#clear();
@@ -73,64 +94,80 @@ class NameService {
 
   connected(member: MemberId): void {
     void this.#exchange.ask(member);
+    this.#write();
+  }
+
+  disconnected(): void {
+    this.#write();
   }
 
   answer(question: Uint8Array, from: MemberId): Uint8Array | undefined {
     return this.#exchange.answer(question, from);
   }
 
-  async #tick(): Promise<void> {
-    const { root } = placeOf(this.#parts);
-    const all = currentMembers(this.#parts);
-    const members = all.slice(0, dnsLimits.members);
-    this.#exchange.setMembers(members, (member) => readHosts(root, member));
-    await this.#readClaims();
-    if (this.#isStopped) return;
-    this.#write(members);
-    const sizes = { count: all.length, limit: dnsLimits.members };
-    const tooMany = sizes.count > sizes.limit ? [warning('dns-incomplete', 'members', sizes)] : [];
-    this.#parts.reports.dnsWarnings = [...tooMany, ...this.#localWarnings];
+  /** Returns a function that schedules the work. The work returns the warnings that apply until its next run. */
+  #batched(job: Job, work: () => Promise<readonly Condition[]> | readonly Condition[]): () => void {
+    let isScheduled = false;
+    const run = inSequence(async () => {
+      if (!this.#isRunning) return;
+      try {
+        this.#report(job, await work());
+      } catch (error) {
+        this.#fail(job, error as Error);
+        schedule(retryMs);
+      }
+      await sleep(pauseMs[job], undefined, { ref: false });
+    });
+    const schedule = (delayMs: number): void => {
+      if (!this.#isRunning || isScheduled) return;
+      isScheduled = true;
+      setTimeout(() => {
+        isScheduled = false;
+        void run(false);
+      }, delayMs).unref();
+    };
+    return () => schedule(batchMs);
   }
 
-  async #readClaims(): Promise<void> {
-    const place = placeOf(this.#parts);
-    const stamp =
-      (await inTurns(claimsStamp(nodeFiles, place))) + textOrEmpty(dockerNamesPath(place.root));
-    const atMs = performance.now();
-    if (stamp !== this.#claims.stamp) this.#claims = { stamp, atMs };
-    if (this.#readMs > this.#claims.atMs + settleMs && atMs < this.#readMs + refreshMs) return;
-    const { list, warnings } = localNames(place, await this.#parts.runDirectory.listAddresses());
-    this.#readMs = atMs;
-    this.#localWarnings = warnings;
-    if (!this.#isStopped) this.#exchange.publish(list);
+  async #readClaims(): Promise<readonly Condition[]> {
+    for (const watch of this.#watches) watch.renew();
+    const rows = await this.#parts.runDirectory.listAddresses();
+    const { list, warnings } = localNames(placeOf(this.#parts), rows);
+    this.#exchange.publish(list);
+    return warnings;
   }
 
-  #write(members: readonly MemberId[]): void {
-    const {
-      shell: { state },
-      env,
-      startedMs,
-    } = this.#parts;
-    const atMs = performance.now();
+  #updateMembers(): readonly Condition[] {
+    const { members, warnings } = servedMembers(currentMembers(this.#parts));
+    this.#exchange.setMembers(members, (member) => readHosts(placeOf(this.#parts).root, member));
+    return warnings;
+  }
+
+  #writeFiles(): readonly Condition[] {
+    const warnings = this.#updateMembers();
+    const { shell, env } = this.#parts;
+    const { state } = shell;
     const isReachable = (member: MemberId): boolean =>
-      member === state.member || atMs < startedMs + connectMs || seemsAlive({ state, env }, member);
-    const stamp = `${this.#exchange.revision} ${members.map(isReachable)}`;
-    if (atMs < this.#written.atMs + (stamp === this.#written.stamp ? refreshMs : writePauseMs))
-      return;
+      member === state.member || this.#isConnecting || seemsAlive({ state, env }, member);
     writeHosts(placeOf(this.#parts).root, this.#exchange.served(isReachable));
-    this.#written = { stamp, atMs };
+    return warnings;
   }
 
   #clear(): void {
     try {
       clearHosts(placeOf(this.#parts).root);
     } catch (error) {
-      this.#fail(error as Error);
+      this.#fail('write', error as Error);
     }
   }
 
-  #fail({ message }: Error): void {
-    this.#parts.reports.dnsWarnings = [warning('dns-incomplete', 'files', { detail: message })];
+  #fail(job: Job, { message }: Error): void {
+    this.#report(job, [warning('dns-incomplete', 'files', { detail: message })]);
+  }
+
+  #report(job: Job, warnings: readonly Condition[]): void {
+    this.#warnings[job] = warnings;
+    this.#parts.reports.dnsWarnings = Object.values(this.#warnings).flat();
   }
 }
 

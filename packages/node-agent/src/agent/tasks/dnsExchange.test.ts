@@ -19,12 +19,14 @@ async function alderWith(reply: unknown) {
   ]);
   const exchange = new NameExchange({
     self: 'alder',
+    onChange: () => undefined,
     ownerOf: (address) => owners.get(address),
     async query(_member, question) {
       birch.questions.push(JSON.parse(String(question)).type);
       return birch.reply === undefined ? 'unreachable' : json(birch.reply);
     },
   });
+  onTestFinished(() => exchange.stop());
   exchange.setMembers(['alder', 'birch'], () => listOf([['stored', '10.0.1.1']]));
   await exchange.ask('birch');
   const served = (isReachable = true): string[] =>
@@ -41,6 +43,13 @@ it('serves only addresses that the sender owns at present', async () => {
   exchange.ownershipChanged();
   expect(served()).toEqual(['db,fd00::1', 'db,10.0.2.1']);
 });
+
+it('exchanges both lists again after a question without a reply', async () => {
+  const { birch, served } = await alderWith(undefined);
+  birch.reply = [db];
+  await expect.poll(() => served(), { timeout: 30_000 }).toEqual(['db,10.0.1.1']);
+  expect(birch.questions).toContain('changed');
+}, 60_000);
 
 it('omits names that are not plain labels', async () => {
   const names = [

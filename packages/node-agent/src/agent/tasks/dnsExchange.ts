@@ -23,6 +23,8 @@ interface Cluster extends Pick<Transport, 'query'> {
   readonly self: MemberId;
   /** Returns undefined for anything but the canonical text of an address that has an owner. */
   ownerOf(address: string): MemberId | undefined;
+  /** The exchange calls this whenever the records to serve may have changed. */
+  onChange(): void;
 }
 
 interface Source {
@@ -30,10 +32,15 @@ interface Source {
   /** This caches the records whose addresses the member owns. */
   owned?: readonly NameRecord[] | undefined;
   readonly ask: (flag: boolean) => Promise<void>;
+  /** This counts the retries since the member last replied. */
+  retries: number;
+  retryTimer?: NodeJS.Timeout | undefined;
 }
 
 /** A node waits this long between two questions to one member, however often that member announces a change. */
 const askPauseMs = 250;
+/** After a question without a reply, the pause before the next attempt doubles between these bounds. */
+const retryMs = { first: 2000, longest: 300_000 };
 
 const questions = z.object({ type: z.enum(['names', 'changed']) });
 const entries = boundedList(
@@ -47,11 +54,10 @@ function encode(value: unknown): Uint8Array {
 
 /** Holds the latest list of each member, including this node's own. */
 export class NameExchange {
-  /** This number grows whenever a list, or the owner of an address, may have changed. */
-  revision = 0;
   readonly #cluster: Cluster;
   readonly #sources = new Map<MemberId, Source>();
   #turn = 0;
+  #isStopped = false;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -59,18 +65,15 @@ export class NameExchange {
 
   /** Drops the names of all other members, and asks the new ones. Until a new member answers, it has its `stored` names. */
   setMembers(members: readonly MemberId[], stored: (member: MemberId) => NameList): void {
-    for (const member of this.#sources.keys()) {
-      if (members.includes(member)) continue;
-      this.#sources.delete(member);
-      this.revision++;
-    }
+    for (const member of this.#sources.keys())
+      if (!members.includes(member)) this.#sources.delete(member);
     for (const member of members) {
       if (this.#sources.has(member)) continue;
       this.#sources.set(member, {
         list: stored(member),
         ask: inSequence(() => this.#fetch(member)),
+        retries: 0,
       });
-      this.revision++;
       void this.ask(member);
     }
   }
@@ -78,8 +81,7 @@ export class NameExchange {
   /** Sets this node's list, and tells the other members if it has changed. */
   publish(list: NameList): void {
     if (!this.#store(this.#cluster.self, list)) return;
-    for (const member of this.#others())
-      void this.#cluster.query(member, encode({ type: 'changed' }));
+    for (const member of this.#others()) void this.#query(member, 'changed');
   }
 
   /** Asks a member for its list. Without a valid reply, its last list stays. */
@@ -107,7 +109,7 @@ export class NameExchange {
   /** Has all addresses checked again, because a list may arrive before or after the record of a grant. */
   ownershipChanged(): void {
     for (const source of this.#sources.values()) source.owned = undefined;
-    this.revision++;
+    this.#cluster.onChange();
   }
 
   /** Returns the records to serve for each member. */
@@ -122,14 +124,39 @@ export class NameExchange {
     return servedRecords(byMember, isReachable);
   }
 
+  /** Stops sending questions. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Sends a question. If the member does not reply, both lists are exchanged again later. */
+  async #query(member: MemberId, type: 'names' | 'changed'): Promise<Uint8Array | undefined> {
+    const source = this.#sources.get(member);
+    if (source === undefined || this.#isStopped) return undefined;
+    const reply = await this.#cluster.query(member, encode({ type }));
+    if (typeof reply !== 'string') {
+      source.retries = 0;
+      return reply;
+    }
+    const delayMs = Math.min(retryMs.first * 2 ** source.retries, retryMs.longest);
+    source.retryTimer ??= setTimeout(() => {
+      source.retryTimer = undefined;
+      source.retries++;
+      void this.#query(member, 'changed');
+      void this.ask(member);
+    }, delayMs).unref();
+    // A failed dial may be the first sign that the member is unreachable.
+    this.#cluster.onChange();
+    return undefined;
+  }
+
   #others(): readonly MemberId[] {
     return [...this.#sources.keys()].filter((member) => member !== this.#cluster.self);
   }
 
   async #fetch(member: MemberId): Promise<void> {
-    if (!this.#sources.has(member)) return;
-    const reply = await this.#cluster.query(member, encode({ type: 'names' }));
-    const sent = typeof reply === 'string' ? undefined : decode(entries, reply);
+    const reply = await this.#query(member, 'names');
+    const sent = reply && decode(entries, reply);
     if (sent !== undefined) this.#store(member, listOf(recordsOf(new Map(sent))));
     await sleep(askPauseMs, undefined, { ref: false });
   }
@@ -140,7 +167,7 @@ export class NameExchange {
     if (source === undefined || isDeepStrictEqual(source.list, list)) return false;
     source.list = list;
     source.owned = undefined;
-    this.revision++;
+    this.#cluster.onChange();
     return true;
   }
 }

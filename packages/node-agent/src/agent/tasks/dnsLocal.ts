@@ -1,10 +1,12 @@
-/** Reads the names of this node's containers from the run directory. */
+/** Reads the names of this node's containers from the run directory, and applies the limits on names and members. */
 import type { RunPlace } from '@hedgerow/core/claims';
+import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { aliasesOf } from '@hedgerow/core/internal/podNames';
 import type { AddressReport } from '../../contract/addresses.ts';
 import { endpointKey, readDockerNames } from '../../host/dns/dockerFile.ts';
 import {
+  dnsLimits,
   fromDisplayName,
   isDnsName,
   listOf,
@@ -13,6 +15,16 @@ import {
   withinLimits,
 } from '../../host/dns/names.ts';
 import { nodeFiles } from '../../rundir/index.ts';
+
+/** Returns the members whose names this node serves, and a warning if the cluster has more. */
+export function servedMembers(all: readonly MemberId[]): {
+  readonly members: readonly MemberId[];
+  readonly warnings: readonly Condition[];
+} {
+  const [count, limit] = [all.length, dnsLimits.members];
+  const warnings = count > limit ? [warning('dns-incomplete', 'members', { count, limit })] : [];
+  return { members: all.slice(0, limit), warnings };
+}
 
 /** Returns the list to publish for these allocations, and warnings about the names that it omits. */
 export function localNames(

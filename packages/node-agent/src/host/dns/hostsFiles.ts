@@ -1,5 +1,5 @@
 /** Keeps one hosts file for each member. dnsmasq watches their directory, so it serves them while the agent is down. */
-import { chmodSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { dnsDomain, dnsHostsPath, dnsProbePath } from '@hedgerow/core/internal/podNames';
 import { namesIn, textOrEmpty } from '../../support/files.ts';
@@ -14,6 +14,15 @@ export function replaceFile(path: string, text: string): void {
   renameSync(temporary, path);
 }
 
+/** Creates a directory unless it exists. It throws if the parent is missing. */
+export function ensureDirectory(path: string): void {
+  try {
+    mkdirSync(path, 0o755);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+  }
+}
+
 /** Writes the files of these members, and removes those of all others. It throws if the run directory is missing. */
 export function writeHosts(
   runDir: string,
@@ -21,9 +30,9 @@ export function writeHosts(
 ): void {
   const directory = dnsHostsPath(runDir);
   for (const path of [dirname(directory), directory]) {
-    if (!namesIn(dirname(path)).includes(basename(path))) mkdirSync(path);
+    ensureDirectory(path);
     // dnsmasq runs as an unprivileged user, who must read these whatever the agent's umask is.
-    chmodSync(path, 0o755);
+    if ((statSync(path).mode & 0o777) !== 0o755) chmodSync(path, 0o755);
   }
   const files = new Map(byMember).set(basename(dnsProbePath(runDir)), [probeRecord]);
   for (const file of namesIn(directory)) if (!files.has(file)) rmSync(join(directory, file));

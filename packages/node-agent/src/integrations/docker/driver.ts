@@ -9,7 +9,7 @@ import { type DriverState, networkName, releaseAddress, requestAddress } from '.
 import { createLook } from './compare.ts';
 import { readNetworks } from './engine.ts';
 import { openKept } from './kept.ts';
-import { followNames } from './names.ts';
+import { NameFollower } from './names.ts';
 import { defaultSocket } from './places.ts';
 import { releasePool, requestPool } from './pools.ts';
 import { startRefused } from './refused.ts';
@@ -69,10 +69,10 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
     isAgentMissing: false,
     onRefused: () => retry.request(),
   };
-  let requests = 0;
+  const names = new NameFollower(options);
   const server = createCallServer(
     (path, said) => {
-      if (path === '/IpamDriver.RequestAddress') requests++;
+      if (path === '/IpamDriver.RequestAddress') names.changed();
       return answerCall(state, path, said);
     },
     (error) => log.error({ error: String(error) }, 'internal error in the driver'),
@@ -89,7 +89,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   });
   const looking = repeat(look, lookMs, end.signal);
   const retrying = repeat(() => retry.tick(), tickMs, end.signal);
-  const naming = followNames({ ...options, requestCount: () => requests }, end.signal);
+  const naming = names.run(end.signal);
   return ok({
     async close() {
       end.abort();

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
 import { readDockerNames } from '../../host/dns/dockerFile.ts';
 import { clearHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
-import { followNames } from './names.ts';
+import { NameFollower } from './names.ts';
 
 it('keeps the names of containers current while names are on', { timeout: 120_000 }, async () => {
   const runDir = mkdtempSync(`${tmpdir()}/names-`);
@@ -23,9 +23,9 @@ it('keeps the names of containers current while names are on', { timeout: 120_00
   await once(docker, 'listening');
   writeHosts(runDir, new Map());
   const end = new AbortController();
-  let requests = 0;
   const options = { runDir, engine, lookMs: 3_600_000, log: { warn: () => undefined } };
-  const following = followNames({ ...options, requestCount: () => requests++ }, end.signal);
+  const follower = new NameFollower(options);
+  const following = follower.run(end.signal);
   onTestFinished(async () => {
     end.abort();
     await following;
@@ -43,7 +43,18 @@ it('keeps the names of containers current while names are on', { timeout: 120_00
   await expectNames(['renamed', 'db']);
   streams[0]?.destroy();
   container.Name = '/restarted';
+  await expect
+    .poll(
+      () => {
+        follower.changed();
+        return streams.length;
+      },
+      { timeout: 30_000 },
+    )
+    .toBe(2);
   await expectNames(['restarted', 'db']);
   clearHosts(runDir);
   await expectNames(undefined);
+  writeHosts(runDir, new Map());
+  await expectNames(['restarted', 'db']);
 });

@@ -1,11 +1,14 @@
 /** Tells the agent the names of Docker's containers. Each pass lists all of them, so a missed event leaves nothing behind. */
 import { existsSync, rmSync } from 'node:fs';
 import { type ClientRequest, request } from 'node:http';
+import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { agentPath } from '@hedgerow/core/claims';
 import { dnsProbePath } from '@hedgerow/core/internal/podNames';
 import type { Log } from '../../contract/log.ts';
 import { type DockerNames, dockerNamesPath, endpointKey } from '../../host/dns/dockerFile.ts';
-import { replaceFile } from '../../host/dns/hostsFiles.ts';
+import { ensureDirectory, replaceFile } from '../../host/dns/hostsFiles.ts';
+import { TreeWatch } from '../../support/treeWatch.ts';
 import { get } from './engine.ts';
 
 interface Options {
@@ -13,8 +16,6 @@ interface Options {
   readonly engine: string;
   readonly lookMs: number;
   readonly log: Pick<Log, 'warn'>;
-  /** Counts Docker's requests for addresses. */
-  requestCount(): number;
 }
 
 interface Endpoint {
@@ -31,8 +32,10 @@ interface Inspected {
 
 /** Events within this time share one pass. */
 const batchMs = 200;
-/** The driver waits this long while names are off, or after Docker failed to answer. */
+/** The driver waits this long after a pass has failed. */
 const retryMs = 2000;
+/** In case it missed an event, the driver lists the containers this often. */
+const refreshMs = 600_000;
 
 const filters = {
   type: ['container', 'network'],
@@ -40,54 +43,94 @@ const filters = {
 };
 const eventsPath = `/events?filters=${encodeURIComponent(JSON.stringify(filters))}`;
 
-/** Keeps the file of names current until the signal aborts. It calls Docker only while names are on. */
-export async function followNames(options: Options, signal: AbortSignal): Promise<void> {
-  let lastFailure = '';
-  while (!signal.aborted) {
-    try {
-      const path = dockerNamesPath(options.runDir);
-      if (existsSync(dnsProbePath(options.runDir))) {
-        await followEvents(options, signal);
-        await untilDockerReturns(options, signal);
-      } else if (existsSync(path)) rmSync(path);
-    } catch (error) {
-      const { message } = error as Error;
-      if (message !== lastFailure && !signal.aborted)
-        options.log.warn({}, `cannot update the names of containers, and will retry: ${message}`);
-      lastFailure = message;
-    }
-    await sleep(retryMs, undefined, { signal }).catch(() => undefined);
+/** Keeps the file of names current. While names are off, it only waits for the agent to turn them on. */
+export class NameFollower {
+  readonly #options: Options;
+  readonly #watch: TreeWatch;
+  #events: ClientRequest | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  /** This is true if Docker's containers must be listed as soon as names are on. */
+  #isDue = true;
+  #lastFailure = '';
+  #wake = (): void => undefined;
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.#watch = new TreeWatch(dirname(dockerNamesPath(options.runDir)), 1, () => this.#wake());
   }
-}
 
-/** Waits for Docker's next request, or for the next look. An earlier call would make systemd start a Docker that the user has just stopped. */
-async function untilDockerReturns(options: Options, signal: AbortSignal): Promise<void> {
-  const { runDir, lookMs, requestCount } = options;
-  const before = requestCount();
-  const endMs = performance.now() + lookMs;
-  while (requestCount() === before && performance.now() < endMs && existsSync(dnsProbePath(runDir)))
-    await sleep(batchMs, undefined, { signal });
-}
-
-/** Returns when Docker closes its stream of events, or when names are turned off. */
-async function followEvents(
-  { runDir, engine, lookMs }: Options,
-  signal: AbortSignal,
-): Promise<void> {
-  let dueMs = 0;
-  const events = subscribe(engine, () => {
-    dueMs = 0;
-  });
-  try {
-    while (!events.destroyed && existsSync(dnsProbePath(runDir))) {
-      if (performance.now() >= dueMs) {
-        dueMs = performance.now() + lookMs;
-        replaceFile(dockerNamesPath(runDir), JSON.stringify(await listNames(engine, signal)));
-      }
-      await sleep(batchMs, undefined, { signal });
+  /** Resolves after the signal has aborted. */
+  async run(signal: AbortSignal): Promise<void> {
+    signal.addEventListener('abort', () => this.#wake());
+    while (!signal.aborted) {
+      const woken = new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+      await this.#update(signal).catch((error: Error) => signal.aborted || this.#fail(error));
+      await woken;
+      await sleep(batchMs, undefined, { signal }).catch(() => undefined);
     }
-  } finally {
-    events.destroy();
+    this.#watch.stop();
+    this.#unsubscribe();
+  }
+
+  /** Schedules a pass, because Docker has shown that it runs and that its containers change. */
+  changed(): void {
+    if (this.#isDue) return;
+    this.#isDue = true;
+    this.#wake();
+  }
+
+  async #update(signal: AbortSignal): Promise<void> {
+    const { runDir, engine } = this.#options;
+    const path = dockerNamesPath(runDir);
+    const wasDue = this.#isDue;
+    this.#isDue = false;
+    // A watch on the run directory itself would wake the driver at each heartbeat of the agent.
+    if (existsSync(agentPath(runDir))) ensureDirectory(dirname(path));
+    this.#watch.renew();
+    if (!existsSync(dnsProbePath(runDir))) {
+      this.#unsubscribe();
+      if (existsSync(path)) rmSync(path);
+      this.#isDue = true;
+      return;
+    }
+    if (!wasDue) return;
+    this.#listAfter(refreshMs);
+    this.#events ??= this.#subscribe();
+    replaceFile(path, JSON.stringify(await listNames(engine, signal)));
+  }
+
+  #subscribe(): ClientRequest {
+    const events = subscribe(this.#options.engine, () => this.changed());
+    return events.on('close', () => {
+      if (this.#events !== events) return;
+      this.#events = undefined;
+      // An immediate call would make systemd start a Docker that the user has just stopped.
+      this.#isDue = false;
+      this.#listAfter(events.socket?.bytesRead ? this.#options.lookMs : retryMs);
+    });
+  }
+
+  #unsubscribe(): void {
+    clearTimeout(this.#timer);
+    this.#events?.destroy();
+    this.#events = undefined;
+  }
+
+  #listAfter(delayMs: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.changed(), delayMs).unref();
+  }
+
+  #fail({ message }: Error): void {
+    if (message !== this.#lastFailure)
+      this.#options.log.warn(
+        {},
+        `cannot update the names of containers, and will retry: ${message}`,
+      );
+    this.#lastFailure = message;
+    this.#listAfter(retryMs);
   }
 }
 

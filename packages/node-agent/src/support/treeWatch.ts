@@ -1,0 +1,51 @@
+/** Notices changes in a few levels of directories by inotify. While that is impossible, it reports a change every second. */
+import { type FSWatcher, readdirSync, watch } from 'node:fs';
+
+const fallbackMs = 1000;
+/** All programs of a user share one limit on watches. Beyond this number, only a directory's creation and removal are noticed. */
+const mostWatches = 2048;
+
+/** Watches a directory and `depth` levels of directories below it. */
+export class TreeWatch {
+  readonly #root: string;
+  readonly #depth: number;
+  readonly #onChange: () => void;
+  #watchers: FSWatcher[] = [];
+  #fallback: NodeJS.Timeout | undefined;
+
+  constructor(root: string, depth: number, onChange: () => void) {
+    this.#root = root;
+    this.#depth = depth;
+    this.#onChange = onChange;
+  }
+
+  /** Watches the directories that exist now. Call it before each read of the tree, so that no later change is missed. */
+  renew(): void {
+    this.stop();
+    let level = [this.#root];
+    for (let depth = 0; depth <= this.#depth; depth++) {
+      const paths = level.slice(0, mostWatches - this.#watchers.length);
+      level = paths.flatMap((path) => this.#watch(path, depth));
+    }
+  }
+
+  stop(): void {
+    for (const watcher of this.#watchers.splice(0)) watcher.close();
+    clearTimeout(this.#fallback);
+    this.#fallback = undefined;
+  }
+
+  /** Watches one directory, and returns its subdirectories that need a watch too. */
+  #watch(path: string, depth: number): readonly string[] {
+    try {
+      this.#watchers.push(watch(path, this.#onChange).on('error', this.#onChange).unref());
+      if (depth === this.#depth) return [];
+      return readdirSync(path, { withFileTypes: true })
+        .filter((entry) => entry.isDirectory())
+        .map(({ name }) => `${path}/${name}`);
+    } catch {
+      this.#fallback ??= setTimeout(this.#onChange, fallbackMs).unref();
+      return [];
+    }
+  }
+}
