@@ -29,7 +29,10 @@ export const runtimes: Record<RuntimeName, Runtime> = {
   },
   cni: {
     installed: ['containerd'],
-    start: `systemd-run --unit web ctr run --rm --cni --env PATH=/bin --rootfs /srv/busybox ${container} sleep 100000
+    // ctr passes neither a name nor a resolv.conf, so the network file sets the alias that another runtime would pass.
+    start: `sed -i 's/"ipam":/"runtimeConfig": {"aliases": {"hedgerow": ["'${container}'"]}}, &/' /etc/cni/net.d/*hedgerow*
+      cp /etc/resolv.conf /srv/busybox/etc
+      systemd-run --unit web ctr run --rm --cni --env PATH=/bin --rootfs /srv/busybox ${container} sleep 100000
       until ctr task ls | grep RUNNING; do systemctl is-active web; sleep 1; done`,
     exec: `ctr task exec --exec-id $RANDOM ${container}`,
     prune: `ctr task kill -s KILL ${container}; rm /etc/cni/net.d/*hedgerow*`,

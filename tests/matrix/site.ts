@@ -9,6 +9,7 @@ import { type BareHost, createBareHost } from '../packages/bareHost.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import type { Host } from '../support/namespaces.ts';
 import { createHome } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
 import { firewalls } from './firewalls.ts';
 import { createNetwork } from './network.ts';
 import type { Row } from './rows.ts';
@@ -45,6 +46,7 @@ const extraPackages = [
   'dnsmasq-base',
 ];
 
+const dnsNameOf = (member: string): string => `web-${member}.hedgerow.internal`;
 const urlOf = (host: string): string => `http://${isIPv6(host) ? `[${host}]` : host}/file`;
 
 /** Returns the addresses of a container. */
@@ -63,9 +65,7 @@ async function startContainer(row: Row, name: string, host: BareHost): Promise<M
   const sum = await inContainer(
     `head -c ${fileBytes} /dev/urandom >/tmp/file; httpd -h /tmp; md5sum /tmp/file`,
   );
-  // ctr passes no container name to CNI plugins.
-  const names = row.runtime === 'cni' ? [] : [`web-${name}.hedgerow.internal`];
-  const urls = [...(await addressesOf(inContainer)), ...names].map(urlOf);
+  const urls = [...(await addressesOf(inContainer)), dnsNameOf(name)].map(urlOf);
   return { name, host, inContainer, urls, md5: sum.slice(0, 32) };
 }
 
@@ -113,5 +113,12 @@ export async function createSite(cleanup: Cleanup, row: Row, debian: string): Pr
     startContainer(row, 'alder', alder),
     startContainer(row, 'birch', birch),
   ]);
+  for (const { host } of members)
+    for (const { name } of members)
+      await until(
+        `${dnsNameOf(name)} resolves`,
+        () => host.sh(`getent hosts ${dnsNameOf(name)}`),
+        60_000,
+      );
   return { members, server };
 }
