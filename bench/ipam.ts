@@ -22,6 +22,7 @@ const names = Number(values.names);
 if (!Number.isInteger(names) || names < 2000 || names > 65_000)
   throw new Error(`--names must be a whole number from 2000 to 65000, not "${values.names}".`);
 
+const formats = ['json', 'csv'] as const;
 const program = join(await etcdBin(), 'etcd');
 const [version] = /[\d.]+/.exec((await mustRun(program, ['--version'])).stdout) ?? [];
 const before = circumstances();
@@ -38,8 +39,19 @@ try {
   const members = [await add(), await add(), await add()];
   await endPhase('founding and joining');
   const ours = await measure(members, names, endPhase);
-  await (await add()).allocateEventually();
+  progress('adding a replica');
+  const fourth = await add();
+  await fourth.allocateEventually();
   await endPhase('joining with all names');
+
+  progress('restoring a backup in a new cluster');
+  for (const format of formats) await fourth.call('export', join(home, format), format);
+  await endPhase('exporting all names');
+  for (const member of [...members, fourth]) await member.kill();
+  const restored = await add();
+  await endPhase('founding and joining');
+  for (const format of formats) await restored.call('import', join(home, format));
+  await endPhase('importing all names');
 
   section.print(`\`npm run bench -- --only ipam\` fills three members of etcd ${version}, then three replicas of \`openIpam\`, with ${names.toLocaleString('en')} random names of 44 bytes.
 Both use their default settings, loopback and the same disk. On etcd, an allocation is one gRPC transaction that writes a key for the name and one

@@ -21,7 +21,7 @@ export function summaryOf(report: string): string {
 These figures come from [the full report](${reportLink}), which has the command and set-up of every run. The runs used different
 machines and builds, so compare figures only within one run.
 
-${[peers, agent, repair, scale].map((part) => part(report)).join('\n\n')}
+${[peers, agent, library, repair, scale].map((part) => part(report)).join('\n\n')}
 `;
 }
 
@@ -87,6 +87,27 @@ Machine: ${machine}.
 The [largest cluster of real agents](${joined.link}) had ${cellOf(joined.rows, 'agents')}, all on one machine (${joined.machine}).
 At the median, a joining agent had its first address ${cellOf(joined.rows, 'first address, s')} s after its start.
 The README's memory figure comes from [a smaller cluster](${sourceOf(report, 'Start-up and memory').link}).`;
+}
+
+function library(report: string): string {
+  const { text, rows, link, machine } = sourceOf(report, 'The replicated allocator beside etcd');
+  const lines = valuesOf(rows, 'work').map((work) => [
+    work,
+    ...['Hedgerow', 'etcd'].map((column) => cellOf(rows, column, { work })),
+  ]);
+  const phase = "longest stall of a host program's event loop";
+  const stalls = valuesOf(rows, phase).map((name) => [
+    name,
+    cellOf(rows, 'elapsed ms', { [phase]: name }),
+  ]);
+  return `## The replicated allocator beside etcd
+
+${table(['<work', 'Hedgerow', 'etcd'], lines)}
+
+${table([`<${phase}`, 'ms'], stalls)}
+
+[Method](${link}): three replicas of \`openIpam\`, or three etcd members with one transaction per name, hold ${quote(text, /with (\S+) random names/)} names on one disk.
+Machine: ${machine}.`;
 }
 
 function repair(report: string): string {

@@ -7,9 +7,13 @@ import { type Remote, startRemote } from '../../tests/support/remote.ts';
 import type { Host, Stall } from './host.ts';
 import type { Member } from './subject.ts';
 
+interface Replica extends Member {
+  readonly call: Remote<Host>['call'];
+}
+
 export interface Replicas {
-  /** Starts a replica. The first one founds the cluster. */
-  add(): Promise<Member>;
+  /** Starts a replica. If no other one runs, it founds a cluster. */
+  add(): Promise<Replica>;
   /** Assigns to this phase the stalls that are not recorded yet. */
   endPhase(phase: string): Promise<void>;
   /** For each phase, the longest stall of each process. */
@@ -19,15 +23,16 @@ export interface Replicas {
 export function createReplicas(cleanup: Cleanup, home: string): Replicas {
   const running = new Set<Remote<Host>>();
   const stalls = new Map<string, readonly Stall[]>();
+  let added = 0;
 
   async function record(phase: string, remote: Remote<Host>): Promise<void> {
     const stall = await remote.call('takeStall');
     stalls.set(phase, [...(stalls.get(phase) ?? []), stall]);
   }
 
-  async function add(): Promise<Member> {
+  async function add(): Promise<Replica> {
     const [sponsor] = running;
-    const name = `h${running.size + 1}`;
+    const name = `h${++added}`;
     const options = {
       name,
       stateDir: join(home, name),
@@ -36,7 +41,8 @@ export function createReplicas(cleanup: Cleanup, home: string): Replicas {
       ...(sponsor ? { join: await sponsor.call('invite') } : { create: true }),
     };
     let remote: Remote<Host>;
-    const member: Member = {
+    const member: Replica = {
+      call: (method, ...args) => remote.call(method, ...args),
       pid: () => remote.pid,
       allocate: (count, callers) => remote.call('allocate', count, callers),
       allocateEventually: () => remote.call('allocateEventually'),

@@ -1,5 +1,6 @@
 // A program that embeds one replica of the built library, and times the stalls of its own event loop.
 
+import { readFile, writeFile } from 'node:fs/promises';
 import type { Ipam, IpamOptions } from '@hedgerow/node-agent';
 import { serve } from '../../tests/support/remote.ts';
 import { until } from '../../tests/support/until.ts';
@@ -45,6 +46,9 @@ const functions = {
     return until('Hedgerow allocates', async () => library.must(await ipam.allocate(name)));
   },
   count: async () => library.must(await ipam.list()).allocations.length,
+  export: async (file: string, format: 'json' | 'csv') =>
+    writeFile(file, library.must(await ipam.export({ format }))),
+  import: async (file: string) => library.must(await ipam.import(await readFile(file))),
   /** Returns the longest stall since the last call. */
   takeStall(): Stall {
     tick();
