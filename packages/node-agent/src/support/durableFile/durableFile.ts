@@ -1,6 +1,6 @@
 /** The files of `addr export` and `addr import`. Every name survives a round trip through either format. */
 import type { Result } from '@hedgerow/core';
-import { inTurns } from '../turns.ts';
+import { inTurns, nextTurn } from '../turns.ts';
 import { formatCsv, parseCsv } from './csv.ts';
 import { decodeFile } from './decode.ts';
 import { formatJson, parseJson } from './json.ts';
@@ -18,8 +18,9 @@ export async function parseFile(
 ): Promise<Result<readonly NumberedRow[]>> {
   const text = decodeFile(data, encoding);
   if (!text.ok) return text;
-  if (/^\s*[[{]/.test(text.value)) return parseJson(text.value);
+  await nextTurn();
+  if (/^\s*[[{]/.test(text.value)) return inTurns(parseJson(text.value));
   const rows = await parseCsv(text.value);
   // A JSON list with other text above it needs the JSON parser's message.
-  return !rows.ok && /^\[\s*({|$)/m.test(text.value) ? parseJson(text.value) : rows;
+  return !rows.ok && /^\[\s*({|$)/m.test(text.value) ? inTurns(parseJson(text.value)) : rows;
 }

@@ -17,7 +17,7 @@ export function* formatJson(rows: readonly Row[]): Steps<string> {
 }
 
 /** Reads the rows, and ignores their other fields. Code: `bad-file`. */
-export function parseJson(text: string): Result<readonly NumberedRow[]> {
+export function* parseJson(text: string): Steps<Result<readonly NumberedRow[]>> {
   let list: unknown;
   try {
     list = JSON.parse(text);
@@ -32,6 +32,7 @@ export function parseJson(text: string): Result<readonly NumberedRow[]> {
     const wrong = Object.entries(fields).find(([, value]) => typeof value !== 'string');
     if (wrong) return badFile(`entry ${row} needs a string as "${wrong[0]}", as in ${example}`);
     rows.push({ ...fields, row });
+    yield;
   }
   return ok(rows);
 }
