@@ -1,10 +1,12 @@
 // Tests `openIpam` with real replicas on loopback.
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Ipam, type IpamOptions, must, openIpam } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { errorCodes } from '../../packages/node-agent/src/library/errors.ts';
 import { createCleanup } from '../support/cleanup.ts';
+import { quick } from '../support/embedded.ts';
+import { applyFsGroup } from '../support/fsGroup.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -24,6 +26,7 @@ async function tryOpen(name: string, more: Partial<IpamOptions> = {}) {
     name,
     pools: ['vpn=10.218.0.0/24'],
     listen: ['/ip4/127.0.0.1/tcp/0'],
+    tuning: { ...quick, heartbeatMs: 1_000 },
     ...more,
   });
   if (opened.ok) cleanup.add(name, opened.value.close);
@@ -73,7 +76,7 @@ it('founds no second cluster while `create` is still set', async () => {
   ]);
 });
 
-it('refuses a cut or foreign invitation, and stores the key after an interrupted join', async () => {
+it('refuses a cut or foreign invitation, and passes on the key only for an invitation', async () => {
   const a = await open('a', { create: true });
   const invitation = must(await a.invite());
   expect(await tryOpen('b', { join: invitation.slice(0, -4) })).toMatchObject(
@@ -82,13 +85,46 @@ it('refuses a cut or foreign invitation, and stores the key after an interrupted
   await (await open('other', { create: true })).close();
   expect(await tryOpen('other', { join: invitation })).toMatchObject(refused('cannot-join'));
 
-  const plain = await open('b', { join: must(a.agent.createToken()) });
+  const plain = await open('plain', { join: must(a.agent.createToken()) });
   expect(await plain.invite()).toMatchObject(refused('not-allowed'));
-  await plain.close();
+  const mixed = `${must(a.agent.createToken())}.${invitation.split('.')[1]}`;
+  expect(await tryOpen('b', { join: mixed })).toMatchObject({ error: { cause: 'token-issuer' } });
   const b = await open('b', { join: invitation });
   expect(must(await b.invite())).toContain('.');
   rmSync(join(home, 'b/authority.key'));
   expect(must(await b.invite())).not.toContain('.');
+});
+
+it('sends a member the key again after an interrupted join, but not for a spent invitation', async () => {
+  const a = await open('a', { create: true });
+  const expired = must(await a.invite({ ttlMs: 1000 }));
+  const b = await add('b', a);
+  await b.close();
+  mkdirSync(join(home, 'again'), { mode: 0o700 });
+  cpSync(join(home, 'b/key'), join(home, 'again/prepared-key'));
+  await until('it has expired', () =>
+    must(a.agent.tokens()).some(({ state }) => state === 'expired'),
+  );
+  expect(await tryOpen('again', { join: expired })).toMatchObject({
+    error: { cause: 'token-expired' },
+  });
+  const keyFile = join(home, 'again/authority.key');
+  expect(existsSync(keyFile)).toBe(false);
+
+  const stop = new AbortController();
+  const opening = tryOpen('again', { join: must(await a.invite()), signal: stop.signal });
+  await until('the key is stored', () => existsSync(keyFile));
+  stop.abort();
+  await opening;
+  expect(readFileSync(keyFile)).toEqual(readFileSync(join(home, 'a/authority.key')));
+});
+
+it('invites and joins on volumes with fsGroup', async () => {
+  await (await open('a', { create: true })).close();
+  mkdirSync(join(home, 'b'));
+  for (const name of 'ab') applyFsGroup(join(home, name));
+  const b = await add('b', await open('a', { api: true, runDir: join(home, 'run') }));
+  expect(must(await b.invite())).toContain('.');
 });
 
 it('has ten methods, each of which checks its options, its signal, and that it is open', async () => {

@@ -1,6 +1,6 @@
 // Pools with durable=only beside other features, on real agents. The tests of each group build on each other.
 
-import { chmodSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { rmSync, statSync } from 'node:fs';
 import { encodeEntry, signAddition, signGiveUp, signProperties } from '@hedgerow/core/entries';
 import {
   type Agent,
@@ -8,13 +8,16 @@ import {
   createAgent,
   type DurableEvent,
   type DurableRequest,
+  joinCluster,
   loadAuthority,
   must,
 } from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { generationOf } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
+import { applyFsGroup } from '../support/fsGroup.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -56,10 +59,20 @@ async function addPool(agent: Agent, founder: string, spec: string): Promise<voi
   );
 }
 
-/** Changes the modes as Kubernetes does when it mounts a volume with `fsGroup`. */
-function applyFsGroup(directory: string): void {
-  chmodSync(directory, 0o2770);
-  for (const file of readdirSync(directory)) chmodSync(`${directory}/${file}`, 0o660);
+async function forceForget(
+  heir: Agent,
+  founder: string,
+  dead: readonly [Agent, ...Agent[]],
+): Promise<void> {
+  const orders = dead.map(({ member }) =>
+    signGiveUp(heir.network, authorityOf(founder), { member, heir: heir.member }),
+  );
+  await until('they are forgotten', () => {
+    const { state } = must(heir.aboutForget(dead[0].member));
+    if (state === 'none' || state === 'refused')
+      must(heir.forget(dead[0].member, { unsafe: { orders } }));
+    return state === 'done';
+  });
 }
 
 describe('replicas that serve no containers', () => {
@@ -144,6 +157,42 @@ describe('replicas that serve no containers', () => {
     expect(await add(birch, 'old', { requested, adopt: true })).toEqual(requested);
   });
 
+  test('exclusions, static addresses and a disabled pool apply only to new names', async () => {
+    const apply = async (change: string): Promise<void> => {
+      const settings = (agent: Agent) => {
+        const { exclude, static: area, disabled } = agent.pools()[0] ?? {};
+        return JSON.stringify([exclude, area, disabled]);
+      };
+      const before = settings(alder);
+      set(change);
+      await until('all know', () =>
+        [alder, birch, cedar].every((each) => settings(each) !== before),
+      );
+    };
+    const ranged = await add(birch, 'ranged');
+    await apply('exclude=10.63.0.96/27');
+    await apply('static=10.63.0.128-10.63.0.159');
+    expect(await add(birch, 'automatic')).toEqual(['10.63.0.160']);
+    expect(await add(birch, 'fixed', { requested: ['10.63.0.130'] })).toEqual(['10.63.0.130']);
+    expect(await request(birch, 'new', { requested: ['10.63.0.120'] })).toMatchObject(
+      refused('reserved'),
+    );
+    await apply('disabled=true');
+    expect(await request(birch, 'new')).toMatchObject(refused('no-space'));
+    expect(await add(birch, 'ranged', { requested: ranged })).toEqual(ranged);
+    expect(must(await birch.releaseDurable({ name: 'fixed' }))).toHaveLength(1);
+    await apply('disabled=default');
+    expect(() => set('zone=east')).toThrow('durable=only');
+  });
+
+  test('names are served across a rotation of the pre-shared key', async () => {
+    must(alder.changeKey({}));
+    await until('the old key is retired', () => alder.changeKey({ isEnd: true }).ok);
+    await cedar.stop();
+    cedar = await start(cleanup, { ...replica('cedar'), zone: 'east' });
+    expect(await lookUp(cedar, 'laptop')).toEqual(laptop);
+  });
+
   test('a minority refuses changes, marks its lists as stale, and says why', async () => {
     await Promise.all([birch.stop(), cedar.stop()]);
     await until('alder notices', () => alder.status().waiting.some(({ code }) => code === 'names'));
@@ -192,26 +241,41 @@ describe('replicas that serve no containers', () => {
     expect(birch.status().waiting).toContainEqual(expect.objectContaining({ cause: 'absent' }));
     expect(await add(birch, 'after')).toHaveLength(1);
   });
+
+  test('a replica that cannot serve that pool still restarts, and leaves', async () => {
+    for (const options of [
+      replica('birch'),
+      { ...replica('birch'), runDir: `${home}/birch/run` },
+    ]) {
+      await birch.stop();
+      birch = await start(cleanup, options);
+      expect(await lookUp(birch, 'laptop')).toEqual(laptop);
+      expect(birch.status().waiting).toContainEqual(expect.objectContaining({ cause: 'absent' }));
+    }
+    await until('the leave begins', () => birch.leave().ok);
+    await until('birch has left', () => birch.leaving().state === 'left');
+  });
 });
 
 test('the survivor of three recovers by an import, and can then leave at once', async () => {
-  const oak = await found(cleanup, replica('oak'), 'vpn=10.69.0.0/24,durable=only');
+  const oak = await found(
+    cleanup,
+    replica('oak'),
+    'vpn=10.69.0.0/24,durable=only',
+    'six=fd69::/64,durable=only',
+  );
   await oak.untilReady();
   const ash = await enter(cleanup, replica('ash'), must(oak.createToken({ role: 'operator' })));
   const yew = await enter(cleanup, replica('yew'), must(oak.createToken()));
   await until('all vote', () => votersOf(ash).length === 3);
   const phone = await add(ash, 'phone');
+  const partial = must(await ash.exportDurable());
+  await add(ash, 'tablet', { pools: ['six'] });
   const backup = must(await ash.exportDurable());
   await Promise.all([oak.stop(), yew.stop()]);
-  const orders = [oak, yew].map(({ member }) =>
-    signGiveUp(ash.network, authorityOf('oak'), { member, heir: ash.member }),
-  );
-  await until('both are forgotten', () => {
-    const { state } = must(ash.aboutForget(oak.member));
-    if (state === 'none' || state === 'refused')
-      must(ash.forget(oak.member, { unsafe: { orders } }));
-    return state === 'done';
-  });
+  await forceForget(ash, 'oak', [oak, yew]);
+  must(await ash.importDurable(partial));
+  must(await ash.importDurable('[]', { pools: ['vpn'] }));
   expect(await request(ash, 'new')).toMatchObject(refused('unverified'));
   must(await ash.importDurable(backup));
   expect(await add(ash, 'new')).not.toEqual(phone);
@@ -221,6 +285,53 @@ test('the survivor of three recovers by an import, and can then leave at once', 
   await until('ash has left', () => ash.leaving().state === 'left');
   await ash.stop();
   expect(await lookUp(ivy, 'phone')).toEqual(phone);
+});
+
+test('an heir that never received the table reissues no address', async () => {
+  const box = await found(cleanup, replica('box'), 'vpn=10.71.0.0/24,durable=only');
+  await add(box, 'phone');
+  must(
+    await joinCluster({
+      stateDir: replica('gum').stateDir,
+      token: must(box.createToken({ role: 'operator' })),
+    }),
+  );
+  await box.stop();
+  const gum = await start(cleanup, replica('gum'));
+  await forceForget(gum, 'box', [box]);
+  expect(await request(gum, 'new')).toMatchObject(refused('unverified'));
+});
+
+test('a replica may change machines until it serves containers', async () => {
+  const on = (machine: string) => ({ ...quickOptions(home, 'bay'), machine: { machine } });
+  await (await found(cleanup, on('first'), 'vpn=10.72.0.0/24,durable=only')).stop();
+  const moved = await start(cleanup, on('second'));
+  await moved.untilReady();
+  await addPool(moved, 'bay', 'pods=10.73.0.0/20');
+  await moved.stop();
+  const copy = await start(cleanup, on('third'));
+  expect(JSON.stringify(copy.status().alarms)).toContain('was second and is third');
+});
+
+test('names reach a member that joins from a checkpoint, after the founder has left', async () => {
+  const options = (name: string): AgentOptions => ({
+    ...replica(name),
+    tuning: { ...quick, heartbeatMs: 500, checkpointEntries: 1, checkpointMs: 200 },
+  });
+  const fig = await found(cleanup, options('fig'), 'vpn=10.74.0.0/24,durable=only');
+  const phone = await add(fig, 'phone');
+  const lime = await enter(cleanup, options('lime'), must(fig.createToken({ role: 'operator' })));
+  await lime.untilReady();
+  must(fig.leave());
+  await until('fig has left', () => fig.leaving().state === 'left');
+  await fig.stop();
+  const before = generationOf(lime);
+  await addPool(lime, 'fig', 'more=10.75.0.0/24,durable=only');
+  await until('there is a new checkpoint', () => generationOf(lime) > before);
+  const pine = await enter(cleanup, options('pine'), must(lime.createToken()));
+  await pine.untilReady();
+  expect(await lookUp(pine, 'phone')).toEqual(phone);
+  expect(await add(pine, 'new')).not.toEqual(phone);
 });
 
 describe('a node that also serves containers', () => {

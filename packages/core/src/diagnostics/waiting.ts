@@ -557,7 +557,7 @@ export const waits: Catalogue<WaitingArguments> = {
       unsafe: ({ path, detail }) =>
         `containers get no addresses here: the run directory ${path} ${detail}`,
       absent: ({ pool }) =>
-        `this agent started without a run directory, so it does not serve the new pool ${pool}: restart it with \`runDir\` set to a directory that it may write to`,
+        `this agent started without a run directory, so it does not serve the new pool ${pool}: restart it with \`runDir\` set to a directory that it may write to, and a state directory of mode 0700`,
       'records-lost': () =>
         'attachment records were deleted from the run directory, so their addresses stay allocated until the next reboot. To release them sooner, stop all containers on this node and run `hedgerow run-dir accept-loss`',
       'old-boot': ({ path, detail }) =>

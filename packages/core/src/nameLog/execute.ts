@@ -105,7 +105,7 @@ function freeAddress(
   if (draft.isUnverified)
     return refuse(
       'unverified',
-      `pool ${pool.name} may have lost its latest allocations, so devices may use addresses that seem free; compare \`hedgerow addr export\` with your devices, then run \`hedgerow addr import\` with the complete list`,
+      `pool ${pool.name} may have lost its latest allocations, so devices may use addresses that seem free; compare \`hedgerow addr export\` with your devices, then run \`hedgerow addr import\` with the complete list of all durable=only pools`,
     );
   const address = chooseAddress(draft, pool, excluded);
   if (address !== undefined) return ok(address);

@@ -1,11 +1,11 @@
 export type { Agent, AgentEvents, AgentOptions } from '../contract/agent.ts';
 export type { Log } from '../contract/log.ts';
 export type { Prepared } from '../contract/tokens.ts';
+export { authorityKeyPath } from '../store/index.ts';
 export { createAgent } from './createAgent.ts';
 export { renewMember } from './operations/members.ts';
 export type { Born } from './setup/born.ts';
 export {
-  authorityKeyPath,
   type Founded,
   foundAside,
   foundingPath,

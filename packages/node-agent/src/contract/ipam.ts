@@ -58,6 +58,7 @@ export type IpamErrorCode =
   | 'conflict'
   | 'no-space'
   | 'limit'
+  | 'unverified'
   | 'not-ready'
   | 'aborted'
   | 'unconfirmed'

@@ -17,6 +17,7 @@ export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
   conflict: [],
   'no-space': [],
   limit: [],
+  unverified: [],
   'not-ready': ['leaving', 'version-unknown'],
   aborted: [],
   unconfirmed: [],

@@ -4,11 +4,11 @@ import { connect } from 'node:net';
 import { type Result, refuse } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/pool';
 import { initCluster } from '../agent/setup/initCluster.ts';
-import { joinCluster } from '../agent/setup/joinCluster.ts';
+import { joinForKey } from '../agent/setup/joinCluster.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import { parseAgentAddress } from '../transport/agentAddress.ts';
 import { aborted, withPublicCode } from './errors.ts';
-import type { Invitation } from './invitation.ts';
+import { type Invitation, storeAuthorityKey } from './invitation.ts';
 
 /** A peer that accepts no connection within this many milliseconds counts as absent. */
 const probeMs = 3_000;
@@ -21,11 +21,11 @@ export async function joinOrFound(
 ): Promise<Result<unknown>> {
   const { stateDir, create, cluster = 'ipam', peers = [], signal } = options;
   if (invitation !== undefined) {
-    const joined = await joinCluster({
-      stateDir,
-      token: invitation.token,
-      ...(signal && { signal }),
-    });
+    const { token, voucher } = invitation;
+    const joined = await joinForKey(
+      { stateDir, token, ...(signal && { signal }) },
+      voucher && { voucher, store: (key) => storeAuthorityKey(stateDir, key) },
+    );
     return withPublicCode(joined, 'cannot-join');
   }
   if (!create)

@@ -2,24 +2,16 @@
  * Makes all replicas equal. Only a founder or an authority can appoint the members that admit others, so a cluster could not outlive
  * its first replicas unless the authority key passed from one to the next.
  *
- * An invitation is a join token, a dot, and that key. The key is encrypted under the genesis, which has a random nonce and which a
- * sponsor sends only to a node that it has admitted. An expired invitation is therefore useless to a non-member.
+ * An invitation is a join token, a dot, and a voucher. A sponsor exchanges the voucher for that key only while the token is valid.
  */
-import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { existsSync, renameSync, rmSync } from 'node:fs';
-import { ok, type Result, refuse } from '@hedgerow/core';
+import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { encodeEntry, signAdmission } from '@hedgerow/core/entries';
-import { authorityKeyPath } from '../agent/setup/initCluster.ts';
 import type { Agent } from '../contract/agent.ts';
-import {
-  type AgentKey,
-  keyFromSeed,
-  loadAuthorityKey,
-  seedOf,
-  signerOf,
-  writeKey,
-} from '../identity/keys/index.ts';
-import { decodeToken, maxTokenTtlMs } from '../identity/token/index.ts';
+import { type AgentKey, loadAuthorityKey, signerOf, writeKey } from '../identity/keys/index.ts';
+import { decodeToken, maxTokenTtlMs, voucherBytes, voucherFor } from '../identity/token/index.ts';
+import { authorityKeyPath } from '../store/index.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 import { syncDirectory } from '../support/files.ts';
 
@@ -29,18 +21,11 @@ export interface Membership {
   readonly genesis: Uint8Array;
 }
 
-/** A parsed invitation. A plain join token has no `wrappedKey`. */
+/** A parsed invitation. A plain join token has no `voucher`. */
 export interface Invitation {
   readonly token: string;
   readonly network: string;
-  readonly wrappedKey?: Uint8Array;
-}
-
-/** AES key wrap, with the initial value that RFC 3394 prescribes. It adds 8 bytes to a seed of 32. */
-const wrap = { cipher: 'id-aes256-wrap', iv: Buffer.alloc(8, 0xa6), bytes: 40 };
-
-function wrappingKey(genesis: Uint8Array): Uint8Array {
-  return new Uint8Array(hkdfSync('sha256', genesis, '', 'hedgerow invitation', 32));
+  readonly voucher?: Uint8Array;
 }
 
 /** See `Ipam.invite`. A replica without the authority key returns a plain join token, if it is a sponsor. */
@@ -59,51 +44,36 @@ export function createInvitation(
   if (!key.ok) return key;
   const token = agent.createToken(options);
   if (!token.ok || key.value === undefined) return token;
-  const cipher = createCipheriv(wrap.cipher, wrappingKey(membership.genesis), wrap.iv);
-  const wrapped = Buffer.concat([cipher.update(seedOf(key.value)), cipher.final()]);
-  return ok(`${token.value}.${wrapped.toString('base64url')}`);
+  const voucher = voucherFor(key.value, must(decodeToken(token.value)).invitation.id);
+  return ok(`${token.value}.${Buffer.from(voucher).toString('base64url')}`);
 }
 
 /** Parses an invitation or a join token. Codes: `token-...`. */
 export function parseInvitation(text: string): Result<Invitation> {
-  const [token = '', key] = text.trim().split('.');
+  const [token = '', suffix] = text.trim().split('.');
   const decoded = decodeToken(token);
   if (!decoded.ok) return decoded;
   const { network } = decoded.value.invitation;
-  if (key === undefined) return ok({ token, network });
-  const wrappedKey = Buffer.from(key, 'base64url');
-  return wrappedKey.length === wrap.bytes ? ok({ token, network, wrappedKey }) : damaged();
+  if (suffix === undefined) return ok({ token, network });
+  const voucher = Buffer.from(suffix, 'base64url');
+  return voucher.length === voucherBytes ? ok({ token, network, voucher }) : damaged();
 }
 
-/** Stores the invitation's authority key, unless the replica has one. Codes: `token-malformed`, `key-io`. */
-export function storeAuthorityKey(
-  { stateDir, genesis }: Membership,
-  { wrappedKey }: Invitation,
-): Result<void> {
+/** Stores the authority key, unless the directory has one. Code: `key-io`. */
+export function storeAuthorityKey(stateDir: string, key: AgentKey): Result<void> {
   const path = authorityKeyPath(stateDir);
-  if (wrappedKey === undefined || existsSync(path)) return ok(undefined);
-  const key = unwrapKey(genesis, wrappedKey);
-  if (!key.ok) return key;
+  if (existsSync(path)) return ok(undefined);
   // Write a draft first, so that a crash leaves no partial key that the next start would keep.
   const draft = `${path}.new`;
   try {
     rmSync(draft, { force: true });
-    const written = writeKey(draft, key.value);
+    const written = writeKey(draft, key);
     if (!written.ok) return written;
     renameSync(draft, path);
     syncDirectory(stateDir);
     return written;
   } catch (error) {
     return refuse('key-io', `The key could not be written to ${path}: ${fileErrorText(error)}.`);
-  }
-}
-
-function unwrapKey(genesis: Uint8Array, wrapped: Uint8Array): Result<AgentKey> {
-  const decipher = createDecipheriv(wrap.cipher, wrappingKey(genesis), wrap.iv);
-  try {
-    return ok(keyFromSeed(Buffer.concat([decipher.update(wrapped), decipher.final()])));
-  } catch {
-    return damaged();
   }
 }
 

@@ -12,7 +12,7 @@ import { createAgent } from './createAgent.ts';
 import { aborted, removed, withPublicCode } from './errors.ts';
 import { joinOrFound } from './firstStart.ts';
 import { ipamHandle } from './handle.ts';
-import { becomeOperator, type Membership, storeAuthorityKey } from './invitation.ts';
+import { becomeOperator, type Membership } from './invitation.ts';
 import { type Settings, settingsOf } from './options.ts';
 
 /** A new replica waits this many milliseconds to become part of the quorum. */
@@ -57,7 +57,7 @@ async function open(options: IpamOptions): Promise<Result<Ipam>> {
   return ok(ipamHandle(agent, membership.value));
 }
 
-/** Reads the genesis, and stores the invitation's key. It runs at every start, because a crash may have followed the join. */
+/** Reads the genesis, and refuses a removed replica or an invitation to another cluster. */
 function loadMembership({ agent: { stateDir }, invitation }: Settings): Result<Membership> {
   const state = openState(stateDir);
   if (!state.ok) return state;
@@ -66,15 +66,12 @@ function loadMembership({ agent: { stateDir }, invitation }: Settings): Result<M
   state.value.store.close();
   if (!end.ok) return end;
   if (end.value !== undefined) return removed();
-  const membership = { stateDir, genesis };
-  if (invitation === undefined) return ok(membership);
-  if (invitation.network !== network)
+  if (invitation !== undefined && invitation.network !== network)
     return refuse(
       'cannot-join',
       `The replica in ${stateDir} belongs to another cluster than the invitation. To reopen it, omit \`join\`. To join, use an empty \`stateDir\`.`,
     );
-  const stored = storeAuthorityKey(membership, invitation);
-  return stored.ok ? ok(membership) : withPublicCode(stored, 'cannot-join');
+  return ok({ stateDir, genesis });
 }
 
 async function untilVoting(agent: Agent, signal: AbortSignal | undefined): Promise<Result<void>> {

@@ -6,6 +6,7 @@ export { type DamagedState, damagedState, moveState, setAside } from './moveStat
 export { importedNameNote } from './notes.ts';
 export { exportedSchema, schemaOf, schemaOf623671a } from './schema.ts';
 export {
+  authorityKeyPath,
   birthKey,
   checkUnused,
   createState,

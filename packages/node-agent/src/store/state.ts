@@ -22,6 +22,11 @@ export function keyPath(directory: string): string {
   return join(directory, 'key');
 }
 
+/** Where `init` puts the key of the authority, and where commands look for it. */
+export function authorityKeyPath(stateDir: string): string {
+  return join(stateDir, 'authority.key');
+}
+
 /** The key's temporary path until the database is in place. A draft key without a database is ignored. */
 export function draftKeyPath(directory: string, member: MemberId): string {
   return join(directory, `key.${member}.new`);

@@ -13,7 +13,7 @@ import {
   type SimNode,
   tellForget,
 } from '@hedgerow/core/testing';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { type ClaimsRunDir, claimsRunDir } from './claimsRunDir.ts';
 import { durableNames } from './durable.ts';
 import { mainMix } from './mainMix.ts';
@@ -166,6 +166,24 @@ it('counts a transfer in a force-forget of its recipient', () => {
     now: false,
   });
   expect(owner.forgotten).toMatchObject([{ message: expect.stringContaining('released: 2') }]);
+});
+
+it('refuses to hand a durable address over to a VM', () => {
+  const { owner, heir, wait } = stage(3, {
+    pools: [{ name: 'default', prefix: '10.96.0.0/26', blockLength: 32, subnet: 'pool' }],
+  });
+  const { pool, prefix } = blocksOf(owner)[0] ?? expect.fail();
+  const [received, lent] = [vi.spyOn(heir, 'take'), vi.spyOn(owner, 'take')];
+  const handover = { type: 'handover', pool, prefix, id: '1' } as const;
+  owner.take({
+    type: 'message',
+    from: heir.member,
+    message: { ...handover, step: { kind: 'request', vm: 'a' } },
+  });
+  wait(2_000);
+  const message = { ...handover, step: { kind: 'refused', reason: 'other-workload' } };
+  expect(received).toHaveBeenCalledWith(expect.objectContaining({ message }));
+  expect(lent).not.toHaveBeenCalledWith(expect.objectContaining({ type: 'lent' }));
 });
 
 it('stores names only once all members are upgraded, and then needs that level', () => {

@@ -126,3 +126,16 @@ it('version 9 gets nothing of checkpoints', () => {
   for (const message of messages) expect(version9.encode(message)).toBeUndefined();
   expect(version9.encode({ type: 'syncHash', hash: id })).toBeDefined();
 });
+
+it.each([{ durableName: 'laptop' }, { durableNames: '' }, { keepsDurable: true }])(
+  'sends %j only in version 13',
+  (field) => {
+    const versionsOf = (change: object) => {
+      const ask = { type: 'accept', body: { kind: 'step', step: { changes: [change] } } };
+      const write = { type: 'register', ask } as unknown as Message;
+      return directVersions.filter(({ encode }) => encode(write)).map(({ version }) => version);
+    };
+    expect(versionsOf({ kind: 'bindDurable' })).toEqual([13, 12, 11]);
+    expect(versionsOf({ kind: 'accept', ...field })).toEqual([13]);
+  },
+);

@@ -2,7 +2,7 @@
 // proved its key when it connected, and the handler decides whether to admit it.
 //
 // Question: CBOR `[network, invitation or null, proof or null]`, followed in version 3 by the joining node's feature
-// level. Answer: CBOR, see `JoinAnswer`.
+// level and, if it has one, its voucher. Answer: CBOR, see `JoinAnswer`.
 
 import { createHash } from 'node:crypto';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
@@ -27,9 +27,15 @@ const questionShape = z.tuple([
   bytes.nullable(),
   bytes.nullable(),
   z.int().min(0).optional(),
+  bytes.optional(),
 ]);
 const answerShape: z.ZodType<JoinAnswer> = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('welcome'), genesis: bytes, proof: z.array(bytes).max(64) }),
+  z.strictObject({
+    kind: z.literal('welcome'),
+    genesis: bytes,
+    proof: z.array(bytes).max(64),
+    authority: bytes.refine((seed) => seed.length === 32).exactOptional(),
+  }),
   z.strictObject({ kind: z.literal('other-network'), network: z.string().max(128) }),
   z.strictObject({ kind: z.literal('elsewhere'), dial: z.array(z.string().max(400)).max(64) }),
   z.strictObject({
@@ -51,12 +57,13 @@ export async function answerJoin(
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxQuestionBytes, maxBufferSize: 4096 });
     const asked = decode((await frames.read({ signal })).subarray(), { strict: true });
-    const [network, invitation, proof, level] = questionShape.parse(asked);
+    const [network, invitation, proof, level, voucher] = questionShape.parse(asked);
     const question = {
       network,
       ...(invitation === null ? {} : { invitation }),
       ...(proof === null ? {} : { proof }),
       ...(level === undefined ? {} : { level }),
+      ...(voucher === undefined ? {} : { voucher }),
     };
     await frames.write(encode(answer(question)), { signal });
     await stream.close({ signal });
@@ -71,12 +78,13 @@ export async function answerJoin(
  */
 export async function askJoin(
   stream: Stream,
-  { network, invitation, proof, level }: JoinQuestion,
+  { network, invitation, proof, level, voucher }: JoinQuestion,
 ): Promise<Result<Exclude<JoinAnswer, { kind: 'other-network' }>, Refusal<DialFault>>> {
   try {
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxAnswerBytes });
-    const last = level !== undefined && stream.protocol === joinWithLevelProtocol ? [level] : [];
+    const newer = voucher === undefined ? [level] : [level, voucher];
+    const last = level !== undefined && stream.protocol === joinWithLevelProtocol ? newer : [];
     await frames.write(encode([network, invitation ?? null, proof ?? null, ...last]), { signal });
     const answered = decode((await frames.read({ signal })).subarray(), { strict: true });
     await stream.close({ signal });

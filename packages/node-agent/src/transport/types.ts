@@ -38,6 +38,8 @@ export interface JoinQuestion {
   readonly proof?: Uint8Array;
   /** The feature level of the joining node. Version 2 of the join protocol does not carry it. */
   readonly level?: number;
+  /** Requests the authority key. Only invitations of `openIpam` have a voucher, so the sponsor has at least feature level 4. */
+  readonly voucher?: Uint8Array;
 }
 
 /** A member's answer to a join request. */
@@ -50,6 +52,8 @@ export type JoinAnswer =
       readonly kind: 'welcome';
       readonly genesis: Uint8Array;
       readonly proof: readonly Uint8Array[];
+      /** The seed of the authority key, if the question had a valid voucher. */
+      readonly authority?: Uint8Array;
     }
   | { readonly kind: 'other-network'; readonly network: string }
   /** A referral: the multiaddrs of members that may admit the joining node. */

@@ -85,6 +85,7 @@ function conflict(given: Answer, user: Machine): string | undefined {
   const wasRestored = [...cluster.wentBack.values()].some(({ store }) =>
     store.includes(user.member),
   );
+  // The disk may be from before the allocation, or from before the block passed to the node that now has the binding.
   const isOffline = wasRestored && user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
   if (!isCloned && !isOffline && !isRemoved(user) && !cluster.isTainted(pool, block)) return what;
   cluster.excuse(invariant, what);

@@ -6,21 +6,27 @@
  */
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
-import { type Refusal, type Result, refuse } from '@hedgerow/core';
+import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { Env, Input } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { encodeEntry, type MembershipEntry, signAdmission } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import type { Log } from '../../contract/log.ts';
 import { withMember } from '../../host/machine/told.ts';
-import { signerOf, verify } from '../../identity/keys/index.ts';
-import { type Invitation, judgeInvitation, revoked } from '../../identity/token/index.ts';
-import type { State } from '../../store/index.ts';
+import { loadAuthorityKey, seedOf, signerOf, verify } from '../../identity/keys/index.ts';
+import {
+  type Invitation,
+  isVoucherFor,
+  judgeInvitation,
+  revoked,
+} from '../../identity/token/index.ts';
+import { authorityKeyPath, type State } from '../../store/index.ts';
 import type { JoinAnswer, JoinQuestion } from '../../transport/index.ts';
 import { checkJoinerLevel } from './levels.ts';
 
 /** The parts of a running agent that answering a join needs. */
 export interface Entrance {
+  readonly options: { readonly stateDir: string };
   readonly state: State;
   readonly env: Env;
   readonly shell: { dispatch(input: Input): void };
@@ -51,9 +57,10 @@ export function answerJoin(
   const { admissions } = entrance.env.replica;
   if (question.network !== network) return { kind: 'other-network', network };
   const known = admissions.proofOf(peer);
-  const { invitation: signed, proof, level = 0 } = question;
+  const { invitation: signed, proof, level = 0, voucher } = question;
   const able = checkJoinerLevel(entrance.env, level);
-  if (known !== undefined) {
+  // The authority key needs a valid token, even if the peer is already a member.
+  if (known !== undefined && voucher === undefined) {
     return able.ok || signed === undefined ? welcome(entrance, known) : refused(able.error);
   }
   if (signed === undefined || admissions.isRevoked(peer) || isRetired(entrance.env.replica, peer)) {
@@ -67,9 +74,26 @@ export function answerJoin(
   const { counter = entrance.state.key.member } = invitation.uses ?? {};
   const mayAdmit = admissions.mayAdmit(entrance.state.key.member, invitation.role);
   if (counter !== entrance.state.key.member || !mayAdmit) return elsewhere(entrance, invitation);
+  const redeemed = voucher ? redeem(entrance, invitation, voucher) : ok({});
+  if (!redeemed.ok) return refused(redeemed.error);
   const used = use(entrance, peer, signed, invitation);
   if (!used.ok) return refused(used.error);
-  return welcome(entrance, admit(entrance, peer, invitation, seenAt));
+  const admitted = known ?? admit(entrance, peer, invitation, seenAt);
+  return { ...welcome(entrance, admitted), ...redeemed.value };
+}
+
+/** Returns the seed of the authority key that created the voucher, if this node stores that key. Code: `token-issuer`. */
+function redeem(
+  { options }: Entrance,
+  { id }: Invitation,
+  voucher: Uint8Array,
+): Result<{ readonly authority: Uint8Array }> {
+  const key = loadAuthorityKey(authorityKeyPath(options.stateDir));
+  if (key.ok && isVoucherFor(key.value, id, voucher)) return ok({ authority: seedOf(key.value) });
+  return refuse(
+    'token-issuer',
+    'The end of the invitation is damaged, or the replica that answered lacks its authority key. Call invite() on a running replica.',
+  );
 }
 
 /** Stores that this member has used the token. Codes: `token-revoked`, `token-used`, and those of the store. */

@@ -15,13 +15,19 @@ import type { NumberedRow, Row } from '../../support/durableFile/rows.ts';
 import { escapeInvisible, plural } from '../../support/text.ts';
 import { eachInTurns, nextTurn } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { allPools } from '../runtime/poolKinds.ts';
+import { allPools, durablePools } from '../runtime/poolKinds.ts';
 import { type Binding, checkExactly } from './guard.ts';
 import { type ClusterQueries, findObstacles } from './importObstacles.ts';
 import { type Addition, locate, planImport } from './importPlan.ts';
 
 type Callees = DurableMethods & ClusterQueries;
 type Imported = ReturnType<DurableFileMethods['importDurable']>;
+
+/** The rows of a file, and the pools into which they may be imported. */
+interface Content {
+  readonly rows: readonly NumberedRow[];
+  readonly pools: readonly Pool[];
+}
 
 const sharedKinds = { pools: 'a list of texts?', signal: 'an AbortSignal?' } as const;
 const exportKinds: OptionKinds<DurableExportOptions> = { ...sharedKinds, format: 'a text?' };
@@ -60,7 +66,16 @@ async function importFile(
   const pools = allPools(parts).filter(({ name }) => options.pools?.includes(name) ?? true);
   const work = (): Imported => importRows(parts, agent, { rows: rows.value, pools }, options);
   const isRestore = !options.dryRun && concernsSharedNames(rows.value, pools);
-  return isRestore ? restoring(parts, options, work) : work();
+  return isRestore ? restoring(parts, { rows: rows.value, pools }, options, work) : work();
+}
+
+/** True if the import leaves out no `durable=only` pool. Allocation resumes in all of them at once, so the backup of one is not enough. */
+function coversSharedNames(parts: Parts, { rows, pools }: Content): boolean {
+  return durablePools(parts).every((pool) => {
+    if (!pools.some(({ name }) => name === pool.name)) return false;
+    if (rows.length === 0 || parts.sharedNames.table.count(pool.name) === 0) return true;
+    return rows.some((row) => (row.pool === '' ? locate(row, [pool]).ok : row.pool === pool.name));
+  });
 }
 
 /** True if a row is in a `durable=only` pool. An empty file counts too: it confirms that no name is missing. */
@@ -71,16 +86,18 @@ function concernsSharedNames(rows: readonly NumberedRow[], pools: readonly Pool[
 
 /** Lets a name log that has lost its voters recover, and resumes its automatic allocation once the import has succeeded. */
 async function restoring(
-  { sharedNames }: Parts,
+  parts: Parts,
+  content: Content,
   { signal }: DurableImportOptions,
   work: () => Imported,
 ): Imported {
+  const { sharedNames } = parts;
   const recovered = await sharedNames.call({ type: 'recover' }, { signal });
   if (!recovered.ok) return recovered;
   // Read this first, because the import does not make up for a loss that happens while it runs.
   const wasSuspended = sharedNames.status()?.isUnverified;
   const report = await work();
-  if (!report.ok || !wasSuspended) return report;
+  if (!report.ok || !wasSuspended || !coversSharedNames(parts, content)) return report;
   const resumed = await sharedNames.call({ type: 'resume' }, { signal, waitMs });
   return resumed.ok ? report : resumed;
 }
@@ -88,7 +105,7 @@ async function restoring(
 async function importRows(
   parts: Parts,
   agent: Callees,
-  { rows, pools }: { readonly rows: readonly NumberedRow[]; readonly pools: readonly Pool[] },
+  { rows, pools }: Content,
   options: DurableImportOptions,
 ): Imported {
   const existing = await agent.findDurable({ pools: options.pools, signal: options.signal });

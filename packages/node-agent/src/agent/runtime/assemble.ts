@@ -22,12 +22,12 @@ import {
   noBootId,
   nodeFiles,
   type RunDirectory,
-  readBootId,
 } from '../../rundir/index.ts';
-import { checkPrivate, importedNameNote, type State } from '../../store/index.ts';
+import { importedNameNote, type State } from '../../store/index.ts';
 import { Guests } from '../admission/access.ts';
 import { createRollCall, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
+import { chooseBootId } from './bootId.ts';
 import { CheckedVotes } from './checkedVotes.ts';
 import { openFindings } from './findings.ts';
 import { openTransport } from './network.ts';
@@ -109,9 +109,8 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   if (!set.ok) return set;
   const { replica, ...stored } = set.value;
   const env = createEnv(state, replica);
-  const servesContainers = containerPools({ env }).length > 0;
-  const access = servesContainers ? checkPrivate(options.stateDir) : ok(undefined);
-  if (!access.ok) return access;
+  const bootId = chooseBootId(options, store, containerPools({ env }).length > 0);
+  if (!bootId.ok) return bootId;
   const register = store.loadRegister();
   if (!register.ok) return register;
   const known = { genesis, register: register.value };
@@ -126,7 +125,6 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   });
   const shell = new Shell(node, env);
   const lateStore = createLateStore(store, log, stored.shelve);
-  const bootId = bootIdOf(options, servesContainers);
   return ok({
     ...known,
     ...stored,
@@ -138,19 +136,8 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
     shell,
     lateStore,
     votes,
-    bootId,
+    bootId: bootId.value,
   });
-}
-
-/** An agent without pools for containers has a run directory only if `runDir` names one, and the system has a boot id. */
-function bootIdOf(options: AgentOptions, servesContainers: boolean): string {
-  if (!servesContainers && options.runDir === undefined) return noBootId;
-  try {
-    return options.bootId ?? readBootId();
-  } catch (error) {
-    if (servesContainers) throw error;
-    return noBootId;
-  }
 }
 
 /** The name that the node had in the cluster from which it was imported. */

@@ -17,7 +17,13 @@ import {
   signerOf,
   writeKey,
 } from '../../identity/keys/index.ts';
-import { birthKey, checkUnused, moveState, prepareStateDirectory } from '../../store/index.ts';
+import {
+  authorityKeyPath,
+  birthKey,
+  checkUnused,
+  moveState,
+  prepareStateDirectory,
+} from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import { type Born, beBorn, bornIn } from './born.ts';
@@ -49,11 +55,6 @@ export interface InitOptions {
 export interface Founded extends Born {
   /** The path of the authority's key file. */
   readonly authorityKey: string;
-}
-
-/** Where `init` puts the key of the authority, and where commands look for it. */
-export function authorityKeyPath(stateDir: string): string {
-  return join(stateDir, 'authority.key');
 }
 
 const optionKinds: OptionKinds<InitOptions> = {

@@ -11,7 +11,7 @@ import {
 import type { MemberId } from '@hedgerow/core/crypto';
 import { featureLevel } from '@hedgerow/core/internal/levels';
 import { decodeGenesis, provesAdmission } from '@hedgerow/core/membership';
-import { keyFromSeed, signerOf, verify } from '../../identity/keys/index.ts';
+import { type AgentKey, keyFromSeed, signerOf, verify } from '../../identity/keys/index.ts';
 import {
   decodeToken,
   foreignText,
@@ -52,8 +52,23 @@ const optionKinds: OptionKinds<JoinOptions> = {
   signal: 'an AbortSignal?',
 };
 
+/** A request for the authority key. @internal */
+export interface KeyRequest {
+  readonly voucher: Uint8Array;
+  /** Stores the key. It runs before the member's state exists, so a crash leaves no member without the key. */
+  store(key: AgentKey): Result<void>;
+}
+
 /** Joins the cluster that issued the token. A refusal changes nothing. */
-export async function joinCluster(options: JoinOptions): Promise<Result<Born>> {
+export function joinCluster(options: JoinOptions): Promise<Result<Born>> {
+  return joinForKey(options, undefined);
+}
+
+/** Like `joinCluster`, but can also request the authority key from the sponsor. @internal */
+export async function joinForKey(
+  options: JoinOptions,
+  request: KeyRequest | undefined,
+): Promise<Result<Born>> {
   const given = checkOptions(options, optionKinds);
   if (!given.ok) return given;
   warnOfUnknown('joinCluster', options, Object.keys(optionKinds));
@@ -81,7 +96,11 @@ export async function joinCluster(options: JoinOptions): Promise<Result<Born>> {
     dial,
     psk,
     key: key.value,
-    question: { ...questionOf(token.value, member), level: featureLevel },
+    question: {
+      ...questionOf(token.value, member),
+      level: featureLevel,
+      ...(request && { voucher: request.voucher }),
+    },
     ...(signal === undefined ? {} : { signal }),
     // Store the key first. The sponsor counts one use for each key, so a retry after a crash must use the same one.
     beforeAsking: () => {
@@ -103,6 +122,9 @@ export async function joinCluster(options: JoinOptions): Promise<Result<Born>> {
         'was changed; create a new token on a founder or a sponsor.',
     );
   }
+  const { authority } = welcomed.value;
+  const stored = authority && request?.store(keyFromSeed(authority));
+  if (stored?.ok === false) return stored;
   return beBorn(stateDir, key.value, { genesis: genesis.value, psk, dial, proof });
 }
 

@@ -19,9 +19,10 @@ export type Start = Extract<Input, { type: 'start' }>;
  */
 export function startOf(parts: Parts): Result<Start> {
   const { options, register, state } = parts;
-  const { adopt = false, alone = false } = options;
-  // A replica that serves no containers may move to another machine with its volume.
-  const machine = options.machine ?? (parts.pools.length > 0 ? readMachine() : {});
+  const { alone = false, machine = readMachine() } = options;
+  // A replica that serves no containers may move to another machine with its volume. It still stores the machine's
+  // ids, because it may gain a pool for containers while it runs.
+  const adopt = options.adopt === true || parts.pools.length === 0;
   const acceptors = state.store.loadAcceptors();
   if (!acceptors.ok) return acceptors;
   const durable = parts.durable.load(register.estate);

@@ -1,6 +1,7 @@
 // Which addresses are probed, on a mocked network. tests/network/holdDownProbe.system.test.ts sends real packets.
 import { EventEmitter } from 'node:events';
 import { prefixOf } from '@hedgerow/core/address';
+import { durableKey } from '@hedgerow/core/internal/durable';
 import { Pools } from '@hedgerow/core/internal/pool';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { ProbeTarget } from '../../host/lan/index.ts';
@@ -54,6 +55,7 @@ async function probed(
   pool: object = {},
   before: object = {},
   created: object = {},
+  inherited: object = {},
 ): Promise<unknown> {
   const plain = { name: 'p', prefix: '10.0.0.0/8', blockLength: 32, subnet: 'pool' } as const;
   const pools = new Pools([{ ...plain, ...created }], noAuthorities);
@@ -65,7 +67,10 @@ async function probed(
     putNotes: (more: object) => ({ ok: true, value: Object.assign(notes, more) }),
   };
   const members = new Map([['target', { nodeAddresses: ['10.0.0.3'] }]]);
-  for (const phase of [{ use: 'committed', ...before }, { use: 'resting' }]) {
+  for (const phase of [
+    { use: 'committed', ...before },
+    { use: 'resting', ...inherited },
+  ]) {
     const state = {
       rests: new Map(phase.use === 'resting' ? [[prefix, 0]] : []),
       tuning: { heartbeatMs: 1_000 },
@@ -96,6 +101,13 @@ it.each([{ range: ['10.1.31.1-10.1.31.6'] }, { exclude: ['10.1.31.7/32'] }])(
     expect(await probed('10.1.31.0/28', settings, {}, settings)).toEqual([]);
   },
 );
+
+it('skips an inherited durable address, but not its neighbours', async () => {
+  const withOffset = (offset: number) =>
+    probed('10.1.31.0/28', {}, {}, {}, { durableKeys: `${durableKey('laptop')}:${offset}` });
+  expect(await withOffset(7)).toEqual([]);
+  expect(await withOffset(6)).toEqual(['10.1.31.7']);
+});
 
 it('probes all of a small range in a very large prefix', async () => {
   const settings = { range: ['10.1.0.1-10.1.31.9'] };

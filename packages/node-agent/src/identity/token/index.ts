@@ -4,3 +4,4 @@ export { invite, maxTokenTtlMs, tokenText, tokenWarnings } from './issue.ts';
 export { foreignText, judgeInvitation, revoked, timeText } from './judge.ts';
 export { readClusterEntry, readMemberEntry } from './memberEntry.ts';
 export { decodeToken, encodeToken, findToken, type ReadToken } from './token.ts';
+export { isVoucherFor, voucherBytes, voucherFor } from './voucher.ts';

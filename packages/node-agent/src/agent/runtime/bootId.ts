@@ -1,0 +1,39 @@
+/**
+ * Decides whether an agent has a run directory. A replica that ran without one can always start that way again, so a new
+ * pool for containers does not lock it out. An agent that may have served containers never starts without one.
+ */
+import { ok, type Result } from '@hedgerow/core';
+import type { AgentOptions } from '../../contract/agent.ts';
+import { noBootId, readBootId } from '../../rundir/index.ts';
+import { checkPrivate, type Store } from '../../store/index.ts';
+
+/** The note that is set if the latest start had no run directory. */
+const absentNote = 'no run directory';
+
+/** Returns the boot id of the run directory, or `noBootId` for none. Codes: `state-...`, `storage-...`. */
+export function chooseBootId(
+  options: AgentOptions,
+  store: Pick<Store, 'note' | 'putNotes'>,
+  hasContainerPools: boolean,
+): Result<string> {
+  const noted = store.note(absentNote);
+  if (!noted.ok) return noted;
+  const wasAbsent = noted.value !== undefined;
+  const access = checkPrivate(options.stateDir);
+  if (hasContainerPools && !wasAbsent)
+    return access.ok ? ok(options.bootId ?? readBootId()) : access;
+  const bootId = access.ok ? optionalBootId(options) : noBootId;
+  const isAbsent = bootId === noBootId;
+  if (isAbsent === wasAbsent) return ok(bootId);
+  const stored = store.putNotes({ [absentNote]: isAbsent ? 'yes' : undefined });
+  return stored.ok ? ok(bootId) : stored;
+}
+
+function optionalBootId({ runDir, bootId }: AgentOptions): string {
+  if (runDir === undefined) return noBootId;
+  try {
+    return bootId ?? readBootId();
+  } catch {
+    return noBootId;
+  }
+}
