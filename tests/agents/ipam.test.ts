@@ -41,6 +41,7 @@ const refused = (code: string) => ({ ok: false, error: { code } });
 it.each([
   [{ create: false }, 'state-missing'],
   [{ create: false, join: '' }, 'state-missing'],
+  [{ join: '' }, 'bad-option'],
   [{ create: 'false' }, 'bad-option'],
   [{ joinn: 'x' }, 'bad-option'],
   [{ tuning: { heartbeat: 1 } }, 'bad-option'],
@@ -86,7 +87,9 @@ it('refuses a cut or foreign invitation, and passes on the key only for an invit
   expect(await tryOpen('other', { join: invitation })).toMatchObject(refused('cannot-join'));
 
   const plain = await open('plain', { join: must(a.agent.createToken()) });
-  expect(await plain.invite()).toMatchObject(refused('not-allowed'));
+  const error = { code: 'not-allowed', message: expect.stringContaining('invite()') };
+  for (const call of [plain.invite(), plain.remove('a')])
+    expect(await call).toMatchObject({ error });
   const mixed = `${must(a.agent.createToken())}.${invitation.split('.')[1]}`;
   expect(await tryOpen('b', { join: mixed })).toMatchObject({ error: { cause: 'token-issuer' } });
   const b = await open('b', { join: invitation });
@@ -106,7 +109,7 @@ it('sends a member the key again after an interrupted join, but not for a spent 
     must(a.agent.tokens()).some(({ state }) => state === 'expired'),
   );
   expect(await tryOpen('again', { join: expired })).toMatchObject({
-    error: { cause: 'token-expired' },
+    error: { cause: 'token-expired', message: expect.stringContaining('invite()') },
   });
   const keyFile = join(home, 'again/authority.key');
   expect(existsSync(keyFile)).toBe(false);
@@ -149,6 +152,7 @@ it('has ten methods, each of which checks its options, its signal, and that it i
     expect(await method('x', { pools: ['lan'] })).toMatchObject(refused('unknown-pool'));
   }
   expect(await a.invite({ ttlMs: -1 })).toMatchObject(refused('bad-option'));
+  must(await a.allocate('laptop'));
   expect(await a.remove('a')).toMatchObject({ error: { code: 'cannot-remove', cause: 'alone' } });
   await a.close();
   for (const call of all({})) expect(await call).toMatchObject(refused('stopped'));
@@ -244,12 +248,24 @@ it('keeps its names while all replicas are replaced in turn', { timeout: 400_000
   expect(must(await g.list()).allocations).toHaveLength(2);
 });
 
+it('names the replica to remove when a new one has the same name', async () => {
+  const a = await open('a', { create: true });
+  const [b] = [await add('b', a), await add('c', a)];
+  await b.close();
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  const successor = await open('new', { name: 'b', join: must(await a.invite()) });
+  const message = expect.stringContaining(b.id);
+  expect(warn).toHaveBeenCalledWith(message, { code: 'HEDGEROW_NAME' });
+  expect(await successor.remove('b')).toMatchObject({ error: { code: 'ambiguous', message } });
+});
+
 it('shrinks from three replicas to one', { timeout: 200_000 }, async () => {
   const a = await open('a', { create: true });
   const [b, c] = [await add('b', a), await add('c', a)];
   const laptop = must(await a.allocate('laptop'));
   for (const each of [a, b]) {
     must(await c.remove(each.id));
+    expect(await each.allocate('phone')).toMatchObject(refused('left'));
     await each.close();
   }
   expect(must(await c.release('laptop'))).toEqual(laptop);

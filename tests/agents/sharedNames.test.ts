@@ -2,18 +2,18 @@
 
 import { rmSync, statSync } from 'node:fs';
 import { encodeEntry, signAddition, signGiveUp, signProperties } from '@hedgerow/core/entries';
+import { NameLog } from '@hedgerow/core/internal/nameLog';
 import {
   type Agent,
   type AgentOptions,
   createAgent,
   type DurableEvent,
   type DurableRequest,
-  joinCluster,
   loadAuthority,
   must,
 } from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { generationOf } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
@@ -196,7 +196,9 @@ describe('replicas that serve no containers', () => {
   test('a minority refuses changes, marks its lists as stale, and says why', async () => {
     await Promise.all([birch.stop(), cedar.stop()]);
     await until('alder notices', () => alder.status().waiting.some(({ code }) => code === 'names'));
-    expect((await request(alder, 'late', { waitMs: 200 })).ok).toBe(false);
+    expect(await request(alder, 'late', { waitMs: 200 })).toMatchObject({
+      error: { message: expect.stringMatching(/Unreachable: (birch|cedar)/) },
+    });
     const [list, page] = await Promise.all([alder.listDurable(), alder.listClusterAddresses()]);
     expect(must(list)).toContainEqual(expect.objectContaining({ name: 'laptop', stale: true }));
     expect(must(page).missing).toMatchObject([{ stale: true }]);
@@ -290,14 +292,12 @@ test('the survivor of three recovers by an import, and can then leave at once', 
 test('an heir that never received the table reissues no address', async () => {
   const box = await found(cleanup, replica('box'), 'vpn=10.71.0.0/24,durable=only');
   await add(box, 'phone');
-  must(
-    await joinCluster({
-      stateDir: replica('gum').stateDir,
-      token: must(box.createToken({ role: 'operator' })),
-    }),
-  );
+  const dropping = vi.spyOn(NameLog.prototype, 'receive').mockReturnValue();
+  const gum = await enter(cleanup, replica('gum'), must(box.createToken({ role: 'operator' })));
+  await until('gum has announced itself', () => box.members().some(({ name }) => name === 'gum'));
+  await until('gum has started', () => !gum.status().waiting.some(({ code }) => code === 'start'));
   await box.stop();
-  const gum = await start(cleanup, replica('gum'));
+  dropping.mockRestore();
   await forceForget(gum, 'box', [box]);
   expect(await request(gum, 'new')).toMatchObject(refused('unverified'));
 });

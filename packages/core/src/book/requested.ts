@@ -96,7 +96,7 @@ function placeOf(
     const meaning = `${text} is outside the pools of this network: ${known || 'none'}`;
     return refuse(
       'outside',
-      `${meaning}; request an address in one of these, or add its pool to the network`,
+      `${meaning}; request an address in one of these, or add its pool to the network or the request`,
     );
   }
   const block = blockOf(pool, address);

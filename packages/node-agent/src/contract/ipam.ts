@@ -13,7 +13,6 @@ import type {
 export interface IpamOptions
   extends Pick<
     AgentOptions,
-    | 'name'
     | 'zone'
     | 'listen'
     | 'advertise'
@@ -28,6 +27,8 @@ export interface IpamOptions
   > {
   /** The directory with this replica's keys and database. It must outlast the process, and must never be copied. */
   readonly stateDir: string;
+  /** The name by which `remove` and `status` know this replica. Default: the host name. */
+  readonly name?: string | undefined;
   /** The pools of a new cluster, such as `vpn=10.8.0.0/20`. Each gets `durable=only`. A later change only causes a warning. */
   readonly pools?: readonly string[] | undefined;
   /**

@@ -57,10 +57,27 @@ export function aborted(): IpamResult<never> {
   return refuse('aborted', 'The caller aborted the call.');
 }
 
-/** The refusal of a replica that has left, was forgotten or was revoked. */
+/** The refusal of a replica that is leaving, has left, was forgotten or was revoked. */
 export function removed(): IpamResult<never> {
   return refuse(
     'left',
-    'This replica was removed from its cluster. Use another replica, or open an empty `stateDir` with `join`.',
+    'This replica is leaving its cluster, or was removed. Use another replica, or open an empty `stateDir` with `join`.',
+  );
+}
+
+/** The refusal of a call after `close`. */
+export function closed(): IpamResult<never> {
+  return refuse(
+    'stopped',
+    'This replica is closed. Call openIpam with the same `stateDir` to reopen it.',
+  );
+}
+
+/** Replaces the agent's advice to pass `authorityKey`, an option that `invite` and `remove` do not have. */
+export function withKeyAdvice<T>(result: Result<T>): Result<T> {
+  if (result.ok || !result.error.message.includes('`authorityKey`')) return result;
+  return refuse(
+    result.error.code,
+    'This replica has no authority key, so it cannot invite or remove others. Use the founder, or a replica that joined with the result of invite().',
   );
 }

@@ -6,6 +6,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { initCluster } from '../agent/setup/initCluster.ts';
 import { joinForKey } from '../agent/setup/joinCluster.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
+import { newTokenAdvice } from '../identity/token/index.ts';
 import { parseAgentAddress } from '../transport/agentAddress.ts';
 import { aborted, withPublicCode } from './errors.ts';
 import { type Invitation, storeAuthorityKey } from './invitation.ts';
@@ -26,12 +27,17 @@ export async function joinOrFound(
       { stateDir, token, ...(signal && { signal }) },
       voucher && { voucher, store: (key) => storeAuthorityKey(stateDir, key) },
     );
-    return withPublicCode(joined, 'cannot-join');
+    return withPublicCode(withInviteAdvice(joined), 'cannot-join');
   }
   if (!create)
     return refuse(
       'state-missing',
       `${stateDir} holds no replica. If it should, check that its volume is mounted. To add this replica to a cluster, set \`join\` to the result of invite() on a running one. To found a new cluster, set \`create\` for one start.`,
+    );
+  if (options.join === '')
+    return refuse(
+      'bad-option',
+      '`join` is empty, as if its secret were missing, so no cluster was founded. Pass an invitation, or omit `join` to found one.',
     );
   if (pools.length === 0)
     return refuse('bad-option', '`create` needs `pools`, such as ["vpn=10.8.0.0/20"].');
@@ -44,6 +50,13 @@ export async function joinOrFound(
       `${stateDir} is empty, but the peer ${running} already runs. No cluster was founded, because it would allocate the same addresses. Set \`join\` to the result of invite() on that replica.`,
     );
   return initCluster({ stateDir, cluster, pools });
+}
+
+/** A sponsor advises a new token, which would give the replica no authority key. */
+function withInviteAdvice<T>(joined: Result<T>): Result<T> {
+  if (joined.ok) return joined;
+  const { code, message } = joined.error;
+  return refuse(code, message.replaceAll(newTokenAdvice, 'Call invite() on a running replica.'));
 }
 
 async function isListening(peer: string, signal: AbortSignal | undefined): Promise<boolean> {

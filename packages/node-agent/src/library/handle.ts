@@ -1,6 +1,6 @@
 /** Builds the methods of `Ipam` from those of the agent. They refuse unknown options, and use only `durable=only` pools. */
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
-import { checkExactly, stopped } from '../agent/operations/guard.ts';
+import { checkExactly } from '../agent/operations/guard.ts';
 import type { Agent } from '../contract/agent.ts';
 import type {
   Ipam,
@@ -11,7 +11,7 @@ import type {
   IpamScope,
 } from '../contract/ipam.ts';
 import { checkHolderName } from '../support/holderNames.ts';
-import { aborted, removed, withPublicCode } from './errors.ts';
+import { aborted, closed, removed, withKeyAdvice, withPublicCode } from './errors.ts';
 import { becomeOperator, createInvitation, type Membership } from './invitation.ts';
 import { removeReplica } from './removeReplica.ts';
 import { watchChanges } from './watchChanges.ts';
@@ -40,7 +40,7 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
   const closing = new AbortController();
 
   function check<T extends object>(options: T, expected: OptionKinds<T>): Result<T> {
-    return closing.signal.aborted ? stopped() : checkExactly(options, expected);
+    return closing.signal.aborted ? closed() : checkExactly(options, expected);
   }
 
   function close(): Promise<void> {
@@ -60,14 +60,17 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
     },
     async invite(options = {}) {
       const given = check(options, { ttlMs: 'a number?' });
-      return withPublicCode(given.ok ? createInvitation(agent, membership, options) : given);
+      return withPublicCode(
+        given.ok ? withKeyAdvice(createInvitation(agent, membership, options)) : given,
+      );
     },
     async remove(replica, options = {}) {
       const given = check(options, { signal: 'an AbortSignal?' });
       if (!given.ok) return withPublicCode(given);
       const operator = becomeOperator(agent, membership);
       if (!operator.ok) return withPublicCode(operator, 'not-allowed');
-      return withPublicCode(await removeReplica(agent, replica, options.signal), 'cannot-remove');
+      const outcome = await removeReplica(agent, replica, options.signal);
+      return withPublicCode(withKeyAdvice(outcome), 'cannot-remove');
     },
     close,
     [Symbol.asyncDispose]: close,
@@ -136,13 +139,11 @@ function addressMethods(
 /** Returns a function that tells whether the replica has learned of its own removal. */
 function trackRemoval(agent: Agent): () => boolean {
   let isRemoved = false;
-  agent.on('left', () => {
-    isRemoved = true;
-  });
   agent.on('alarm', ({ code }) => {
     isRemoved ||= code === 'forgotten' || code === 'revoked';
   });
-  return () => isRemoved;
+  // A leave cannot be undone, and the others stop answering this replica before it ends.
+  return () => isRemoved || agent.leaving().state !== 'no';
 }
 
 /** Refuses a missing name, which the agent would take to mean all names. */

@@ -53,6 +53,7 @@ async function open(options: IpamOptions): Promise<Result<Ipam>> {
   // Allocation needs no operator role. `invite` and `remove` try again, and report a failure.
   becomeOperator(agent, membership.value);
   warnOfCreate(agent, options);
+  if (isNew && options.name) warnOfNamesakes(agent, options.name);
   warnOfPools(membership.value, pools);
   return ok(ipamHandle(agent, membership.value));
 }
@@ -90,6 +91,17 @@ function warnOfCreate(agent: Agent, { create, join }: IpamOptions): void {
     'openIpam: this replica already has a cluster, so remove `create`. On an empty volume it could found a second one, which would allocate the same addresses.',
     { code: 'HEDGEROW_CREATE' },
   );
+}
+
+/** A replica that lost its disk joins as a new member, and the old member still counts towards the quorum. */
+function warnOfNamesakes(agent: Agent, ownName: string): void {
+  for (const { member, name, isGone } of agent.members()) {
+    if (name !== ownName || isGone || member === agent.member) continue;
+    process.emitWarning(
+      `openIpam: another replica is also named "${name}". If this one replaces it, call remove('${member}'). Until then, it counts as a replica that is down.`,
+      { code: 'HEDGEROW_NAME' },
+    );
+  }
 }
 
 /** Warns of each pool in the options that the cluster was not founded with. */

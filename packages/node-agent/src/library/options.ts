@@ -43,14 +43,18 @@ const optionKinds: OptionKinds<IpamOptions> = {
 export function settingsOf(options: IpamOptions): Result<Settings> {
   const given = checkExactly(options, optionKinds);
   if (!given.ok) return given;
-  const { pools: specs = [], join, create, cluster, signal, ...forAgent } = options;
-  const agent = agentOptionsOf(forAgent);
+  const { pools: specs = [], join, create, cluster, signal, name, ...forAgent } = options;
+  const agent = agentOptionsOf({ ...forAgent, ...(name !== undefined && { name }) });
   if (!agent.ok) return agent;
   const pools = parseNewPools(
     specs.map((spec) => (/,\s*durable=/.test(spec) ? spec : `${spec},durable=only`)),
   );
-  if (!pools.ok) return withPublicCode(pools, 'bad-pool');
-  // An empty string counts as absent, because that is how templates pass an unset variable.
+  if (!pools.ok) {
+    // Prefer the message that quotes the pools as the caller wrote them.
+    const written = parseNewPools(specs);
+    return withPublicCode(written.ok ? pools : written, 'bad-pool');
+  }
+  // Templates pass an unset variable as an empty string. That is enough to reopen a replica.
   const invitation = join ? parseInvitation(join) : ok(undefined);
   if (!invitation.ok) return withPublicCode(invitation, 'cannot-join');
   return ok({ agent: agent.value, pools: pools.value, invitation: invitation.value });

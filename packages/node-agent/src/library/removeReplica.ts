@@ -21,6 +21,13 @@ export async function removeReplica(
 ): Promise<Result<void>> {
   if (signal?.aborted) return aborted();
   const found = agent.aboutForget(replica);
+  if (!found.ok && found.error.code === 'ambiguous') {
+    const down = (await agent.nodes()).filter(
+      ({ name, state }) => name === replica && state === 'silent',
+    );
+    const ids = down.map(({ member }) => member).join(', ');
+    return ids === '' ? found : refuse('ambiguous', `${found.error.message} Unreachable: ${ids}.`);
+  }
   if (!found.ok && found.error.code !== 'self') return found;
   if (found.ok) {
     // A removal cannot finish without a quorum. Any lookup shows whether there is one.
@@ -45,6 +52,14 @@ export async function removeReplica(
 async function leave(agent: Agent): ReturnType<Step> {
   const { state } = agent.leaving();
   if (state === 'left') return ok(undefined);
+  if (
+    state === 'no' &&
+    agent.members().every(({ member, isGone }) => isGone || member === agent.member)
+  )
+    return refuse(
+      'alone',
+      'This is the last replica, so its names would be lost. Add another one first. To end the cluster, close it and delete its state directory.',
+    );
   const able = state === 'no' ? await checkOthersRun(agent, agent.member) : ok(undefined);
   if (!able.ok) return able;
   const report = agent.leave();

@@ -1,11 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { notForgotten } from '../../diagnostics/index.ts';
+import { durableKey } from '../../estate/durable.ts';
 import type { Holding, OutboxEntry } from '../../estate/index.ts';
+import { inheritanceLevel } from '../../membership/levels.ts';
 import { setOf } from '../../register/fixtures.ts';
 import { silentHeartbeats } from '../../register/index.ts';
+import { mostHoldings } from '../contract/index.ts';
 import { announced, ended, granted, guarded, pieceOf, root } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
-import { type RecoveryCase, sliceOf } from '../state/index.ts';
+import { estateOf, type RecoveryCase, sliceOf } from '../state/index.ts';
 import { nextStep } from './nextStep.ts';
 import { nextFor, opened, owner, told } from './testCase.ts';
 
@@ -253,4 +256,14 @@ it('a guardian that has left does not try to accept a grant', () => {
   node.clock.nowMs += 3_600_000;
   const next = nextFor(node.turn(), 'settle', told({ outbox: [onItsWay('a')] }));
   expect([next, node.queue]).toEqual(['wait: the last grant that a accepted', []]);
+});
+
+it('refuses to seal if the durable addresses do not fit the register of the heir', () => {
+  const turn = heir().turn();
+  Object.defineProperty(turn.env.replica, 'levels', { value: { needed: inheritanceLevel } });
+  const holdings = [{ ...committed, durableKeys: `${durableKey('laptop')}:5` }];
+  const decided = told({ holdings, durableSerial: 1 });
+  expect(nextFor(turn, 'forget', decided)).toBe('write seal');
+  Object.assign(estateOf(turn.state), { holdings: new Array(mostHoldings - 1).fill(reserve) });
+  expect(nextFor(turn, 'forget', decided)).toMatch(/^refused: .* do not fit the register/);
 });

@@ -56,7 +56,7 @@ describe('a member is found', () => {
       error: { message: expect.stringContaining('Known members: birch (Kab1), cedar (Kab2).') },
     });
     expect(findMember(known({ Kself: 'alder' }), 'elder')).toMatchObject({
-      error: { message: expect.stringContaining('Known members: none.') },
+      error: { message: expect.stringContaining('Known members: none besides this one.') },
     });
   });
 

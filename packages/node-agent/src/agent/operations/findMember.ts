@@ -53,7 +53,7 @@ export function findMember({ env, state }: Known, text: string): Result<MemberId
     const others = ids.filter((member) => member !== state.key.member);
     return refuse(
       'unknown-member',
-      `No member has the name or id prefix "${text}". Known members: ${described(others) || 'none'}.`,
+      `No member has the name or id prefix "${text}". Known members: ${described(others) || 'none besides this one'}.`,
     );
   }
   if (more.length > 0) {

@@ -200,7 +200,15 @@ export class SharedNames {
   #cancel(number: number, code: 'aborted' | 'not-ready'): void {
     const call = this.#calls.get(number);
     const mayApply = this.#log.cancel(number);
-    call?.end(refusalOf(mayApply && !call.isRead ? 'unconfirmed' : code));
+    const outcome = mayApply && !call?.isRead ? 'unconfirmed' : code;
+    call?.end(refuse(outcome, unanswered[outcome] + this.#unreachableText()));
+  }
+
+  /** A sentence that names the members whose absence stops the log, or an empty string. */
+  #unreachableText(): string {
+    const { members } = this.#node.env.replica;
+    const names = this.status()?.missing.map((member) => members.get(member)?.name || member);
+    return names?.length ? ` Unreachable: ${names.join(', ')}.` : '';
   }
 
   #tick(): void {

@@ -38,9 +38,10 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
     const detail = agent.problem ?? 'The agent is not responding.';
     return [fault('agent-down', 'no-answer', { detail, hasRunDirectory: run.isThere })];
   }
+  const hasOnlyNames = status.sharedNames !== undefined && status.pools.length === 0;
   const troubles = [
     ...outages(status, agent),
-    ...(status.state === 'isolated' ? [fault('peer', 'isolated', {})] : []),
+    ...(status.state === 'isolated' && !hasOnlyNames ? [fault('peer', 'isolated', {})] : []),
     ...heldSpace(status, agent),
     ...status.alarms.map((alarm) => reported('problem', alarm)),
     ...status.waiting.filter(({ code }) => !elsewhere.has(code)).map(waitingFinding),
@@ -61,7 +62,8 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
  */
 function waitingFinding({ risk: _, ...entry }: Status['waiting'][number]): Finding {
   const risk = riskOf('waiting', entry);
-  return reported('warning', {
+  const refusesNames = entry.code === 'names' && entry.cause !== 'leaving';
+  return reported(refusesNames ? 'problem' : 'warning', {
     ...entry,
     message: `waiting: ${entry.message}`,
     ...(risk && { risk }),

@@ -500,3 +500,14 @@ test('an agent with only durable=only pools needs no forwarding', () => {
     diagnose({ ...facts, agent: { status: { ...status, sharedNames }, nodes } }).problems,
   ).toBe(0);
 });
+
+test('names without a quorum are a problem, which does not concern blocks', () => {
+  const sharedNames = { state: 'no-quorum', voters: [], pools: [] } as const;
+  const waiting = [{ code: 'names', cause: 'no-quorum', message: 'no quorum' }] as const;
+  const { problems, findings } = diagnose({
+    ...well,
+    agent: { status: { ...status, state: 'isolated', sharedNames, waiting }, nodes },
+  });
+  expect(problems).toBe(1);
+  expect(JSON.stringify(findings)).not.toContain('open blocks');
+});

@@ -51,7 +51,7 @@ function plainNodes({ peers, member, name }: Known): readonly NodeReport[] {
 
 function totalText(nodes: readonly NodeReport[]): string {
   const told = nodes.filter((node) => node.told !== undefined);
-  if (told.length === 0) return '';
+  if (!told.some(usedBy)) return '';
   const used = told.reduce((sum, node) => sum + (usedBy(node)?.used ?? 0), 0);
   const where = told.length === nodes.length ? '' : ` on the ${told.length} that reported`;
   return `, ${plural(used, 'address')} in use${where}`;
@@ -101,6 +101,8 @@ function useText(node: NodeReport): string {
 function usedBy({
   told,
 }: NodeReport): { readonly used: number; readonly free: number } | undefined {
+  // A node with only `durable=only` pools has no addresses of its own.
+  if (told?.pools.length === 0) return undefined;
   return told?.pools.reduce(
     (sum, { used, free }) => ({ used: sum.used + used, free: sum.free + free }),
     { used: 0, free: 0 },

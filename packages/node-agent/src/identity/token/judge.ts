@@ -22,7 +22,9 @@ interface Known {
   readonly verify: Verify;
 }
 
-const another = 'Create a new one on a founder or a sponsor with: hedgerow token create';
+/** The last sentence of the refusals that a new token resolves. */
+export const newTokenAdvice =
+  'Create a new one on a founder or a sponsor with: hedgerow token create';
 
 /**
  * Returns the invitation if it allows this member to join. Codes: `token-malformed`, `token-network`, `token-member`,
@@ -34,7 +36,10 @@ export function judgeInvitation(
 ): Result<Invitation> {
   const read = decodeInvitation(signed);
   if (read === undefined || !isSigned(read, verify)) {
-    return refuse('token-malformed', `The token was changed after it was signed. ${another}`);
+    return refuse(
+      'token-malformed',
+      `The token was changed after it was signed. ${newTokenAdvice}`,
+    );
   }
   const { invitation, issuer } = read;
   if (invitation.network !== network) {
@@ -43,7 +48,7 @@ export function judgeInvitation(
   if (!admissions.mayAdmit(issuer, invitation.role)) {
     return refuse(
       'token-issuer',
-      `The token was signed by ${issuer}, which is not or no longer allowed to admit a node as ${invitation.role}. ${another}`,
+      `The token was signed by ${issuer}, which is not or no longer allowed to admit a node as ${invitation.role}. ${newTokenAdvice}`,
     );
   }
   if (admissions.isRevoked(invitation.id)) return revoked(invitation.id);
@@ -57,7 +62,7 @@ export function judgeInvitation(
 
 /** The refusal of a revoked token. */
 export function revoked(token: MemberId): Result<never> {
-  return refuse('token-revoked', `The token ${token} was revoked. ${another}`);
+  return refuse('token-revoked', `The token ${token} was revoked. ${newTokenAdvice}`);
 }
 
 /** The error message for a node, `other`, that presents a token without being its bearer or the member that it names. */
@@ -77,7 +82,7 @@ function checkTimes(invitation: Invitation, nowMs: number): Result<Invitation> {
     return refuse(
       'token-expired',
       `The token expired at ${timeText(expiresAtMs)}; the node that checked it has the time ${timeText(nowMs)}. If that is unexpected, ` +
-        `correct the clock there or on the node that created it. ${another}`,
+        `correct the clock there or on the node that created it. ${newTokenAdvice}`,
     );
   }
   if (nowMs < madeAtMs - maxClockSkewMs) {

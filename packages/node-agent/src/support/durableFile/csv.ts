@@ -91,6 +91,8 @@ function findHeader(text: string): Result<Header> {
     }
     offset += line.length;
   }
+  if (/^[^\n]*\.(csv|json)$/i.test(text))
+    return badFile('this looks like its path. Pass its content instead');
   return badFile(
     'it is neither JSON nor CSV with the columns "name" and "address". Add a first row that names the columns, such as: name,address',
   );

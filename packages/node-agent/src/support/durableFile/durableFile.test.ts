@@ -59,6 +59,7 @@ test.each([
   ['name,address\na,10.8.0.2\n"b,10.8.0.3', 'row 3 has unmatched'],
   ['[{"name": "a"', 'not valid JSON'],
   ['// saved today\n[\n]', 'not valid JSON'],
+  ['backup.csv', 'Pass its content'],
   ['{}', 'must be a list'],
   ['[null]', 'entry 1 needs a string as "address"'],
   ['[{"name": 7, "address": "10.8.0.2"}]', 'entry 1 needs a string as "name"'],
