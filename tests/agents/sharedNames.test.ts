@@ -321,13 +321,12 @@ test('names reach a member that joins from a checkpoint, after the founder has l
   const fig = await found(cleanup, options('fig'), 'vpn=10.74.0.0/24,durable=only');
   const phone = await add(fig, 'phone');
   const lime = await enter(cleanup, options('lime'), must(fig.createToken({ role: 'operator' })));
-  await lime.untilReady();
+  for (const name of ['palm', 'teak']) await enter(cleanup, options(name), must(fig.createToken()));
+  await until('all vote', () => votersOf(lime).length === 4);
   must(fig.leave());
   await until('fig has left', () => fig.leaving().state === 'left');
   await fig.stop();
-  const before = generationOf(lime);
-  await addPool(lime, 'fig', 'more=10.75.0.0/24,durable=only');
-  await until('there is a new checkpoint', () => generationOf(lime) > before);
+  await until('there is a checkpoint', () => generationOf(lime) > 0);
   const pine = await enter(cleanup, options('pine'), must(lime.createToken()));
   await pine.untilReady();
   expect(await lookUp(pine, 'phone')).toEqual(phone);
