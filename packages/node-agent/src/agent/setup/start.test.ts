@@ -68,6 +68,7 @@ function node(
       orderLeave: async (member: string) => toldOut.push(member),
       disconnect: (member: string) => cutOff.push(member),
     },
+    pools: [{ name: 'default' }],
     sharedNames: { leave: () => {} },
     durable: { load: () => ({ ok: true }) },
   } as unknown as Parts;
