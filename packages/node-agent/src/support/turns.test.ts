@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { eachInTurns, jsonInTurns, oncePerTurn, stepsPerTurn } from './turns.ts';
+import { eachInTurns, jsonInTurns, oncePerTurn, sortInTurns, stepsPerTurn } from './turns.ts';
 
 const items = Array.from({ length: 5 * stepsPerTurn }, (_, at) => at);
 
@@ -48,4 +48,18 @@ test('oncePerTurn runs its action once for several calls, and again in a later t
     await new Promise((next) => setImmediate(next));
     expect(action).toHaveBeenCalledTimes(turn);
   }
+});
+
+test('a long sort makes only a few comparisons per item in each turn', async () => {
+  const length = 20_001;
+  const scattered = Array.from({ length }, (_, at) => (at * 7919) % length);
+  let [comparisons, most] = [0, 0];
+  const endTurn = oncePerTurn(() => (comparisons = 0));
+  const sorted = await sortInTurns(scattered, (one, other) => {
+    endTurn();
+    most = Math.max(most, ++comparisons);
+    return one - other;
+  });
+  expect(sorted).toEqual([...scattered.keys()]);
+  expect(most).toBeLessThan(4 * length);
 });

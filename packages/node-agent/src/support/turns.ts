@@ -47,6 +47,21 @@ function* visits<T>(items: Iterable<T>, visit: (item: T) => void): Steps<void> {
   }
 }
 
+const sortedPerTurn = 2048;
+
+/** Returns a sorted copy. The built-in sort merges two sorted halves in linear time, so no turn does more than one pass. */
+export async function sortInTurns<T>(
+  items: readonly T[],
+  compare: (one: T, other: T) => number,
+): Promise<T[]> {
+  if (items.length <= sortedPerTurn) return items.toSorted(compare);
+  const middle = Math.floor(items.length / 2);
+  const first = await sortInTurns(items.slice(0, middle), compare);
+  const second = await sortInTurns(items.slice(middle), compare);
+  await nextTurn();
+  return first.concat(second).sort(compare);
+}
+
 /** Runs all steps without interruption. */
 export function atOnce<T>(steps: Steps<T>): T {
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;

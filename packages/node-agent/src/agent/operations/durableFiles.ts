@@ -13,7 +13,7 @@ import type {
 import { formatFile, parseFile } from '../../support/durableFile/durableFile.ts';
 import type { NumberedRow, Row } from '../../support/durableFile/rows.ts';
 import { escapeInvisible, plural } from '../../support/text.ts';
-import { eachInTurns, nextTurn } from '../../support/turns.ts';
+import { eachInTurns, nextTurn, sortInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools, durablePools } from '../runtime/poolKinds.ts';
 import { type Binding, checkExactly } from './guard.ts';
@@ -135,8 +135,8 @@ async function exportFile(agent: Callees, options: DurableExportOptions): Promis
   await eachInTurns(found.value.allocations, ({ name = '', address, pool }) =>
     rows.push({ name, address, pool, parsed: must(parseAddress(address)) }),
   );
-  rows.sort((one, other) => compareAddress(one.parsed, other.parsed));
-  return ok(await formatFile(rows, format));
+  const sorted = await sortInTurns(rows, (one, other) => compareAddress(one.parsed, other.parsed));
+  return ok(await formatFile(sorted, format));
 }
 
 function refuseConflicts(found: readonly DurableConflict[]): Result<never, DurableImportRefusal> {
