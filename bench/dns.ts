@@ -1,82 +1,160 @@
-// Measures how soon a name resolves on another host, and what names cost an idle agent. Run as root with
-//   npm run bench -- --only dns [--runs 10] [--idle 60] [--write]
+// Measures how soon a name resolves on another host, and what names cost an idle host. Run as root with
+//   npm run bench -- --only dns [--runs 10] [--idle 600] [--write]
+import { globSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { resolveIn, turnNamesOn } from '../tests/network/namedCluster.ts';
-import {
-  createRoutedCluster,
-  type Member,
-  type Pod,
-  restart,
-  startPod,
-} from '../tests/network/routedCluster.ts';
+import { type BareHost, createBareHost } from '../tests/packages/bareHost.ts';
+import { builtPackage } from '../tests/packages/builtPackage.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { usageWithChildren } from '../tests/support/processUsage.ts';
+import type { ProcessUsage } from '../tests/support/processUsage.ts';
+import { releaseBuild } from '../tests/support/releases.ts';
+import { mustRun } from '../tests/support/run.ts';
+import { createSubnets } from '../tests/support/subnets.ts';
+import { createHome } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
-import { circumstances, createSection, machine, median } from './page.ts';
+import { circumstances, createSection, machine, median, progress } from './page.ts';
 import { table } from './tables.ts';
 
 const { values } = parseArgs({
   options: {
     runs: { type: 'string', default: '10' },
-    idle: { type: 'string', default: '60' },
+    idle: { type: 'string', default: '600' },
     write: { type: 'boolean' },
   },
 });
-const idleMs = Number(values.idle) * 1000;
+const idleSeconds = Number(values.idle);
+const settleSeconds = Math.min(120, idleSeconds);
+const memorySamples = 11;
+const release = 'cab37533';
 const cleanup = createCleanup();
-const began = circumstances();
 
-async function idleRow(label: string, { agent }: Member): Promise<string[]> {
-  await sleep(idleMs / 2);
-  const before = await until('usage', () => usageWithChildren(agent.pid));
-  await sleep(idleMs);
-  const after = await until('usage', () => usageWithChildren(agent.pid));
-  return [
-    label,
-    (((after.cpuMs - before.cpuMs) * 60_000) / idleMs).toFixed(0),
-    after.residentMb.toFixed(0),
-  ];
+type Cluster = readonly [BareHost, BareHost];
+
+async function releasedPackage(): Promise<string> {
+  const { tree } = await releaseBuild(release);
+  const pattern = `${tree}/dist/packages/*.deb`;
+  const pack = `npm run package -- --only deb --arch ${process.arch} --compression 0`;
+  if (globSync(pattern).length === 0)
+    await mustRun('env', ['-C', tree, ...pack.split(' ')], { timeoutMs: 600_000 });
+  return globSync(pattern)[0] as string;
 }
 
-async function timeLookup({ host }: Member, name: string, { addresses }: Pod): Promise<number> {
+function startContainer(host: BareHost, name: string): Promise<string> {
+  return host.sh(`docker run -dt --name ${name} --network hedgerow busybox`);
+}
+
+/** Sets up two Docker hosts as the quick start does, with one container each. */
+async function startCluster(debian: string, upOptions = ''): Promise<Cluster> {
+  const home = createHome(cleanup);
+  const subnets = await createSubnets(cleanup);
+  const install = async (name: string): Promise<BareHost> => {
+    const host = await createBareHost(cleanup, {
+      name,
+      home,
+      debian,
+      on: await subnets.addHost(name),
+      runtimes: ['containerd', 'docker'],
+      extraPackages: ['dnsmasq-base'],
+    });
+    await host.sh('apt install ./hedgerow_*.deb');
+    return host;
+  };
+  const [alder, birch] = await Promise.all([install('alder'), install('birch')]);
+  const founded = await alder.sh(`hedgerow up ${upOptions}`);
+  const join = /hedgerow up \S{40,}/.exec(founded)?.[0];
+  if (join === undefined) throw new Error(`up printed no line for the next host:\n${founded}`);
+  await birch.sh(`${join} ${upOptions}`);
+  for (const host of [alder, birch]) await startContainer(host, 'web-$HOSTNAME');
+  return [alder, birch];
+}
+
+/** Returns the mean per host over all of Hedgerow's services. Their cgroups also count the programs that have exited. */
+async function usageOf(cluster: Cluster): Promise<ProcessUsage> {
+  const script = `cd /sys/fs/cgroup/system.slice; cat hedgerow*.service/cpu.stat
+    for pid in $(cat hedgerow*.service/cgroup.procs); do grep VmRSS /proc/$pid/status || :; done`;
+  const text = (await Promise.all(cluster.map((host) => host.sh(script)))).join('\n');
+  const mean = (pattern: RegExp): number =>
+    [...text.matchAll(pattern)].reduce((sum, [, value]) => sum + Number(value), 0) / cluster.length;
+  return {
+    cpuMs: mean(/^usage_usec (\d+)/gm) / 1000,
+    residentMb: mean(/^VmRSS:\s+(\d+)/gm) / 1024,
+  };
+}
+
+/** Returns the CPU time per minute and the median of the resident memory. */
+async function idleUsage(cluster: Cluster): Promise<ProcessUsage> {
+  await sleep(settleSeconds * 1000);
+  const before = await usageOf(cluster);
   const beganMs = performance.now();
-  await until(
-    `${name} resolves`,
-    async () => String(await resolveIn(host, `${name}.lab`)) === String(addresses),
+  const resident: number[] = [];
+  for (let sample = 0; sample < memorySamples; sample++) {
+    await sleep((idleSeconds * 1000) / memorySamples);
+    resident.push((await usageOf(cluster)).residentMb);
+  }
+  const usedMs = (await usageOf(cluster)).cpuMs - before.cpuMs;
+  return { cpuMs: (usedMs * 60_000) / (performance.now() - beganMs), residentMb: median(resident) };
+}
+
+/** Starts a container, and returns the milliseconds until the other host resolves exactly its address. */
+async function timeLookup([host, other]: Cluster, name: string): Promise<number> {
+  await startContainer(host, name);
+  const beganMs = performance.now();
+  const address = await host.sh(
+    `docker inspect -f '{{.NetworkSettings.Networks.hedgerow.IPAddress}}' ${name}`,
   );
+  const lookup = `getent ahostsv4 ${name}.hedgerow.internal. | cut -d ' ' -f 1 | sort -u`;
+  await until(`${name} resolves`, async () => (await other.sh(lookup)) === address);
   return performance.now() - beganMs;
 }
 
-try {
-  const cluster = await createRoutedCluster(cleanup, 'vxlan');
-  const [a, b, c] = cluster.members;
-  for (const member of cluster.members) await restart(member, 'vxlan', '--forwarding', 'on');
-  const off = await idleRow('names off', a);
-  for (const member of cluster.members) await turnNamesOn(cleanup, cluster, member);
-  const on = await idleRow('names on', a);
+async function lookupRows([alder, birch]: Cluster): Promise<string[][]> {
   const times = { new: [] as number[], moved: [] as number[] };
   for (let run = 0; run < Number(values.runs); run++) {
     const name = `db${run}`;
-    const first = await startPod(cluster, b, {}, name);
-    times.new.push(await timeLookup(a, name, first));
-    await first.remove();
-    times.moved.push(await timeLookup(a, name, await startPod(cluster, c, {}, name)));
+    times.new.push(await timeLookup([alder, birch], name));
+    await alder.sh(`docker rm -f ${name}`);
+    times.moved.push(await timeLookup([birch, alder], name));
   }
-  const rows = Object.entries(times).map(([label, ms]) => [
+  return Object.entries(times).map(([label, ms]) => [
     label,
     median(ms).toFixed(0),
     Math.max(...ms).toFixed(0),
   ]);
+}
+
+try {
+  const [released, current] = [await releasedPackage(), await builtPackage()];
+  const began = circumstances();
+  progress('setting up three clusters');
+  const [old, off, on] = await Promise.all([
+    startCluster(released),
+    startCluster(current, '--dns off'),
+    startCluster(current),
+  ]);
+  progress(`idle for ${settleSeconds + idleSeconds} s`);
+  const [base, without, named] = await Promise.all([idleUsage(old), idleUsage(off), idleUsage(on)]);
+  const idleRows = Object.entries({ [release]: base, 'names off': without, 'names on': named }).map(
+    ([label, { cpuMs, residentMb }]) => [
+      label,
+      cpuMs.toFixed(0),
+      (cpuMs / base.cpuMs).toFixed(2),
+      residentMb.toFixed(0),
+      (residentMb / base.residentMb).toFixed(2),
+    ],
+  );
   const section = createSection('Names in DNS');
-  section.print(`A container starts on one host and then moves to a second, ${values.runs} times (\`npm run bench -- --only dns\`). A time runs from the end of
-the ADD until a third host resolves exactly the new addresses. The goal is 2,000 ms. The agents have the short timers of the tests.
+  section.print(`Three clusters run side by side (\`npm run bench -- --only dns\`). Each has two Docker hosts with systemd, set up by the package and \`hedgerow up\`
+with the default timers. A container starts on one host and then moves to the other, ${values.runs} times. A time runs from the end of \`docker run\` until
+the opposite host resolves exactly the new address. The goal is 2,000 ms.
 
 Machine: ${machine('.')}; ${began}.
 
-${table(['<container', 'median, ms', 'slowest, ms'], rows)}
+${table(['<container', 'median, ms', 'slowest, ms'], await lookupRows(on))}
 
-${table(['<idle agent', 'CPU in ms per minute', 'resident MB'], [off, on])}`);
+An idle host has one container, and is measured for ${idleSeconds} s. The figures cover the agent, its child processes, the Docker driver and dnsmasq.
+The goal is at most 1.1 times the release ${release}, which has no names.
+
+${table(['<idle host', 'CPU in ms per minute', 'ratio', 'resident MB', 'ratio'], idleRows)}`);
   if (values.write) section.write();
 } finally {
   await cleanup.run();

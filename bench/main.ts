@@ -68,7 +68,7 @@ const parts: Readonly<Record<string, Part>> = {
   },
   sets: { file: 'guardianSets.ts', what: 'four or six guardians, simulated: seconds' },
   routes: { file: 'routes.ts', what: 'the tunnel to 100 and 1,000 members, as root: seconds' },
-  dns: { file: 'dns.ts', what: 'the time until a name resolves, as root: four minutes' },
+  dns: { file: 'dns.ts', what: 'the delay and idle cost of names, as root: 15 minutes' },
   repair: {
     file: 'repair.ts',
     what: 'the return of deleted routes and rules, and idle cost, as root: a quarter of an hour',
@@ -105,7 +105,7 @@ Options of checkpoints: --nodes 100, --days 120, --entries 1024
 Options of ipam: --names 50000
 Options of unattended: --days 7, --seed 1
 Options of simulator: --seeds 15
-Options of dns: --runs 10, --idle 60
+Options of dns: --runs 10, --idle 600
 Options of repair: --runs 5, --idle 600
 Options of docker: --runs 300
 Options of weight: --runs 9, --nodes 20, --idle 120
