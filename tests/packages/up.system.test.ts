@@ -104,6 +104,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     const dockerd = await alder.sh('cat /run/docker.pid');
     first = await alder.sh(readme.after('host with Docker:').replace(install, ''));
     expect(first).toMatch(/loss of the first host: add 2 more hosts.*authority.key/);
+    expect(first).toContain('resolves as web.hedgerow.internal');
     web = await alder.sh('docker exec web hostname -i');
     const script = readme.after('On the second host:').replace(install, '');
     const second = await birch.sh(script.replace('TOKEN', tokenIn(first)));

@@ -12,7 +12,11 @@ it('keeps the names of containers current while names are on', { timeout: 120_00
   const runDir = mkdtempSync(`${tmpdir()}/names-`);
   const engine = `${runDir}/docker.sock`;
   const endpoint = { MacAddress: '02:01', IPAddress: '10.0.0.2', Aliases: ['db'] };
-  const container = { Name: '/first', NetworkSettings: { Networks: { hedgerow: endpoint } } };
+  const container = {
+    Name: '/first',
+    Config: { Hostname: 'c' },
+    NetworkSettings: { Networks: { hedgerow: endpoint } },
+  };
   const streams: ServerResponse[] = [];
   const docker = createServer(({ url = '' }, response) => {
     if (url.startsWith('/events')) {
@@ -55,6 +59,7 @@ it('keeps the names of containers current while names are on', { timeout: 120_00
   await expectNames(['restarted', 'db']);
   clearHosts(runDir);
   await expectNames(undefined);
+  container.Config.Hostname = 'chosen';
   writeHosts(runDir, new Map());
-  await expectNames(['restarted', 'db']);
+  await expectNames(['restarted', 'chosen', 'db']);
 });

@@ -27,6 +27,7 @@ interface Endpoint {
 
 interface Inspected {
   readonly Name: string;
+  readonly Config?: { readonly Hostname?: string };
   readonly NetworkSettings?: { readonly Networks?: Readonly<Record<string, Endpoint>> | null };
 }
 
@@ -150,11 +151,16 @@ async function listNames(engine: string, signal: AbortSignal): Promise<DockerNam
   for (const { Id } of listed) {
     const found = (await get(engine, `/containers/${Id}/json`, signal)) as Inspected | undefined;
     if (found === undefined) continue;
+    // The default host name is the beginning of the container's id.
+    const hostname = found.Config?.Hostname ?? '';
+    const own = [
+      found.Name.slice(1),
+      ...(Id.slice(0, 12) === hostname || hostname === '' ? [] : [hostname]),
+    ];
     for (const endpoint of Object.values(found.NetworkSettings?.Networks ?? {})) {
       const { MacAddress = '', IPAddress, GlobalIPv6Address, Aliases } = endpoint;
       for (const address of [IPAddress, GlobalIPv6Address])
-        if (address)
-          names[endpointKey(MacAddress, address)] = [found.Name.slice(1), ...(Aliases ?? [])];
+        if (address) names[endpointKey(MacAddress, address)] = [...own, ...(Aliases ?? [])];
     }
   }
   return names;

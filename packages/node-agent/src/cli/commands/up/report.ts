@@ -1,6 +1,8 @@
 /** The end of `hedgerow up`: the findings of `doctor`, what is still to do, and the next commands. */
 
+import { existsSync } from 'node:fs';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
+import { dnsDomain, dnsProbePath } from '@hedgerow/core/internal/podNames';
 import { callAgent } from '../../../api/index.ts';
 import type { Status } from '../../../contract/status.ts';
 import { modeOfUp, routeModeOf, scriptFile, scriptState } from '../../../host/routes/index.ts';
@@ -23,6 +25,8 @@ import type { UpRequest } from './request.ts';
 
 /** How long other members get to install their routes to a new one. */
 const settleMs = 15_000;
+
+const namesNote = `A container named web on this network resolves as web.${dnsDomain}.`;
 
 const hiddenTokenNote =
   'With a token from a file or HEDGEROW_TOKEN, "up" prints none, because its output may be logged.';
@@ -86,6 +90,7 @@ export async function printClosingLines(
     ...nextHostLines(roster, next, flags),
     ...(request.hidesToken ? [hiddenTokenNote] : []),
     ...(examples.length > 0 ? ['Start a container:', ...examples.map((line) => `  ${line}`)] : []),
+    ...(isReady && existsSync(dnsProbePath(config.run)) ? [namesNote] : []),
   ];
   const hosts = roster.members.map(nameOrId);
   const result = {
