@@ -81,7 +81,7 @@ export const selectorKinds: OptionKinds<DurableSelector> = {
 const notReady =
   'This node has not confirmed its register, or cannot reach a quorum of its guardians. Nothing was changed. "hedgerow status" shows why.';
 const leaving =
-  'This node is leaving the cluster. Use another node; "hedgerow addr ls --all" shows which one has inherited a name.';
+  'This node is leaving the cluster. Use another node; the list of addresses on all nodes shows which one has inherited a name.';
 const unconfirmed =
   'The change is not stored yet, and may still take effect. Repeat the request; "hedgerow status" shows what this node waits for.';
 
