@@ -126,6 +126,12 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     expect(status).toMatch(/^Name:\tdnsmasq$.*^Uid:\t[1-9].*^CapBnd:\t0+$/ms);
   });
 
+  it("lets Podman containers search the host's domains first", async () => {
+    const seen = await birch.sh(`echo search corp.test >>/etc/resolv.conf
+      podman run --rm --network hedgerow busybox cat /etc/resolv.conf; sed -i /^search/d /etc/resolv.conf`);
+    expect(seen).toContain('search corp.test hedgerow.internal');
+  });
+
   it('prints what the docs show for up, status and doctor', async () => {
     expectSample(first, openPage('how-to/install.md'), '(the token is shortened):');
     for (const [command, page] of [

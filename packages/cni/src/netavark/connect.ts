@@ -95,10 +95,19 @@ function remove(port: DriverPort, config: PluginConfig, subject: Subject): Resul
   return removed;
 }
 
-/** Returns the domain of containers if names are on, and if this network's queries pass through the host. */
+/** Returns a search list with the domain of containers if names are on, and if this network's queries pass through the host. */
 function searchDomains(port: DriverPort, { network }: Connection): readonly string[] {
   if (network.options['type'] === 'macvlan' || network.isInternal) return [];
-  return port.exists(dnsProbePath(defaultRunDir)) ? [dnsDomain] : [];
+  if (!port.exists(dnsProbePath(defaultRunDir))) return [];
+  // Podman would put the host's domains last, where a container could shadow their names and a stopped dnsmasq would break them.
+  return [...hostSearchDomains(port), dnsDomain];
+}
+
+function hostSearchDomains(port: DriverPort): readonly string[] {
+  const path = '/etc/resolv.conf';
+  const lines = port.exists(path) ? port.readText(path).match(/^search[ \t][^#;\n]*/gm) : null;
+  const domains = lines?.pop()?.trim().split(/\s+/).slice(1) ?? [];
+  return domains.filter((domain) => domain !== '.');
 }
 
 /** Converts a CNI result to the network status that `podman inspect` shows. */

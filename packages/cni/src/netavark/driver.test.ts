@@ -43,6 +43,7 @@ function call(
     uid: () => uid,
     words: () => words,
     exists: () => hasDns,
+    readText: () => 'search old.test\nsearch a.test . b.test # note\nnameserver 192.0.2.1\n',
     isProgram: (path) =>
       /^\/usr\/(lib\/cni\/|sbin\/nft|bin\/nsenter)/.test(path) &&
       !path.endsWith(`/${lacks || '?'}`),
@@ -217,10 +218,13 @@ it('refuses what is not for it, in words', () => {
     });
 });
 
-it('passes aliases on, and returns only a search domain while names are on', () => {
+it('passes aliases on, and searches the domains of the host first while names are on', () => {
   const { answer, called } = call(['setup', '/n'], connection({}, { aliases: ['db'] }), {
     hasDns: true,
   });
-  expect(answer).toMatchObject({ dns_search_domains: ['hedgerow.internal'], dns_server_ips: [] });
+  expect(answer).toMatchObject({
+    dns_search_domains: ['a.test', 'b.test', 'hedgerow.internal'],
+    dns_server_ips: [],
+  });
   expect(called[0]?.config).toMatchObject({ runtimeConfig: { aliases: { pods: ['db'] } } });
 });

@@ -13,6 +13,8 @@ export interface DriverPort extends Pick<Port, 'env' | 'readInput' | 'answer' | 
   /** The command-line arguments, without the program's name. */
   words(): readonly string[];
   exists(path: string): boolean;
+  /** Reads a short ASCII file that exists. */
+  readText(path: string): string;
   /** True for a file that may be run. */
   isProgram(path: string): boolean;
   /** Runs the command `words`, with `variables` added to the environment. It inherits standard error. */

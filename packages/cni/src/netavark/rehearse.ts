@@ -23,6 +23,7 @@ export function rehearse(): void {
       uid: () => 0,
       words: () => [verb, '/n'],
       exists: () => false,
+      readText: () => '',
       isProgram: () => true,
       run: () => ({ status: 0, output: JSON.stringify(verb === 'setup' ? given : {}) }),
     };

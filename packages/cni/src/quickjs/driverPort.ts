@@ -6,6 +6,7 @@ import { quickjsPort, readBytes } from './port.ts';
 
 /** Enough for the driver's command line: a verb and a path. */
 const maxWordsBytes = 8192;
+const maxTextBytes = 16_384;
 
 export const quickjsDriverPort: DriverPort = {
   ...quickjsPort,
@@ -15,6 +16,7 @@ export const quickjsDriverPort: DriverPort = {
       .split('\0')
       .slice(1, -1),
   exists: (path) => os.stat(path)[0] !== null,
+  readText: (path) => String.fromCharCode(...readBytes(path, maxTextBytes)),
   isProgram(path) {
     const [stat] = os.stat(path);
     return stat !== null && (stat.mode & os.S_IFMT) === os.S_IFREG && (stat.mode & 0o111) !== 0;
