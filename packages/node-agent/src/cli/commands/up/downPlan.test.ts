@@ -27,7 +27,7 @@ it('plans without changing the host', async () => {
     'Remove the Podman network hedgerow',
     'Remove the Docker network hedgerow',
     'Leave the cluster permanently, after the address cooldown (30 s by default). The cluster continues with 2 nodes',
-    'Stop the agent, remove its routes and firewall rules, and move its state and keys to /var/lib/hedgerow/down-12345678',
+    'Stop the agent and hedgerow-dns if it runs, remove the routes and firewall rules, and move the state and keys to /var/lib/hedgerow/down-12345678',
     expect.stringContaining('unless you edited them:\n       /etc/hedgerow/up.yaml\n'),
   ]);
 });

@@ -203,7 +203,7 @@ function retireStep(member: Member): Step {
   const archive = archiveOf(member);
   return {
     title: 'Stop the agent',
-    detail: `, remove its routes and firewall rules, and move its state and keys to ${archive}`,
+    detail: ` and hedgerow-dns if it runs, remove the routes and firewall rules, and move the state and keys to ${archive}`,
     async run(host) {
       const stopped = await systemctl(host, 'stop', 'hedgerow', 'hedgerow-docker.service');
       if (!stopped.ok) return stopped;
