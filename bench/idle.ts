@@ -1,0 +1,54 @@
+// The one method by which benchmarks measure idle CPU and resident memory. The head of the report describes it.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type ProcessUsage, usageWithChildren } from '../tests/support/processUsage.ts';
+import { until } from '../tests/support/until.ts';
+import { median } from './page.ts';
+
+const memorySamples = 11;
+
+/** The cost of an agent or a host that has no work. */
+export interface IdleCost {
+  readonly cpuMsPerMinute: number;
+  readonly residentMb: number;
+}
+
+/**
+ * Waits two minutes, in which agents close their on-demand connections and collect their garbage. A measurement of less than a
+ * minute is only a trial, and waits no longer than it measures.
+ */
+export function settle(idleSeconds: number): Promise<void> {
+  return sleep((idleSeconds < 60 ? idleSeconds : 120) * 1000);
+}
+
+/** Samples `read` for so many seconds, and returns the mean rate of CPU time and the median memory. Call `settle` first. */
+export async function idleCost(
+  read: () => Promise<ProcessUsage>,
+  seconds: number,
+): Promise<IdleCost> {
+  const first = await read();
+  const beganMs = performance.now();
+  const resident: number[] = [];
+  let last = first;
+  while (resident.length < memorySamples) {
+    await sleep((seconds * 1000) / memorySamples);
+    last = await read();
+    resident.push(last.residentMb);
+  }
+  const minutes = (performance.now() - beganMs) / 60_000;
+  return { cpuMsPerMinute: (last.cpuMs - first.cpuMs) / minutes, residentMb: median(resident) };
+}
+
+/** Returns the medians over these agents, each with its child processes. Call `settle` first. */
+export async function idleCostOfAgents(
+  pids: readonly number[],
+  seconds: number,
+): Promise<IdleCost> {
+  // A reading fails if a child exits during it, so it is retried.
+  const read = (pid: number): Promise<ProcessUsage> =>
+    until(`the usage of process ${pid} is read`, () => usageWithChildren(pid));
+  const all = await Promise.all(pids.map((pid) => idleCost(() => read(pid), seconds)));
+  return {
+    cpuMsPerMinute: median(all.map(({ cpuMsPerMinute }) => cpuMsPerMinute)),
+    residentMb: median(all.map(({ residentMb }) => residentMb)),
+  };
+}
