@@ -70,7 +70,7 @@ export interface DurableBinding {
   readonly offset: string;
 }
 
-/** Makes an address of a committed block durable, ends that, or adds the name to an existing binding. */
+/** Creates or removes the durable binding of an address in an open block, or adds the name to an existing binding. */
 export interface DurableChange extends DurableBinding {
   readonly kind: 'bindDurable' | 'unbindDurable' | 'nameDurable';
   /** The escaped name, which the register stores if it has room. Needs feature level 4. */
@@ -141,7 +141,7 @@ export type Recovery =
       readonly order?: Order;
       /** The number of durable addresses that the operator agreed to release. */
       readonly releaseDurable?: number;
-      /** Passes the durable addresses to the heir instead. Needs feature level 4. */
+      /** Passes the durable addresses to the heir instead of releasing them. Needs feature level 4. */
       readonly keepsDurable?: true;
       readonly generation?: number;
     }

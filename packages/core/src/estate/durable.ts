@@ -138,8 +138,8 @@ function changedHolding(
 }
 
 /**
- * True if a block of feature level 4, such as an inherited one, has this key. Other blocks are skipped, because
- * guardians of level 3 must reach the same result.
+ * True if a block with `durableNames`, such as an inherited one, has a binding with this key. Other blocks are skipped,
+ * because guardians of feature level 3 lack this check and must reach the same result.
  */
 function hasKey({ holdings }: Estate, pool: string, key: string): boolean {
   return holdings.some(

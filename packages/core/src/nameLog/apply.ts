@@ -5,7 +5,10 @@ import { type Entry, entryWeight, type Position, votersIn } from './rows.ts';
 import type { Table } from './table.ts';
 import type { NameBinding, NameChange } from './types.ts';
 
-/** Applies the entry that follows the table. A change of voters ends the term, whose promises came from the old ones. */
+/**
+ * Applies the next decided entry to the table. An entry that changes the voters ends the current term, because the
+ * leader has only the promises of the former voters.
+ */
 export function applyEntry(replica: Replica, entry: Entry): void {
   const { storage } = replica;
   for (const row of entry.rows) {

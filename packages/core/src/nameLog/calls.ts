@@ -8,7 +8,7 @@ import { type Message, sizeOf } from './messages.ts';
 import { contact, type Forwarded, leaderOf, otherMembers, type Replica, send } from './replica.ts';
 import type { NameCommand } from './types.ts';
 
-/** The leader, or else a reachable member that is in contact with it. */
+/** Returns the member to forward calls to: the leader, or a reachable member that is in contact with the leader. */
 export function routeToLeader(replica: Replica): MemberId | undefined {
   return (
     leaderOf(replica) ?? otherMembers(replica).find((member) => contact(replica, member)?.hasLeader)
@@ -47,7 +47,7 @@ function takeBatch(replica: Replica): Forwarded {
   return { id, calls, commands, awaited: new Set(calls) };
 }
 
-/** Queues a batch on the leader. Another replica relays it, unless it was relayed already. */
+/** Queues a forwarded batch if this replica leads. Otherwise relays it to the leader, unless it was relayed before. */
 export function onForward(replica: Replica, from: MemberId, { batch }: Message<'forward'>): void {
   const leader = leaderOf(replica);
   if (replica.role?.type === 'leader') replica.role.batches.set(batch.member, batch);

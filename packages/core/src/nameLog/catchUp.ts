@@ -36,7 +36,10 @@ export function catchUpDue(replica: Replica): void {
   });
 }
 
-/** Of two histories of the same length, which only a rollback or a clone can cause, the leader's counts. */
+/**
+ * True if this replica should catch up with a member at position `other`. If their histories differ but are equally
+ * long, which only a rollback or a clone can cause, the leader's history wins.
+ */
 function isAhead(replica: Replica, member: MemberId, other: Position | undefined): boolean {
   const { at } = replica.storage.head;
   if (other === undefined || other.index < at.index) return false;

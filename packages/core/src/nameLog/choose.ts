@@ -63,7 +63,10 @@ function* releasedInOrder(draft: Draft, pool: string): Generator<AddressText> {
     if (row.pool === pool && !draft.byAddress(pool, row.address)) yield row.address;
 }
 
-/** With `subnet=block`, each block reserves addresses that the spans of the whole pool still include. */
+/**
+ * True if the address is reserved within its block, such as the block's gateway. This needs a separate check with
+ * `subnet=block`, because the allocatable ranges of the whole pool include such addresses.
+ */
 function hasRoleInBlock(pool: BookPool, address: Address): boolean {
   return pool.subnet === 'block' && rolesIn(pool, blockOf(pool, address)).has(address.value);
 }

@@ -109,7 +109,10 @@ export function onPromise(replica: Replica, from: MemberId, message: Message<'pr
   if (isQuorum(role.electorate, ({ member }) => role.promises.has(member))) lead(replica, role);
 }
 
-/** The entry with the highest term among the promises may have been decided, so the new leader proposes it first. */
+/**
+ * Makes the candidate the leader. Of the entries that the promises report, the one with the highest term may have been
+ * decided, so the new leader proposes it first.
+ */
 function lead(replica: Replica, { electorate, promises }: Candidate): void {
   const leader: Leader = { type: 'leader', electorate, sinceMs: replica.nowMs, batches: new Map() };
   replica.role = leader;

@@ -10,7 +10,7 @@ import { chooseAddress } from './choose.ts';
 import type { Draft } from './draft.ts';
 import type { NameBinding, NameCommand, NameOutcome, NameRefusal, NameRequest } from './types.ts';
 
-/** What commands work on. */
+/** The draft entry that commands change, and the pool settings that they must respect. */
 export interface Workspace {
   readonly draft: Draft;
   readonly pools: ReadonlyMap<string, BookPool>;
@@ -126,7 +126,10 @@ function release(space: Workspace, { pools, name, address }: Command<'release'>)
   return ok(released);
 }
 
-/** Drops the oldest released address of a pool that remembers too many. It then waits for the round-robin cursor. */
+/**
+ * Deletes the row of the oldest released address if the pool already has `limit` such rows. That address then counts
+ * as never used.
+ */
 function trimReleased({ draft, limit }: Workspace, pool: string): void {
   const { released } = draft.table.pool(pool);
   if (released.size < limit) return;

@@ -31,7 +31,7 @@ export function followers(replica: Replica): readonly MemberId[] {
   return otherMembers(replica).filter((member) => contact(replica, member));
 }
 
-/** The entry that follows this replica's table. */
+/** Creates the next entry of the log from these rows. */
 export function newEntry({ storage, self }: Replica, rows: readonly Row[]): Entry {
   const { at, term } = storage.head;
   const position = { index: at.index + 1, author: `${self.start}/${term}` };
@@ -66,12 +66,15 @@ function nextRows(replica: Replica, leader: Leader): readonly Row[] {
   return [...draft.rows(), ...sessions];
 }
 
-/** True if a batch of the same member, possibly this one, was applied after the member last looked. */
+/** True if the batch may be a duplicate, because the table has applied a batch of its sender after the index `seen`. */
 function mayBeApplied({ storage }: Replica, { member, seen }: Batch): boolean {
   return (storage.table.sessions.get(member)?.index ?? 0) > seen;
 }
 
-/** A new pool may not have reached the leader yet. The member repeats its batch until it has. */
+/**
+ * True if the leader knows the pools that the batch needs. A new pool may not have reached the leader yet, and the
+ * sender repeats the batch until it has.
+ */
 function knowsPools({ view }: Replica, { commands }: Batch): boolean {
   return commands
     .flatMap((command) => (command.type === 'allocate' ? command.requests : []))

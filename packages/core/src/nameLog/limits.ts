@@ -27,5 +27,8 @@ export const heartbeatMs: number = 250;
 export const retryMs: number = 500;
 /** After this silence, a peer counts as unreachable. Lower values speed up takeovers, and cause needless elections. */
 export const silenceMs: number = 2000;
-/** After this silence, a spare member replaces a voter, and a snapshot for a peer is discarded. */
+/**
+ * After a peer has been silent for this long, the leader replaces it as a voter if another member is available. A
+ * snapshot that was being sent to that peer is discarded.
+ */
 export const absenceMs: number = 30_000;

@@ -1,4 +1,4 @@
-/** The interface of one replica. It releases no promise or vote before the program has stored it. */
+/** The interface of one replica. The replica sends no promise or vote before its caller has written it to disk. */
 import type { MemberId } from '../crypto/types.ts';
 import { refuse } from '../result.ts';
 import { cancelCall } from './calls.ts';
@@ -58,7 +58,7 @@ export class NameLog {
     };
   }
 
-  /** The local copy. A snapshot replaces the object, so do not keep it. */
+  /** This replica's table. A snapshot replaces the object, so do not keep a reference to it. */
   get table(): NameTableReader {
     return this.#replica.storage.table;
   }
@@ -126,7 +126,10 @@ export class NameLog {
     };
   }
 
-  /** A decided entry is already on a quorum's disks, so its rows can wait for the write of the next vote. */
+  /**
+   * Returns the next disk write, if one is due. A decided entry is already on a quorum's disks, so its rows can wait
+   * for the write of the next vote.
+   */
   #startWrite(): NameLogOutput['writes'] | undefined {
     const { held, storage, nowMs } = this.#replica;
     if (this.#afterWrite !== undefined) return undefined;

@@ -14,7 +14,7 @@ import type {
   Voter,
 } from './types.ts';
 
-/** The last message of a peer. */
+/** A peer's state, as its latest message reported it. */
 interface Peer extends Header {
   readonly heardMs: number;
   /** The last index that the peer has reported as being on its disk. */
@@ -138,7 +138,7 @@ export function otherMembers({ view, self }: Replica): readonly MemberId[] {
   return view.members.filter((member) => member !== self.member);
 }
 
-/** Sends a message that claims nothing about this replica's disk. */
+/** Sends a message without waiting for a disk write. Promises and votes must use `sendWhenStored` instead. */
 export function send(replica: Replica, recipients: readonly MemberId[], body: Body): void {
   const message = { ...headerOf(replica), ...body };
   for (const to of recipients) replica.outbox.push({ to, message });

@@ -30,7 +30,10 @@ export interface Position {
   readonly author: string;
 }
 
-/** `cursor` is a pool's last automatic address, and `authors` has the first position of each recent author. */
+/**
+ * One row of the table. A `cursor` row has the address that a pool last allocated automatically. The `authors` row has
+ * the position of each recent author's first entry.
+ */
 export type Row =
   | AddressRow
   | SessionRow

@@ -1,4 +1,4 @@
-/** Describes a replica for its program. */
+/** Computes the status that a replica reports to the agent. */
 import type { MemberId } from '../crypto/types.ts';
 import { routeToLeader } from './calls.ts';
 import { isCensusPermitted, needsCensus } from './census.ts';
@@ -39,7 +39,10 @@ function neededMembers(replica: Replica, state: NameLogStatus['state']): readonl
   return others.filter((member) => voters.some((voter) => voter.member === member));
 }
 
-/** True if a majority of the voters has stored its appointment, and none of that majority knows of later entries. */
+/**
+ * True if a majority of the voters has stored the entry that appointed the current voters, and no entry that this
+ * replica lacks.
+ */
 function areVotersInformed(replica: Replica): boolean {
   const { table, head } = replica.storage;
   return isMajority(table.voters, ({ member, store }) => {

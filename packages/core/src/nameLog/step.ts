@@ -57,7 +57,7 @@ function route(replica: Replica, from: MemberId, message: Message): void {
   }
 }
 
-/** Does what the replica's state and the time call for. */
+/** Runs the replica's pending work, such as campaigning, voting, catching up and forwarding calls. */
 export function runDue(replica: Replica): void {
   voteDue(replica);
   catchUpDue(replica);

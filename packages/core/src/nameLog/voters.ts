@@ -4,7 +4,7 @@ import { absenceMs, maxVoters, silenceMs } from './limits.ts';
 import { contact, type Electorate, type Leader, type Replica } from './replica.ts';
 import type { Voter } from './types.ts';
 
-/** How many entries a member may lag and still become a voter, however old they are. */
+/** A member that lacks at most this many entries may become a voter, however long ago they were decided. */
 const maxLag = 16;
 
 /** True if more than half of the voters pass the test. */
@@ -12,7 +12,7 @@ export function isMajority(voters: readonly Voter[], test: (voter: Voter) => boo
   return voters.filter(test).length * 2 > voters.length;
 }
 
-/** True if those that pass the test can decide for the electorate. */
+/** True if the voters that pass the test form a quorum: a majority, or all of them in a census. */
 export function isQuorum(
   { voters, isCensus }: Electorate,
   test: (voter: Voter) => boolean,
@@ -71,7 +71,10 @@ function spares(replica: Replica): readonly Voter[] {
   });
 }
 
-/** True if a table at this index lacks only few or recent entries. A busy leader decides many during one round trip to a slow member. */
+/**
+ * True if a table at this index lacks only a few entries, or only recent ones. A limit on their number alone would
+ * exclude a slow member, because a busy leader decides many entries during one round trip.
+ */
 function isCurrent({ storage, tail, nowMs }: Replica, index: number): boolean {
   if (index === 0) return false;
   if (index >= storage.head.at.index - maxLag) return true;

@@ -31,7 +31,7 @@ export interface ForgetReport {
   }[];
   /** How many durable addresses the member is known to have, if any. */
   readonly durable?: number;
-  /** Present if a plain `forget` passes those addresses to the heir. */
+  /** Present if a plain `forget` passes the member's durable addresses to the heir. */
   readonly keepsDurable?: true;
   /** This predicts the answer to a `forget`. It is absent if the member is gone, and from agents of earlier releases. */
   readonly preview?: {

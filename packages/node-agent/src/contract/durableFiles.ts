@@ -27,7 +27,7 @@ export interface DurableImportOptions {
 export interface DurableImportReport {
   /** How many addresses were allocated or, with `dryRun`, would be. */
   readonly added: number;
-  /** How many addresses their names already had. */
+  /** How many addresses of the file were already allocated to the same names. */
   readonly unchanged: number;
 }
 

@@ -150,7 +150,10 @@ export interface Ipam extends AsyncDisposable {
   watch(options?: IpamScope): IpamResult<AsyncIterableIterator<IpamChange>>;
   /** Returns all allocations as the text of a JSON or CSV file. */
   export(options?: DurableExportOptions): Promise<IpamResult<string>>;
-  /** Allocates the addresses in the content of such a file. It reports every conflict before it changes anything, and is safe to repeat. */
+  /**
+   * Allocates the addresses in the content of a JSON or CSV file, as `export` writes it. The call reports every
+   * conflict before it changes anything, and is safe to repeat.
+   */
   import(
     data: string | Uint8Array,
     options?: DurableImportOptions,

@@ -16,7 +16,7 @@ export function sharedHolder(name: string): Omit<AddressReport, 'address' | 'poo
   };
 }
 
-/** One row of `addr ls`. The pool has no blocks, so the address is its own. */
+/** Returns one row of `addr ls`. The pool has no blocks, so the row shows the address itself as its block. */
 export function sharedRow({ name = '', pool, address }: DurableAllocation): AddressReport {
   return { address, pool, block: withLength(address), ...sharedHolder(name) };
 }

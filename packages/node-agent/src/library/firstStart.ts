@@ -52,7 +52,10 @@ export async function joinOrFound(
   return initCluster({ stateDir, cluster, pools });
 }
 
-/** A sponsor advises a new token, which would give the replica no authority key. */
+/**
+ * Replaces a sponsor's advice to create a new token with advice to call `invite`, because a plain token would give the
+ * replica no authority key.
+ */
 function withInviteAdvice<T>(joined: Result<T>): Result<T> {
   if (joined.ok) return joined;
   const { code, message } = joined.error;

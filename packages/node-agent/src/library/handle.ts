@@ -32,7 +32,10 @@ const kinds = {
   import: { ...scopeKinds, adopt: 'true or false?', dryRun: 'true or false?', encoding: 'a text?' },
 } as const;
 
-/** The agent's types allow an allocation without a name, which a `durable=only` pool never has. */
+/**
+ * A result whose allocations all have names. The agent's types make the name optional, but in a `durable=only` pool it
+ * is always known.
+ */
 type Named<T = readonly IpamAllocation[]> = Promise<Result<T>>;
 
 /** Creates the object that `openIpam` returns. */

@@ -93,7 +93,10 @@ function warnOfCreate(agent: Agent, { create, join }: IpamOptions): void {
   );
 }
 
-/** A replica that lost its disk joins as a new member, and the old member still counts towards the quorum. */
+/**
+ * Warns if another member has this replica's name. A replica that lost its disk joins as a new member, and the old
+ * member still counts towards the quorum.
+ */
 function warnOfNamesakes(agent: Agent, ownName: string): void {
   for (const { member, name, isGone } of agent.members()) {
     if (name !== ownName || isGone || member === agent.member) continue;

@@ -67,7 +67,10 @@ async function leave(agent: Agent): ReturnType<Step> {
   return ok(report.value.waiting[0]?.message ?? 'it is leaving.');
 }
 
-/** A replica may stop during its leave, or only seem connected, so each step chooses again between `leave` and `forget`. */
+/**
+ * Returns the function that advances a member's removal. Each call chooses again between `leave` and `forget`, because
+ * the replica may stop during its leave, or only seem connected.
+ */
 function removalOf(agent: Agent, member: string): Step {
   let ordered: 'leave' | 'forget' | undefined;
   return async () => {
@@ -97,7 +100,10 @@ function removalOf(agent: Agent, member: string): Step {
   };
 }
 
-/** A member counts as gone before others have taken over its duties. The caller must not stop it until they have. */
+/**
+ * Says what the cluster still needs a departed member for, if anything. A member counts as departed before others have
+ * taken over its duties, and the caller must not stop it until they have.
+ */
 function remainingDuty(agent: Agent, { member, isConnected }: ForgetReport): string | undefined {
   if (agent.status().sharedNames?.voters.includes(member)) return 'it still votes.';
   const guards = agent
@@ -111,7 +117,10 @@ async function orderLeave(agent: Agent, member: string): Promise<Result<unknown>
   return able.ok ? agent.orderLeave(member) : able;
 }
 
-/** A leave cannot be undone, and the replicas that stay might have no quorum if one of them is down. */
+/**
+ * Checks that the replicas that stay are running. A leave cannot be undone, and they might have no quorum afterwards if
+ * one of them is down.
+ */
 async function checkOthersRun(agent: Agent, leaver: string): Promise<Result<void>> {
   const nodes = await agent.nodes();
   const down = nodes.filter(({ member, state }) => member !== leaver && state === 'silent');

@@ -8,7 +8,10 @@ export const noBootId = '00000000-0000-0000-0000-000000000000';
 
 const nothing = (): undefined => undefined;
 
-/** `unserved` lists the pools for containers that the cluster has gained since this agent started. */
+/**
+ * Creates the substitute for a run directory. `unserved` lists the pools for containers that the cluster has gained,
+ * which this agent cannot serve.
+ */
 export function absentRunDirectory(
   unserved: () => readonly string[],
   onEvent: (event: RunEvent) => void,

@@ -71,7 +71,7 @@ export interface BlockContext {
   readonly wallMs: () => number;
   /** Writes the claims of a block's durable addresses into its directory, before it opens. */
   readonly prepare?: ((block: BlockRef, directory: string) => FileError) | undefined;
-  /** Restores those claims in a closed block, before it opens again. Returns false if that fails. */
+  /** Restores the claims of a closed block's durable addresses, before it opens again. Returns false if that fails. */
   readonly restore?: ((block: BlockRef) => boolean) | undefined;
 }
 

@@ -11,7 +11,10 @@ import type { Holding } from '@hedgerow/core/estate';
 import { type DurableBinding, isVacating } from '@hedgerow/core/internal/durable';
 import type { BlockContext, BlockRef } from './blocks.ts';
 
-/** How long the claims stay after the block has closed, for a plugin whose rename had already begun. */
+/**
+ * Durable claims stay for this long after their block has closed, so that a plugin that was already claiming an address
+ * cannot get a durable one.
+ */
 const graceMs = 2_000;
 
 interface Context extends Pick<BlockContext, 'files' | 'place'> {
@@ -34,7 +37,7 @@ export class VacatedBlocks {
     return this.#closedAtMs.size > this.#vacated.size;
   }
 
-  /** True if the binding must have no claim now. */
+  /** True if the binding's block is being emptied for a leave, so that its claim must be removed and not restored. */
   has({ pool, block: prefix }: DurableBinding): boolean {
     return this.#vacated.has(prefix) && this.#isClosed({ pool, prefix });
   }

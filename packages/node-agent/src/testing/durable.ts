@@ -1,4 +1,4 @@
-/** Runs the agent's durable allocations on simulated nodes, and reports the answers to the checker of S21. */
+/** Runs the agent's durable allocations on simulated nodes, and reports the answers to the checker `durableKept`. */
 
 import {
   type DurableBinding,
@@ -86,7 +86,10 @@ function release(node: Machine, durable: DurableAddresses, binding: DurableBindi
   durable.change('unbindDurable', binding);
 }
 
-/** The operator releases the durable addresses of every fourth node that leaves, and any that no member can inherit. */
+/**
+ * True if the simulated operator releases this leaving node's durable addresses. It does so for every fourth node, and
+ * whenever no member can inherit them.
+ */
 function releasesOnLeave({ index, replica }: Machine): boolean {
   return index % 4 === 3 || !replica || !isDurableInheritable({ replica });
 }

@@ -86,7 +86,7 @@ const newStrings = [
   'releaseDurable',
 ].map(cborText);
 
-/** The CBOR-encoded names that mark the name or the inheritance of a durable address. */
+/** The CBOR encodings of the field names that show that a message carries durable names, or passes them to an heir. */
 const inheritanceStrings = ['durableName', 'durableNames', 'keepsDurable'].map(cborText);
 
 function cborText(text: string): Buffer {

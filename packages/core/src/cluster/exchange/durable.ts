@@ -21,8 +21,8 @@ export function hasRoomFor(estate: Estate, blocks: readonly Bound[]): boolean {
 }
 
 /**
- * Fits the acceptance of a transfer to the estate. Returns it without names if only the addresses fit, and undefined if
- * it must wait.
+ * Returns the change that accepts a grant, if the estate has room for it. Omits the durable names if only their
+ * addresses fit. Returns undefined if the addresses do not fit either, so that the grant must wait.
  */
 export function fitted<T extends Bound>(estate: Estate, accept: T): T | undefined {
   if (accept.durableKeys === undefined) return accept;

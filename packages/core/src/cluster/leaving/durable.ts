@@ -9,7 +9,10 @@ import { isDurableInheritable } from '../members/index.ts';
 import { blockKey, estateOf, isMarkedOffline, type NodeState, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 
-/** The limit on unacknowledged grants of such blocks. A grant takes more room in the register than its holding. */
+/**
+ * At most this many grants of blocks with durable addresses may be unacknowledged, because a grant takes more room in
+ * the register than its holding.
+ */
 const mostInFlight = 64;
 
 /** Queues the grants that are due. Call it only while no change is pending. */

@@ -8,7 +8,10 @@ import { inheritanceLevel } from '../../membership/levels.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, mayOpen, type State, type Turn } from '../state/index.ts';
 
-/** True if durable addresses can pass to an heir. Any member may become a guardian or an heir, so all need the level. */
+/**
+ * True if durable addresses can pass to an heir. Any member may become a guardian or an heir, so all members need
+ * feature level 4.
+ */
 export function isDurableInheritable({ replica }: Pick<Env, 'replica'>): boolean {
   const { admissions, registers, levels } = replica;
   if (levels === undefined) return false;
@@ -28,7 +31,8 @@ export function durableDueMs(state: State, { replica }: Env): number {
   if (durableSerial === undefined || !mayOpen(state)) return Number.POSITIVE_INFINITY;
   const { count = 0, serial = 0 } = replica.members.get(state.member)?.durable ?? {};
   if (serial >= durableSerial) return Number.POSITIVE_INFINITY;
-  // Keep the former number until the heir has accepted, because a force-forget of this node would lose the transfer.
+  // Keep announcing the former number of durable addresses until the heir has accepted them, because a force-forget of
+  // this node would lose the transfer.
   if (countIn(estateOf(state).outbox) > 0) return Number.POSITIVE_INFINITY;
   const isFirst = count === 0 && durableCount(estateOf(state)) > 0;
   if (isFirst || state.toldDurableMs === undefined) return 0;

@@ -1,4 +1,7 @@
-/** S21: follows each durable address that a caller received, through registers and outboxes, until it is released. */
+/**
+ * Checks that a durable address stays with its name until it is released (invariant S21). The checker follows each
+ * address that a caller received through registers and outboxes.
+ */
 import { addressOf } from '../../claims/agent/durableClaims.ts';
 import type { DurableBinding } from '../../estate/changes.ts';
 import { bindingsOf, countIn, durableCount, nameHashOf, namesOf } from '../../estate/durable.ts';
@@ -11,7 +14,7 @@ const invariant = 'S21';
 interface Answer extends DurableBinding {
   /** The node whose register has the binding, in a holding or in its outbox. */
   node: Machine;
-  /** The recipient, while the binding is in that outbox. */
+  /** The recipient, while the binding is in the outbox of `node`. */
   to?: string | undefined;
   /** The name, once a register has stored it. */
   name?: string | undefined;

@@ -109,7 +109,10 @@ export const wrongForget: FaultEvent = fault('wrongForget', (cluster, [pick, whi
   return `${node.name} is told that ${target.name} is gone, which lives`;
 });
 
-/** The operator releases the durable addresses of every fourth machine, and any that no member can inherit. */
+/**
+ * True if the simulated operator releases the target's durable addresses. It does so for every fourth machine, and
+ * whenever no member can inherit them.
+ */
 function releases({ replica }: Machine, target: Machine): boolean {
   return target.index % 4 === 3 || !replica || !isDurableInheritable({ replica });
 }

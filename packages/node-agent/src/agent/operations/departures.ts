@@ -81,7 +81,7 @@ export function departureMethods({ parts, guard }: Binding, tasks: LeaveCallees)
 
 /** The note that marks a `leave` in progress, so that the next start resumes it. */
 const leavingNote = 'leaving';
-/** The value of that note until this node has handed over its vote on the names of `durable=only` pools. */
+/** The note `leavingNote` has this value until the leaving node has stopped being a voter of the name log. */
 const stillVoting = 'voting';
 
 /** Records and reports the outcome of a `forget`. */
@@ -282,7 +282,7 @@ function whyNotLeaving(parts: DepartureNeeds): string {
 /** Hands over this node's vote on the names of `durable=only` pools, and then its space. */
 function handOver({ sharedNames, state, shell }: DepartureNeeds): void {
   sharedNames.leave(() => {
-    // If this write fails, the next start only repeats the first step.
+    // If this write fails, the next start only checks again that this node is no longer a voter.
     state.store.putNotes({ [leavingNote]: 'yes' });
     shell.dispatch({ type: 'leave' });
   });

@@ -248,7 +248,10 @@ function slotsOf(
   return ok(slots);
 }
 
-/** Points a slot at the requested one of a name's bindings, or else at the first. Only an heir can have several. */
+/**
+ * Selects which of a name's bindings in one pool the request refers to: the one with the requested address, or else the
+ * first. A name has several only after an inheritance.
+ */
 function withInherited({ durable }: Needs, slot: Slot): Slot {
   const all = durable.boundTo({ key: slot.key, pool: slot.pool.name });
   const chosen = all.find((each) => slot.requested.includes(addressOf(each))) ?? all[0];

@@ -35,7 +35,7 @@ export function withSharedNames({ parts }: Binding, local: DurableMethods): Dura
       const found = await find(parts, local, { allowStale: true });
       if (!found.ok) return found;
       const { allocations, stale } = found.value;
-      // Without a row to carry the mark, a stale list would pass for a current one.
+      // Only allocations have the field `stale`, so a stale list without such an allocation would look current.
       if (stale && !allocations.some((each) => each.stale))
         return refuse(
           'not-ready',

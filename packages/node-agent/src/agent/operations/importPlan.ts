@@ -50,7 +50,7 @@ export async function planImport(
     }
     const checked = checkHolderName(name);
     if (!checked.ok) return checked;
-    // A holder whose name was lost may be this name. `findObstacles` compares their hashes.
+    // An allocation whose name was lost may belong to this row's name. `findObstacles` compares the names' hashes.
     if (holder?.name)
       return refuse('taken', `${address} belongs to "${holder.name}" ${sourceOf(holder)}`);
     const held = byName.get(`${pool.name} ${name}`);

@@ -25,7 +25,7 @@ export type SharedQuery = DurableQuery & { readonly pools: readonly string[] };
 /** A query that accepts a stale answer waits this long for a quorum. */
 const staleAfterMs = 3_000;
 
-/** The codes of the name log that ordinary pools have under another name. */
+/** Maps refusal codes of the name log to the codes that ordinary pools use for the same failures. */
 const publicCodes: Readonly<Record<string, string>> = {
   'has-other': 'held',
   full: 'no-space',
@@ -90,7 +90,10 @@ function withoutRanges({ range: _, ...pool }: Pool): Pool {
   return pool;
 }
 
-/** A repeated request succeeds even if the pool has excluded its addresses since. Any other request gets the refusal. */
+/**
+ * Returns the name's allocations if it already has the requested addresses, even if the pool has excluded them since.
+ * Otherwise returns the refusal.
+ */
 async function repeatedOr(
   parts: Needs,
   { name, pools, requested = [], signal }: DurableRequest,

@@ -12,7 +12,7 @@ export interface ViewSources {
   readonly genesis: Pick<Genesis, 'founders'>;
 }
 
-/** The current view. Its cost grows with the number of members. */
+/** Collects the current members and pools for the name log. The cost grows with the number of members. */
 export function nameLogView(node: ViewSources, isLeaving: boolean): NameLogView {
   const { env, genesis } = node;
   const founders = genesis.founders.map(({ member }) => member);
@@ -39,7 +39,8 @@ function isCreatorGone(node: ViewSources, pool: string): boolean {
     prefixes.some((each) => each.pool === pool),
   );
   if (founders.length > 0) return founders.some(({ member }) => hasDeparted(member));
-  // No member requests space of such a pool, so an added one keeps its first records until their owner departs.
+  // No member requests space of a `durable=only` pool. A pool that was added after the genesis therefore keeps its
+  // first records until their owner departs.
   return [...node.env.replica.view.pieces(pool)].some(
     ({ owner, version }) => version > 1 || hasDeparted(owner),
   );

@@ -42,7 +42,10 @@ export interface StoredNode {
   readonly shelve: StoredSet['shelve'];
   readonly compact: StoredSet['compact'];
   readonly votes: CheckedVotes;
-  /** It is `noBootId` if this agent has no run directory, and so neither inspects nor changes its host. */
+  /**
+   * The machine's boot id. It is `noBootId` if this agent has no run directory, in which case the agent neither
+   * inspects nor changes its host.
+   */
   readonly bootId: string;
 }
 

@@ -26,7 +26,7 @@ interface Needs extends ViewSources {
   readonly shell: Pick<Shell, 'state'>;
 }
 
-/** What the replica triggers elsewhere. */
+/** The callbacks through which the replica reaches the rest of the agent. */
 interface Ports {
   send(to: MemberId, frame: Uint8Array): void;
   onChanges(changes: readonly NameChange[]): void;
@@ -143,7 +143,7 @@ export class SharedNames {
     for (const call of this.#calls.values()) call.end(refusalOf('stopped'));
   }
 
-  /** Call it when members or pools have changed. */
+  /** Updates what the name log knows of members and pools. Call it when either has changed. */
   refresh(): void {
     if (this.#ports === undefined || durablePools(this.#node).length === 0) return;
     this.#viewedMs = this.#node.env.nowMs;
@@ -238,7 +238,10 @@ export class SharedNames {
     if (writes.size > 0) setImmediate(() => this.#guarded(() => this.#write(writes)));
   }
 
-  /** A message dials its recipient, so a large cluster would otherwise connect every member to every other. */
+  /**
+   * True if a message to this member should be sent. Sending opens a connection, so without this filter a large cluster
+   * would connect every member to every other.
+   */
   #isWorthSending(to: MemberId): boolean {
     return this.#node.shell.state.peers.get(to)?.connected === true || this.#needed.includes(to);
   }

@@ -49,7 +49,7 @@ export interface Tasks {
     connected(member: MemberId): void;
     /** Checks again which members are reachable, because their names take precedence. */
     disconnected(): void;
-    /** Answers a question about those names. It returns undefined for any other question. */
+    /** Answers a member's question about the DNS names of containers. Returns undefined for any other question. */
     answer(question: Uint8Array, from: MemberId): Uint8Array | undefined;
   };
   readonly effects: Task;

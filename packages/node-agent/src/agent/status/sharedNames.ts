@@ -8,7 +8,7 @@ import { givesAddresses } from './readiness.ts';
 
 type Needs = Pick<Parts, 'env' | 'pools' | 'sharedNames' | 'shell'>;
 
-/** The node's state, given the reducer's, and the condition of its replica. */
+/** Returns the node's state for `status`, from the reducer's phase and the condition of the name log. */
 export function withReplica(
   parts: Needs,
   phase: Status['state'],

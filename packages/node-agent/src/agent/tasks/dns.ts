@@ -25,7 +25,10 @@ const pauseMs = { read: 350, write: 1000 };
 const refreshMs = 120_000;
 /** An update that has failed is repeated after this time. */
 const retryMs = 5000;
-/** After a start, all members count as reachable for this long, so that a shared name keeps its addresses. */
+/**
+ * After a start, all members count as reachable for this long, so that a DNS name with containers on several members
+ * keeps all its addresses.
+ */
 const connectMs = 5000;
 
 /** Creates the task of the option `dns`. With names off, it answers other members with an empty list. */

@@ -63,7 +63,10 @@ export class NameExchange {
     this.#cluster = cluster;
   }
 
-  /** Drops the names of all other members, and asks the new ones. Until a new member answers, it has its `stored` names. */
+  /**
+   * Drops the names of members that are not in `members`, and asks each new member for its names. Until it answers, the
+   * names from `stored` are served.
+   */
   setMembers(members: readonly MemberId[], stored: (member: MemberId) => NameList): void {
     for (const member of this.#sources.keys())
       if (!members.includes(member)) this.#sources.delete(member);
@@ -106,7 +109,10 @@ export class NameExchange {
     return encode({});
   }
 
-  /** Has all addresses checked again, because a list may arrive before or after the record of a grant. */
+  /**
+   * Makes the exchange check again who owns each listed address, because a member's list may arrive before or after the
+   * record of a grant.
+   */
   ownershipChanged(): void {
     for (const source of this.#sources.values()) source.owned = undefined;
     this.#cluster.onChange();

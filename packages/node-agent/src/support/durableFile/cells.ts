@@ -5,7 +5,7 @@
 import { nameOfLabel } from '../holderNames.ts';
 import { escapeInvisible } from '../text.ts';
 
-/** A spreadsheet may turn these into formulas, numbers, truth values or dates. */
+/** A spreadsheet may turn text that matches these patterns into a formula, a number, a truth value or a date. */
 const convertible = [
   /^\P{L}/u,
   /^(true|false|wahr|falsch|vrai|faux|verdadero|falso)$/i,

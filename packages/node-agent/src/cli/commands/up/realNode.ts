@@ -145,7 +145,10 @@ function archive({ run, state }: Config, directory: string): Result<unknown> {
   return damaged ? setAside(state, { ...damaged, folder: directory }) : moveState(state, directory);
 }
 
-/** The durable addresses that depend on this node. Those of `durable=only` pools do only if it is the last member. */
+/**
+ * Counts the durable addresses that this node must pass on or release when it leaves. Addresses of `durable=only` pools
+ * count only if it is the last member.
+ */
 async function durableCount(run: string): Promise<number> {
   const [all, status] = await Promise.all([
     callAgent(run, 'GET /v1/durable'),
