@@ -1,6 +1,6 @@
 // Pools with durable=only beside other features, on real agents. The tests of each group build on each other.
 
-import { rmSync, statSync } from 'node:fs';
+import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { encodeEntry, signAddition, signGiveUp, signProperties } from '@hedgerow/core/entries';
 import { NameLog } from '@hedgerow/core/internal/nameLog';
 import {
@@ -9,6 +9,7 @@ import {
   createAgent,
   type DurableEvent,
   type DurableRequest,
+  joinCluster,
   loadAuthority,
   must,
 } from '@hedgerow/node-agent';
@@ -18,7 +19,7 @@ import { generationOf } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
 import { applyFsGroup } from '../support/fsGroup.ts';
-import { createHome } from '../support/testNode.ts';
+import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -300,6 +301,41 @@ test('an heir that never received the table reissues no address', async () => {
   dropping.mockRestore();
   await forceForget(gum, 'box', [box]);
   expect(await request(gum, 'new')).toMatchObject(refused('unverified'));
+});
+
+test('a member that never synchronized is told why it cannot force-forget the founder', async () => {
+  const may = await found(cleanup, replica('may'), 'vpn=10.75.0.0/24,durable=only');
+  await add(may, 'phone');
+  const token = must(may.createToken({ role: 'operator' }));
+  must(await joinCluster({ stateDir: replica('nut').stateDir, token }));
+  await may.stop();
+  const nut = await start(cleanup, replica('nut'));
+  const { member } = may;
+  const orders = [signGiveUp(nut.network, authorityOf('may'), { member, heir: nut.member })];
+  expect(must(nut.forget(member, { unsafe: { orders } }))).toMatchObject({
+    state: 'refused',
+    message: expect.stringMatching(/never synchronized.*hedgerow init/),
+  });
+  expect(await request(nut, 'new', { waitMs: 200 })).toMatchObject(refused('not-ready'));
+});
+
+test('a replica with a damaged database rejoins, and gets the names and a vote back', async () => {
+  const rowan = await found(cleanup, replica('rowan'), 'vpn=10.76.0.0/24,durable=only');
+  await rowan.untilReady();
+  const token = must(rowan.createToken());
+  await enter(cleanup, replica('sloe'), token);
+  const old = await enter(cleanup, replica('thorn'), token);
+  await until('all vote', () => votersOf(old).length === 3);
+  const phone = await add(old, 'phone');
+  await old.stop();
+  const node = await createNode(cleanup, home, 'thorn');
+  writeFileSync(`${node.place.stateDir}/hedgerow.db`, 'damaged'.repeat(1000));
+  await node.json('rejoin', token, '--wait=50s');
+  const thorn = await start(cleanup, replica('thorn'));
+  expect(thorn.member).not.toBe(old.member);
+  await until('the new member votes', () => votersOf(rowan).includes(thorn.member));
+  expect(await lookUp(thorn, 'phone')).toEqual(phone);
+  expect(await add(thorn, 'new')).not.toEqual(phone);
 });
 
 test('a replica may change machines until it serves containers', async () => {
