@@ -1,15 +1,16 @@
 // `hedgerow up` and `down` from the Debian package, on three bare hosts behind a router that drops container addresses.
 // The tests share the hosts, in order. They run the quick start of README.md and the end of docs/getting-started.md,
-// and check the sample output of `up`, `status` and `doctor` in the docs.
+// and check the sample output of `up`, `status` and `doctor` in the docs. The last test has a host of its own.
 
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { shellWord } from '../../packages/node-agent/src/support/text.ts';
 import { openPage } from '../callers/docPage.ts';
+import { onUpHost, upFlags } from '../compat/upHost.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { run } from '../support/run.ts';
 import { createSubnets, type Subnets, shellIn } from '../support/subnets.ts';
-import { createHome } from '../support/testNode.ts';
+import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { type BareHost, createBareHost } from './bareHost.ts';
 import { builtPackage } from './builtPackage.ts';
@@ -330,5 +331,31 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     expect(await refusal(cedar, 'hedgerow down --yes')).toContain('Stop "hedgerow agent"');
     await cedar.sh(`kill ${agent}; tail --pid ${agent} -s 0.1 -f /dev/null; hedgerow down --yes`);
     expect(await cedar.sh('ip link; ip6tables-save')).not.toContain('hedgerow');
+  });
+});
+
+const oneHost = { root: true, netns: true, binaries: ['ip', 'nft', 'iptables', 'ptp'] };
+
+describe.skipIf(requires(oneHost))('hedgerow down beside a second member', { timeout }, () => {
+  it('passes on its durable addresses, and the names of a durable=only pool', async () => {
+    const { stdout, stderr } = await onUpHost(
+      hedgerow,
+      `ip netns add heir; ip link set peer0 netns heir up
+      ip -n heir link set lo up; ip -n heir address add 192.0.2.2/24 dev peer0
+      heir() { ip netns exec heir hedgerow "$@" --state /var/lib/heir --run /run/heir; }
+      token=$(heir init --pool default=10.46.0.0/16,cooldown=0s --pool vpn=10.47.0.0/24,durable=only | tail -1)
+      heir agent --routes host-gw --name heir --hold-down-probe off &>/run/heir.log &
+      heir status --wait ready >&2
+      hedgerow up ${upFlags} --routes host-gw --dns off $token >&2
+      test -n "$(ip route show root 10.46.0.0/16)"; test -z "$(ip route show root 10.47.0.0/24)"
+      for pool in default vpn; do hedgerow addr add peer --pool $pool >&2; done
+      hedgerow addr export; echo ---
+      hedgerow down ${upFlags} >&2
+      heir addr export`,
+    );
+    expect(stderr).toContain('pass 1 durable address to another node');
+    const [before, after] = stdout.split('---').map((text) => JSON.parse(text));
+    expect(before).toMatchObject(['default', 'vpn'].map((pool) => ({ name: 'peer', pool })));
+    expect(after).toEqual(before);
   });
 });

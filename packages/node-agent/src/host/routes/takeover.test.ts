@@ -1,5 +1,6 @@
 import { prefixOf } from '@hedgerow/core/address';
 import type { Fence } from '@hedgerow/core/internal/fence';
+import type { Ownership } from '@hedgerow/core/ownership';
 import { expect, it } from 'vitest';
 import { desiredState } from './desiredState.ts';
 import { testInputs } from './testKernel.ts';
@@ -32,4 +33,12 @@ it('routes what lies outside the range', () => {
 it("spares only the old network's routes in a pool that is in use", () => {
   const other = ['10.0.192.0/18', '10.0.0.0/8'];
   expect(routed([], { isOpenToAll: false }, other)).toEqual(['10.0.128.0/18']);
+});
+
+it('does not route a pool that is in the view but serves no containers', () => {
+  const pieces = (pool: string) => [
+    { prefix: pool === 'vpn' ? '10.8.0.0/24' : '10.0.128.0/17', owner: 'birch' } as Ownership,
+  ];
+  const { routes } = desiredState(testInputs({ view: { pools: ['a', 'vpn'], pieces } }));
+  expect(routes.map(({ prefix }) => prefix)).toEqual(['10.0.128.0/17']);
 });

@@ -14,11 +14,12 @@ export function isTakeover({ state, generation }: Fence): boolean {
 
 /**
  * Returns the ownership view without the addresses that the old allocator's network still routes during a migration.
+ * It has only the pools for containers, because the devices of a `durable=only` pool are not behind that pool's owner.
  */
 export function routableView(inputs: KernelInputs): KernelInputs['view'] {
-  const { view, takeovers, self } = inputs;
+  const { view, pools, takeovers, self } = inputs;
   return {
-    pools: view.pools,
+    pools: view.pools.filter((pool) => pools.some(({ name }) => name === pool)),
     pieces(pool) {
       const fence = takeovers.get(pool);
       if (fence === undefined) return view.pieces(pool);
