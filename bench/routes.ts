@@ -37,7 +37,8 @@ async function round(size: number): Promise<string> {
       (prefix) => ({ prefix, owner }) as Ownership,
     ),
   );
-  const view = { pools: ['all'], pieces: () => pieces.values() };
+  // The view lists the pieces of both families under one pool, which gives the same routes.
+  const view = { pools: ['four'], pieces: () => pieces.values() };
   const members = new Map(hosts.map((host) => [host, { nodeAddresses: [host], dial: [] }]));
   const here = {
     own: new Set<string>(),
