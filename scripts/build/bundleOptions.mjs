@@ -92,22 +92,18 @@ const loadedAtFirstUse = {
 const patches = [
   // The peer store sorts only to compare records. The first `localeCompare` of a process loads ICU's collation tables.
   [/peer-store.dist.src.utils.to-peer-pb\.js$/, 'a.localeCompare(b)', '(a > b) - (a < b)'],
-  [
-    /peer-store.dist.src.utils.dedupe-addresses\.js$/,
-    'a.multiaddr.toString().localeCompare(b.multiaddr.toString())',
-    'String(a.multiaddr) < String(b.multiaddr) ? -1 : 1',
-  ],
   // The decoder would find the end of every chunk by an exception, with its stack trace.
   [
     /utils.dist.src.length-prefixed-decoder\.js$/,
     'while (true)',
     'while (this.buffer.byteLength > 0)',
   ],
-  // The reader would likewise throw for every frame whose length takes more than one byte.
+  // The reader would likewise throw for every frame whose length takes more than one byte. An overlong length must still reach its check.
   [
     /utils.dist.src.stream-utils\.js$/,
     'lengthBuffer.append(buf);',
-    'lengthBuffer.append(buf); if (decodeLength === varint.decode && buf.get(0) > 127) continue;',
+    `lengthBuffer.append(buf);
+    if (decodeLength === varint.decode && buf.get(0) > 127 && lengthBuffer.byteLength <= maxLengthLength) continue;`,
   ],
 ];
 
