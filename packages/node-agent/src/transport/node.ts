@@ -1,12 +1,13 @@
 // Creates the libp2p node under a transport, and sets each of libp2p's limits explicitly.
 
 import type { GossipSub } from '@libp2p/gossipsub';
-import type { ConnectionGater } from '@libp2p/interface';
+import type { ConnectionGater, Logger } from '@libp2p/interface';
 import { noise } from '@libp2p/noise';
 import { createLibp2p, type Libp2p } from 'libp2p';
 import type { AgentKey } from '../identity/keys/index.ts';
 import type { GossipService } from './gossip.ts';
 import { maxPlaces } from './multiaddrs.ts';
+import { noiseCrypto } from './noiseCrypto.ts';
 import { provenKey } from './preSharedKey.ts';
 import { allowedMs } from './protocols.ts';
 import { stagedTcp } from './stagedTcp.ts';
@@ -52,13 +53,36 @@ export function createNode(options: NodeOptions, gossip: GossipService): Promise
   return createLibp2p<Services>({
     ...common(options),
     services: { gossip },
-  });
+  }).then(withoutPeerRecords);
 }
 
 /** A node without gossip, which a joining node uses to send its join request. */
 export function createVisitor(options: NodeOptions): Promise<Libp2p> {
   return createLibp2p({ ...common(options), services: {} });
 }
+
+/**
+ * Keeps libp2p from recording the addresses and protocols of peers. It would decode and encode a record for each dial
+ * and each protocol, and keep it for hours. Every dial here names its addresses, which come from the replicated set.
+ */
+function withoutPeerRecords(node: Libp2p<Services>): Libp2p<Services> {
+  node.peerStore.merge = async (id) => ({
+    id,
+    addresses: [],
+    protocols: [],
+    metadata: new Map(),
+    tags: new Map(),
+  });
+  return node;
+}
+
+/** libp2p builds several loggers for each connection and stream, although they print only if `DEBUG` is set. */
+const silent: Logger = Object.assign(() => {}, {
+  enabled: false,
+  error: () => {},
+  trace: () => {},
+  newScope: () => silent,
+});
 
 function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { start: false } {
   const { key, keys, listen, advertise, limits, onWrongKey, gater = {} } = options;
@@ -67,10 +91,11 @@ function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { st
   const maxConnections = 2 * limits.maxConnections + limits.maxVisits;
   return {
     start: false,
+    ...('DEBUG' in process.env ? {} : { logger: { forComponent: () => silent } }),
     privateKey: key.privateKey,
     addresses: { listen: [...listen], announce: [...advertise] },
     transports: [stagedTcp(maxConnections + 2 * limits.maxPending)],
-    connectionEncrypters: [noise()],
+    connectionEncrypters: [noise({ crypto: noiseCrypto })],
     streamMuxers: [watchedMuxer()],
     connectionProtector: provenKey(keys, onWrongKey),
     connectionGater: gater,

@@ -11,6 +11,9 @@ const [plain, deflated] = [0, 1];
 /** Shorter messages are not worth compressing. Bytes. */
 const leastBytes = 384;
 
+/** The frame of a longer message is not kept for reuse. */
+const maxCachedBytes = 16 * 1024;
+
 /**
  * The highest accepted compression ratio, so that a small frame cannot cost the receiver much memory and time. A
  * message that compresses better is sent uncompressed.
@@ -40,6 +43,8 @@ function detached(returned: unknown): ZlibResult {
 /** Compresses and decompresses frames with the dictionary of one cluster. */
 export class Squeezer {
   readonly #dictionary: Uint8Array;
+  /** The latest message that was compressed. A node often sends the same one to several peers in a row. */
+  #latest: { readonly bytes: Buffer; readonly frame: Uint8Array } | undefined;
 
   constructor(network: NetworkId) {
     this.#dictionary = commonWords(network);
@@ -48,6 +53,13 @@ export class Squeezer {
   /** The frame of a message. */
   squeeze(bytes: Uint8Array): Uint8Array {
     if (bytes.length < leastBytes) return framed(plain, bytes);
+    if (this.#latest?.bytes.equals(bytes)) return this.#latest.frame;
+    const frame = this.#deflate(bytes);
+    if (bytes.length <= maxCachedBytes) this.#latest = { bytes: Buffer.from(bytes), frame };
+    return frame;
+  }
+
+  #deflate(bytes: Uint8Array): Uint8Array {
     const dictionary = this.#dictionary;
     const options = { ...pace, dictionary, info: true, ...room(bytes.length) };
     const small = detached(deflateRawSync(bytes, options)).buffer;

@@ -6,6 +6,7 @@
 import { setImmediate as immediate, setTimeout as sleep } from 'node:timers/promises';
 import type { StreamMuxer, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
+import { batchWrites } from './batchedWrites.ts';
 
 /**
  * The ping interval. The peer has half of it to answer. A side that received data in the last half skips its ping, so
@@ -90,6 +91,7 @@ export function watchedMuxer(everyMs: number = askEveryMs): () => StreamMuxerFac
         };
         const timer = setInterval(ask, everyMs).unref();
         connection.addEventListener('close', () => clearInterval(timer));
+        batchWrites(muxer, connection);
         return withSeldomWindows(muxer);
       },
     };

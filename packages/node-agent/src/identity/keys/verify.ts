@@ -11,9 +11,6 @@ const cachedKeys = 4096;
 /** Length of an Ed25519 peer id in base58btc. Anything else is refused before it is decoded. */
 const memberIdLength = 52;
 
-/** SubjectPublicKeyInfo header of an Ed25519 public key (RFC 8410, section 4); the key follows. */
-const spkiHeader = Buffer.from('302a300506032b6570032100', 'hex');
-
 /** A `Verify` with a cache of its own. */
 export function createVerify(capacity: number = cachedKeys): Verify {
   const cache = new Map<MemberId, KeyObject>();
@@ -44,8 +41,9 @@ function publicKeyOf(member: MemberId): KeyObject | undefined {
   try {
     const id = peerIdFromString(member);
     if (id.type !== 'Ed25519' || id.toString() !== member) return undefined;
-    const key = Buffer.concat([spkiHeader, id.publicKey.raw]);
-    return createPublicKey({ key, format: 'der', type: 'spki' });
+    // OpenSSL imports a JWK several times faster than DER.
+    const x = Buffer.from(id.publicKey.raw).toString('base64url');
+    return createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' });
   } catch {
     return undefined;
   }
