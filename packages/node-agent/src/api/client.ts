@@ -12,9 +12,13 @@ import { version } from '../support/version.ts';
 import { apiSocketPath, importPath, streamPath } from './handle.ts';
 import type { Responses, Routes } from './operations.ts';
 
+/** The paths for which the agent may have to dial other members over a slow link, or wait for its turn to ask them. */
+const asksMembers = /^\/v1\/(cluster\/|node\/|nodes$|migrations$)/;
+
 /** How long to wait for an answer, in milliseconds. A file of durable addresses may have 65,536 rows for each pool. */
 function timeoutOf(path: string): number {
   if (path === importPath) return 3_600_000;
+  if (asksMembers.test(path)) return 60_000;
   return path === '/v1/durable/export' ? 120_000 : 10_000;
 }
 

@@ -1,22 +1,27 @@
 // What members tell each other when somebody looks.
 import { lpStream } from '@libp2p/utils';
+import { multiaddr } from '@multiformats/multiaddr';
 import { afterEach, expect, it } from 'vitest';
-import { askAbout } from './aboutExchange.ts';
+import { Exchanges } from './exchanges.ts';
 import { Gate } from './gate.ts';
 import { gossipService } from './gossip.ts';
 import { createNode, defaultLimits } from './node.ts';
+import { exchangeProtocol } from './protocols.ts';
 import {
   bytes,
   closeAll,
   closeLater,
   connect,
   keyOf,
+  network,
   type Peer,
   psk,
   started,
 } from './testPeers.ts';
 
 afterEach(closeAll);
+
+const about = exchangeProtocol(network, 'about');
 
 /** A member that tells this, if anything. */
 async function telling(n: number, told: string | undefined, admits = true): Promise<Peer> {
@@ -53,16 +58,16 @@ it('a member of a large cluster is connected in order to ask for its alarms', as
     .toEqual(bytes('no alarms'));
 });
 
-it('who asks too often gets nothing, and others go on being told', async () => {
-  const [greedy, modest] = [await started(1), await started(3)];
+it('a member that exceeds the rate limit gets no reply, and others still do', async () => {
+  const [greedy, modest] = [await bareNode(1), await started(3)];
   const well = await telling(2, 'I am well');
-  await connect(greedy, well);
+  await greedy.dial(well.transport.addresses().map((address) => multiaddr(address)));
   await connect(modest, well);
-  expect(await greedy.transport.ask(well.member)).toEqual(bytes('I am well'));
+  // A new queue for each request knows nothing of the earlier ones.
+  const ask = () => new Exchanges(greedy, network, () => 0).send('about', well.member);
+  expect(await ask()).toEqual(bytes('I am well'));
   let answers: readonly unknown[] = [];
-  while (!answers.includes(undefined)) {
-    answers = await Promise.all([1, 2, 3].map(() => greedy.transport.ask(well.member)));
-  }
+  while (!answers.includes('unreachable')) answers = await Promise.all([ask(), ask()]);
   expect(await modest.transport.ask(well.member)).toEqual(bytes('I am well'));
 });
 
@@ -81,13 +86,14 @@ async function bareNode(n: number): ReturnType<typeof createNode> {
 it('answers that came too late do not block later questions', async () => {
   const [asker, slow] = [await bareNode(5), await bareNode(6)];
   let isSlow = true;
-  await slow.handle('/about', async (stream) => {
+  await slow.handle(about, async (stream) => {
     if (!isSlow) await lpStream(stream).write(bytes('I am well'));
   });
   const connection = await asker.dial(slow.getMultiaddrs());
-  const ask = () => askAbout(asker, '/about', slow.peerId.toString());
-  expect(await Promise.all([1, 2, 3, 4].map(ask))).toEqual(Array(4).fill(undefined));
-  expect(connection.streams.filter(({ protocol }) => protocol === '/about')).toHaveLength(0);
+  const exchanges = new Exchanges(asker, network, () => 0);
+  const ask = () => exchanges.send('about', slow.peerId.toString());
+  expect(await Promise.all([1, 2, 3, 4].map(ask))).toEqual(Array(4).fill('late'));
+  expect(connection.streams.filter(({ protocol }) => protocol === about)).toHaveLength(0);
   isSlow = false;
   await expect.poll(ask, { timeout: 30_000 }).toEqual(bytes('I am well'));
 });

@@ -5,20 +5,19 @@ import type { Message } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Libp2p } from 'libp2p';
-import { askAbout } from './aboutExchange.ts';
 import { answerStreams } from './answerStreams.ts';
 import { call } from './call.ts';
 import { dialWithEachKey, remoteAddresses } from './dial.ts';
 import { directVersions } from './directVersions.ts';
 import type { Doorkeeper } from './doorkeeper.ts';
+import type { Outcome } from './exchangeQueue.ts';
+import { Exchanges } from './exchanges.ts';
 import { explainListen, levelOf, nothingToDial, refusedGossip } from './failures.ts';
 import { maxGossipBytes, startGossip } from './gossip.ts';
 import { addressesOf, parseDialAddress } from './multiaddrs.ts';
 import { NameLogStreams } from './nameLogStreams.ts';
 import type { Services } from './node.ts';
-import { tellNotice } from './notices.ts';
-import { type Exchange, exchangeProtocol, nameLogProtocol } from './protocols.ts';
-import { query } from './queryExchange.ts';
+import { type Exchange, nameLogProtocol } from './protocols.ts';
 import { Redialer } from './redial.ts';
 import { Sessions, whyDropped } from './sessions.ts';
 import { Squeezer } from './squeeze.ts';
@@ -47,6 +46,7 @@ export class Libp2pTransport implements Transport {
   readonly #squeezer: Squeezer;
   readonly #visits: Visits;
   readonly #nameLog: NameLogStreams;
+  readonly #exchanges: Exchanges;
   #publish: ReturnType<typeof startGossip> | undefined;
 
   constructor(
@@ -98,6 +98,7 @@ export class Libp2pTransport implements Transport {
     const parts = { node, redialer: this.#redialer, traffic, idleMs, maxVisits };
     const disconnect = (peer: MemberId): Promise<void> => this.disconnect(peer);
     this.#visits = new Visits({ ...parts, disconnect, ...(placesOf ? { placesOf } : {}) });
+    this.#exchanges = new Exchanges(node, network, (peer) => this.#sessions.roundTripMs(peer));
     this.#nameLog = this.#nameLogStreams(maxQueuedBytes);
   }
 
@@ -174,18 +175,16 @@ export class Libp2pTransport implements Transport {
 
   tellKeys(told: Uint8Array, to?: MemberId): void {
     const members = to === undefined ? this.connected() : [to];
-    const protocol = exchangeProtocol(this.#options.network, 'keys');
     for (const member of members) {
       // Send the keys only to members. A revoked node can connect with the old key, and must not learn the new one.
       void this.#doorkeeper.gate
         .awaits(member)
-        .then((isMember) => isMember && tellNotice(this.#node, protocol, member, told));
+        .then((isMember) => (isMember ? this.#exchanges.send('keys', member, told) : undefined));
     }
   }
 
   async orderLeave(to: MemberId, order: Uint8Array): Promise<boolean> {
-    const protocol = exchangeProtocol(this.#options.network, 'leave');
-    const isTold = await tellNotice(this.#node, protocol, to, order);
+    const isTold = replyOf(await this.#exchanges.send('leave', to, order)) !== undefined;
     // In a large cluster the member may not be connected. Dial it now, so that a retry succeeds.
     const places = isTold ? [] : this.#options.placesOf?.(to);
     if (places?.length) this.#redialer.call(to, addressesOf(to, places));
@@ -193,36 +192,31 @@ export class Libp2pTransport implements Transport {
   }
 
   ask(member: MemberId): Promise<Uint8Array | undefined> {
-    return this.#ask(member, 'about');
+    return this.#exchanges.send('about', member).then(replyOf);
   }
 
   askRoutes(member: MemberId): Promise<Uint8Array | undefined> {
-    return this.#ask(member, 'routes');
+    return this.#exchanges.send('routes', member).then(replyOf);
   }
 
-  async askAlarms(member: MemberId): Promise<Uint8Array | undefined> {
-    await this.#visits.reach(member, () => this.#sessions.isOpen(member));
-    return this.#ask(member, 'alarms');
+  askAlarms(member: MemberId): Promise<Uint8Array | undefined> {
+    return this.#dialAndAsk('alarms', member).then(replyOf);
   }
 
-  async askToLook(member: MemberId): Promise<Uint8Array | undefined> {
-    await this.#visits.reach(member, () => this.#sessions.isOpen(member));
-    return this.#ask(member, 'look', 3_000);
+  askToLook(member: MemberId): Promise<Uint8Array | undefined> {
+    return this.#dialAndAsk('look', member).then(replyOf);
   }
 
   async query(member: MemberId, question: Uint8Array): ReturnType<Transport['query']> {
-    await this.#visits.reach(member, () => this.#sessions.isOpen(member));
-    return query(
-      this.#node,
-      exchangeProtocol(this.#options.network, 'addresses'),
-      member,
-      question,
-    );
+    const outcome = await this.#dialAndAsk('addresses', member, question);
+    return outcome === 'late' ? 'unreachable' : outcome;
   }
 
-  #ask(member: MemberId, exchange: Exchange, workMs = 0): Promise<Uint8Array | undefined> {
-    const protocol = exchangeProtocol(this.#options.network, exchange);
-    return askAbout(this.#node, protocol, member, this.#sessions.roundTripMs(member), workMs);
+  #dialAndAsk(exchange: Exchange, member: MemberId, request?: Uint8Array): Promise<Outcome> {
+    return this.#visits.keepOpen(member, async () => {
+      await this.#visits.reach(member, () => this.#sessions.isOpen(member));
+      return this.#exchanges.send(exchange, member, request);
+    });
   }
 
   async dial(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>> {
@@ -307,4 +301,8 @@ export class Libp2pTransport implements Transport {
     this.#redialer.addBootstrap(address, member, isFallback);
     return ok(address);
   }
+}
+
+function replyOf(outcome: Outcome): Uint8Array | undefined {
+  return typeof outcome === 'string' ? undefined : outcome;
 }

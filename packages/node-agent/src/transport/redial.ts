@@ -220,6 +220,12 @@ export class Redialer {
     return this.#members.has(member);
   }
 
+  /** True if the member is a target, and no dial to it has failed since it was last connected. */
+  isConnecting(member: MemberId): boolean {
+    const target = this.#members.get(member) ?? this.#called.of(member);
+    return this.#running && target?.failures === 0;
+  }
+
   /** Dials this address once, now, in the same way as a bootstrap address. */
   attempt(address: string): Promise<Dialled> {
     const target = this.#bootstrap.get(address) ?? newTarget(undefined, [address], 0);

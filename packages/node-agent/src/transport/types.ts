@@ -205,7 +205,7 @@ export interface Transport {
   ask(member: MemberId): Promise<Uint8Array | undefined>;
   /** Like `ask`, for a member's mode of `routes`. */
   askRoutes(member: MemberId): Promise<Uint8Array | undefined>;
-  /** Like `ask`, for a member's alarms. In a large cluster it connects first, which may take three more seconds. */
+  /** Like `ask`, for a member's alarms. It dials the member first if necessary. */
   askAlarms(member: MemberId): Promise<Uint8Array | undefined>;
   /** Like `askAlarms`, but has the member inspect its containers again, which may take another three seconds. */
   askToLook(member: MemberId): Promise<Uint8Array | undefined>;

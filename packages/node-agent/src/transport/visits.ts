@@ -63,13 +63,15 @@ export class Calls {
 
 /** A connection idle for this long may be closed to make room. A later answer opens its own connection. Milliseconds. */
 const answerMs = 1_000;
-/** How long `reach` waits for a connection, and how often it checks. Milliseconds. */
-const [reachMs, checkMs] = [3_000, 50];
+/** The longest wait of `reach`. On the slowest link, it covers one dial that waits for a free slot behind another. */
+const reachMs = 2 * patienceMs;
+/** How long `reach` waits for retries of a failed on-demand dial, and how often it checks. Milliseconds. */
+const [retriesMs, checkMs] = [3_000, 50];
 
 /** The dependencies of `Visits`. */
 interface VisitOptions extends Pick<TransportOptions, 'placesOf'> {
-  readonly node: Pick<Libp2p, 'getConnections' | 'peerStore'>;
-  readonly redialer: Pick<Redialer, 'call' | 'keeps'>;
+  readonly node: Pick<Libp2p, 'getConnections'>;
+  readonly redialer: Pick<Redialer, 'call' | 'keeps' | 'isConnecting'>;
   readonly traffic: Traffic;
   readonly idleMs: number;
   readonly maxVisits: number;
@@ -81,7 +83,9 @@ export class Visits {
   readonly #options: VisitOptions;
   readonly #calls = new Calls();
   readonly #ending = new Set<MemberId>();
-  #timers: readonly NodeJS.Timeout[] = [];
+  /** One entry for each query in progress. */
+  readonly #queries = new Set<{ readonly member: MemberId }>();
+  #timer: NodeJS.Timeout | undefined;
 
   constructor(options: VisitOptions) {
     this.#options = options;
@@ -89,15 +93,11 @@ export class Visits {
 
   start(): void {
     const { idleMs } = this.#options;
-    this.#timers = [
-      setInterval(() => this.#closeIdle(), idleMs / 4).unref(),
-      // Ignore a failure, because the next interval tries again.
-      setInterval(() => this.#dropPast().catch(() => {}), 10 * idleMs).unref(),
-    ];
+    this.#timer = setInterval(() => this.#closeIdle(), idleMs / 4).unref();
   }
 
   stop(): void {
-    for (const timer of this.#timers) clearInterval(timer);
+    clearInterval(this.#timer);
   }
 
   /** Queues the message and dials its recipient. False if the member has no known address or the queue is full. */
@@ -108,13 +108,27 @@ export class Visits {
     return true;
   }
 
-  /** Opens an on-demand connection without a message, and waits up to `reachMs` until `isOpen`. */
+  /** Dials a member if necessary, and waits until `isOpen` or until the dial has failed. */
   async reach(member: MemberId, isOpen: () => boolean): Promise<void> {
-    const places = this.#options.placesOf?.(member);
-    if (isOpen() || !places?.length) return;
-    this.#options.redialer.call(member, addressesOf(member, places));
-    const deadlineMs = performance.now() + reachMs;
-    while (!isOpen() && performance.now() < deadlineMs) await sleep(checkMs);
+    const { placesOf, redialer } = this.#options;
+    const beganMs = performance.now();
+    while (!isOpen() || this.#ending.has(member)) {
+      const places = placesOf?.(member) ?? [];
+      if (places.length === 0 && !redialer.keeps(member)) return;
+      // Repeat the call, because the redialer drops a target that has waited long for a slot.
+      redialer.call(member, addressesOf(member, places));
+      const afterFailureMs = places.length > 0 ? retriesMs : 0;
+      const limitMs = redialer.isConnecting(member) ? reachMs : afterFailureMs;
+      if (performance.now() - beganMs >= limitMs) return;
+      await sleep(checkMs);
+    }
+  }
+
+  /** Runs a query, during which the connection to the member does not count as idle. */
+  keepOpen<T>(member: MemberId, query: () => Promise<T>): Promise<T> {
+    const entry = { member };
+    this.#queries.add(entry);
+    return query().finally(() => this.#queries.delete(entry));
   }
 
   /** Removes and returns the queued messages of a member that has connected. */
@@ -127,12 +141,12 @@ export class Visits {
    * thousand members, each that has answered makes room for the next.
    */
   makeRoom(): boolean {
-    const { traffic, maxVisits } = this.#options;
+    const { maxVisits } = this.#options;
     const visited = this.#visited();
     if (visited.length < maxVisits) return true;
     // A connection without any traffic yet has just opened, so it does not count as idle.
     const quiet = visited
-      .map((peer) => traffic.idleMs(peer))
+      .map((peer) => this.#idleMs(peer))
       .map((ms) => (Number.isFinite(ms) ? ms : 0));
     const longest = Math.max(...quiet);
     if (longest >= answerMs) this.#end(visited[quiet.indexOf(longest)] as MemberId);
@@ -148,24 +162,18 @@ export class Visits {
     );
   }
 
+  #idleMs(peer: MemberId): number {
+    const isQueried = [...this.#queries].some(({ member }) => member === peer);
+    return isQueried ? 0 : this.#options.traffic.idleMs(peer);
+  }
+
   #closeIdle(): void {
-    const { traffic, idleMs } = this.#options;
-    for (const peer of this.#visited()) if (traffic.idleMs(peer) >= idleMs) this.#end(peer);
+    const { idleMs } = this.#options;
+    for (const peer of this.#visited()) if (this.#idleMs(peer) >= idleMs) this.#end(peer);
   }
 
   #end(peer: MemberId): void {
     this.#ending.add(peer);
     void this.#options.disconnect(peer).finally(() => this.#ending.delete(peer));
-  }
-
-  /**
-   * Removes unconnected peers from libp2p's peer store, which would keep them all. The replicated set has the members'
-   * addresses.
-   */
-  async #dropPast(): Promise<void> {
-    const { node } = this.#options;
-    for (const { id } of await node.peerStore.all()) {
-      if (node.getConnections(id).length === 0) await node.peerStore.delete(id);
-    }
   }
 }

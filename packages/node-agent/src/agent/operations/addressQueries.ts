@@ -116,15 +116,20 @@ export function decode<T>(schema: z.ZodType<T>, bytes: Uint8Array | undefined): 
   }
 }
 
+/** True if the member is connected, is dialled on demand, or is being dialled without a failure so far. */
+function mayAnswer(parts: QueryNeeds, member: MemberId): boolean {
+  if (parts.shell.state.peers.get(member)?.connected || isApart(parts, member)) return true;
+  return parts.transport.dials().some((dial) => dial.member === member && dial.failures === 0);
+}
+
 /** The reply of a member, which may be this node, or why there is none. */
 export async function askMember<Type extends keyof Replies>(
   parts: QueryNeeds,
   member: MemberId,
   question: Question & { type: Type },
 ): Promise<Replies[Type] | MissingMember['reason']> {
-  const { member: self, peers } = parts.shell.state;
-  if (member !== self && !peers.get(member)?.connected && !isApart(parts, member))
-    return 'unreachable';
+  const self = parts.shell.state.member;
+  if (member !== self && !mayAnswer(parts, member)) return 'unreachable';
   const bytes = encode(question);
   const reply = await (member === self
     ? answerQuery(parts, bytes)

@@ -1,0 +1,90 @@
+// The requesting side of notices and queries. Each exchange waits in its protocol's queue, and then uses one stream.
+import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
+import type { Stream } from '@libp2p/interface';
+import { peerIdFromString } from '@libp2p/peer-id';
+import { lpStream } from '@libp2p/utils';
+import type { Libp2p } from 'libp2p';
+import { type ExchangeLimits, ExchangeQueue, type Outcome } from './exchangeQueue.ts';
+import { allowedMs, type Exchange, exchangeProtocol } from './protocols.ts';
+
+/** The limits of one kind of exchange. */
+interface Rules extends ExchangeLimits {
+  /** The time limit from the opening of the stream. The requester adds two round trips. */
+  readonly timeoutMs: number;
+  /** Absent if the exchange has no reply. */
+  readonly maxReplyBytes?: number;
+}
+
+/** The limits of a notice, which has no reply. */
+export const noticeRules: Rules = { streams: 32, timeoutMs: allowedMs(2) };
+
+/** The limits of a status query, which has no request. */
+export const aboutRules: Rules = {
+  streams: 4,
+  rate: { points: 100, duration: 10 },
+  timeoutMs: 1000,
+  maxReplyBytes: 64 * 1024,
+};
+
+/** The limits of a query about addresses or names. */
+export const queryRules: Rules = {
+  streams: 16,
+  rate: { points: 300, duration: 10 },
+  timeoutMs: 6000,
+  maxReplyBytes: 256 * 1024,
+};
+
+const rules: Record<Exchange, Rules> = {
+  keys: noticeRules,
+  leave: noticeRules,
+  about: aboutRules,
+  alarms: aboutRules,
+  routes: aboutRules,
+  // The member first inspects its containers.
+  look: { ...aboutRules, timeoutMs: 4000 },
+  addresses: queryRules,
+};
+
+/** Sends notices and queries to connected members. */
+export class Exchanges {
+  readonly #node: Libp2p;
+  readonly #network: NetworkId;
+  readonly #roundTripMs: (member: MemberId) => number;
+  readonly #queues = new Map<Exchange, ExchangeQueue>();
+
+  constructor(node: Libp2p, network: NetworkId, roundTripMs: (member: MemberId) => number) {
+    this.#node = node;
+    this.#network = network;
+    this.#roundTripMs = roundTripMs;
+  }
+
+  /** Resolves to the reply, which is empty for a notice. Never rejects. */
+  async send(exchange: Exchange, member: MemberId, request?: Uint8Array): Promise<Outcome> {
+    const queue =
+      this.#queues.get(exchange) ??
+      new ExchangeQueue(rules[exchange], (to, bytes) => this.#perform(exchange, to, bytes));
+    this.#queues.set(exchange, queue);
+    return queue.send(member, request);
+  }
+
+  async #perform(exchange: Exchange, member: MemberId, request: Uint8Array): Promise<Outcome> {
+    const { timeoutMs, maxReplyBytes = 0 } = rules[exchange];
+    const signal = AbortSignal.timeout(timeoutMs + 2 * this.#roundTripMs(member));
+    let stream: Stream | undefined;
+    try {
+      const [connection] = this.#node.getConnections(peerIdFromString(member));
+      if (connection === undefined) return 'unreachable';
+      stream = await connection.newStream(exchangeProtocol(this.#network, exchange), { signal });
+      const frames = lpStream(stream, { maxDataLength: maxReplyBytes });
+      if (request.length > 0) await frames.write(request, { signal });
+      const reply = maxReplyBytes > 0 ? await frames.read({ signal }) : new Uint8Array();
+      await stream.close({ signal });
+      return reply.subarray();
+    } catch (error) {
+      // A stream that stays open counts toward the limit, so a few slow replies would block all later requests.
+      stream?.abort(error as Error);
+      if ((error as Error).name === 'UnsupportedProtocolError') return 'too-old';
+      return signal.aborted ? 'late' : 'unreachable';
+    }
+  }
+}
