@@ -26,8 +26,9 @@ export async function start(node: TestNode): Promise<Started> {
   const log = (): string => readFileSync(node.place.logFile, { encoding: 'utf8', flag: 'a+' });
   const before = log().length;
   const agent = node.start();
-  for (let waitedMs = 0; waitedMs < 300_000; waitedMs += 20) {
-    await sleep(20);
+  const beganMs = performance.now();
+  for (let waitedMs = 0; waitedMs < 300_000; waitedMs = performance.now() - beganMs) {
+    await sleep(Math.max(20, waitedMs / 50));
     const [line] = /^.*"ready to allocate addresses"}$/m.exec(log().slice(before)) ?? [];
     if (line === undefined) continue;
     const { afterMs, messages } = JSON.parse(line);

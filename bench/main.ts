@@ -78,7 +78,11 @@ const parts: Readonly<Record<string, Part>> = {
   page: { file: 'liveMap.ts', what: 'the agent with its live map open in Chromium: four minutes' },
   weight: {
     file: 'weight.ts',
-    what: 'start-up CPU and idle cost beside 0.1.2: four minutes',
+    what: 'start-up CPU and idle cost beside 0.2.0: four minutes',
+  },
+  scale: {
+    file: 'scale.ts',
+    what: '15 and 150 agents, replaced and restarted, in 20 GB: ten minutes',
   },
   floor: { file: 'floor.ts', what: "the share of Hedgerow's own code in a start: two minutes" },
   bytes: { file: 'bytes.ts', what: 'bytes of a register: seconds' },
@@ -108,7 +112,8 @@ Options of simulator: --seeds 15
 Options of dns: --runs 10, --idle 600
 Options of repair: --runs 5, --idle 600
 Options of docker: --runs 300
-Options of weight: --runs 9, --nodes 20, --idle 120
+Options of weight: --runs 9, --nodes 20, --idle 60
+Options of scale: --nodes 15,150, --idle 60, --logs DIRECTORY (keeps the agents' logs)
 Options of page: --nodes 5, --seconds 20`;
 
 const args = process.argv.slice(2);

@@ -1,16 +1,15 @@
-// What the agent and the command line cost beside release 0.1.2. Both builds are measured in turns, so that load affects them alike.
-//   npm run bench -- --only weight [--runs 9] [--nodes 20] [--idle 120] [--write]
+// What the agent and the command line cost beside release 0.2.0. Both builds are measured in turns, so that load affects them alike.
+//   npm run bench -- --only weight [--runs 9] [--nodes 20] [--idle 60] [--write]
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { askSocket } from '../tests/support/agentProcess.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { usageOf } from '../tests/support/processUsage.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../tests/support/testNode.ts';
 import { start } from './agents.ts';
+import { idleCostOfAgents, settle } from './idle.ts';
 import { circumstances, createSection, machine, median, progress } from './page.ts';
 import { buildOfVersion } from './releases.ts';
 
@@ -18,14 +17,13 @@ const { values } = parseArgs({
   options: {
     runs: { type: 'string', default: '9' },
     nodes: { type: 'string', default: '20' },
-    idle: { type: 'string', default: '120' },
+    idle: { type: 'string', default: '60' },
     write: { type: 'boolean', default: false },
   },
 });
-const release = '0.1.2';
+const release = '0.2.0';
 const patienceMs = 120_000;
-/** Idle CPU is measured at the end of the wait, after the agents have collected their garbage. */
-const idleSeconds = Number(values.idle) / 4;
+const idleSeconds = Number(values.idle);
 const cleanup = createCleanup();
 
 /** A program, the founder of its cluster, and the samples of each row. */
@@ -113,14 +111,13 @@ async function addAgent({ program, founder, token, pids }: Build, home: string):
   pids.push((await start(node)).agent.pid);
 }
 
-/** Measures an agent whose cluster has just become ready. */
-async function measureMember({ samples }: Build, pid: number): Promise<void> {
-  samples.cluster.push(cpuOfProcess(pid));
-  await sleep((Number(values.idle) - idleSeconds) * 1000);
-  const beforeMs = cpuOfProcess(pid);
-  await sleep(idleSeconds * 1000);
-  samples.idle.push(((cpuOfProcess(pid) - beforeMs) * 60) / idleSeconds);
-  samples.resident.push(usageOf(pid).residentMb);
+/** Measures a cluster that has just become ready. */
+async function measureCluster({ samples, pids }: Build): Promise<void> {
+  samples.cluster.push(...pids.map(cpuOfProcess));
+  await settle(idleSeconds);
+  const { cpuMsPerMinute, residentMb } = await idleCostOfAgents(pids, idleSeconds);
+  samples.idle.push(cpuMsPerMinute);
+  samples.resident.push(residentMb);
 }
 
 const section = createSection('Start-up and memory');
@@ -139,10 +136,10 @@ try {
     if (run === 0)
       for (const { samples } of builds) for (const each of Object.values(samples)) each.length = 0;
   }
-  progress(`two clusters of ${values.nodes}, then ${values.idle} s without work`);
+  progress(`two clusters of ${values.nodes}, then their idle cost`);
   while (today.pids.length < Number(values.nodes))
     await Promise.all(builds.map((build) => addAgent(build, home)));
-  await Promise.all(builds.flatMap((build) => build.pids.map((pid) => measureMember(build, pid))));
+  await Promise.all(builds.map(measureCluster));
   const row = (label: string, key: keyof Build['samples']): string => {
     const [before, now] = [median(old.samples[key]), median(today.samples[key])];
     return `| ${label} | ${now.toFixed(0)} | ${before.toFixed(0)} | ${(now / before).toFixed(2)} |`;
@@ -150,7 +147,7 @@ try {
   section.print(`\`npm run bench -- --only weight\` runs this build and ${release} in turns. CPU is user and system time, as the median of ${values.runs} runs
 after one that fills the [code cache](../docs/explanation/decisions/startUp.md). An empty Node script takes ${median(empty).toFixed(0)} ms.
 A start is that of a one-node cluster. The two larger clusters grow side by side, one agent at a time, and their
-figures are medians over the agents. Memory is read ${values.idle} s after the last agent joined, and idle CPU in the ${idleSeconds} s before that.
+figures are medians over the agents.
 
 Machine: ${machine(home)};
 ${conditions}.

@@ -1,0 +1,92 @@
+// A large cluster of real agents beside a small one: each forms, has a third replaced, and has a third restarted at once.
+//   npm run bench -- --only scale [--nodes 15,150] [--idle 60] [--logs DIRECTORY] [--write]
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { createCleanup } from '../tests/support/cleanup.ts';
+import { atOnce } from './agents.ts';
+import { idleCostOfAgents, settle } from './idle.ts';
+import { circumstances, createSection, machine, progress } from './page.ts';
+import { addressesPerRound, Fleet } from './scale/fleet.ts';
+import { table } from './tables.ts';
+
+const { values } = parseArgs({
+  options: {
+    nodes: { type: 'string', default: '15,150' },
+    idle: { type: 'string', default: '60' },
+    logs: { type: 'string' },
+    write: { type: 'boolean', default: false },
+  },
+});
+const idleSeconds = Number(values.idle);
+
+/** A cluster, and its figures by row. */
+interface Subject {
+  readonly size: number;
+  readonly fleet: Fleet;
+  readonly figures: Map<string, number>;
+}
+
+function record({ size, figures }: Subject, label: string, value: number): void {
+  figures.set(label, value);
+  progress(`${size} agents, ${label}: ${value.toFixed(0)}`);
+}
+
+async function measureStep(
+  subject: Subject,
+  name: string,
+  step: () => Promise<void>,
+): Promise<void> {
+  const { fleet, size } = subject;
+  const [beganMs, cpuMs] = [performance.now(), fleet.cpuMs()];
+  await step();
+  await fleet.allocateEverywhere();
+  record(subject, `${name}: until all allocate, s`, (performance.now() - beganMs) / 1000);
+  record(subject, `${name}: CPU per agent, ms`, (fleet.cpuMs() - cpuMs) / size);
+}
+
+async function measureIdle(subject: Subject): Promise<void> {
+  const { fleet } = subject;
+  await settle(idleSeconds);
+  const { cpuMsPerMinute, residentMb } = await idleCostOfAgents(fleet.pids(), idleSeconds);
+  record(subject, 'idle agent, CPU in ms per minute', cpuMsPerMinute);
+  record(subject, 'idle agent, resident MB', residentMb);
+  record(subject, 'addresses in use, all distinct', fleet.addressCount());
+}
+
+const conditions = circumstances();
+const cleanup = createCleanup();
+const subjects = values.nodes
+  .split(',')
+  .map((size): Subject => ({ size: Number(size), fleet: new Fleet(cleanup), figures: new Map() }));
+try {
+  for (const subject of subjects) {
+    const { fleet, size } = subject;
+    await measureStep(subject, 'forming', () => fleet.form(size));
+    await measureStep(subject, 'a third replaced', () => fleet.replaceThird());
+    await measureStep(subject, 'a third restarted', () => fleet.restartThird());
+  }
+  await Promise.all(subjects.map(measureIdle));
+} finally {
+  if (values.logs !== undefined)
+    for (const { fleet, size } of subjects) fleet.copyLogs(join(values.logs, `${size}`));
+  await cleanup.run();
+}
+
+const rows = [...(subjects[0]?.figures.keys() ?? [])].map((label) => {
+  const cells = subjects.map(({ figures }) => figures.get(label) ?? Number.NaN);
+  const ratio = Number(cells.at(-1)) / Number(cells[0]);
+  return [label, ...cells.map((cell) => cell.toFixed(0)), ratio.toFixed(2)];
+});
+const section = createSection('Replacements and restarts by cluster size');
+section.print(`\`npm run bench -- --only scale\` runs real agents on loopback, with a cooldown of 1 s and otherwise default timers. They join ${atOnce} at a time. Then a third are replaced: one in twenty
+of those is killed and removed with \`forget --now\`, and the others leave. Then another third are killed and started again at once.
+A step ends when every agent is ready and has allocated ${addressesPerRound} more addresses, which is one block. A duplicate address fails the run.
+All agents share the machine's CPUs, so elapsed times grow with their number. CPU is the mean over the agents, and includes their idle work during the step.
+The idle figures of both clusters are taken together, after the last step.
+
+Machine: ${machine(tmpdir())};
+${conditions}.
+
+${table(['<', ...subjects.map(({ size }) => `${size} agents`), 'ratio'], rows)}`);
+if (values.write) section.write();
