@@ -30,7 +30,7 @@ export async function compile({ qjsc, cc, include, library, isMusl }, bundle, ou
   const words = ['-e', '-m', '-s', ...without, '-o', source, basename(bundle)];
   await quiet(qjsc, words, { cwd: dirname(bundle) });
   tune(source);
-  const own = ['addresses.c', 'allocator.c', 'events.c', 'freeze.c', 'system.c'];
+  const own = ['addresses.c', 'allocator.c', 'events.c', 'freeze.c', 'prefault.c', 'system.c'];
   const sources = own.map((name) => fileURLToPath(new URL(name, import.meta.url)));
   // Without -fno-builtin the compiler makes calloc of malloc and memset, also inside calloc.
   const flags = ['-O2', '-fno-builtin', '-static', '-s', '-Wl,--gc-sections', '-I', include];

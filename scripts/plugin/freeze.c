@@ -19,29 +19,27 @@
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "quickjs-libc.h"
 
-#ifndef MADV_POPULATE_READ
-#define MADV_POPULATE_READ 22
-#define MADV_POPULATE_WRITE 23
-#endif
-
 /** Set in the picture. */
 static JSContext *frozen;
-/** What of the first chunk is in use in the picture. */
-static struct {
-  char *start, *end;
-} used;
+
+/** Calls a global function of the program, if it has one of that name. */
+static void call(JSContext *context, const char *name) {
+  JS_UpdateStackTop(JS_GetRuntime(context));
+  JSValue function = JS_GetPropertyStr(context, JS_GetGlobalObject(context), name);
+  if (!JS_IsFunction(context, function)) return;
+  if (!JS_IsException(JS_Call(context, function, JS_UNDEFINED, 0, 0))) return;
+  js_std_dump_error(context);
+  exit(1);
+}
 
 /** Calls the global function `run`, which ends the process. */
 static void run(JSContext *context) {
-  JS_UpdateStackTop(JS_GetRuntime(context));
-  JSValue global = JS_GetGlobalObject(context);
-  JSValue function = JS_GetPropertyStr(context, global, "run");
-  JS_Call(context, function, JS_UNDEFINED, 0, 0);
-  js_std_dump_error(context);
+  call(context, "run");
   exit(1);
 }
 
@@ -49,18 +47,6 @@ extern const Elf64_Ehdr __ehdr_start;
 
 static const Elf64_Phdr *segments(void) {
   return (const void *)((const char *)&__ehdr_start + __ehdr_start.e_phoff);
-}
-
-/**
- * Asks for the pages that a call touches all at once: one by one, their faults take a fifth of its time.
- * A kernel before 5.14 refuses, which costs only that.
- */
-static void populate(void) {
-  madvise(used.start, used.end - used.start, MADV_POPULATE_WRITE);
-  const Elf64_Phdr *header = segments();
-  for (int at = 0; at < __ehdr_start.e_phnum; at++, header++)
-    if (header->p_type == PT_LOAD && !(header->p_flags & PF_W))
-      madvise((void *)header->p_vaddr, header->p_memsz, MADV_POPULATE_READ);
 }
 
 /** The `main` that qjsc generated. It ends by calling `freeze`. */
@@ -93,7 +79,13 @@ int main(int count, char **words) {
 #define STACK_ADDRESS ((void *)0x20000000)
 #define STACK_SIZE ((size_t)4 * 1024 * 1024)
 
-int leave_first_chunk(char **start, char **end);
+int fits_first_chunk(char **start, char **end);
+
+/** See prefault.c. */
+void record_written_pages(char *start, char *end, void (*rehearse)(void));
+void prefault_written_pages(void);
+
+static void rehearse(void) { call(frozen, "rehearsal"); }
 
 /** The file that receives the picture. Set only while the build loads the program. */
 static const char *picture;
@@ -105,6 +97,9 @@ int gettimeofday(struct timeval *restrict time, void *restrict zone) {
   *time = (struct timeval){0};
   return 0;
 }
+
+/** A call reads the clock only a few times, so system calls cost less than the page faults of the vDSO. */
+int clock_gettime(clockid_t clock, struct timespec *time) { return syscall(SYS_clock_gettime, clock, time); }
 
 /** Appends the writable memory to a file. */
 static void append_memory(const char *path) {
@@ -125,11 +120,13 @@ static void append_memory(const char *path) {
 void freeze(JSContext *context) {
   const char *path = picture;
   if (!path) run(context);
-  if (!leave_first_chunk(&used.start, &used.end)) {
+  char *start, *end;
+  if (!fits_first_chunk(&start, &end)) {
     fputs("the loaded program does not fit into FIRST_CHUNK of allocator.c: make that larger\n", stderr);
     exit(1);
   }
   frozen = context;
+  record_written_pages(start, end, rehearse);
   picture = 0;
   append_memory(path);
   exit(0);
@@ -155,7 +152,7 @@ int main(int count, char **words) {
   if (is_watching(count, words)) return watch_kernel();
   if (is_listing(count, words)) return list_namespaces(count, words);
   if (frozen) {
-    populate();
+    prefault_written_pages();
     run(frozen);
   }
   if (count != 3 || strcmp(words[1], "--freeze") != 0) return load(count, words);

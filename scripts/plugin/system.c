@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -111,9 +112,48 @@ static JSValue append(JSContext *context, JSValueConst self, int count, JSValueC
   return JS_UNDEFINED;
 }
 
+/** Returns at most so many bytes of a file as a string, or errno. It reads to the end, because files in /proc have no size. */
+static JSValue read_text(JSContext *context, JSValueConst self, int count, JSValueConst *args) {
+  uint32_t max_bytes;
+  if (JS_ToUint32(context, &max_bytes, args[1])) return JS_EXCEPTION;
+  const char *path = JS_ToCString(context, args[0]);
+  if (!path) return JS_EXCEPTION;
+  int fd = open(path, O_RDONLY | O_NONBLOCK), error = fd < 0 ? errno : 0;
+  JS_FreeCString(context, path);
+  char *text = 0;
+  size_t length = 0;
+  while (!error && length < max_bytes) {
+    size_t room = length < 512 ? 1024 : 2 * length;
+    if (room > max_bytes) room = max_bytes;
+    char *grown = realloc(text, room);
+    if (grown) text = grown;
+    ssize_t got = grown ? read(fd, text + length, room - length) : -1;
+    if (got < 0) error = errno;
+    if (got <= 0) break;
+    length += got;
+  }
+  if (fd >= 0) close(fd);
+  JSValue result = error ? JS_NewInt32(context, error) : JS_NewStringLen(context, text ? text : "", length);
+  free(text);
+  return result;
+}
+
+/** Returns 32 random hex digits. */
+static JSValue random_id(JSContext *context, JSValueConst self, int count, JSValueConst *args) {
+  char id[32];
+  int fd = open("/dev/urandom", O_RDONLY);
+  int is_read = fd >= 0 && read(fd, id, sizeof id) == sizeof id;
+  if (fd >= 0) close(fd);
+  if (!is_read) return JS_ThrowInternalError(context, "cannot read /dev/urandom");
+  for (size_t at = 0; at < sizeof id; at++) id[at] = "0123456789abcdef"[id[at] & 15];
+  return JS_NewStringLen(context, id, sizeof id);
+}
+
 static const JSCFunctionListEntry functions[] = {
     JS_CFUNC_DEF("append", 4, append),
     JS_CFUNC_DEF("lstat", 1, stat_link),
+    JS_CFUNC_DEF("readText", 2, read_text),
+    JS_CFUNC_DEF("randomId", 0, random_id),
     JS_CFUNC_DEF("openFifo", 1, open_fifo),
     JS_CFUNC_DEF("awaitInput", 2, await_input),
     JS_CFUNC_DEF("isListening", 1, is_listening),

@@ -28,6 +28,8 @@ export interface Port extends Host {
   sleepMs(ms: number): void;
   /** Creates a ticket, or returns undefined if that fails. Without one, an ADD polls for a new block. */
   openTicket?(path: string): PortTicket | undefined;
+  /** Reads a short file of the host, and follows symlinks. Returns an empty string if that fails. */
+  readText?(path: string): string;
   /** 32 fresh random hex digits. */
   randomId(): string;
 }

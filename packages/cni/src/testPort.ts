@@ -130,6 +130,10 @@ function callOn(node: TestNode, env: Readonly<Record<string, string>>, input: un
       node.clock.passedMs += ms;
       node.onSleep();
     },
+    readText(path) {
+      const read = node.files.readText(path, maxNotesBytes);
+      return typeof read === 'string' ? '' : read.text;
+    },
     randomId: () => (claims++).toString(16).padStart(32, '0'),
     uid: () => 0,
     bootId: () => testBootId,

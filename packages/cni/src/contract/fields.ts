@@ -55,7 +55,7 @@ export function readText(value: unknown, field: string): CniResult<string | unde
 
 /** Normalizes a key, so that `range_start`, `rangeStart` and `RangeStart` are equal. */
 export function plain(key: string): string {
-  return key.toLowerCase().replaceAll(/[-_]/g, '');
+  return key.toLowerCase().replaceAll('-', '').replaceAll('_', '');
 }
 
 /** True if the strings are equal or differ by one typo: a missing, extra, wrong or transposed letter. */

@@ -19,6 +19,7 @@ import {
 import { checkIpamKeys } from './ipamKeys.ts';
 import { readPoolList } from './podPools.ts';
 import { withRouting } from './routing.ts';
+import { withHostDomains } from './searchDomains.ts';
 import { type Link, readLinks } from './subnets.ts';
 
 const maxWaitMs = 120_000;
@@ -82,7 +83,7 @@ export function readIpam(port: Port, config: JsonObject): CniResult<IpamConfig> 
     ...extras.value,
     pools: pools.value,
     routes: routes.value,
-    dns: dns.value,
+    dns: withHostDomains(port, dns.value),
     gateway: gateway.value,
     waitMs: Number(waitMs),
     isDefaultWait: (ipam.value.waitMs ?? null) === null,

@@ -6,7 +6,7 @@ import { ok } from '@hedgerow/core';
 import { type CniResult, cniError } from './errors.ts';
 import { isObject, isSlip, type JsonObject, plain, readObject } from './fields.ts';
 
-const ours = [
+const ours: readonly string[] = [
   'type',
   'pools',
   'poolsByNamespace',
@@ -22,7 +22,7 @@ const ours = [
   'waitMs',
   'notReadyWhenFull',
   'runDir',
-] as const;
+];
 
 const poolsInstead = 'addresses come from the pools in `ipam.pools`';
 const requestInstead = 'request an address with the `ips` capability or `args.cni.ips`';
@@ -72,7 +72,7 @@ export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
       poolsInstead,
     );
   for (const key of Object.keys(ipam.value)) {
-    if (ours.some((known) => known === key)) continue;
+    if (ours.includes(key)) continue;
     const near = ours.find((known) => isSlip(plain(key), plain(known)));
     const other = others.find(([keys]) => keys.test(plain(key)));
     const instead =

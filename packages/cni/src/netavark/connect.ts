@@ -1,8 +1,9 @@
 /** `setup` and `teardown`: a container gets its interface and its addresses, and gives them back. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
-import { dnsDomain, dnsProbePath } from '@hedgerow/core/internal/podNames';
+import { dnsProbePath } from '@hedgerow/core/internal/podNames';
 import type { JsonObject } from '../contract/fields.ts';
+import { searchList } from '../contract/searchDomains.ts';
 import { chainOf, isMasked, type PluginConfig } from './chain.ts';
 import { mask, unmask } from './masquerade.ts';
 import { callPlugin, type Subject } from './plugins.ts';
@@ -98,16 +99,7 @@ function remove(port: DriverPort, config: PluginConfig, subject: Subject): Resul
 /** Returns a search list with the domain of containers if names are on, and if this network's queries pass through the host. */
 function searchDomains(port: DriverPort, { network }: Connection): readonly string[] {
   if (network.options['type'] === 'macvlan' || network.isInternal) return [];
-  if (!port.exists(dnsProbePath(defaultRunDir))) return [];
-  // Podman would put the host's domains last, where a container could shadow their names and a stopped dnsmasq would break them.
-  return [...hostSearchDomains(port), dnsDomain];
-}
-
-function hostSearchDomains(port: DriverPort): readonly string[] {
-  const path = '/etc/resolv.conf';
-  const lines = port.exists(path) ? port.readText(path).match(/^search[ \t][^#;\n]*/gm) : null;
-  const domains = lines?.pop()?.trim().split(/\s+/).slice(1) ?? [];
-  return domains.filter((domain) => domain !== '.');
+  return port.exists(dnsProbePath(defaultRunDir)) ? searchList(port) : [];
 }
 
 /** Converts a CNI result to the network status that `podman inspect` shows. */

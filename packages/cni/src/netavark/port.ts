@@ -9,12 +9,11 @@ export interface Ended {
 }
 
 /** What the driver needs of the machine that it runs on. All calls are synchronous. */
-export interface DriverPort extends Pick<Port, 'env' | 'readInput' | 'answer' | 'log' | 'uid'> {
+export interface DriverPort
+  extends Pick<Port, 'env' | 'readInput' | 'answer' | 'log' | 'uid' | 'readText'> {
   /** The command-line arguments, without the program's name. */
   words(): readonly string[];
   exists(path: string): boolean;
-  /** Reads a short ASCII file that exists. */
-  readText(path: string): string;
   /** True for a file that may be run. */
   isProgram(path: string): boolean;
   /** Runs the command `words`, with `variables` added to the environment. It inherits standard error. */

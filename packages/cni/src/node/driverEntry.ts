@@ -1,6 +1,6 @@
 /** Entry of the driver for Podman where it runs on Node. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { drive } from '../netavark/driver.ts';
 import { nodePort } from './port.ts';
 
@@ -8,7 +8,6 @@ process.exitCode = drive({
   ...nodePort,
   words: () => process.argv.slice(2),
   exists: existsSync,
-  readText: (path) => readFileSync(path, 'utf8'),
   isProgram(path) {
     const stat = statSync(path, { throwIfNoEntry: false });
     return stat?.isFile() === true && (stat.mode & 0o111) !== 0;

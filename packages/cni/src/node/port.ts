@@ -44,6 +44,13 @@ export const nodePort: Port = {
   sleepMs(ms) {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
   },
+  readText(path) {
+    try {
+      return fs.readFileSync(path, 'utf8');
+    } catch {
+      return '';
+    }
+  },
   randomId: () => randomBytes(16).toString('hex'),
   uid: () => process.geteuid?.() ?? -1,
   bootId: () => fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim(),

@@ -5,4 +5,5 @@ import { rehearse } from '../netavark/rehearse.ts';
 import { quickjsDriverPort } from './driverPort.ts';
 
 rehearse();
+globalThis.rehearsal = rehearse;
 globalThis.run = () => std.exit(drive(quickjsDriverPort));

@@ -2,21 +2,13 @@
 import * as os from 'quickjs:os';
 import * as std from 'quickjs:std';
 import type { DriverPort, Ended } from '../netavark/port.ts';
-import { quickjsPort, readBytes } from './port.ts';
-
-/** Enough for the driver's command line: a verb and a path. */
-const maxWordsBytes = 8192;
-const maxTextBytes = 16_384;
+import { quickjsPort, readText } from './port.ts';
 
 export const quickjsDriverPort: DriverPort = {
   ...quickjsPort,
   // Read the arguments from /proc, because those that QuickJS reports date from when the executable was built.
-  words: () =>
-    String.fromCharCode(...readBytes('/proc/self/cmdline', maxWordsBytes))
-      .split('\0')
-      .slice(1, -1),
+  words: () => readText('/proc/self/cmdline').split('\0').slice(1, -1),
   exists: (path) => os.stat(path)[0] !== null,
-  readText: (path) => String.fromCharCode(...readBytes(path, maxTextBytes)),
   isProgram(path) {
     const [stat] = os.stat(path);
     return stat !== null && (stat.mode & os.S_IFMT) === os.S_IFREG && (stat.mode & 0o111) !== 0;

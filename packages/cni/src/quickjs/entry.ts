@@ -9,7 +9,10 @@ import { rehearse } from './rehearse.ts';
 
 declare global {
   var run: () => void;
+  /** The build calls this once more, to learn which pages of the snapshot a call writes to. */
+  var rehearsal: () => void;
 }
 
 rehearse();
+globalThis.rehearsal = rehearse;
 globalThis.run = () => std.exit(main(quickjsPort));

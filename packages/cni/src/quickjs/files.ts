@@ -4,7 +4,6 @@
  * no such guard, because the allocation code calls it only on symlinks.
  */
 import * as os from 'quickjs:os';
-import * as std from 'quickjs:std';
 import type { FileErrorCode, FileStat, Files } from '@hedgerow/core/claims';
 import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
 
@@ -49,16 +48,12 @@ export const quickjsFiles: Files = {
   readText(path, maxBytes) {
     const stat = lstat(path);
     if (typeof stat === 'string') return stat;
-    // Check the file's type first, because `std.open` would follow a symlink, or block on a named pipe.
+    // Check the file's type first, because `system.readText` would follow a symlink, or open a named pipe.
     const { kind } = stat;
     if (kind === 'symlink') return 'ELOOP';
     if (kind !== 'file' || stat.size > maxBytes) return kind === 'directory' ? 'EISDIR' : 'EINVAL';
-    const error: { errno?: number } = {};
-    const file = std.open(path, 'r', error);
-    if (file === null) return codeOf(error.errno ?? 0) ?? 'OTHER';
-    const text = file.readAsString(maxBytes);
-    file.close();
-    return { text };
+    const text = system.readText(path, maxBytes);
+    return typeof text === 'string' ? { text } : (codeOf(text) ?? 'OTHER');
   },
   writeText() {
     throw new Error('the plugin writes no files');

@@ -7,6 +7,10 @@ declare const system: {
   lstat(
     path: string,
   ): (import('@hedgerow/core/claims').FileStat & { readonly size: number }) | number;
+  /** Returns at most `maxBytes` of a file, or a positive errno. */
+  readText(path: string, maxBytes: number): string | number;
+  /** Returns 32 random hex digits. */
+  randomId(): string;
   /** Creates and opens a named pipe. Returns its descriptor, or -1. */
   openFifo(path: string): number;
   /** Sleeps until the descriptor has input, for at most `ms`, and discards the input. */
@@ -31,7 +35,6 @@ declare module 'quickjs:std' {
   export const err: StdFile;
   export { stdin as in };
   export const SEEK_END: number;
-  export function open(path: string, mode: string, error: { errno?: number }): StdFile | null;
   export function getenv(name: string): string | undefined;
   export function getenviron(): Readonly<Record<string, string>>;
   export function fdopen(fd: number, mode: string): StdFile | null;

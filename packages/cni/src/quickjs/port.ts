@@ -8,20 +8,12 @@ import { quickjsFiles } from './files.ts';
 /** Oversized input is read and discarded up to this limit, so that its writer gets no broken pipe. */
 const drainBytes = 64 * 1024 * 1024;
 
-const hexDigits = '0123456789abcdef';
+const maxTextBytes = 16_384;
 
-/** Bytes of a small file or device. `std.loadFile` reads nothing from files in /proc. */
-export function readBytes(path: string, maxBytes: number): Uint8Array {
-  const fd = os.open(path, os.O_RDONLY);
-  if (fd < 0) return new Uint8Array(0);
-  const buffer = new ArrayBuffer(maxBytes);
-  const count = os.read(fd, buffer, 0, maxBytes);
-  os.close(fd);
-  return new Uint8Array(buffer, 0, Math.max(0, count));
-}
-
-function readAscii(path: string): string {
-  return String.fromCharCode(...readBytes(path, 256)).trim();
+/** Reads a short file. Returns an empty string if that fails. */
+export function readText(path: string): string {
+  const text = system.readText(path, maxTextBytes);
+  return typeof text === 'string' ? text : '';
 }
 
 function drainInput(): void {
@@ -74,23 +66,18 @@ export const quickjsPort: Port = {
   append: (path, line) => system.append(path, line, maxNotesBytes, false),
   nowMs: () => os.now(),
   wallMs: () => Date.now(),
-  uptimeSeconds: () => Number.parseFloat(readAscii('/proc/uptime')),
+  uptimeSeconds: () => Number.parseFloat(readText('/proc/uptime')),
   sleepMs(ms) {
     os.sleep(Math.ceil(ms));
   },
   openTicket,
   isListening: (path) => system.isListening(path),
-  randomId() {
-    const bytes = readBytes('/dev/urandom', 16);
-    if (bytes.length !== 16) throw new Error('cannot read /dev/urandom');
-    let id = '';
-    for (const byte of bytes) id += hexDigits.charAt(byte >> 4) + hexDigits.charAt(byte & 15);
-    return id;
-  },
+  randomId: () => system.randomId(),
+  readText,
   // There is no geteuid; the directory of a process belongs to its effective user.
   uid: () => os.stat('/proc/self/')[0]?.uid ?? -1,
   bootId() {
-    bootId ??= readAscii('/proc/sys/kernel/random/boot_id');
+    bootId ??= readText('/proc/sys/kernel/random/boot_id').trim();
     return bootId;
   },
 };

@@ -37,3 +37,19 @@ test('a wrong value is reported with its network, and with its file where that c
   node.files.writeText('/etc/cni/net.d/20-pods.conflist', '{"name":"pods"}');
   expect(details()).toMatch(/\(network pods, in \/etc\/cni\/net.d\/20-pods.conflist\)$/);
 });
+
+const ours = 'hedgerow.internal';
+
+test.each([
+  [[ours], 'search old.test\nsearch a.test b.test # comment\n', ['a.test', 'b.test', ours]],
+  [[ours], `search . ${ours}\n`, [ours]],
+  [[ours], undefined, [ours]],
+  [[ours, 'b.test'], 'search a.test\n', [ours, 'b.test']],
+  [['b.test'], 'search a.test\n', ['b.test']],
+])('the search list %j with the resolv.conf %j becomes %j', (search, resolvConf, expected) => {
+  const node = createTestNode(ipv4Block);
+  node.files.mkdir('/etc');
+  if (resolvConf !== undefined) node.files.writeText('/etc/resolv.conf', resolvConf);
+  const dns = { options: ['ndots:1'], search };
+  expect(add(node, 'c', { dns }).answer?.dns).toEqual({ ...dns, search: expected });
+});

@@ -94,9 +94,11 @@ function prepare(
 /** Writes a claim's record. Creates the attachment's directory again if a concurrent DEL has removed it. */
 function writeRecord(context: ClaimContext, claim: string, record: ClaimRecord): FileError {
   const { files, place, attachment } = context;
+  const text = formatRecord(record);
+  const path = recordPath(place, attachment, claim);
   let error: FileError;
   for (let round = 0; round < 4; round++) {
-    error = files.symlink(formatRecord(record), recordPath(place, attachment, claim));
+    error = files.symlink(text, path);
     if (error !== 'ENOENT') return error;
     const directory = makeAttachment(context);
     if (directory !== undefined && directory !== 'EEXIST') return directory;
