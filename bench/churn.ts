@@ -1,17 +1,15 @@
 // What a cluster has to remember of nodes that are gone, in the simulator: half of them are replaced each day. Run with
-//   npm run bench -- --only churn [--nodes 100] [--days 30] [--no-coalescing] [--own-replicas] [--write]
-import { tmpdir } from 'node:os';
+//   npm run bench -- --only churn [--nodes 100] [--days 30] [--own-replicas] [--write]
 import { parseArgs } from 'node:util';
 import { estateBytes } from '../packages/core/src/register/estateBytes.ts';
 import type { SimNode } from '../packages/core/src/testing/index.ts';
 import { countEntries, countPieces, Turnover } from './churn/turnover.ts';
-import { circumstances, createSection, machine, median, progress } from './page.ts';
+import { createSection, median, progress } from './page.ts';
 
 const { values } = parseArgs({
   options: {
     nodes: { type: 'string', default: '100' },
     days: { type: 'string', default: '30' },
-    'no-coalescing': { type: 'boolean', default: false },
     'own-replicas': { type: 'boolean', default: false },
     write: { type: 'boolean', default: false },
   },
@@ -19,12 +17,8 @@ const { values } = parseArgs({
 const nodes = Number(values.nodes);
 const days = Number(values.days);
 const perDay = Math.round(nodes / 2);
-const isPlain = values['no-coalescing'];
 
-const cluster = {
-  areReplicasShared: !values['own-replicas'],
-  ...(isPlain && { featureLevels: [0] }),
-};
+const cluster = { areReplicasShared: !values['own-replicas'] };
 const turnover = new Turnover({ nodes, perDay, cluster });
 const { crowd } = turnover;
 
@@ -73,17 +67,13 @@ function nodeCells(): readonly unknown[] {
   ];
 }
 
-const title = `A cluster of ${nodes} whose nodes are replaced, simulated`;
-const section = createSection(isPlain ? `${title} without coalescing` : title);
+const section = createSection(`A cluster of ${nodes} whose nodes are replaced, simulated`);
 section.print(`Each day, ${perDay} of ${nodes} nodes are replaced, one at a time. Every other one leaves; the rest die and are forgotten at once, with a
 hold-down of one day. To save CPU time, a day is compressed into an hour of virtual time. In that time, heartbeats run every minute and anti-entropy every
 5 minutes, and the reclaim delay is 10 minutes. All checkers are on.
 
 A piece is a prefix with one record in the ownership view. "Prefixes" counts what remains if the adjacent pieces of each owner are merged.
 The columns after "per replacement" divide those new entries by kind.
-
-Machine: ${machine(tmpdir())};
-${circumstances()}.
 
 | day | replaced | pieces | prefixes | entries in the set | per replacement | grants | reclaims | coalesced | register proofs | others |
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
@@ -108,7 +98,5 @@ for each donor permanently. Two numbers are the median and the maximum over all 
 
 | day | own register, bytes | recipients | donors | registers of others | peers remembered | connections, maximum | allocating |
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |
-${nodeRows.join('\n')}
-
-The run took ${(process.cpuUsage().user / 60e6).toFixed(1)} CPU minutes.`);
+${nodeRows.join('\n')}`);
 if (values.write) section.write();

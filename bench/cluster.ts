@@ -5,7 +5,8 @@ import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import { createHome } from '../tests/support/testNode.ts';
-import { atOnce, atRest, form, medianAndMost, medianSeconds } from './agents.ts';
+import { atOnce, form, medianAndMost, medianSeconds } from './agents.ts';
+import { idleWrites, settle } from './idle.ts';
 import { circumstances, createSection, machine, median } from './page.ts';
 
 const { values } = parseArgs({
@@ -29,8 +30,10 @@ async function measure(count: number): Promise<string> {
       medianSeconds(all.map(({ cpuMs }) => cpuMs)),
       ((performance.now() - startedMs) / 1000).toFixed(0),
       medianSeconds(all.map(({ agent }) => usageOf(agent.pid).cpuMs)),
-      ...(await atRest(all, Number(values.idle))),
     ];
+    const pids = all.map(({ agent }) => agent.pid);
+    await settle(Number(values.idle));
+    cells.push((await idleWrites(pids, Number(values.idle))).toFixed(0));
     const statuses = await Promise.all(all.map(({ agent }) => agent.status()));
     const connected = statuses.map(({ peers }) => peers.filter((each) => each.connected).length);
     return `| ${[...cells, medianAndMost(connected)].join(' | ')} |`;
@@ -46,8 +49,8 @@ The time to the first address counts from the start of the agent's process. Byte
 Machine: ${machine(tmpdir())};
 ${circumstances()}.
 
-| agents | first address, s | messages sent until then | CPU until then, s | all have a block, s | CPU per agent until then, s | resident MB | idle CPU, one core | idle bytes written per second | connections |
-| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
+| agents | first address, s | messages sent until then | CPU until then, s | all have a block, s | CPU per agent until then, s | idle bytes written per second | connections |
+| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
 const counts = values.quick ? '3,10' : values.nodes;
 for (const count of counts.split(',')) section.print(await measure(Number(count)));
 if (values.write) section.write();

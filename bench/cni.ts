@@ -29,7 +29,7 @@ const samplesFile = fileURLToPath(new URL('../.cache/bench/cni.json', import.met
 
 /** With whereabouts, this takes less than five minutes on two idle CPUs. */
 const full: Extent = {
-  held: [0, 1000, 10_000],
+  allocated: [0, 1000, 10_000],
   turns: 4,
   callsPerTurn: 250,
   turnLimitMs: 2500,
@@ -106,8 +106,8 @@ async function measure(): Promise<Results> {
   if (central !== undefined) peers.push(central.allocator);
   const { extent } = results;
   const groups = [pair, ...peers.map((peer) => [peer])];
-  for (const held of extent.held)
-    results.latencies.push(...(await measureLatency(caller, groups, held, extent)));
+  for (const allocated of extent.allocated)
+    results.latencies.push(...(await measureLatency(caller, groups, allocated, extent)));
   const floor = hedgerowAlone(
     caller,
     withOpenBlocks,

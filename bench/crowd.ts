@@ -2,16 +2,13 @@
 //   npm run bench -- --only crowd [--nodes 10,50,100,300] [--links 1,50] [--troubles 300] [--write]
 // A thousand nodes take a quarter of an hour and 10 GB, and are tried with the first length of links alone.
 import { writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { performance } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Afterwards } from './crowd/afterwards.ts';
 import { Crowd } from './crowd/crowd.ts';
 import { type Line, plot } from './crowd/plot.ts';
-import { release, releasedCrowd } from './crowd/release.ts';
 import type { Weight } from './crowd/tally.ts';
-import { circumstances, createSection, machine, median, progress } from './page.ts';
+import { createSection, median, progress } from './page.ts';
 
 const { values } = parseArgs({
   options: {
@@ -62,12 +59,10 @@ function converge(
 
 function join(count: number, linkMs: number): void {
   progress(`${count} nodes, links of ${linkMs} ms`);
-  const startedMs = performance.now();
   const crowd = new Crowd(count, linkMs);
   const result = converge(crowd);
   const { served, medianMs, lastMs, untilServed, convergedMs, messages, kilobytes } = result;
   formed.push(result);
-  const seconds = (performance.now() - startedMs) / 1000;
   const cells = [
     count,
     linkMs,
@@ -80,7 +75,6 @@ function join(count: number, linkMs: number): void {
     messages.toFixed(0),
     kilobytes.toFixed(0),
     ((kilobytes * count) / 1000).toFixed(1),
-    seconds.toFixed(0),
   ];
   section.print(`| ${cells.join(' | ')} |`);
   if (linkMs !== lengths[0]) return;
@@ -109,17 +103,6 @@ function kindsOf({ tally, cluster }: Crowd): string {
   return `| ${cells.join(' | ')} |`;
 }
 
-/** The same join in release 0.1.1, and this build's figures as ratios to it. */
-async function besideRelease(ours: Formed): Promise<string> {
-  const { count, linkMs } = ours;
-  progress(`${count} nodes of ${release}, links of ${linkMs} ms`);
-  const theirs = converge(await releasedCrowd(count, linkMs));
-  const figures = (['medianMs', 'lastMs', 'convergedMs', 'messages', 'kilobytes'] as const).map(
-    (key) => `${theirs[key].toFixed(0)} (${(ours[key] / theirs[key]).toFixed(2)})`,
-  );
-  return `| ${[count, linkMs, ...figures].join(' | ')} |`;
-}
-
 /** Leaves a plot beside the page, one line for each length of links. */
 function draw(name: string, title: string, unit: string, valueIn: (each: Formed) => number): void {
   const lines: Line[] = lengths.map((linkMs, at) => ({
@@ -140,23 +123,12 @@ and request a block. A connection takes six one-way trips; admission by token is
 every node is served, and on until all replicated sets have converged. Gossip follows gossipsub with a mesh degree of three. Other peers receive
 message ids once a second, which count as messages. A batch of updates is one message, and so is the reply to a request for ids.
 
-Machine: ${machine(tmpdir())};
-${circumstances()}.
-
-| nodes | latency, ms | served | half served, ms | all served, ms | total messages until then | total MB until then | converged, s | messages per node | KB per node | total MB | run time, s |
-| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
+| nodes | latency, ms | served | half served, ms | all served, ms | total messages until then | total MB until then | converged, s | messages per node | KB per node | total MB |
+| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
 for (const linkMs of lengths) {
   for (const count of counts)
     if (linkMs === lengths[0] || count <= mostByLength) join(count, linkMs);
 }
-section.print(`
-Release ${release} [forwards no batches](../docs/explanation/protocol/replicated-set.md#synchronization). Its code ran the same joins, with the same model of gossipsub and the same counting.
-Each cell has the release's figure, and in parentheses the ratio of this build to it. Each row is one run; the slowest node and the moment of convergence vary most between runs.
-
-| nodes | latency, ms | half served, ms | all served, ms | converged, ms | messages per node | KB per node |
-| ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
-const compared = Math.max(...counts.filter((count) => count <= mostByLength));
-for (const ours of formed) if (ours.count === compared) section.print(await besideRelease(ours));
 section.print('');
 draw('crowd-time', 'Time until every node has an address', 'ms', ({ lastMs }) => lastMs);
 draw('crowd-bytes', 'Bytes sent per node until convergence', 'KB', ({ kilobytes }) => kilobytes);

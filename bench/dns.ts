@@ -1,7 +1,6 @@
 // Measures how soon a name resolves on another host, and what names cost an idle host. Run as root with
 //   npm run bench -- --only dns [--runs 10] [--idle 600] [--write]
 import { globSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { type BareHost, createBareHost } from '../tests/packages/bareHost.ts';
 import { builtPackage } from '../tests/packages/builtPackage.ts';
@@ -12,6 +11,7 @@ import { mustRun } from '../tests/support/run.ts';
 import { createSubnets } from '../tests/support/subnets.ts';
 import { createHome } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
+import { type IdleCost, idleCost, settle } from './idle.ts';
 import { circumstances, createSection, machine, median, progress } from './page.ts';
 import { table } from './tables.ts';
 
@@ -23,8 +23,6 @@ const { values } = parseArgs({
   },
 });
 const idleSeconds = Number(values.idle);
-const settleSeconds = Math.min(120, idleSeconds);
-const memorySamples = 11;
 const release = 'cab37533';
 const cleanup = createCleanup();
 
@@ -81,18 +79,9 @@ async function usageOf(cluster: Cluster): Promise<ProcessUsage> {
   };
 }
 
-/** Returns the CPU time per minute and the median of the resident memory. */
-async function idleUsage(cluster: Cluster): Promise<ProcessUsage> {
-  await sleep(settleSeconds * 1000);
-  const before = await usageOf(cluster);
-  const beganMs = performance.now();
-  const resident: number[] = [];
-  for (let sample = 0; sample < memorySamples; sample++) {
-    await sleep((idleSeconds * 1000) / memorySamples);
-    resident.push((await usageOf(cluster)).residentMb);
-  }
-  const usedMs = (await usageOf(cluster)).cpuMs - before.cpuMs;
-  return { cpuMs: (usedMs * 60_000) / (performance.now() - beganMs), residentMb: median(resident) };
+async function idleUsage(cluster: Cluster): Promise<IdleCost> {
+  await settle(idleSeconds);
+  return idleCost(() => usageOf(cluster), idleSeconds);
 }
 
 /** Starts a container, and returns the milliseconds until the other host resolves exactly its address. */
@@ -131,13 +120,13 @@ try {
     startCluster(current, '--dns off'),
     startCluster(current),
   ]);
-  progress(`idle for ${settleSeconds + idleSeconds} s`);
+  progress('measuring idle hosts');
   const [base, without, named] = await Promise.all([idleUsage(old), idleUsage(off), idleUsage(on)]);
   const idleRows = Object.entries({ [release]: base, 'names off': without, 'names on': named }).map(
-    ([label, { cpuMs, residentMb }]) => [
+    ([label, { cpuMsPerMinute, residentMb }]) => [
       label,
-      cpuMs.toFixed(0),
-      (cpuMs / base.cpuMs).toFixed(2),
+      cpuMsPerMinute.toFixed(0),
+      (cpuMsPerMinute / base.cpuMsPerMinute).toFixed(2),
       residentMb.toFixed(0),
       (residentMb / base.residentMb).toFixed(2),
     ],

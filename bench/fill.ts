@@ -8,8 +8,8 @@ import { attach } from '../packages/core/src/claims/index.ts';
 import { makeRunDirectory, type RunDirectory } from '../tests/cni/runDirectory.ts';
 
 /** A run directory with as many addresses taken as asked for, and room for more in the last blocks. */
-export function openRun(base: string, held: number, room: number): RunDirectory {
-  const count = Math.ceil((held + room) / 64) + 1;
+export function openRun(base: string, allocated: number, room: number): RunDirectory {
+  const count = Math.ceil((allocated + room) / 64) + 1;
   const blocks = times(count).map((at) => `10.244.${at >> 2}.${(at & 3) * 64}/26`);
   const pool = { name: 'default', prefix: '10.244.0.0/16', blockLength: 26, blocks };
   // The bursts come round sooner than a rest ends.
@@ -21,7 +21,7 @@ export function openRun(base: string, held: number, room: number): RunDirectory 
     },
     excluded: [],
   };
-  for (const at of times(held)) {
+  for (const at of times(allocated)) {
     const attached = attach(
       {
         files: nodeFiles,
@@ -40,15 +40,15 @@ export function openRun(base: string, held: number, room: number): RunDirectory 
 }
 
 /** The same number in host-local's own format, one file for each address. */
-export function fillHostLocal(data: string, held: number): void {
+export function fillHostLocal(data: string, allocated: number): void {
   const directory = join(data, 'pods');
   mkdirSync(directory, { recursive: true });
-  for (const at of times(held)) {
+  for (const at of times(allocated)) {
     const host = at + 2;
     writeFileSync(join(directory, `10.244.${host >> 8}.${host & 255}`), `held${at}\r\neth0`);
   }
-  if (held === 0) return;
-  const last = held + 1;
+  if (allocated === 0) return;
+  const last = allocated + 1;
   writeFileSync(join(directory, 'last_reserved_ip.0'), `10.244.${last >> 8}.${last & 255}`);
 }
 

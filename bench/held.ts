@@ -1,4 +1,4 @@
-// What held addresses cost the agent: CPU time and the longest turn of its event loop, beside release 0.1.2. Run with
+// What allocated addresses cost the agent: CPU time and the longest turn of its event loop, beside release 0.1.2. Run with
 //   npm run bench -- --only held [--held 1000,10000] [--idle 180] [--write]
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -33,8 +33,10 @@ const requests: Readonly<Record<string, (subject: Subject) => Promise<unknown>>>
     await subject.ask('/v1/map');
     await subject.ask('/v1/block?block=10.0.0.64/26');
   },
-  '`addr ls`': async (subject) => expect(await subject.ask('/v1/addresses'), '"pod"', subject.held),
-  '`/metrics`': async (subject) => expect(await subject.ask('/metrics'), 'pod="', subject.held),
+  '`addr ls`': async (subject) =>
+    expect(await subject.ask('/v1/addresses'), '"pod"', subject.allocated),
+  '`/metrics`': async (subject) =>
+    expect(await subject.ask('/metrics'), 'pod="', subject.allocated),
   'leak check': check,
   'leak check and sweep': collect,
 };
@@ -66,13 +68,13 @@ async function measure(start: () => Promise<Subject>): Promise<ReadonlyMap<strin
   await sleep(Number(values.idle) * 1000);
   rows.set(`idle for ${values.idle} s`, await subject.read());
   await subject.endHalf();
-  expect(await check(subject), '"waiting"', Math.ceil(subject.held / 2));
+  expect(await check(subject), '"waiting"', Math.ceil(subject.allocated / 2));
   rows.set('leak check after half of the namespaces vanish', await subject.read());
   subject.skipMinute();
   await subject.read();
   await collect(subject);
   rows.set('their release, and a sweep', await subject.read());
-  expect(await subject.ask('/v1/addresses'), '"pod"', Math.floor(subject.held / 2));
+  expect(await subject.ask('/v1/addresses'), '"pod"', Math.floor(subject.allocated / 2));
   return rows;
 }
 
@@ -91,22 +93,22 @@ const builds: Readonly<Record<string, Programs>> = {
 const cleanup = createCleanup();
 const home = mkdtempSync('/dev/shm/hedgerow-held-');
 const conditions = `${machine(home)};\n${circumstances()}`;
-const section = createSection('An agent with many addresses held');
+const section = createSection('An agent with many allocated addresses');
 try {
   progress('allocating');
   const starts = await Promise.all(
     Object.values(builds).flatMap((programs, at) =>
-      sizes.map((held) => {
-        const own = join(home, `${at}-${held}`);
+      sizes.map((allocated) => {
+        const own = join(home, `${at}-${allocated}`);
         mkdirSync(own);
-        return prepare(cleanup, own, programs, held);
+        return prepare(cleanup, own, programs, allocated);
       }),
     ),
   );
   progress('measuring');
   const columns = await Promise.all(starts.map(measure));
   const titles = Object.keys(builds).flatMap((name) =>
-    sizes.map((held) => `${name}, ${held.toLocaleString('en')} held`),
+    sizes.map((allocated) => `${name}, ${allocated.toLocaleString('en')} allocated`),
   );
   section.print(`Each column is the agent of a one-node cluster, with /26 blocks and a pod name for each address. A cell gives the agent's CPU time, and in parentheses
 its longest turn of the event loop, both in ms. A turn is measured as CPU time of the main thread, including serialization and garbage collection. For the rows from
@@ -127,7 +129,7 @@ Machine: ${conditions}.
     Math.max(...[...(column?.values() ?? [])].map(({ turnMs }) => turnMs)),
   );
   section.print(`
-With ${sizes.at(-1)?.toLocaleString('en')} held, the longest turn of all is ${(now / before).toFixed(2)} of ${release}'s. Two turns of a start cannot be divided:
+With ${sizes.at(-1)?.toLocaleString('en')} allocated, the longest turn of all is ${(now / before).toFixed(2)} of ${release}'s. Two turns of a start cannot be divided:
 Node's own start, which takes ${nodeStartMs().toFixed(0)} ms, and V8's reading of the code cache.`);
 } finally {
   await cleanup.run();

@@ -1,4 +1,5 @@
 // The one method by which benchmarks measure idle CPU and resident memory. The head of the report describes it.
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ProcessUsage, usageWithChildren } from '../tests/support/processUsage.ts';
 import { until } from '../tests/support/until.ts';
@@ -13,11 +14,11 @@ export interface IdleCost {
 }
 
 /**
- * Waits two minutes, in which agents close their on-demand connections and collect their garbage. A measurement of less than a
+ * Waits while agents close their on-demand connections and collect their garbage. A measurement of less than a
  * minute is only a trial, and waits no longer than it measures.
  */
-export function settle(idleSeconds: number): Promise<void> {
-  return sleep((idleSeconds < 60 ? idleSeconds : 120) * 1000);
+export function settle(idleSeconds: number, settleSeconds = 120): Promise<void> {
+  return sleep((idleSeconds < 60 ? idleSeconds : settleSeconds) * 1000);
 }
 
 /** Samples `read` for so many seconds, and returns the mean rate of CPU time and the median memory. Call `settle` first. */
@@ -51,4 +52,13 @@ export async function idleCostOfAgents(
     cpuMsPerMinute: median(all.map(({ cpuMsPerMinute }) => cpuMsPerMinute)),
     residentMb: median(all.map(({ residentMb }) => residentMb)),
   };
+}
+
+/** Returns the median over these agents of the bytes that they write per second, to the network and the disk. */
+export async function idleWrites(pids: readonly number[], seconds: number): Promise<number> {
+  const writtenBy = (pid: number): number =>
+    Number(/^wchar: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1]);
+  const before = pids.map(writtenBy);
+  await sleep(seconds * 1000);
+  return median(pids.map((pid, at) => writtenBy(pid) - (before[at] ?? 0))) / seconds;
 }

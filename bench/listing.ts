@@ -38,20 +38,20 @@ async function fill({ place }: AgentProcess, count: number): Promise<void> {
   await until('each allocation is logged once', async () => logged() === count, 120_000);
 }
 
-async function measure(asker: TestNode, held: number): Promise<readonly number[]> {
+async function measure(asker: TestNode, allocated: number): Promise<readonly number[]> {
   const [times, cpu, turns]: [number[], number[], number[]] = [[], [], []];
   await readAll();
   for (let round = 0; round < rounds; round += 1) {
     const beganMs = performance.now();
     const { stdout, stderr } = await asker.cli('addr', 'ls', '--all');
     times.push(performance.now() - beganMs);
-    if (stdout.split(' default/').length - 1 !== held)
+    if (stdout.split(' default/').length - 1 !== allocated)
       throw new Error(`the list is incomplete: ${stdout.slice(-500)}${stderr}`);
     const readings = await readAll();
     cpu.push(readings.reduce((sum, { cpuMs }) => sum + cpuMs, 0));
     turns.push(...readings.map(({ turnMs }) => turnMs));
   }
-  return [held, median(times), median(cpu), Math.max(...turns)];
+  return [allocated, median(times), median(cpu), Math.max(...turns)];
 }
 
 const section = createSection('Listing all addresses');
@@ -71,10 +71,12 @@ try {
     await node.join(token);
     await start(node);
   }
-  for (const held of [1000, 10_000]) {
-    progress(`${held} addresses`);
-    await Promise.all(agents.map((agent) => fill(agent, held / nodes)));
-    const cells = (await measure(first, held)).map((each) => Math.round(each).toLocaleString('en'));
+  for (const allocated of [1000, 10_000]) {
+    progress(`${allocated} addresses`);
+    await Promise.all(agents.map((agent) => fill(agent, allocated / nodes)));
+    const cells = (await measure(first, allocated)).map((each) =>
+      Math.round(each).toLocaleString('en'),
+    );
     section.print(`| ${cells.join(' | ')} |`);
   }
 } finally {

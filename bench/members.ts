@@ -21,7 +21,8 @@ import { createTransport } from '../packages/node-agent/src/transport/index.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import { createHome } from '../tests/support/testNode.ts';
-import { atRest, form, medianSeconds, type Started, start } from './agents.ts';
+import { form, medianSeconds, type Started, start } from './agents.ts';
+import { idleCostOfAgents, idleWrites, settle } from './idle.ts';
 import { circumstances, createSection, machine, median, progress } from './page.ts';
 
 /** Agents that run. The founder does not: its reserve is given to those that are made up. */
@@ -29,7 +30,7 @@ const running = 4;
 /** So many more join while they run, one in so many milliseconds. */
 const [later, gapMs] = [100, 300];
 /** After three heartbeats, and within two more, the agents replace the stopped founder as their guardian. Until then they are not idle. */
-const settleMs = 330_000;
+const settleSeconds = 330;
 
 const { values } = parseArgs({
   options: {
@@ -158,9 +159,16 @@ async function measure(count: number): Promise<string> {
     // The first start checks votes, as a node does when they come.
     await stop(await startAll());
     const all = await startAll();
+    const pids = all.map(({ agent }) => agent.pid);
+    const idleSeconds = Number(values.idle);
+    await settle(idleSeconds, settleSeconds);
+    const [{ residentMb, cpuMsPerMinute }, bytes] = await Promise.all([
+      idleCostOfAgents(pids, idleSeconds),
+      idleWrites(pids, idleSeconds),
+    ]);
     const cells = [
       medianSeconds(all.map(({ cpuMs }) => cpuMs)),
-      ...(await atRest(all, Number(values.idle), settleMs)),
+      ...[residentMb, cpuMsPerMinute, bytes].map((figure) => figure.toFixed(0)),
     ];
     const joinMs = median(await tellOf(founder, all, logs.slice(-later)));
     const { peers } = await (all[0] as Started).agent.status();
@@ -173,13 +181,13 @@ async function measure(count: number): Promise<string> {
 const section = createSection('An agent that knows thousands of members');
 section.print(`${running} real agents restart on databases that hold the signed entries of a cluster of each size. The other members do not run, so this shows the cost of
 the replicated set, not of connections. The agents then learn of ${later} more members, one at a time. All figures are medians over the agents.
-All sizes run at the same time. The idle figures are taken after ${settleMs / 1000} s: before that, the agents replace a guardian that does not run, which
+All sizes run at the same time. The idle figures are taken after ${settleSeconds} s: before that, the agents replace a guardian that does not run, which
 writes to their databases. Idle writes are \`agent.json\`, keep-alives, and log lines about the members that do not run.
 
 Machine: ${machine(tmpdir())};
 ${circumstances()}.
 
-| members | CPU to start, s | resident MB | idle CPU, one core | idle bytes written per second | CPU per new member, ms |
+| members | CPU to start, s | resident MB | idle CPU, ms per minute | idle bytes written per second | CPU per new member, ms |
 | ---: | ---: | ---: | ---: | ---: | ---: |`);
 for (const row of await Promise.all(values.nodes.split(',').map(Number).map(measure)))
   section.print(row);

@@ -15,9 +15,9 @@ export function withFigures(readme: string, page: string): string {
 function pluginFigures(rows: readonly Row[]): string {
   if (!rows.some((row) => 'ADD p50' in row)) return '';
   const cell = (column: string, wanted: Row): string => cellOf(rows, column, wanted);
-  const add = (allocator: string): string => cell('ADD p50', { allocator, held: '0' });
+  const add = (allocator: string): string => cell('ADD p50', { allocator, allocated: '0' });
   const peers = ['host-local', 'whereabouts']
-    .filter((allocator) => rows.some((row) => 'held' in row && row['allocator'] === allocator))
+    .filter((allocator) => rows.some((row) => 'allocated' in row && row['allocator'] === allocator))
     .map((allocator) => `${allocator}: ${add(allocator)} ms`);
   // The last row is that of the largest burst.
   const size = cell('ADDs at once', { allocator: 'Hedgerow' });
@@ -30,12 +30,19 @@ function pluginFigures(rows: readonly Row[]): string {
 `;
 }
 
-/** From "Start-up and memory" if that section is measured, and else from "Agents by cluster size". */
+/** Returns the size of the cluster in "Start-up and memory", and the idle cost of one of its agents in this unit. */
+export function idleAgent(
+  page: string,
+  unit: 'resident MB' | 'CPU in ms per minute',
+): { readonly nodes: string; readonly figure: string } {
+  const row = new RegExp(`^\\| idle agent in a cluster of (\\d+), ${unit} \\| (\\d+) `, 'm');
+  const [, nodes, figure] = row.exec(page) ?? [];
+  if (nodes === undefined || figure === undefined)
+    throw new Error(`The benchmark page has no "${unit}" of an idle agent.`);
+  return { nodes, figure };
+}
+
 function memoryFigure(page: string): string {
-  const [, nodes, resident] =
-    /^\| idle agent in a cluster of (\d+), resident MB \| (\d+) /m.exec(page) ??
-    /^\| (20) \|.* \| (\d+) \/ \d+ \| [\d.]+ % \|/m.exec(page) ??
-    [];
-  if (resident === undefined) throw new Error('The benchmark page has no resident memory.');
-  return `- An idle agent in a cluster of ${nodes} uses ${resident} MB.\n`;
+  const { nodes, figure } = idleAgent(page, 'resident MB');
+  return `- An idle agent in a cluster of ${nodes} uses ${figure} MB.\n`;
 }

@@ -1,15 +1,13 @@
-// How soon the agent restores deleted kernel state, and what it costs when idle. Run as root with
-//   npm run bench -- --only repair [--runs 5] [--idle 600] [--write]
+// How soon the agent restores deleted kernel state. Run as root with
+//   npm run bench -- --only repair [--runs 5] [--write]
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { type Member, statusOf } from '../tests/network/routedCluster.ts';
 import { unitSandbox } from '../tests/network/shippedSandbox.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { type ProcessUsage, usageWithChildren } from '../tests/support/processUsage.ts';
-import { releaseBuild } from '../tests/support/releases.ts';
 import { createSubnets, forward, shellIn } from '../tests/support/subnets.ts';
-import { createHome, createNode, type Programs, thisBuild } from '../tests/support/testNode.ts';
+import { createHome, createNode } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
 import { circumstances, createSection, machine, median, progress } from './page.ts';
 import { table } from './tables.ts';
@@ -17,13 +15,10 @@ import { table } from './tables.ts';
 const { values } = parseArgs({
   options: {
     runs: { type: 'string', default: '5' },
-    idle: { type: 'string', default: '600' },
     write: { type: 'boolean' },
   },
 });
-const [runs, idleSeconds] = [Number(values.runs), Number(values.idle)];
-const settleSeconds = Math.min(120, idleSeconds);
-const release = 'cab37533';
+const runs = Number(values.runs);
 const cleanup = createCleanup();
 
 /** A part of the kernel's state, as two shell scripts. */
@@ -75,10 +70,7 @@ function partsOf(device: string): Readonly<Record<string, Part>> {
 }
 
 /** Three agents with default timers, each in the unit's sandbox on a subnet of its own. */
-async function startCluster(
-  programs: Programs,
-  ...options: readonly string[]
-): Promise<readonly [Member, ...Member[]]> {
+async function startCluster(): Promise<readonly [Member, ...Member[]]> {
   const home = createHome(cleanup);
   const [subnets, sandbox] = [await createSubnets(cleanup), await unitSandbox(home)];
   let token = '';
@@ -86,35 +78,14 @@ async function startCluster(
     const host = await subnets.addHost(name);
     await shellIn(host, forward);
     const node = await createNode(cleanup, home, name, [...host.enter, ...sandbox], '');
-    node.install(programs);
     if (token === '')
       token = await node.init('default=10.244.0.0/16', 'six=fd00:244::/112,block=122');
     else await node.join(token);
-    const agent = node.start('--routes', 'vxlan', '--preserve-source', 'on', ...options);
+    const agent = node.start('--routes', 'vxlan', '--preserve-source', 'on', '--forwarding', 'on');
     await agent.untilReady();
     return { host, node, agent };
   };
   return [await add('a'), await add('b'), await add('c')];
-}
-
-/** Medians over the agents, with CPU time per minute. */
-async function idleUsage(members: readonly Member[]): Promise<ProcessUsage> {
-  const all = await Promise.all(
-    members.map(async ({ agent }) => {
-      const read = (): Promise<ProcessUsage> => until('usage', () => usageWithChildren(agent.pid));
-      const before = await read();
-      const resident: number[] = [];
-      for (let sample = 0; sample < 21; sample++) {
-        await sleep((idleSeconds * 1000) / 21);
-        resident.push((await read()).residentMb);
-      }
-      return { cpuMs: (await read()).cpuMs - before.cpuMs, residentMb: median(resident) };
-    }),
-  );
-  return {
-    cpuMs: (median(all.map(({ cpuMs }) => cpuMs)) * 60) / idleSeconds,
-    residentMb: median(all.map(({ residentMb }) => residentMb)),
-  };
 }
 
 /** Milliseconds from the start of the deletion until the listing is as before. */
@@ -153,37 +124,18 @@ async function repairRows(member: Member): Promise<readonly (readonly string[])[
 }
 
 try {
-  const released = await releaseBuild(release);
   const began = circumstances();
-  const theirs = await startCluster(released);
-  const ours = await startCluster(thisBuild, '--forwarding', 'on');
-  progress(`idle for ${settleSeconds + idleSeconds} s`);
-  await sleep(settleSeconds * 1000);
-  const [now, then] = await Promise.all([idleUsage(ours), idleUsage(theirs)]);
-  const idleRow = (title: string, key: keyof ProcessUsage): readonly string[] => [
-    title,
-    now[key].toFixed(1),
-    then[key].toFixed(1),
-    (now[key] / then[key]).toFixed(2),
-  ];
-  const rows = await repairRows(ours[0]);
+  const [member] = await startCluster();
+  const rows = await repairRows(member);
   const section = createSection('Repair of kernel state');
   section.print(`Three agents run with \`routes: vxlan\`, \`forwarding: on\`, \`preserve-source: on\` and a pool of each family (\`npm run bench -- --only repair\`). They have the
 capabilities and the system call filter of the shipped unit. On one host, each part is deleted ${runs} times after a pause, and each time again as soon as
 it is back, which meets the agent's rate limit. A time runs from the start of the deleting command until a listing is as before. The goal is 2,000 ms.
 
 Machine: ${machine('.')};
-${began}, and ${loadavg()[0]?.toFixed(1)} at the end of the deletions; ${(await shellIn(ours[0].host, 'iptables --version')).trim()}.
+${began}, and ${loadavg()[0]?.toFixed(1)} at the end of the deletions; ${(await shellIn(member.host, 'iptables --version')).trim()}.
 
-${table(['<deleted', 'back after, ms', 'deleted again, ms'], rows)}
-
-Before that, the cluster is idle beside one of \`${release}\`, whose agents neither listen for kernel events nor manage forwarding. The figures are medians over
-the agents for ${idleSeconds} s, from ${settleSeconds} s after the last join. They include child processes, both running and reaped. The goal is a ratio of at most 1.05.
-
-${table(
-  ['<idle agent', 'this build', release, 'ratio'],
-  [idleRow('CPU in ms per minute', 'cpuMs'), idleRow('resident MB', 'residentMb')],
-)}`);
+${table(['<deleted', 'back after, ms', 'deleted again, ms'], rows)}`);
   if (values.write) section.write();
 } finally {
   await cleanup.run();

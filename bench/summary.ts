@@ -1,5 +1,5 @@
 // The benchmark page of the manual. Every measured figure in it is read from the report.
-import { cniTitle } from './readme.ts';
+import { cniTitle, idleAgent } from './readme.ts';
 import { cellOf, type Row, rowsOf, table } from './tables.ts';
 
 const reportLink = '../../bench/README.md';
@@ -37,8 +37,8 @@ function peers(report: string): string {
     ),
   ];
   const lines = [
-    ...valuesOf(rows, 'held').map((held) =>
-      line(`one ADD with ${held} addresses allocated, median ms`, ['ADD p50'], { held }),
+    ...valuesOf(rows, 'allocated').map((allocated) =>
+      line(`one ADD with ${allocated} addresses allocated, median ms`, ['ADD p50'], { allocated }),
     ),
     ...valuesOf(rows, 'ADDs at once').flatMap((size) => [
       line(`${size} ADDs at once, slowest success in ms`, ['slowest'], { 'ADDs at once': size }),
@@ -74,19 +74,30 @@ Machine: ${machine}.`;
 function agent(report: string): string {
   const { rows, link, machine } = sourceOf(report, 'An agent that knows thousands of members');
   const joined = sourceOf(report, 'Agents by cluster size');
-  const columns = ['members', 'CPU to start, s', 'resident MB', 'idle CPU, one core'];
-  const lines = rows.map((row) => columns.map((column) => cellOf([row], column)));
+  const running = sourceOf(report, 'Start-up and memory');
+  const memory = idleAgent(running.text, 'resident MB');
+  const cpu = idleAgent(running.text, 'CPU in ms per minute');
+  const residentMb = (row: Row | undefined): number => Number(cellOf([row ?? {}], 'resident MB'));
+  const lines = rows.map((row) => [
+    cellOf([row], 'members'),
+    cellOf([row], 'CPU to start, s'),
+    (residentMb(row) - residentMb(rows[0])).toFixed(0),
+  ]);
   return `## The agent
 
-${table(columns.with(2, 'resident MB, median / maximum'), lines)}
+An idle agent in [a cluster of ${memory.nodes}](${running.link}) uses ${memory.figure} MB, and ${cpu.figure} ms of CPU per minute.
+Machine: ${running.machine}. The report also has [the cost of a host with names on](${sourceOf(report, 'Names in DNS').link}).
+
+Start time and memory grow with the number of members:
+
+${table(['members', 'CPU to start, s', 'resident MB above the first row'], lines)}
 
 [Method](${link}): a few real agents restart on databases that hold the entries of a cluster of each size. The other members do not
 run, so this is the cost of the replicated set, without that of connections. Figures are medians over the agents.
 Machine: ${machine}.
 
-The [largest cluster of real agents](${joined.link}) had ${cellOf(joined.rows, 'agents')}, all on one machine (${joined.machine}).
-At the median, a joining agent had its first address ${cellOf(joined.rows, 'first address, s')} s after its start.
-The README's memory figure comes from [a smaller cluster](${sourceOf(report, 'Start-up and memory').link}).`;
+In [a cluster of ${cellOf(joined.rows, 'agents')} real agents](${joined.link}) on one machine (${joined.machine}),
+the median joining agent had its first address ${cellOf(joined.rows, 'first address, s')} s after its start.`;
 }
 
 function library(report: string): string {
@@ -114,11 +125,10 @@ function repair(report: string): string {
   const { rows, link, machine } = sourceOf(report, 'Repair of kernel state');
   const slowest = (column: string): number =>
     Math.max(...valuesOf(rows, column).map((cell) => Number(cell.split(' / ')[1])));
-  const idle = (measure: string): string => cellOf(rows, 'this build', { 'idle agent': measure });
   return `## Repair of kernel state
 
 In [a cluster of three](${link}), a deleted tunnel, route or firewall rule was back after at most ${slowest('back after, ms')} ms, or ${slowest('deleted again, ms')} ms if it was
-deleted again at once. An idle agent and its child processes used ${idle('resident MB')} MB, and ${idle('CPU in ms per minute')} ms of CPU per minute.
+deleted again at once.
 Machine: ${machine}.`;
 }
 

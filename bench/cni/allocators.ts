@@ -1,4 +1,4 @@
-// The allocators that keep their state in local files, with any number of addresses held.
+// The allocators that keep their state in local files, with any number of addresses allocated.
 
 import { fillHostLocal, openRun } from '../fill.ts';
 import type { Program } from '../spawner/plan.ts';
@@ -7,8 +7,8 @@ import { type Caller, subnet } from './caller.ts';
 /** An allocator under test. */
 export interface Allocator {
   readonly name: string;
-  /** A new network in which so many addresses are held. */
-  network(held: number): Promise<Network>;
+  /** A new network in which so many addresses are allocated. */
+  network(allocated: number): Promise<Network>;
 }
 
 /** A network of one allocator. */
@@ -22,8 +22,8 @@ export function hedgerowAlone(caller: Caller, name: string, plugin: string, free
   const path = caller.install(plugin);
   return {
     name,
-    async network(held) {
-      const runDir = openRun(caller.directory(), held, free).root;
+    async network(allocated) {
+      const runDir = openRun(caller.directory(), allocated, free).root;
       return caller.program(path, { type: 'hedgerow-ipam', runDir, waitMs: 0 });
     },
   };
@@ -34,9 +34,9 @@ export function hostLocal(caller: Caller, plugin: string): Allocator {
   const path = caller.install(plugin);
   return {
     name: 'host-local',
-    async network(held) {
+    async network(allocated) {
       const dataDir = caller.directory();
-      fillHostLocal(dataDir, held);
+      fillHostLocal(dataDir, allocated);
       return caller.program(path, { type: 'host-local', dataDir, ranges: [[{ subnet }]] });
     },
   };

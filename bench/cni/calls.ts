@@ -9,23 +9,23 @@ import type { Bursts, Extent, Latency } from './results.ts';
 const verbs = ['ADD', 'DEL'];
 
 /**
- * Times ADD and DEL while so many addresses are held. The groups take turns, so that a change in the machine's load reaches all of
+ * Times ADD and DEL while so many addresses are allocated. The groups take turns, so that a change in the machine's load reaches all of
  * them. Within a group, the allocators alternate call by call.
  */
 export async function measureLatency(
   caller: Caller,
   groups: readonly (readonly Allocator[])[],
-  held: number,
+  allocated: number,
   extent: Extent,
 ): Promise<readonly Latency[]> {
-  progress(`single calls while ${held} addresses are held`);
+  progress(`single calls while ${allocated} addresses are allocated`);
   const subjects = [];
   for (const group of groups) {
-    const programs = await Promise.all(group.map((allocator) => allocator.network(held)));
+    const programs = await Promise.all(group.map((allocator) => allocator.network(allocated)));
     const job = { kind: 'sequence', verbs, programs, limitMs: extent.turnLimitMs } as const;
     const warmUp = await caller.run({ ...job, prefix: 'warm', count: 1 });
     // On a full network, a failure is a result. On an empty one, the set-up is wrong.
-    if (held === 0) mustSucceed('warming up', warmUp);
+    if (allocated === 0) mustSucceed('warming up', warmUp);
     subjects.push({ group, job, calls: [] as Call[] });
   }
   for (let turn = 0; turn < extent.turns; turn += 1) {
@@ -43,7 +43,13 @@ export async function measureLatency(
         good.filter((call) => call.verb === verb).map(({ ms }) => ms),
       );
       const unreleased = (await job.programs[at]?.unreleased?.()) ?? 0;
-      all.push({ allocator: name, held, add, del, failed: own.length - good.length + unreleased });
+      all.push({
+        allocator: name,
+        allocated,
+        add,
+        del,
+        failed: own.length - good.length + unreleased,
+      });
     }
   }
   return all;

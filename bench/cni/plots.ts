@@ -10,11 +10,11 @@ export function plotsOf({ extent, latencies, bursts }: Results): Readonly<Record
     const [from, to] = [percentile(ms, 50), percentile(ms, percent)];
     return { name, series: names.indexOf(name), from, to, text };
   };
-  const single = extent.held.map(
-    (held): Group => ({
-      title: `${count(held)} held`,
+  const single = extent.allocated.map(
+    (allocated): Group => ({
+      title: `${count(allocated)} allocated`,
       rows: latencies
-        .filter((each) => each.held === held)
+        .filter((each) => each.allocated === allocated)
         .map(({ allocator, add }) =>
           row(allocator, add, 99, `p50 ${figure(percentile(add, 50))} ms`),
         ),

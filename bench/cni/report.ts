@@ -21,10 +21,10 @@ Peers: ${versions.join('; ')}.`;
 }
 
 function singleCalls({ extent, latencies }: Results): string {
-  const rows = latencies.map(({ allocator, held, add, del, failed }) => {
-    const own = latencies.find((each) => each.allocator === ours && each.held === held);
+  const rows = latencies.map(({ allocator, allocated, add, del, failed }) => {
+    const own = latencies.find((each) => each.allocator === ours && each.allocated === allocated);
     return [
-      count(held),
+      count(allocated),
       allocator,
       ...percentiles(add),
       ...percentiles(del),
@@ -41,15 +41,15 @@ function singleCalls({ extent, latencies }: Results): string {
 A call is timed from \`fork\` until the process is reaped. Each ADD is followed by its DEL. The allocators take turns, and each stops after ${samples} samples
 or about ${seconds} s. An asterisk marks the maximum of fewer than ${enough} samples.
 
-![The time of one ADD, by allocator and number of addresses held](images/cni-add.svg)
+![The time of one ADD, by allocator and number of addresses allocated](images/cni-add.svg)
 
-${table(['held', '<allocator', ...times, `ADD p50 ÷ ${ours}'s`, 'samples'], rows)}`;
+${table(['allocated', '<allocator', ...times, `ADD p50 ÷ ${ours}'s`, 'samples'], rows)}`;
 }
 
 function pairedCalls({ extent, latencies, release, executableKb }: Results): string {
-  const rows = extent.held.map((held) => {
+  const rows = extent.allocated.map((allocated) => {
     const [now, before] = [ours, release].map((name) =>
-      latencies.find((each) => each.allocator === name && each.held === held),
+      latencies.find((each) => each.allocator === name && each.allocated === allocated),
     );
     const cells = (['add', 'del'] as const).map((verb) => {
       const ratios = now?.[verb].map((ms, at) => ms / (before?.[verb][at] ?? Number.NaN)) ?? [];
@@ -58,12 +58,12 @@ function pairedCalls({ extent, latencies, release, executableKb }: Results): str
       const [low, middle, high] = [-margin, 0, margin].map((by) => percentile(ratios, 50 + by));
       return `${middle?.toFixed(3)} (${low?.toFixed(3)} to ${high?.toFixed(3)})`;
     });
-    return [count(held), ...cells];
+    return [count(allocated), ...cells];
   });
   return `The two Hedgerow plugins run in pairs, in alternating order. These are the medians of the ratios within a pair, this build to the release,
 with 95 % confidence intervals. This build's executable has ${count(executableKb)} kB.
 
-${table(['held', 'ADD', 'DEL'], rows)}`;
+${table(['allocated', 'ADD', 'DEL'], rows)}`;
 }
 
 function bursts({ extent, bursts: all }: Results): string {
@@ -125,12 +125,12 @@ function setUp({ extent, latencies }: Results): string {
 - **whereabouts** has its default settings, and logs only errors. Its experimental node slices are off. Each call takes a cluster-wide lease, for which
   other calls retry every 0.5 s or more, and then reads and patches one object that lists all allocations. It gives up on an ADD after 2 minutes, and on a DEL after 1.
   Several things favor it: the API server and a single etcd run on loopback with no other client, etcd's files are in memory, the administrator's
-  credentials exempt it from the server's rate limits, and the held addresses have short container ids and no overlap reservations.
+  credentials exempt it from the server's rate limits, and the allocated addresses have short container ids and no overlap reservations.
   Against it, the API server shares the CPUs with the plugins.`;
   const hasWhereabouts = latencies.some(({ allocator }) => allocator === 'whereabouts');
   return `### Set-up
 
-Every allocator has the pool ${subnet}. The executables and the plugins' files are on one file system. Held addresses are written directly into each store.
+Every allocator has the pool ${subnet}. The executables and the plugins' files are on one file system. Allocated addresses are written directly into each store.
 
 - **Hedgerow** runs single calls without an agent, on open blocks and with no cooldown, which the peers lack too. The other tables use ${clusterSize(extent)} real agents of
   the same build on loopback, with default settings and their databases on disk. The agents have no more CPU weight than one plugin process.

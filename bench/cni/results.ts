@@ -8,7 +8,7 @@ export const withOpenBlocks = 'Hedgerow, no wait';
 /** Single calls of one allocator. */
 export interface Latency {
   readonly allocator: string;
-  readonly held: number;
+  readonly allocated: number;
   /** The times of the calls that succeeded. */
   readonly add: readonly number[];
   readonly del: readonly number[];
@@ -45,8 +45,8 @@ export interface Outage {
 
 /** How much a run measures. */
 export interface Extent {
-  readonly held: readonly number[];
-  /** The allocators take so many turns at each number of held addresses. */
+  readonly allocated: readonly number[];
+  /** The allocators take so many turns at each number of allocated addresses. */
   readonly turns: number;
   /** ADDs and DELs of one turn, and the time after which a turn begins no further ADD. */
   readonly callsPerTurn: number;

@@ -32,11 +32,11 @@ export async function whereabouts(
   let networks = 0;
   return {
     name: 'whereabouts',
-    async network(held) {
+    async network(allocated) {
       const namespace = `network-${networks++}`;
       await api.ask('/api/v1/namespaces', { metadata: { name: namespace } });
       const pools = `/apis/${group}/${version}/namespaces/${namespace}/ippools`;
-      const pool = poolOf(range, held);
+      const pool = poolOf(range, allocated);
       await api.ask(`${pools}?fieldManager=whereabouts`, pool);
       const program = caller.program(path, {
         type: 'whereabouts',
@@ -48,7 +48,7 @@ export async function whereabouts(
         ...program,
         async unreleased() {
           const { spec } = JSON.parse(await api.ask(`${pools}/${pool.metadata.name}`));
-          return Object.keys(spec.allocations).length - held;
+          return Object.keys(spec.allocations).length - allocated;
         },
       };
     },
@@ -56,8 +56,8 @@ export async function whereabouts(
 }
 
 /** A pool is named after its range, and lists allocations by their offset in it. */
-function poolOf(range: string, held: number) {
-  const allocations = Array.from({ length: held }, (_, at) => [
+function poolOf(range: string, allocated: number) {
+  const allocations = Array.from({ length: allocated }, (_, at) => [
     at + 1,
     { id: `held${at}`, podref: `default/held${at}`, ifname: 'eth0' },
   ]);

@@ -1,4 +1,4 @@
-// One agent that holds many addresses, with the probe in it.
+// One agent with many allocated addresses, and the probe in it.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
@@ -21,7 +21,7 @@ export interface Reading {
 }
 
 export interface Subject {
-  readonly held: number;
+  readonly allocated: number;
   /** What the agent used since the previous reading, or since its start. */
   read(): Promise<Reading>;
   /** The body of the answer of the local API, or of the metrics listener. */
@@ -38,7 +38,7 @@ export async function prepare(
   cleanup: Cleanup,
   home: string,
   programs: Programs,
-  held: number,
+  allocated: number,
 ): Promise<() => Promise<Subject>> {
   const node = await createNode(cleanup, home, 'n');
   node.install(programs);
@@ -49,7 +49,7 @@ export async function prepare(
   const child = spawn('unshare', ['-Urn', 'sh', '-c', 'echo; exec cat']);
   cleanup.add('the namespace', () => void child.kill());
   await once(child.stdout, 'data');
-  const names = Array.from({ length: held }, (_, at) => join(home, 'netns', `c${at}`));
+  const names = Array.from({ length: allocated }, (_, at) => join(home, 'netns', `c${at}`));
   mkdirSync(join(home, 'netns'));
   for (const [at, name] of names.entries())
     symlinkSync(`/proc/${at % 2 === 0 ? child.pid : process.pid}/ns/net`, name);
@@ -65,7 +65,7 @@ export async function prepare(
     cleanup.add('the agent', () => agent.kill());
     await agent.untilReady();
     return {
-      held,
+      allocated,
       read: () => read(agent.pid, file),
       ask: (path, body) =>
         ask(

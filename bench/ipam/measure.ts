@@ -37,21 +37,21 @@ export async function measure(
   names: number,
   endPhase?: (phase: string) => Promise<void>,
 ): Promise<Figures> {
-  let held = 0;
+  let allocated = 0;
 
   async function fillTo(goal: number): Promise<readonly number[]> {
     const share = (total: number, at: number): number => Math.floor((total + at) / members.length);
     const times = await Promise.all(
-      members.map((member, at) => member.allocate(share(goal - held, at), share(callers, at))),
+      members.map((member, at) => member.allocate(share(goal - allocated, at), share(callers, at))),
     );
-    held = goal;
+    allocated = goal;
     return times.flat();
   }
 
   async function allocateAlone(): Promise<readonly number[]> {
     const times: number[] = [];
     for (const member of members) times.push(...(await member.allocate(singles, 1)));
-    held += times.length;
+    allocated += times.length;
     return times;
   }
 
@@ -77,12 +77,13 @@ export async function measure(
     takeoverMs = Math.max(takeoverMs, performance.now() - startMs);
     await victim.start();
     await victim.allocateEventually();
-    held += members.length;
+    allocated += members.length;
     await endPhase?.('taking over, and reopening with all names');
   }
   for (const member of members) {
     const count = await member.count();
-    if (count !== held) throw new Error(`A member has ${count} names instead of ${held}.`);
+    if (count !== allocated)
+      throw new Error(`A member has ${count} names instead of ${allocated}.`);
   }
   await endPhase?.('listing all names');
   return { small, large, takeoverMs };

@@ -14,7 +14,7 @@ it('the README has the figures of the benchmark page', () => {
 });
 
 it('new figures on the page reach the README', () => {
-  const changed = `| held | allocator | ADD p50 |
+  const changed = `| allocated | allocator | ADD p50 |
 | ---: | --- | ---: |
 | 0 | Hedgerow | 1.5 |
 | 0 | host-local | 2.5 |
@@ -54,6 +54,15 @@ it('the index of the report links to every section', () => {
 it('new figures in the report reach the manual', () => {
   const changed = page.replace(/(?<=^\| 0 \| Hedgerow \| )\S+/m, '98.76');
   expect(summaryOf(changed)).toContain('| one ADD with 0 addresses allocated, median ms | 98.76 |');
+});
+
+it('the README and the manual give the same memory for an idle agent', () => {
+  const changed = page.replace(
+    /(?<=^\| idle agent in a cluster of \d+, resident MB \| )\d+/m,
+    '777',
+  );
+  expect(withFigures(readme, changed)).toContain('uses 777 MB');
+  expect(summaryOf(changed)).toContain('uses 777 MB');
 });
 
 it('the manual has no column for a peer that was not measured', () => {
