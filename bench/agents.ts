@@ -9,8 +9,6 @@ import { median, progress } from './page.ts';
 
 /** So many join at a time: more would only wait for the processors. */
 export const atOnce = 4;
-/** After the last one has its block, guardians are still found and sets compared; a minute later visits end, and then garbage is collected. */
-const settleMs = 120_000;
 
 /** An agent, and what it took from the start of its process until it gave addresses. */
 export interface Started {
@@ -59,28 +57,6 @@ export async function form(
   return all;
 }
 
-/** Three cells of a table, after so many seconds with nothing to do: resident memory, CPU, and bytes written a second. */
-export async function atRest(
-  all: readonly Started[],
-  seconds: number,
-  afterMs: number = settleMs,
-): Promise<readonly string[]> {
-  await sleep(afterMs);
-  const used = await Promise.all(
-    all.map(async ({ agent: { pid } }) => {
-      const [cpuMs, bytes] = [usageOf(pid).cpuMs, writtenBy(pid)];
-      await sleep(seconds * 1000);
-      const after = usageOf(pid);
-      return { ...after, cpuMs: after.cpuMs - cpuMs, bytes: writtenBy(pid) - bytes };
-    }),
-  );
-  return [
-    medianAndMost(used.map(({ residentMb }) => residentMb)),
-    `${(median(used.map(({ cpuMs }) => cpuMs)) / seconds / 10).toFixed(2)} %`,
-    (median(used.map(({ bytes }) => bytes)) / seconds).toFixed(0),
-  ];
-}
-
 /** As in "12 / 49". */
 export function medianAndMost(all: readonly number[]): string {
   return `${median(all).toFixed(0)} / ${Math.max(...all).toFixed(0)}`;
@@ -89,8 +65,4 @@ export function medianAndMost(all: readonly number[]): string {
 /** The median of these milliseconds, in seconds. */
 export function medianSeconds(all: readonly number[]): string {
   return (median(all) / 1000).toFixed(1);
-}
-
-function writtenBy(pid: number): number {
-  return Number(/^wchar: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1]);
 }

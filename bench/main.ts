@@ -14,8 +14,11 @@ interface Part {
 const parts: Readonly<Record<string, Part>> = {
   cni: { file: 'cni.ts', what: 'the plugin beside release 0.1.2 and its peers: five minutes' },
   small: { file: 'smallPool.ts', what: '50 ADDs at once in a small pool of 12 nodes: two minutes' },
-  singles: { file: 'singleBlocks.ts', what: '100 and 1,000 single-address blocks: a minute' },
-  held: { file: 'held.ts', what: 'an agent with 1,000 and 10,000 addresses held: two minutes' },
+  singles: { file: 'singleBlocks.ts', what: '100 and 1,000 single-address blocks: four minutes' },
+  held: {
+    file: 'held.ts',
+    what: 'an agent with 1,000 and 10,000 allocated addresses: two minutes',
+  },
   listing: { file: 'listing.ts', what: '`addr ls --all` on 20 agents: two minutes' },
   cluster: {
     file: 'cluster.ts',
@@ -27,7 +30,7 @@ const parts: Readonly<Record<string, Part>> = {
   },
   crowd: {
     file: 'crowd.ts',
-    what: 'hundreds of simulated nodes that join at once, beside 0.1.1: ten minutes',
+    what: 'hundreds of simulated nodes that join at once: six minutes',
     // A thousand nodes have five million entries between them.
     flags: ['--max-old-space-size=12000', '--max-semi-space-size=256'],
   },
@@ -71,7 +74,7 @@ const parts: Readonly<Record<string, Part>> = {
   dns: { file: 'dns.ts', what: 'the delay and idle cost of names, as root: 15 minutes' },
   repair: {
     file: 'repair.ts',
-    what: 'the return of deleted routes and rules, and idle cost, as root: a quarter of an hour',
+    what: 'the return of deleted routes and rules, as root: four minutes',
   },
   zones: { file: 'zones.ts', what: 'a pool per zone for 3 and 30 zones, simulated: seconds' },
   docker: { file: 'docker.ts', what: "calls of Docker's driver: seconds" },
@@ -98,19 +101,20 @@ ${names.map((name) => `              ${name.padEnd(11)}${parts[name]?.what}`).jo
 Options of cni: --whereabouts PATH (of its executable; adds it, on a real API server), --quick (a short run),
                 --reuse (reports the samples of the last run again)
 Options of small: --whereabouts PATH
+Options of singles: --idle 60
 Options of held: --held 1000,10000, --idle 180
 Options of cluster: --nodes 3,10,20,50, --idle 60, --quick
 Options of members: --nodes 50,1000,5000, --idle 60
 Options of crowd: --nodes 10,50,100,300, --links 1,50, --troubles 300
 Options of thousands: --nodes 1000
-Options of churn: --nodes 100, --days 30, --no-coalescing, --own-replicas (nodes share no replicas: slower)
+Options of churn: --nodes 100, --days 30, --own-replicas (nodes share no replicas: slower)
 Options of replacements: --count 320, --entries 256
 Options of checkpoints: --nodes 100, --days 120, --entries 1024
 Options of ipam: --names 50000
 Options of unattended: --days 7, --seed 1
 Options of simulator: --seeds 15
 Options of dns: --runs 10, --idle 600
-Options of repair: --runs 5, --idle 600
+Options of repair: --runs 5
 Options of docker: --runs 300
 Options of weight: --runs 9, --nodes 20, --idle 60
 Options of scale: --nodes 15,150, --idle 60, --logs DIRECTORY (keeps the agents' logs)
