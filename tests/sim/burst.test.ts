@@ -1,8 +1,54 @@
 // Many containers start at once on one node.
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
-import { bursting } from './mutants/bursting.ts';
+import { bursting, intercept, smallStage } from './mutants/bursting.ts';
+import { at, minute, wait } from './mutants/stage.ts';
 
 it.each(Object.entries(bursting))('%s', (_, situation) => {
   expect(situation(testing)).toBeUndefined();
+});
+
+/** The addresses of the small pool that containers can get. */
+const usable = 60;
+
+function start({ containers }: testing.SimNode, count: number): void {
+  for (let started = 0; started < count; started += 1) containers.add();
+}
+
+it.each([1, 2, 3])('three simultaneous bursts share a small pool (seed %i)', (seed) => {
+  const cluster = smallStage(testing, seed);
+  const nodes = cluster.nodes.slice(-3);
+  for (const node of nodes) start(node, 19);
+  wait(cluster, minute);
+  expect(cluster.violation).toBeUndefined();
+  expect(nodes.map(({ containers }) => containers.running.length)).toEqual([19, 19, 19]);
+});
+
+it.each([
+  ['request', 0],
+  ['grant', 0],
+  ['ack', 0],
+  ['grant', 7],
+  ['ack', 7],
+] as const)('a batch loses no address if, at the first %s, node %i crashes', (type, index) => {
+  const cluster = smallStage(testing);
+  const victim = at(cluster, index);
+  let [isBatch, hasCrashed] = [false, false];
+  intercept(cluster, (message) => {
+    isBatch ||= message.type === 'request' && message.batch !== undefined;
+    if (isBatch && !hasCrashed && message.type === type) {
+      hasCrashed = true;
+      cluster.after(3, () => victim.crash('during a batch', false));
+      cluster.after(500, () => victim.start());
+    }
+    return true;
+  });
+  start(at(cluster, 7), 50);
+  wait(cluster, 10 * minute);
+  expect(hasCrashed).toBe(true);
+  const { containers } = at(cluster, 7);
+  start(at(cluster, 7), usable - containers.running.length);
+  wait(cluster, minute);
+  expect(cluster.violation).toBeUndefined();
+  expect(containers.running).toHaveLength(usable);
 });

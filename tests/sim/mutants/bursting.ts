@@ -1,4 +1,5 @@
 // Bursts of containers on one node.
+import type { Message } from '@hedgerow/core/cluster';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { at, clusterOf, type Testing, wait } from './stage.ts';
@@ -42,17 +43,68 @@ function burstFromReserve(all: Testing): string | undefined {
 function burstFromDonors(all: Testing): string | undefined {
   const cluster = stage(all, 8, '10.0.0.0/22', 28);
   const lengths: number[] = [];
-  for (const node of cluster.nodes) {
-    const take = node.take.bind(node);
-    node.take = (input) => {
-      if (input.type === 'message' && input.message.type === 'request')
-        lengths.push(input.message.length);
-      take(input);
-    };
-  }
+  intercept(cluster, (message) => {
+    if (message.type === 'request') lengths.push(message.length);
+    return true;
+  });
   const problem = burst(cluster, at(cluster, 7), 512);
   return problem ?? (Math.min(...lengths) < 25 ? undefined : 'it asked only for its fair share');
 }
 
+/** Eight nodes that share a /26 of single-address blocks. */
+export function smallStage(all: Testing, seed = 1): Cluster {
+  const pool: Pool = { name: 'default', prefix: '10.0.0.0/26', blockLength: 32, subnet: 'pool' };
+  return clusterOf(all, seed, 8, { pools: [pool], tuning: {}, countsWaiters: true });
+}
+
+/** 50 containers collect single addresses from the other nodes, in few writes and records. */
+function burstInSmallPool(all: Testing): string | undefined {
+  const cluster = smallStage(all);
+  const [writes, grants] = [new Set<string>(), new Set<string>()];
+  intercept(cluster, (message) => {
+    if (message.type === 'register' && message.ask.type === 'accept')
+      writes.add(message.ask.digest);
+    if (message.type === 'grant') grants.add(message.record.body.prefix);
+    return true;
+  });
+  const problem = burst(cluster, at(cluster, 7), 50);
+  wait(cluster, 1_500);
+  if (problem !== undefined) return problem;
+  if (writes.size > 24) return `${writes.size} register writes`;
+  return grants.size > 25 ? `${grants.size} grants` : undefined;
+}
+
+/** The last request of every batch is lost. The donors grant the other blocks before the requester asks again. */
+function batchWithoutEnd(all: Testing): string | undefined {
+  const cluster = smallStage(all);
+  const node = at(cluster, 7);
+  const startMs = cluster.nowMs;
+  let early = 0;
+  intercept(cluster, (message) => {
+    if (cluster.nowMs - startMs > 1_000) return true;
+    if (message.type === 'ack') early += 1;
+    return message.type !== 'request' || message.batch !== 'last';
+  });
+  return (
+    burst(cluster, node, 50) ??
+    (early < 4 ? `${early} donors' grants were accepted in the first second` : undefined)
+  );
+}
+
+/** Passes each direct message to `isDelivered`, and drops it if that returns false. */
+export function intercept({ nodes }: Cluster, isDelivered: (message: Message) => boolean): void {
+  for (const node of nodes) {
+    const take = node.take.bind(node);
+    node.take = (input) => {
+      if (input.type !== 'message' || isDelivered(input.message)) take(input);
+    };
+  }
+}
+
 /** By name. */
-export const bursting = { burstFromReserve, burstFromDonors } as const;
+export const bursting = {
+  burstFromReserve,
+  burstFromDonors,
+  burstInSmallPool,
+  batchWithoutEnd,
+} as const;

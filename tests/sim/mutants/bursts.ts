@@ -43,4 +43,32 @@ export const bursts: readonly Mutant[] = [
       },
     ],
   },
+  {
+    name: 'batchNotAwaited',
+    says: 'a node writes the first part of a batch without the rest',
+    situation: 'burstInSmallPool',
+    patches: [
+      { file: 'cluster/commit/commit.ts', search: 'env.nowMs < untilMs', replace: 'false' },
+    ],
+  },
+  {
+    name: 'recordPerBlock',
+    says: 'a donor signs one record for each block of a batch',
+    situation: 'burstInSmallPool',
+    patches: [
+      {
+        file: 'cluster/commit/commit.ts',
+        search: 'withJoinedGrants(turn, intents)',
+        replace: 'intents',
+      },
+    ],
+  },
+  {
+    name: 'batchAwaitedForever',
+    says: 'a donor waits without limit for a lost request',
+    situation: 'batchWithoutEnd',
+    patches: [
+      { file: 'cluster/exchange/batches.ts', search: 'atMs + grantWaitMs', replace: 'Infinity' },
+    ],
+  },
 ];

@@ -22,7 +22,10 @@ export function clusterOf(
   { allCheckers, Cluster }: Testing,
   seed: number,
   size: number,
-  more: Pick<ClusterOptions, 'spare' | 'offlineBlocks' | 'pools' | 'tuning' | 'runDir'> = {},
+  more: Pick<
+    ClusterOptions,
+    'spare' | 'offlineBlocks' | 'pools' | 'tuning' | 'runDir' | 'countsWaiters'
+  > = {},
 ): Cluster {
   const options = { checkers: allCheckers, tuning, tolerated: ['L1'], ...more };
   const cluster = new Cluster(seed, size, options);

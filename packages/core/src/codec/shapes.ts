@@ -157,6 +157,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     block: z.exactOptional(prefix),
     isWaiting: z.exactOptional(z.literal(true)),
     isRequested: z.exactOptional(z.literal(true)),
+    batch: z.exactOptional(z.enum(['more', 'last'])),
     floor: generation,
   }),
   z.strictObject({ type: z.literal('handOut'), pool, block: prefix }),

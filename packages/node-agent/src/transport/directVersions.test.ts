@@ -37,6 +37,14 @@ it('sends a released agent no survey, and a request without the field that it wo
   expect(version9.encode({ type: 'survey', pool: 'p', id: 1, excluded: [] })).toBeUndefined();
 });
 
+it('marks a batch of requests only in the current version', () => {
+  const request = { type: 'request', pool: 'p', length: 32, needed: true, inCounter: 0 } as const;
+  const marked = { ...request, batch: 'more' } as const;
+  const [current, ...released] = directVersions;
+  expect(current.decode(current.encode(marked) as Uint8Array)).toEqual({ ok: true, value: marked });
+  for (const { encode } of released) expect(encode(marked)).toEqual(encodeMessage(request));
+});
+
 it('sends released agents nothing that version 11 adds for requested addresses', () => {
   const request = { type: 'request', pool: 'p', length: 32, needed: true, inCounter: 0 } as const;
   const hint = { left: 0, better: [] };

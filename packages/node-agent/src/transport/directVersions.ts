@@ -47,6 +47,13 @@ function inVersion9(message: Message): Message {
   return request;
 }
 
+/** Removes the mark of a batch. An older donor then grants each block as its request arrives. */
+function inVersion12(message: Message): Message {
+  if (message.type !== 'request') return message;
+  const { batch: _, ...request } = message;
+  return request;
+}
+
 function inVersion10(message: Message): Message {
   if (message.type === 'refusal') {
     const { cause: _, ...refusal } = message;
@@ -54,7 +61,7 @@ function inVersion10(message: Message): Message {
   }
   if (message.type !== 'request') return message;
   const { isRequested: _, ...request } = message;
-  return request;
+  return inVersion12(request);
 }
 
 /** True for a register write that contains a change for which `matches` is true. */
@@ -153,7 +160,7 @@ export const version11: DirectVersion = {
   version: 11,
   encode: (message) =>
     typesOfVersion11.has(message.type)
-      ? unlessAny(inheritanceStrings, encodeMessage(withoutCause(message)))
+      ? unlessAny(inheritanceStrings, encodeMessage(inVersion12(withoutCause(message))))
       : undefined,
   decode: decodeReleased,
 };
@@ -161,7 +168,7 @@ export const version11: DirectVersion = {
 /** The direct protocol of 0.2.1. */
 const version12: DirectVersion = {
   version: 12,
-  encode: (message) => unlessAny(inheritanceStrings, encodeMessage(message)),
+  encode: (message) => unlessAny(inheritanceStrings, encodeMessage(inVersion12(message))),
   decode: decodeMessage,
 };
 

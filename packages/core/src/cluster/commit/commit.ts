@@ -22,7 +22,7 @@ import type { SelfState, Versioned } from '../../register/index.ts';
 import type { Update } from '../../replica/types.ts';
 import { hasDurable, noteReleased, openBlock } from '../blocks/index.ts';
 import { type Input, maxChanges, type Piece } from '../contract/index.ts';
-import { acknowledge, roundSucceeded, sendGrant } from '../exchange/index.ts';
+import { acknowledge, postponedUntilMs, roundSucceeded, sendGrant } from '../exchange/index.ts';
 import {
   awaitsConfirmation,
   boot,
@@ -48,11 +48,12 @@ import {
   type Turn,
 } from '../state/index.ts';
 import { intend, isChangeOnItsWay, putBack, takeOut } from '../writes/index.ts';
-import { checkChange, fold } from './fold.ts';
+import { checkChange, fold, withJoinedGrants } from './fold.ts';
 
 /** Starts a proposal to the guardians and a persist, as far as the queue needs them and none is in flight. */
 export function flush(turn: Turn): void {
   const { state, env } = turn;
+  sliceOf(state, 'commit').proposeAtMs = undefined;
   if (mayWriteOwn(state) && !awaitsConfirmation(state)) propose(turn);
   while (state.inFlight === undefined) {
     const { queue, register } = state;
@@ -77,14 +78,19 @@ function isStorable(state: Turn['state']): (intent: Intent) => boolean {
 
 /** Proposes all queued changes of the estate to the guardians, in one write. */
 function propose(turn: Turn): void {
-  const { state } = turn;
+  const { state, env } = turn;
   if (state.queue.length === 0) return;
   const waits = (intent: Intent): boolean =>
     intent.kind === 'publish' || intent.kind === 'republish' || !isSafe(turn, intent);
   const intents = state.queue.filter((intent) => !waits(intent)).slice(0, maxChanges);
   if (intents.length === 0) return;
+  const untilMs = postponedUntilMs(state, intents);
+  if (env.nowMs < untilMs && intents.length < maxChanges) {
+    sliceOf(state, 'commit').proposeAtMs = untilMs;
+    return;
+  }
   takeOut(turn, intents);
-  const { estate, applied, changes } = fold(turn, intents);
+  const { estate, applied, changes } = fold(turn, withJoinedGrants(turn, intents));
   if (changes.length === 0) return;
   checkChange(state, estate);
   proposeOwn(turn, applied, changes);

@@ -16,7 +16,14 @@ import {
 import { isSameTarget, promiseOf } from '../../estate/promises.ts';
 import type { Refusal } from '../../result.ts';
 import { estateFor } from '../blocks/index.ts';
-import { fitted, mayCoalesce, ownStamp, refuseGrant } from '../exchange/index.ts';
+import {
+  fitted,
+  isBatched,
+  joinGrants,
+  mayCoalesce,
+  ownStamp,
+  refuseGrant,
+} from '../exchange/index.ts';
 import { unprovenReclaims } from '../replication/index.ts';
 import {
   type Applied,
@@ -65,6 +72,23 @@ export function fold(turn: Turn, intents: readonly Intent[]): Folded {
     changes.push(change);
   }
   return { estate, applied, changes };
+}
+
+/** The changes that a batch's grants may overtake. At worst, a commit then finds its block granted and is dropped. */
+const overtakable: readonly Change['kind'][] = ['release', 'commit', 'accept', 'acknowledged'];
+
+/** Replaces a batch's grants of adjacent blocks with one grant, which follows the releases of those blocks. */
+export function withJoinedGrants(turn: Turn, intents: readonly Intent[]): readonly Intent[] {
+  const { state } = turn;
+  if (!intents.some((each) => isBatched(state, each))) return intents;
+  if (intents.some((each) => each.kind === 'change' && !overtakable.includes(each.change.kind)))
+    return intents;
+  const releases = intents.filter(
+    (each) => each.kind === 'change' && each.change.kind === 'release',
+  );
+  const usable = estateFor(turn, 'transfer', fold(turn, releases).estate);
+  const others = intents.filter((each) => !releases.includes(each));
+  return [...releases, ...joinGrants(state, usable, others)];
 }
 
 function whomItShuts(intent: Intent): MemberId | undefined {

@@ -122,6 +122,8 @@ export type Message =
       readonly isWaiting?: true;
       /** With `isWaiting`: the container requests an address of this block, so no other block would do. */
       readonly isRequested?: true;
+      /** With `isWaiting`: the request is part of a burst. After `more`, the donor waits briefly for the next one. */
+      readonly batch?: 'more' | 'last';
       /** The requester can accept no grant of an earlier generation from this donor. */
       readonly floor?: number;
     }

@@ -299,6 +299,14 @@ export function resetPause(turn: Turn, pool: string): void {
   demand.pausedUntilMs = 0;
 }
 
+/** Requests no reserve for a while. During a burst in a small pool, each refill would cost four writes for one block. */
+export function postponeRefill({ state, env }: Turn, pool: string): void {
+  const demand = demandOf(state, pool);
+  if (demand.pausesAll || demand.round?.needed) return;
+  demand.round = undefined;
+  demand.pausedUntilMs = env.nowMs + state.tuning.requestTimeoutMs;
+}
+
 /** Stops waiting for the answer of a donor that has disconnected. */
 export function donorGone({ state, env }: Turn, member: MemberId): void {
   for (const { round } of sliceOf(state, 'exchange').demands.values()) {

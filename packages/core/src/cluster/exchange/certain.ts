@@ -40,6 +40,7 @@ export function askForThis(
   block: Cidr,
   isWaiting = false,
   isRequested = false,
+  batch?: 'more' | 'last',
 ): void {
   const { state, env } = turn;
   const owned = env.replica.view.lookup(pool.name, block);
@@ -60,6 +61,7 @@ export function askForThis(
     ...request,
     ...(isWaiting && { isWaiting }),
     ...(isRequested && { isRequested }),
+    ...(batch && { batch }),
   });
 }
 

@@ -45,6 +45,7 @@ import {
   watermarksOf,
 } from '../state/index.ts';
 import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
+import { acknowledgedDueMs, noteBatch } from './batches.ts';
 import { isContended, isIdleKept, judgeRequested, whyNotThis } from './certain.ts';
 import { ownStamp } from './generations.ts';
 import { onAck, resendSoon, resendTo } from './outbox.ts';
@@ -101,8 +102,11 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, seen?: B
   }
   const problem = checkCounters(turn, from, message);
   if (problem !== undefined) return refuse(problem.why, problem.acknowledged);
+  noteBatch(turn, from, message);
+  // The acknowledged grants of a batch stay in the outbox for a moment, and must not block this request.
+  const settled = turn.env.nowMs < acknowledgedDueMs(state, from) ? message.inCounter : 0;
   // A request for a specific block continues, because the outstanding grant may not contain the address.
-  if (message.block === undefined && isOutstanding(state, from, pool.name)) {
+  if (message.block === undefined && isOutstanding(state, from, pool.name, settled)) {
     return resendTo(turn, from, message.inCounter);
   }
   if (isStalled(turn, from)) {

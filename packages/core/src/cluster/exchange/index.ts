@@ -12,10 +12,12 @@ export {
   endPause,
   forgetAnswers,
   onRefusal,
+  postponeRefill,
   resetPause,
   roundSucceeded,
   roundsDue,
 } from './asker.ts';
+export { isBatched, joinGrants, leastBatch, postponedUntilMs } from './batches.ts';
 export { askForThis } from './certain.ts';
 export { coalesceDue, mayCoalesce, pruneDue } from './compaction.ts';
 export {

@@ -109,6 +109,7 @@ export function nextWakeMs(state: State, env: Env): number {
   atMs = Math.min(atMs, state.tellOn.atMs ?? atMs, tellAllMs(state));
   if (state.differing.size > 0) atMs = Math.min(atMs, state.diffFrom?.untilMs ?? atMs);
   if (state.zoneGrantsAtMs > env.nowMs) atMs = Math.min(atMs, state.zoneGrantsAtMs);
+  atMs = Math.min(atMs, state.proposeAtMs ?? atMs);
   const durableMs = durableDueMs(state, env);
   if (durableMs > env.nowMs) atMs = Math.min(atMs, durableMs);
   atMs = Math.min(atMs, unguardedWakeMs(state, env));

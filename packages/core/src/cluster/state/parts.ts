@@ -274,6 +274,8 @@ export interface Partner {
   isDoubtRead: boolean;
   /** When the member last asked this node, by a `survey`, which blocks it could spare. */
   surveyedAtMs?: number;
+  /** The member's latest batch of requests: when it began, its blocks, and whether its last request has arrived. */
+  batch?: { readonly atMs: number; readonly blocks: Cidr[]; isComplete: boolean };
 }
 
 /** The search for an address for waiting containers with the same exclusions. Times are monotonic milliseconds. */

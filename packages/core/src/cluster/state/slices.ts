@@ -272,6 +272,8 @@ export interface PublicSlices {
       {
         readonly pool: Pool;
         readonly block: Cidr;
+        /** True if the block was requested together with others, for a burst of ADDs. */
+        readonly isBatched?: boolean;
         readonly atMs: number;
         readonly donor?: MemberId;
       }
@@ -324,6 +326,8 @@ export interface PublicSlices {
   readonly commit: {
     inFlight: InFlight | undefined;
     nextWrite: number;
+    /** When to propose the queued writes, if they wait for the rest of a batch. */
+    proposeAtMs?: number | undefined;
     /** After a failed persist: when to try again. */
     retryAtMs: number | undefined;
   };

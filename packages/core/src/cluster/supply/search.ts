@@ -15,7 +15,14 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf, estateFor, sharesIn } from '../blocks/index.ts';
 import { type Message, maxSurveyExcluded, type Stock } from '../contract/index.ts';
-import { askForThis, bounded, deferIfUnable, resetPause, stockOf } from '../exchange/index.ts';
+import {
+  askForThis,
+  bounded,
+  deferIfUnable,
+  leastBatch,
+  resetPause,
+  stockOf,
+} from '../exchange/index.ts';
 import { answerMs, isInReach, isReachable } from '../members/index.ts';
 import {
   blockKey,
@@ -31,6 +38,7 @@ import {
   type Turn,
   unusableIn,
 } from '../state/index.ts';
+import { sortOffers } from './offers.ts';
 import { batchOf, freeFor, helps, isCommitting, isConfined, pickFor } from './wishes.ts';
 
 /** A waiting plugin repeats its request within this time. Milliseconds. */
@@ -244,20 +252,25 @@ function request(
     if (env.nowMs - atMs < answerMs(state, donor, 'grant')) coming += 1;
     else slow.set(donor, 'no answer');
   }
-  // Prefer offers of reserve blocks, because an unused open block is its owner's supply of free addresses.
-  const cost = ({ donor, rank }: Survey['offers'][number]): number =>
-    rank + (slow.has(donor) ? 2 : 0);
-  survey.offers.sort((a, b) => cost(b) - cost(a));
-  while (coming < batchOf(state, pool, env.nowMs)) {
-    const { donor, block } = survey.offers.pop() ?? {};
-    if (donor === undefined || block === undefined) break;
+  const count = batchOf(state, pool, env.nowMs) - coming;
+  const isBatched = count >= leastBatch;
+  sortOffers(survey.offers, slow, count);
+  const chosen: Survey['offers'] = [];
+  while (chosen.length < count) {
+    const offer = survey.offers.pop();
+    if (offer === undefined) break;
+    const { donor, block } = offer;
     const key = blockKey(pool.name, block);
     if (sought.has(key) || !helps(pool, block, excluded)) continue;
-    sought.set(key, { pool, block, donor, atMs: env.nowMs });
-    askForThis(turn, pool, block, true);
-    coming += 1;
+    sought.set(key, { pool, block, donor, atMs: env.nowMs, isBatched });
+    chosen.push(offer);
   }
-  return coming > 0;
+  const lastBlocks = new Map(chosen.map(({ donor, block }) => [donor, block]));
+  for (const { donor, block } of chosen) {
+    const mark = lastBlocks.get(donor) === block ? 'last' : 'more';
+    askForThis(turn, pool, block, true, false, isBatched ? mark : undefined);
+  }
+  return coming + chosen.length > 0;
 }
 
 /** Records an owner's answer about the blocks that it can spare. */

@@ -23,8 +23,16 @@ import {
   shut,
 } from '../blocks/index.ts';
 import type { Input } from '../contract/index.ts';
-import { askForSpace, endPause, forgetAnswers, keepPromise } from '../exchange/index.ts';
 import {
+  askForSpace,
+  endPause,
+  forgetAnswers,
+  keepPromise,
+  leastBatch,
+  postponeRefill,
+} from '../exchange/index.ts';
+import {
+  backlogOf,
   blockKey,
   idlePace,
   isKept,
@@ -104,6 +112,8 @@ export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>):
   if (!state.wanted.has(pool.name)) endPause(turn, pool.name);
   sliceOf(state, 'supply').wanted.add(pool.name);
   noteWish(state, pool.name, excluded, env.nowMs);
+  const isBurst = backlogOf(state, pool.name, env.nowMs) >= leastBatch;
+  if (isBurst && state.small.has(pool.name)) postponeRefill(turn, pool.name);
   beginSearch(turn, pool, excluded);
   ensureSpace(turn, pool);
 }

@@ -76,10 +76,12 @@ export function isEntryOnItsWay(
   return isOnItsWay(state, (each) => each.kind === 'publish' && each.entries.some(matches));
 }
 
-/** True while a grant of this pool to `to` is on its way and not acknowledged. */
-export function isOutstanding(state: NodeState, to: MemberId, pool: string): boolean {
+/** True while a grant of this pool to `to` is on its way and not acknowledged. Ignores counters up to `after`. */
+export function isOutstanding(state: NodeState, to: MemberId, pool: string, after = 0): boolean {
   return (
-    estateOf(state).outbox.some((entry) => entry.to === to && entry.record.body.pool === pool) ||
+    estateOf(state).outbox.some(
+      (entry) => entry.to === to && entry.counter > after && entry.record.body.pool === pool,
+    ) ||
     isOnItsWay(
       state,
       (intent) => intent.kind === 'grant' && intent.to === to && intent.pool === pool,

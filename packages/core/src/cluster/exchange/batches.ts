@@ -1,0 +1,154 @@
+/**
+ * Lets the blocks that move for one burst of ADDs share register writes and records.
+ *
+ * The requester marks its requests to each donor as a batch. The donor grants a batch in one write, with one record for
+ * adjacent blocks, and the requester accepts the grants of all donors in one write.
+ *
+ * Guarantee: a write is postponed only before it is proposed, and for a bounded time. Any other write takes the
+ * postponed ones with it. A lost or reordered request therefore costs only time.
+ */
+import { covers, formatPrefix, halves, mergePrefixes, prefixOf } from '../../address/index.ts';
+import type { Cidr, Prefix } from '../../address/types.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { maxPredecessors } from '../../entries/index.ts';
+import { containing, type Estate, reservedBlock } from '../../estate/index.ts';
+import { type Message, maxOffers } from '../contract/index.ts';
+import { estateOf, type Intent, type State, type Turn } from '../state/index.ts';
+import { partnerOf } from './partners.ts';
+
+type Request = Extract<Message, { type: 'request' }>;
+type BlockGrant = Extract<Intent, { kind: 'grant' }> & { readonly prefix: Cidr };
+
+/** A node that needs at least this many blocks at once requests them in batches. */
+export const leastBatch = 4;
+
+/** How long a donor waits for the rest of a batch, and for its open blocks to close. Milliseconds. */
+const grantWaitMs = 400;
+/** How long after its requests a requester waits for the slowest donor. Milliseconds. */
+const acceptWaitMs = 700;
+
+/** Adds a request to its sender's batch. Ignores a request without the mark. */
+export function noteBatch(turn: Turn, from: MemberId, { batch: mark, block }: Request): void {
+  const { env } = turn;
+  if (mark === undefined || block === undefined) return;
+  const partner = partnerOf(turn, from);
+  if (partner.batch === undefined || env.nowMs - partner.batch.atMs >= acceptWaitMs)
+    partner.batch = { atMs: env.nowMs, blocks: [], isComplete: false };
+  // A donor offers up to `maxOffers` reserve blocks, and as many open ones.
+  if (partner.batch.blocks.length < 2 * maxOffers) partner.batch.blocks.push(block);
+  partner.batch.isComplete = mark === 'last';
+}
+
+/** The time until which all queued writes may wait for others. It has passed if one of them may not wait. */
+export function postponedUntilMs(state: State, intents: readonly Intent[]): number {
+  const limits = { grantsMs: grantsDueMs(state, intents), acceptsMs: acceptsDueMs(state, intents) };
+  return intents.reduce((atMs, each) => Math.min(atMs, dueMs(state, each, limits)), Infinity);
+}
+
+function dueMs(
+  state: State,
+  intent: Intent,
+  { grantsMs, acceptsMs }: { readonly grantsMs: number; readonly acceptsMs: number },
+): number {
+  if (intent.kind !== 'change') return isBatched(state, intent) ? grantsMs : -Infinity;
+  const { change } = intent;
+  switch (change.kind) {
+    case 'release':
+      return grantsMs;
+    case 'commit':
+      // A donor replaces the open blocks that it closes. That is urgent only if an ADD waits here.
+      return state.wanted.has(change.pool) ? -Infinity : grantsMs;
+    case 'accept':
+      return isAwaited(state, change.from) ? acceptsMs : -Infinity;
+    case 'acknowledged':
+      return acknowledgedDueMs(state, change.to);
+    default:
+      return -Infinity;
+  }
+}
+
+/** The earliest deadline of the incomplete batches that have a queued grant. */
+function grantsDueMs(state: State, intents: readonly Intent[]): number {
+  const deadlines = intents
+    .filter((each) => isBatched(state, each))
+    .map(({ to }) => {
+      const { atMs = -Infinity, isComplete } = state.partners.get(to)?.batch ?? {};
+      const isClosing = [...state.promised.values()].some((each) => each.to === to);
+      return isComplete && !isClosing ? -Infinity : atMs + grantWaitMs;
+    });
+  return deadlines.length === 0 ? -Infinity : Math.min(...deadlines);
+}
+
+/** The deadline for accepting grants, while a batched request has no answer. */
+function acceptsDueMs(state: State, intents: readonly Intent[]): number {
+  const granted = intents.flatMap((each) =>
+    each.kind === 'change' && each.change.kind === 'accept'
+      ? [prefixOf(each.change.record.body.prefix)]
+      : [],
+  );
+  const { holdings } = estateOf(state);
+  const batched = [...state.sought.values()].filter(({ isBatched }) => isBatched);
+  const isAnswered = batched.every(
+    ({ pool, block }) =>
+      granted.some((prefix) => covers(prefix, prefixOf(block))) ||
+      containing(holdings, pool.name, prefixOf(block)) !== undefined,
+  );
+  return isAnswered ? -Infinity : Math.min(...batched.map(({ atMs }) => atMs)) + acceptWaitMs;
+}
+
+function isAwaited({ sought }: State, member: MemberId): boolean {
+  return [...sought.values()].some(({ donor, isBatched }) => isBatched && donor === member);
+}
+
+/**
+ * When a donor must remove a batch's acknowledged grants from its outbox, so that it does not resend them. No container
+ * waits for that write, and the guardians are busy with the burst until then.
+ */
+export function acknowledgedDueMs({ partners, tuning }: State, to: MemberId): number {
+  return (partners.get(to)?.batch?.atMs ?? -Infinity) + tuning.resendMs;
+}
+
+/** True for the grant of a block that was requested in a batch. */
+export function isBatched({ partners }: State, intent: Intent): intent is BlockGrant {
+  if (intent.kind !== 'grant' || intent.prefix === undefined) return false;
+  if (intent.promisedTo !== undefined || intent.keepsDurable) return false;
+  return partners.get(intent.to)?.batch?.blocks.includes(intent.prefix) === true;
+}
+
+/**
+ * Joins the batched grants of adjacent blocks, and puts them before the other writes. A grant stays as it is if its
+ * block is not in the reserve of `usable`, or goes to an earlier requester, so that its refusal names that block.
+ */
+export function joinGrants(state: State, usable: Estate, intents: readonly Intent[]): Intent[] {
+  const groups = new Map<string, [BlockGrant, ...BlockGrant[]]>();
+  const taken = new Set<Cidr>();
+  const others: Intent[] = [];
+  const isFree = ({ pool: name, prefix }: BlockGrant): boolean => {
+    const pool = state.pools.get(name);
+    if (pool === undefined || taken.has(prefix)) return false;
+    return reservedBlock(usable, pool, prefixOf(prefix)) !== undefined;
+  };
+  for (const intent of intents) {
+    if (isBatched(state, intent) && isFree(intent)) {
+      const key = `${intent.to} ${intent.pool}`;
+      groups.set(key, [intent, ...(groups.get(key) ?? [])]);
+    } else others.push(intent);
+    if (intent.kind === 'grant' && intent.prefix !== undefined) taken.add(intent.prefix);
+  }
+  const joined = [...groups.values()].flatMap((grants) =>
+    mergePrefixes(grants.map(({ prefix }) => prefixOf(prefix)))
+      .flatMap((prefix) => withinOneRecord(prefix, grants[0].length))
+      .map((prefix) => ({
+        ...grants[0],
+        prefix: formatPrefix(prefix),
+        length: prefix.length,
+      })),
+  );
+  return [...joined, ...others];
+}
+
+/** Splits a prefix that has more blocks than a record may have predecessors. */
+function withinOneRecord(prefix: Prefix, blockLength: number): readonly Prefix[] {
+  if (2 ** (blockLength - prefix.length) <= maxPredecessors) return [prefix];
+  return (halves(prefix) ?? []).flatMap((half) => withinOneRecord(half, blockLength));
+}
