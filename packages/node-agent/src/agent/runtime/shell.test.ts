@@ -64,6 +64,15 @@ describe('the shell', () => {
     world.step.mockReset();
   });
 
+  it("reports whether it has only voted on an owner's write", () => {
+    const reports: boolean[] = [];
+    const { shell } = shellWith([], { idle: (hasOnlyVoted) => reports.push(hasOnlyVoted) });
+    const message = { type: 'register', ask: { type: 'accept', owner: 'x' } };
+    for (const from of ['x', 'y']) shell.dispatch({ type: 'message', from, message } as Input);
+    shell.dispatch({ type: 'tick' });
+    expect(reports).toEqual([false, true, false, false]);
+  });
+
   it('stores registers of others where their effect stands, and says so before anything else', () => {
     const { shell, given, done } = shellWith([
       { type: 'persistAcceptor', record: kept },

@@ -46,8 +46,8 @@ export interface ShellPorts extends StoragePorts {
   /** Opens, withdraws or closes a block in the run directory. */
   block(effect: Extract<Effect, { pool: string }>): void;
   event(event: ClusterEvent): void;
-  /** Called when the queue of inputs is empty. */
-  idle(): void;
+  /** Called when the queue of inputs is empty. `hasOnlyVoted`: the inputs were only other members' register writes. */
+  idle(hasOnlyVoted: boolean): void;
   /** Called when the reducer or an effect throws. That is a bug, and the node must stop. */
   fail(error: Error): void;
 }
@@ -104,16 +104,18 @@ export class Shell {
     const ports = this.#ports;
     if (ports === undefined || this.#isRunning || this.#isStopped) return undefined;
     let found: readonly Effect[] | undefined;
+    let hasOnlyVoted = this.#inputs.length > 0;
     this.#isRunning = true;
     try {
       for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
         const { effects } = step(this.state, next, this.#env);
+        hasOnlyVoted &&= isVoting(next);
         if (next === awaited) found = effects;
         for (const effect of effects) this.#run(effect, ports);
         this.#inputs.unshift(...this.#answers.splice(0));
         if (this.#isStopped) return found;
       }
-      ports.idle();
+      ports.idle(hasOnlyVoted);
     } catch (error) {
       this.stop();
       ports.fail(error as Error);
@@ -165,6 +167,13 @@ export class Shell {
     const delayMs = Math.min(Math.max(0, atMs - this.#env.nowMs), 2 ** 31 - 1);
     this.#timer = setTimeout(() => this.dispatch({ type: 'tick' }), delayMs);
   }
+}
+
+/** True for an owner's write to a register that this node guards, and for the storing of a vote. */
+function isVoting(input: Input): boolean {
+  if (input.type !== 'message') return input.type === 'acceptorPersisted';
+  const { message, from } = input;
+  return message.type === 'register' && message.ask.type === 'accept' && message.ask.owner === from;
 }
 
 function persist(effect: Extract<Effect, { type: 'persist' }>, ports: ShellPorts): Input {

@@ -17,7 +17,7 @@ export interface Tasks {
     release(address: string): void;
   };
   /** Reports the status to plugins, listeners and the journal. `soon` waits briefly, to batch changes. */
-  readonly telling: Task & { now(): void; soon(): void };
+  readonly telling: Task & { now(): void; soon(): void; later(): void };
   /** Writes the owner hints. Call `changed` when ownership or a name changes, and `look` after each reducer step. */
   readonly hints: Task & { changed(): void; look(): void };
   /** The handlers for requests that bypass the reducer. Undefined before the task starts. */

@@ -125,11 +125,12 @@ function portsOf(parts: Needs, tasks: Callees, onRegisterWrite: () => void): She
       }
       onEvent(parts, tasks, event);
     },
-    idle: () => {
+    idle: (hasOnlyVoted) => {
       // While inputs are left, an update may be stored and not yet in the set, and compaction would lose it.
       if (isPruningDue) prune(parts);
       isPruningDue = false;
-      telling.soon();
+      if (hasOnlyVoted) telling.later();
+      else telling.soon();
       hints.look();
       tasks.durable.look();
       updateRoutes();

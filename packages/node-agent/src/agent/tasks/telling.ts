@@ -11,19 +11,24 @@ import { statusOf } from '../status/reports.ts';
 
 /** Plugins learn of a change in what the agent waits for within this time. Milliseconds. */
 const tellDelayMs = 50;
+/** The delay after work that rarely changes the status, such as a guardian's vote. Milliseconds. */
+const laterMs = 1_000;
 /** Reporting takes at most this share of the time. If it is slow, it runs less often. */
 const tellingShare = 0.05;
 
 /** Sends one status to programs as events, to the journal, and to agent.json, where plugins read why nothing is free. */
 export function createTelling(parts: Parts): Tasks['telling'] {
   let timer: NodeJS.Timeout | undefined;
+  let lateTimer: NodeJS.Timeout | undefined;
   let isStopped = false;
   let delayMs = tellDelayMs;
   const emit = createStatusEvents(parts.events);
   const watched = watchedMembers(parts);
   function tell(): void {
     clearTimeout(timer);
+    clearTimeout(lateTimer);
     timer = undefined;
+    lateTimer = undefined;
     const startMs = performance.now();
     const among = watched();
     const status = statusOf(parts, among);
@@ -37,10 +42,14 @@ export function createTelling(parts: Parts): Tasks['telling'] {
     soon: () => {
       if (!isStopped) timer ??= setTimeout(tell, delayMs);
     },
+    later: () => {
+      if (!isStopped) lateTimer ??= setTimeout(tell, Math.max(laterMs, delayMs));
+    },
     stop: () => {
       // The shell still gets inputs after this task stops. They must not overwrite the final report.
       isStopped = true;
       clearTimeout(timer);
+      clearTimeout(lateTimer);
     },
   };
 }
