@@ -3,9 +3,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import type { AgentProcess } from '../tests/support/agentProcess.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
-import { thisBuild } from '../tests/support/testNode.ts';
+import { type Programs, thisBuild } from '../tests/support/testNode.ts';
 import { startApiServer } from './cni/apiServer.ts';
 import { type Caller, createCaller } from './cni/caller.ts';
 import { measureBursts } from './cni/calls.ts';
@@ -13,43 +14,68 @@ import { foundCluster } from './cni/cluster.ts';
 import { type Bursts, count, figure, ours, percentile } from './cni/results.ts';
 import { whereabouts } from './cni/whereabouts.ts';
 import { circumstances, createSection, machine, progress } from './page.ts';
-import type { Program } from './spawner/plan.ts';
+import { buildOfVersion } from './releases.ts';
 import { table } from './tables.ts';
 
 const [nodes, size] = [12, 50];
-const extent = { bursts: [size], rounds: 3, repeatLimitMs: 20_000, burstLimitMs: 40_000 };
+const extent = { bursts: [size], rounds: 3, repeatLimitMs: 60_000, burstLimitMs: 40_000 };
 const prefixOf = (round: number): string => `10.244.${round}.0/26`;
 const { values: options } = parseArgs({
   options: { whereabouts: { type: 'string' }, write: { type: 'boolean', default: false } },
 });
 const cleanup = createCleanup();
+const baseline = '0.2.0';
+/** The last writes and records of a burst have spread after this time. */
+const settleMs = 1_500;
 /** For each round, how many nodes owned a part of the pool before it. */
 const owners: number[] = [];
-let cpuMsPerRound = 0;
 
-async function measureHedgerow(caller: Caller): Promise<readonly Bursts[]> {
-  progress(`forming a cluster of ${nodes}`);
+/** Bursts, with the CPU time of all agents for each address that changed its owner. */
+type Measured = Bursts & { readonly cpuMsPerMove?: number };
+
+/** How many addresses of the pool the agent owns. */
+async function ownedBy(agent: AgentProcess, pool: string): Promise<number> {
+  const { holdings = [] } = (await agent.status()).pools.find(({ name }) => name === pool) ?? {};
+  return holdings.reduce((sum, { prefix }) => sum + 2 ** (32 - Number(prefix.split('/')[1])), 0);
+}
+
+async function measureHedgerow(
+  caller: Caller,
+  allocator: string,
+  programs: Programs,
+): Promise<Measured> {
+  progress(`${allocator}: forming a cluster of ${nodes}`);
   const pools = Array.from({ length: extent.rounds }, (_, at) => `p${at}=${prefixOf(at)},block=32`);
-  const { founder, grow } = await foundCluster(cleanup, caller, thisBuild, ...pools);
+  const { founder, grow } = await foundCluster(cleanup, caller, programs, ...pools);
   const agents = [founder, ...(await grow(nodes))];
-  const plugin = caller.install(thisBuild.hedgerowIpam);
-  const next = async (): Promise<Program> => {
-    const pool = `p${owners.length}`;
-    // The records of the previous round are still spreading.
-    await sleep(2000);
-    const all = (await Promise.all(agents.map((agent) => agent.status()))).flatMap(
-      (each) => each.pools,
-    );
-    owners.push(all.filter(({ name, holdings }) => name === pool && holdings.length > 0).length);
-    const runDir = agents.at(-owners.length)?.place.runDir;
-    return caller.program(plugin, { type: 'hedgerow-ipam', runDir, pools: [pool] });
-  };
+  const plugin = caller.install(programs.hedgerowIpam);
   const cpuMs = (): number => agents.reduce((sum, { pid }) => sum + usageOf(pid).cpuMs, 0);
-  const beforeMs = cpuMs();
-  const bursts = await measureBursts(caller, ours, next, extent);
-  cpuMsPerRound = (cpuMs() - beforeMs) / owners.length;
+  const bursts: Bursts[] = [];
+  let [usedMs, moved] = [0, 0];
+  for (const [round, agent] of agents.slice(-extent.rounds).entries()) {
+    const pool = `p${round}`;
+    const owned = await Promise.all(agents.map((each) => ownedBy(each, pool)));
+    owners.push(owned.filter((addresses) => addresses > 0).length);
+    const ipam = { type: 'hedgerow-ipam', runDir: agent.place.runDir, pools: [pool] };
+    const network = async () => caller.program(plugin, ipam);
+    const [ownedBefore, beforeMs] = [await ownedBy(agent, pool), cpuMs()];
+    bursts.push(...(await measureBursts(caller, allocator, network, { ...extent, rounds: 1 })));
+    await sleep(settleMs);
+    usedMs += cpuMs() - beforeMs;
+    moved += (await ownedBy(agent, pool)) - ownedBefore;
+  }
   await Promise.all(agents.map((agent) => agent.kill()));
-  return bursts;
+  const sumOf = (key: 'failed' | 'unfinished' | 'duplicates'): number =>
+    bursts.reduce((sum, each) => sum + each[key], 0);
+  return {
+    allocator,
+    size,
+    rounds: bursts.flatMap(({ rounds }) => rounds),
+    failed: sumOf('failed'),
+    unfinished: sumOf('unfinished'),
+    duplicates: sumOf('duplicates'),
+    cpuMsPerMove: usedMs / moved,
+  };
 }
 
 async function measureWhereabouts(caller: Caller, path: string): Promise<readonly Bursts[]> {
@@ -66,24 +92,30 @@ try {
   const where = `${machine(base)}; ${circumstances()}`;
   const caller = await createCaller(cleanup, base);
   const peer = options.whereabouts ? await measureWhereabouts(caller, options.whereabouts) : [];
-  const all = [...(await measureHedgerow(caller)), ...peer];
-  const ownMs = percentile(all[0]?.rounds.flat() ?? [], 100);
-  const rows = all.map(({ allocator, rounds, failed, unfinished, duplicates }) => [
+  const released = await buildOfVersion(baseline);
+  const own = await measureHedgerow(caller, ours, thisBuild);
+  const old = await measureHedgerow(caller, `${ours} ${baseline}`, released);
+  const all: readonly Measured[] = [own, old, ...peer];
+  const rows = all.map(({ allocator, rounds, failed, unfinished, duplicates, cpuMsPerMove }) => [
     allocator,
     ...[rounds.length, failed, unfinished, duplicates].map(count),
     ...[50, 100].map((percent) => figure(percentile(rounds.flat(), percent))),
-    figure(percentile(rounds.flat(), 100) / ownMs),
+    figure(percentile(own.rounds.flat(), 50) / percentile(rounds.flat(), 50)),
+    ...(cpuMsPerMove && own.cpuMsPerMove
+      ? [figure(cpuMsPerMove), figure(own.cpuMsPerMove / cpuMsPerMove)]
+      : ['not measured', 'not measured']),
   ]);
+  const costs = ['CPU per moved address', `${ours}'s CPU ÷ this`];
   const counts = ['rounds', 'failed', 'unfinished', 'duplicates'];
   const section = createSection('A burst in a small pool');
   section.print(`${size} ADDs start at once on one of ${nodes} nodes (\`npm run bench -- --only small --whereabouts PATH\`). Each round has an unused /26 of single-address blocks,
 spread over at least ${Math.min(...owners)} owners, so the node must collect addresses from the others.
-The agents share this machine, and together use ${figure(cpuMsPerRound / 1000)} s of CPU per round, so the free CPU time sets the floor.
+The agents share this machine, so the free CPU time sets the floor. The CPU is that of all agents, from the first ADD until ${settleMs / 1000} s after the last.
 Times are milliseconds; the timing and the set-up are those of the [other bursts](#bursts).
 
 Machine: ${where}.
 
-${table(['<allocator', ...counts, 'p50', 'slowest', `slowest ÷ ${ours}'s`], rows)}`);
+${table(['<allocator', ...counts, 'p50', 'slowest', `${ours}'s p50 ÷ this`, ...costs], rows)}`);
   if (options.write) section.write();
 } finally {
   await cleanup.run();
