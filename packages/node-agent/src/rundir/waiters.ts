@@ -42,6 +42,8 @@ interface Seen {
 type Queued = Seen & { readonly ticket: TicketName };
 
 const lookMs = 100;
+/** The first look after a block has opened comes sooner, because the reducer searches on only once it sees that block in use. */
+const afterOpeningMs = 20;
 /** A waiter that found nothing when it was woken is woken again after this time, or when a block opens. */
 const wakeAgainMs = 250;
 /** A ticket is removed after this time, so that those of killed processes stop counting, unless it is a pipe with a reader. A live waiter creates it again. */
@@ -84,7 +86,8 @@ export class Waiters {
             : { ...wish, ...vmWaiting(this.#context, wish) },
         );
     }
-    const pauseMs = isAnyCounted ? lookMs : lookMs * this.#wishes.size;
+    const countMs = hasOpened ? afterOpeningMs : lookMs;
+    const pauseMs = isAnyCounted ? countMs : lookMs * this.#wishes.size;
     if (this.#wishes.size > 0) this.#timer = setTimeout(() => this.look(), pauseMs).unref();
   }
 
