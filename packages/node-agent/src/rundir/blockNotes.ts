@@ -1,5 +1,5 @@
 /**
- * The block journal: a durable note of each block's phase on this boot. It distinguishes a wiped run directory from a
+ * The block journal: a stored note of each block's phase on this boot. It distinguishes a wiped run directory from a
  * fresh one. Notes of other boots are ignored, because their containers have ended.
  *
  * The notes are in the database, which may be rolled back, while the run directory may be wiped. Each write therefore
@@ -33,10 +33,10 @@ import {
   type RunPlace,
 } from '@hedgerow/core/claims';
 
-/** The part of the store that keeps notes. Every write is durable when the call returns. */
+/** The part of the store that keeps notes. A write survives a crash of the agent, and without `lifetime` a power loss. */
 export interface NoteStore {
   notes(prefix: string): Result<ReadonlyMap<string, string>>;
-  putNotes(notes: Readonly<Record<string, string | undefined>>): Result<void>;
+  putNotes(notes: Readonly<Record<string, string | undefined>>, lifetime?: 'boot'): Result<void>;
 }
 
 /**
@@ -56,7 +56,7 @@ interface NotedBlock {
 /** Notes of one boot. */
 export interface BlockNotes {
   get(pool: string, prefix: Cidr): BlockPhase | undefined;
-  /** Stores a block's phase durably. A refusal changes nothing. */
+  /** Stores a block's phase for this boot. A refusal changes nothing. */
   set(pool: string, prefix: Cidr, phase: BlockPhase): Result<void>;
   /** All blocks that have a note. */
   all(): readonly NotedBlock[];
@@ -121,7 +121,8 @@ function notesOver(store: NoteStore, bootId: string, state: Known): BlockNotes {
     if (typeof number === 'string') return refuse('run-directory', number);
     const changes: Record<string, string> = { [numberName]: `${number} ${bootId}` };
     for (const [name, phase] of phases) changes[name] = `${phase} ${bootId}`;
-    const written = store.putNotes({ ...state.unwritten, ...changes });
+    // The write needs no sync, because the notes of this boot are ignored after a power loss.
+    const written = store.putNotes({ ...state.unwritten, ...changes }, 'boot');
     if (!written.ok) return written;
     counter.written();
     state.unwritten = {};

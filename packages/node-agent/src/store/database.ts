@@ -1,5 +1,5 @@
-// An exclusive SQLite connection. When a write returns, it is either on disk or has had no effect. This module
-// translates SQLite's error codes into refusals.
+// An exclusive SQLite connection. When a write returns, it is either on disk or has had no effect, except with
+// `untilReboot`. This module translates SQLite's error codes into refusals.
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { Damage, defineRowSum } from './rowSums.ts';
@@ -111,6 +111,21 @@ export function durably<T>(database: DatabaseSync, path: string, work: () => T):
       throw error;
     }
   });
+}
+
+/**
+ * Runs `work` as one transaction that survives a crash of this process, but does not wait for the disk. A power loss
+ * before the next durable transaction may undo it as a whole.
+ */
+export function untilReboot<T>(database: DatabaseSync, path: string, work: () => T): Stored<T> {
+  const relaxed = guarded(path, () => database.exec('PRAGMA synchronous = NORMAL'));
+  if (!relaxed.ok) return relaxed;
+  try {
+    return durably(database, path, work);
+  } finally {
+    // An error here must stop the agent, because later writes would not be durable.
+    database.exec('PRAGMA synchronous = FULL');
+  }
 }
 
 /**

@@ -1,6 +1,6 @@
 // Notes: small named strings that must survive a crash, such as the block journal.
 import type { DatabaseSync } from 'node:sqlite';
-import { durably, guarded } from './database.ts';
+import { durably, guarded, untilReboot } from './database.ts';
 import { intact, selectChecked } from './rowSums.ts';
 import type { Store } from './types.ts';
 
@@ -34,8 +34,8 @@ export function notesOf(
               .map((row) => [String(row['name']), String(row['value'])]),
           ),
       ),
-    putNotes: (notes) =>
-      durably(database, path, () => {
+    putNotes: (notes, lifetime) =>
+      (lifetime === 'boot' ? untilReboot : durably)(database, path, () => {
         for (const [name, value] of Object.entries(notes)) {
           if (value === undefined) drop.run(name);
           else put.run({ name, value });

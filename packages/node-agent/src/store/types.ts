@@ -51,8 +51,8 @@ export interface Write {
 }
 
 /**
- * The database of one node, open in this process alone. Every write is on the disk when the call returns;
- * a write that is refused changed nothing.
+ * The database of one node, open in this process alone. Every write is on the disk when the call returns,
+ * except notes with the lifetime `boot`. A write that is refused changed nothing.
  */
 export interface Store {
   /** The random id that this database got at its creation. */
@@ -96,8 +96,11 @@ export interface Store {
   note(name: string): Stored<string | undefined>;
   /** Returns the notes whose names start with `prefix`, keyed by name. */
   notes(prefix: string): Stored<ReadonlyMap<string, string>>;
-  /** Sets notes, or removes those that are undefined, in one transaction. */
-  putNotes(notes: Readonly<Record<string, string | undefined>>): Stored<void>;
+  /**
+   * Sets notes, or removes those that are undefined, in one transaction. With the lifetime `boot`, the write is not
+   * synced, so it survives a crash of the agent but perhaps not one of the machine.
+   */
+  putNotes(notes: Readonly<Record<string, string | undefined>>, lifetime?: 'boot'): Stored<void>;
   /** All join tokens that this store knows. */
   tokens(): Stored<readonly KnownToken[]>;
   /** Records a token and, with `member`, that member's use of it. Existing rows are unchanged. */

@@ -1,0 +1,21 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { must } from '@hedgerow/core';
+import { expect, it, onTestFinished } from 'vitest';
+import { durably, openDatabase, untilReboot } from './database.ts';
+
+it('syncs later commits again, whether an unsynced one succeeds or fails', () => {
+  const directory = mkdtempSync(`${tmpdir()}/hedgerow-`);
+  const path = `${directory}/test.db`;
+  const database = must(openDatabase(path));
+  onTestFinished(() => {
+    database.close();
+    rmSync(directory, { recursive: true });
+  });
+  const [normal, full] = [1, 2];
+  const level = () => database.prepare('PRAGMA synchronous').get()?.['synchronous'];
+  expect(must(untilReboot(database, path, level))).toBe(normal);
+  expect(must(durably(database, path, level))).toBe(full);
+  expect(untilReboot(database, path, () => database.exec('DELETE FROM missing')).ok).toBe(false);
+  expect(must(durably(database, path, level))).toBe(full);
+});
