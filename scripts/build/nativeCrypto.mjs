@@ -1,8 +1,5 @@
-// What the bundle has in place of the WebAssembly of Noise and of the SHA-256 in core: the same algorithms from node:crypto, which an
-// agent loads anyway. The output is the same, byte for byte. See `withNativeCrypto` in bundleOptions.mjs.
-
-const cipherName = 'chacha20-poly1305';
-const authTagLength = 16;
+// The bundle uses this file in place of the WebAssembly of Noise and of the SHA-256 in core. Its hashes come from node:crypto, which an
+// agent loads anyway, and are the same byte for byte. See `withNativeCrypto` in bundleOptions.mjs.
 
 /** Not an import, so that a command that hashes nothing does not load it. */
 const crypto = () => process.getBuiltinModule('node:crypto');
@@ -26,24 +23,5 @@ export { sha256 as digest };
 /** There is no WebAssembly instance to make. */
 export function newInstance() {}
 
-/** RFC 8439. The tag follows the ciphertext. */
-export class ChaCha20Poly1305 {
-  seal(key, nonce, plaintext, associated) {
-    const cipher = crypto().createCipheriv(cipherName, key, nonce, { authTagLength });
-    cipher.setAAD(associated);
-    return Buffer.concat([cipher.update(plaintext), cipher.final(), cipher.getAuthTag()]);
-  }
-
-  /** Null if the message is not authentic. */
-  open(key, nonce, sealed, associated) {
-    try {
-      const decipher = crypto().createDecipheriv(cipherName, key, nonce, { authTagLength });
-      decipher.setAAD(associated).setAuthTag(sealed.subarray(-authTagLength));
-      const plaintext = decipher.update(sealed.subarray(0, -authTagLength));
-      decipher.final();
-      return plaintext;
-    } catch {
-      return null;
-    }
-  }
-}
+/** Noise constructs this class when it loads, but encrypts with the agent's `transport/noiseCrypto.ts`. */
+export class ChaCha20Poly1305 {}

@@ -30,3 +30,12 @@ it.each([0, 8, 16, 100])('%i bytes that are not authentic are rejected', (length
     noiseCrypto.chaCha20Poly1305Decrypt(filled(length), nonce, filled(0), key),
   ).toThrow();
 });
+
+it('a message is rejected with a shortened tag or other associated data', () => {
+  const sealed = noiseCrypto.chaCha20Poly1305Encrypt(filled(0), nonce, filled(4), key).subarray();
+  const open = (bytes: Uint8Array, associated: Uint8Array) => () =>
+    noiseCrypto.chaCha20Poly1305Decrypt(bytes, nonce, associated, key);
+  expect(open(sealed, filled(4))).not.toThrow();
+  expect(open(sealed.subarray(0, 12), filled(4))).toThrow();
+  expect(open(sealed, filled(0))).toThrow();
+});
