@@ -12,5 +12,5 @@ export { handOut, onHandOut } from './handOut.ts';
 export { forgetsMayWork, onErrand, reportEnd } from './serving.ts';
 export { ensureInSet } from './takeIn.ts';
 export { unpublishedDue } from './unpublished.ts';
-export { onCollect, onForget, watchKept, withOwnVotes } from './watchKept.ts';
+export { leavingGrantsDue, onCollect, onForget, watchKept, withOwnVotes } from './watchKept.ts';
 export { onRecoveryAnswer, recoveriesDue } from './work.ts';

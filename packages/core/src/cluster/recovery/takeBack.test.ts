@@ -63,3 +63,14 @@ it('a queued fencing write leaves an unpublished reclaim in the outbox', () => {
   cluster.runUntil(cluster.nowMs + 60_000);
   expect(owner.disk.register.estate.outbox).toEqual(outbox);
 });
+
+it('a leaving node takes back its transfer to a departed member without waiting for heartbeats', () => {
+  const { cluster, owner, heir } = withUnacceptedReclaim();
+  assert(owner.state);
+  Object.assign(owner.state, { heartbeatAtMs: cluster.nowMs + 60_000 });
+  owner.take({ type: 'forget', member: heir.member, now: true });
+  owner.take({ type: 'leave' });
+  cluster.runUntil(cluster.nowMs + 30_000);
+  expect(owner.disk.register.estate.outbox.map(({ to }) => to)).not.toContain(heir.member);
+  expect(cluster.violation).toBe(undefined);
+});

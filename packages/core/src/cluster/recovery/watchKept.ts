@@ -46,7 +46,27 @@ export function watchKept(turn: Turn): void {
     // delay.
     if (record?.abstains === undefined || isDueAgain(turn, owner)) watch(turn, owner, estate);
   }
-  endOwnGrants(turn);
+  endOwnGrants(turn, estateOf(state).outbox);
+}
+
+/**
+ * Settles a leaving node's grants to departed members between heartbeats. Members that leave together often grant to
+ * each other, and a take-back has four steps. A register that cannot be read early in the leave waits for heartbeats.
+ */
+export function leavingGrantsDue(turn: Turn): void {
+  const { state, env } = turn;
+  if (!state.isLeaving || !state.booted || state.quarantined) return;
+  if (
+    state.queue.length > 0 ||
+    state.inFlight !== undefined ||
+    state.register.writing !== undefined
+  )
+    return;
+  const isEarly = env.nowMs < state.gathersUntilMs;
+  const due = estateOf(state).outbox.filter(
+    ({ to }) => env.replica.registers.isGone(to) && (isEarly || state.endedRegisters.has(to)),
+  );
+  endOwnGrants(turn, due);
 }
 
 function watch(turn: Turn, owner: MemberId, estate: Estate): void {
@@ -135,10 +155,10 @@ function setInUse(turn: Turn, owner: MemberId): GuardianSet | undefined {
 }
 
 /** Settles this node's own outstanding grants to silent or departed members. */
-function endOwnGrants(turn: Turn): void {
+function endOwnGrants(turn: Turn, entries: Estate['outbox']): void {
   const { state, env } = turn;
   const estate = estateOf(state);
-  for (const entry of estate.outbox) {
+  for (const entry of entries) {
     const { to } = entry;
     // Skip a recipient that a pending write bars for a force-forget. That write drops the grant from the outbox, so a
     // take-back that is published now could never be completed.

@@ -22,7 +22,13 @@ import { handoversWakeMs } from '../handover/index.ts';
 import { dropPastPeers, durableDueMs } from '../members/index.ts';
 import { namesWakeMs } from '../names/index.ts';
 import { peersChanged } from '../peering/index.ts';
-import { dropRetired, errandsDue, recoveriesDue, watchKept } from '../recovery/index.ts';
+import {
+  dropRetired,
+  errandsDue,
+  leavingGrantsDue,
+  recoveriesDue,
+  watchKept,
+} from '../recovery/index.ts';
 import {
   beatWhenDue,
   doubtDue,
@@ -66,6 +72,7 @@ export function registersDue(turn: Turn): void {
     tellStillHeard(turn);
     tellStillUsed(turn);
   }
+  leavingGrantsDue(turn);
   recoveriesDue(turn);
   errandsDue(turn);
   restsDue(turn);
@@ -123,10 +130,15 @@ export function nextWakeMs(state: State, env: Env): number {
     if (round !== undefined) atMs = Math.min(atMs, round.deadlineMs);
     else if (pausedUntilMs > env.nowMs) atMs = Math.min(atMs, pausedUntilMs);
   }
-  if (state.isLeaving && !state.hasLeft) {
-    atMs = Math.min(atMs, env.nowMs + state.tuning.persistRetryMs);
-  }
+  if (state.isLeaving && !state.hasLeft) atMs = Math.min(atMs, leavingWakeMs(state, env));
   return Math.max(Math.min(atMs, blocksWakeMs(state, env)), least);
+}
+
+/** The next tick of a leaving node. Only ticks settle its grants to departed members, so other inputs must not postpone those. */
+function leavingWakeMs(state: State, { nowMs, replica }: Env): number {
+  const everyMs = state.tuning.persistRetryMs;
+  const isSettling = estateOf(state).outbox.some(({ to }) => replica.registers.isGone(to));
+  return isSettling ? (Math.floor(nowMs / everyMs) + 1) * everyMs : nowMs + everyMs;
 }
 
 /** The time at which a node that needs space stops waiting for guardians. */
