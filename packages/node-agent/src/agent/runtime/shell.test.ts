@@ -66,11 +66,25 @@ describe('the shell', () => {
 
   it("reports whether it has only voted on an owner's write", () => {
     const reports: boolean[] = [];
-    const { shell } = shellWith([], { idle: (hasOnlyVoted) => reports.push(hasOnlyVoted) });
+    const { shell } = shellWith([], { idle: (isRoutine) => reports.push(isRoutine) });
     const message = { type: 'register', ask: { type: 'accept', owner: 'x' } };
     for (const from of ['x', 'y']) shell.dispatch({ type: 'message', from, message } as Input);
     shell.dispatch({ type: 'tick' });
     expect(reports).toEqual([false, true, false, false]);
+  });
+
+  it('counts gossip as routine only if a large cluster merely stores it', () => {
+    const idle = vi.fn();
+    const { shell } = shellWith([], { idle });
+    const isRoutine = (...effects: Effect[]): unknown => {
+      world.step.mockReturnValue({ effects });
+      shell.dispatch({ type: 'gossip', from: 'x', update });
+      return idle.mock.lastCall?.[0];
+    };
+    expect(isRoutine({ type: 'storeLater', update })).toBe(false);
+    Object.assign(shell.state, { stayConnectedTo: new Map() });
+    expect(isRoutine({ type: 'storeLater', update })).toBe(true);
+    expect(isRoutine({ type: 'storeLater', update }, send)).toBe(false);
   });
 
   it('stores registers of others where their effect stands, and says so before anything else', () => {

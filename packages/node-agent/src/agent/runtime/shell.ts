@@ -46,8 +46,8 @@ export interface ShellPorts extends StoragePorts {
   /** Opens, withdraws or closes a block in the run directory. */
   block(effect: Extract<Effect, { pool: string }>): void;
   event(event: ClusterEvent): void;
-  /** Called when the queue of inputs is empty. `hasOnlyVoted`: the inputs were only other members' register writes. */
-  idle(hasOnlyVoted: boolean): void;
+  /** Called when the queue of inputs is empty. `isRoutine`: the inputs were only other members' register writes, or gossip that was merely stored. */
+  idle(isRoutine: boolean): void;
   /** Called when the reducer or an effect throws. That is a bug, and the node must stop. */
   fail(error: Error): void;
 }
@@ -104,18 +104,18 @@ export class Shell {
     const ports = this.#ports;
     if (ports === undefined || this.#isRunning || this.#isStopped) return undefined;
     let found: readonly Effect[] | undefined;
-    let hasOnlyVoted = this.#inputs.length > 0;
+    let isRoutine = this.#inputs.length > 0;
     this.#isRunning = true;
     try {
       for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
         const { effects } = step(this.state, next, this.#env);
-        hasOnlyVoted &&= isVoting(next);
+        isRoutine &&= isVoting(next) || isDistantNews(this.state, next, effects);
         if (next === awaited) found = effects;
         for (const effect of effects) this.#run(effect, ports);
         this.#inputs.unshift(...this.#answers.splice(0));
         if (this.#isStopped) return found;
       }
-      ports.idle(hasOnlyVoted);
+      ports.idle(isRoutine);
     } catch (error) {
       this.stop();
       ports.fail(error as Error);
@@ -174,6 +174,12 @@ function isVoting(input: Input): boolean {
   if (input.type !== 'message') return input.type === 'acceptorPersisted';
   const { message, from } = input;
   return message.type === 'register' && message.ask.type === 'accept' && message.ask.owner === from;
+}
+
+/** True for gossip in a large cluster that this node only stores. Such gossip grows with the number of members. */
+function isDistantNews(state: NodeState, input: Input, effects: readonly Effect[]): boolean {
+  if (input.type !== 'gossip' || state.stayConnectedTo === undefined) return false;
+  return effects.every(({ type }) => type === 'storeLater' || type === 'wake');
 }
 
 function persist(effect: Extract<Effect, { type: 'persist' }>, ports: ShellPorts): Input {

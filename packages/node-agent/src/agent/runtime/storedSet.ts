@@ -117,7 +117,8 @@ function compact(store: Store, replica: YjsReplica, log: Log): void {
 // Other members' updates are stored in batches after this delay, which saves disk writes. Losing a batch in a crash
 // costs only one round of anti-entropy.
 
-const delayMs = 200;
+/** A large cluster has a steady flow of updates, which would cost every member five synced writes per second. */
+const delayMs = { small: 200, large: 2000 };
 /** The queue is written immediately when it has this many updates. */
 const maxWaiting = 256;
 
@@ -134,6 +135,7 @@ export function createLateStore(
   store: Pick<Store, 'appendUpdates'>,
   log: Log,
   onStored: (update: Uint8Array) => void,
+  isLargeCluster: () => boolean,
 ): LateStore {
   let waiting: Uint8Array[] = [];
   let timer: NodeJS.Timeout | undefined;
@@ -156,7 +158,7 @@ export function createLateStore(
     storeLater(update) {
       waiting.push(update);
       if (waiting.length >= maxWaiting) flush();
-      else timer ??= setTimeout(flush, delayMs);
+      else timer ??= setTimeout(flush, isLargeCluster() ? delayMs.large : delayMs.small);
     },
     storeWith(write) {
       const stored = write(waiting);

@@ -125,11 +125,11 @@ function portsOf(parts: Needs, tasks: Callees, onRegisterWrite: () => void): She
       }
       onEvent(parts, tasks, event);
     },
-    idle: (hasOnlyVoted) => {
+    idle: (isRoutine) => {
       // While inputs are left, an update may be stored and not yet in the set, and compaction would lose it.
       if (isPruningDue) prune(parts);
       isPruningDue = false;
-      if (hasOnlyVoted) telling.later();
+      if (isRoutine) telling.later();
       else telling.soon();
       hints.look();
       tasks.durable.look();
