@@ -4,10 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { atOnce } from './agents.ts';
 import { idleCostOfAgents, settle } from './idle.ts';
 import { circumstances, createSection, machine, progress } from './page.ts';
-import { addressesPerRound, Fleet } from './scale/fleet.ts';
+import { addressesPerRound, atOnce, Fleet } from './scale/fleet.ts';
 import { table } from './tables.ts';
 
 const { values } = parseArgs({
@@ -79,7 +78,7 @@ const rows = [...(subjects[0]?.figures.keys() ?? [])].map((label) => {
   return [label, ...cells.map((cell) => cell.toFixed(0)), ratio.toFixed(2)];
 });
 const section = createSection('Replacements and restarts by cluster size');
-section.print(`\`npm run bench -- --only scale\` runs real agents on loopback, with a cooldown of 1 s and otherwise default timers. They join ${atOnce} at a time. Then a third are replaced: one in twenty
+section.print(`\`npm run bench -- --only scale\` runs real agents on loopback, with a cooldown of 1 s and otherwise default timers. They start ${atOnce} at a time, at a lower priority than the founder. Then a third are replaced: one in twenty
 of those is killed and removed with \`forget --now\`, and the others leave. Then another third are killed and started again at once.
 A step ends when every agent is ready and has allocated ${addressesPerRound} more addresses, which is one block. A duplicate address fails the run.
 All agents share the machine's CPUs, so elapsed times grow with their number. CPU is the mean over the agents, and includes their idle work during the step.

@@ -8,13 +8,15 @@ import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { usageOf } from '../../tests/support/processUsage.ts';
 import { createHome, createNode, type TestNode } from '../../tests/support/testNode.ts';
 import { until } from '../../tests/support/until.ts';
-import { atOnce, start } from '../agents.ts';
+import { start } from '../agents.ts';
 import { progress } from '../page.ts';
 
 /** The size of a block, so that every round makes each agent write its register. */
 export const addressesPerRound = 16;
+/** So many agents start at a time. Members then process the gossip of several joins in one batch. */
+export const atOnce = 12;
 const pool = 'default=10.0.0.0/14,block=28,rest=1s';
-const patienceMs = 180_000;
+const patienceMs = 300_000;
 
 interface Member {
   readonly node: TestNode;
@@ -50,8 +52,10 @@ export class Fleet {
   }
 
   async form(size: number): Promise<void> {
-    await this.#add();
-    await inParallel(Array.from({ length: size - 1 }), () => this.#add());
+    const founder = await createNode(this.#cleanup, this.#home, 'founder');
+    this.#token = await founder.init(pool);
+    await this.#start(founder);
+    await inParallel(await this.#admit(size - 1), (node) => this.#start(node));
   }
 
   /** Kills members one at a time, because several deaths at once could cost a register its quorum. */
@@ -59,18 +63,15 @@ export class Fleet {
     const replaced = this.#third(1);
     const killed = replaced.filter((_, at) => at % 20 === 0);
     const leaving = replaced.filter((member) => !killed.includes(member));
-    const replaceKilled = async (): Promise<void> => {
-      for (const member of killed) await Promise.all([this.#forget(member), this.#add()]);
+    const forgetKilled = async (): Promise<void> => {
+      for (const member of killed) await this.#forget(member);
     };
-    // A leave mostly waits, so only the joins set the pace.
-    const leaves: Promise<Error | undefined>[] = [];
-    const replaceLeaving = (member: Member): Promise<void> => {
-      leaves.push(this.#leave(member).catch((error: Error) => error));
-      return this.#add();
-    };
-    await Promise.all([replaceKilled(), inParallel(leaving, replaceLeaving)]);
-    const failure = (await Promise.all(leaves)).find((error) => error !== undefined);
-    if (failure !== undefined) throw failure;
+    const joining = await this.#admit(replaced.length);
+    await Promise.all([
+      forgetKilled(),
+      inParallel(leaving, (member) => this.#leave(member)),
+      inParallel(joining, (node) => this.#start(node)),
+    ]);
   }
 
   async restartThird(): Promise<void> {
@@ -114,10 +115,21 @@ export class Fleet {
     this.#cpuMs.set(agent, usageOf(agent.pid).cpuMs);
   }
 
-  async #add(): Promise<void> {
-    const node = await createNode(this.#cleanup, this.#home, `n${this.#created++}`);
-    if (this.#token === '') this.#token = await node.init(pool);
-    else await node.join(this.#token);
+  /**
+   * Runs `join` for new nodes. They get a lower priority than the founder, which serves every join: with an equal share
+   * of the CPUs among a hundred agents, its handshakes would time out.
+   */
+  async #admit(count: number): Promise<readonly TestNode[]> {
+    const nodes: TestNode[] = [];
+    while (nodes.length < count)
+      nodes.push(
+        await createNode(this.#cleanup, this.#home, `n${++this.#created}`, ['nice', '-n', '15']),
+      );
+    await inParallel(nodes, (node) => node.join(this.#token));
+    return nodes;
+  }
+
+  async #start(node: TestNode): Promise<void> {
     const { agent, afterMs } = await start(node);
     this.#members.add({ node, agent, addresses: new Map() });
     progress(`${node.place.name} is ready after ${afterMs} ms`);
@@ -145,7 +157,7 @@ export class Fleet {
     for (const address of member.addresses.values()) this.#users.delete(address);
   }
 
-  async #leave(member: Member): Promise<undefined> {
+  async #leave(member: Member): Promise<void> {
     const { node, agent, addresses } = member;
     const allocator = must(openAllocator({ runDir: node.place.runDir, network: 'pods' }));
     for (const attachment of addresses.keys()) must(allocator.release({ attachment }));
