@@ -14,6 +14,7 @@ interface Part {
 const parts: Readonly<Record<string, Part>> = {
   cni: { file: 'cni.ts', what: 'the plugin beside release 0.1.2 and its peers: five minutes' },
   small: { file: 'smallPool.ts', what: '50 ADDs at once in a small pool of 12 nodes: two minutes' },
+  account: { file: 'account.ts', what: 'the calls and CPU of one write and one grant: a minute' },
   singles: { file: 'singleBlocks.ts', what: '100 and 1,000 single-address blocks: four minutes' },
   held: {
     file: 'held.ts',

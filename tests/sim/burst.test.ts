@@ -52,3 +52,23 @@ it.each([
   expect(cluster.violation).toBeUndefined();
   expect(containers.running).toHaveLength(usable);
 });
+
+it.each([3, 5, 11])('two bursts lose no address if one message in %i is lost', (period) => {
+  const cluster = smallStage(testing, period);
+  const healedMs = cluster.nowMs + 10_000;
+  let [messages, batched] = [0, 0];
+  intercept(cluster, (message) => {
+    messages += 1;
+    if (message.type === 'request' && message.batch !== undefined) batched += 1;
+    return cluster.nowMs > healedMs || messages % period !== 0;
+  });
+  const nodes = cluster.nodes.slice(-2);
+  const running = (): number => nodes.flatMap(({ containers }) => containers.running).length;
+  for (const node of nodes) start(node, 25);
+  wait(cluster, 10 * minute);
+  expect(batched).toBeGreaterThan(0);
+  start(at(cluster, 7), usable - running());
+  wait(cluster, minute);
+  expect(cluster.violation).toBeUndefined();
+  expect(running()).toBe(usable);
+});
