@@ -74,6 +74,7 @@ try {
     const job = { kind: 'burst', verb: 'ADD', prefix, count, limitMs: 40_000 } as const;
     mustSucceed(pool, await caller.run({ ...job, programs: [caller.program(plugin, ipam)] }));
   };
+  const idle = await account(agents, 5, () => sleep(5_000 - settleMs));
   const writes = await account(agents, 'register writes proposed', async () => {
     for (let at = 0; at < singles; at += 1)
       await founder.ask('/v1/durable', { name: `name${at}`, pools: ['large'] });
@@ -82,7 +83,6 @@ try {
     for (let at = 0; at < singles; at += 1) await add('small', 1, `s${at}-`);
   });
   const moves = await account(agents, burst, () => add('burst', burst, 'b'));
-  const idle = await account(agents, 5, () => sleep(5_000 - settleMs));
   await Promise.all(agents.map((agent) => agent.kill()));
   const columns = [writes, grants, moves, idle];
   const rows = [...grants.keys()].map((row) => [
@@ -91,13 +91,14 @@ try {
   ]);
   const section = createSection('The cost of one write and one grant');
   section.print(`\`npm run bench -- --only account\` counts calls in ${nodes} agents, and sums them. Each cell has calls / CPU milliseconds. A row excludes the time of other rows
-that it calls. The writes come from ${singles} durable allocations. The grants come from ${singles} ADDs in a row in a /26 of single-address blocks, and
+that it calls. The writes come from ${singles} durable allocations, and include the announcements of those.
+The grants come from ${singles} ADDs in a row in a /26 of single-address blocks, and
 include the writes that grant, accept, open and acknowledge a block. The burst is ${burst} ADDs at once in such a pool.
 The figures include the probe's own cost, and the idle work until ${settleMs / 1000} s after the last call.
 
 Machine: ${where}.
 
-${table(['<work', 'one write', 'one grant', 'one ADD of a burst', 'one idle second'], rows)}`);
+${table(['<work', 'one write', 'one grant', 'one ADD of a burst', 'one second without ADDs'], rows)}`);
   if (process.argv.includes('--write')) section.write();
 } finally {
   await cleanup.run();
