@@ -86,7 +86,7 @@ const parts: Readonly<Record<string, Part>> = {
   },
   scale: {
     file: 'scale.ts',
-    what: '15 and 150 agents, replaced and restarted, in 20 GB: ten minutes',
+    what: '15 and 150 agents, replaced and restarted, in 20 GB: half an hour or more',
   },
   floor: { file: 'floor.ts', what: "the share of Hedgerow's own code in a start: two minutes" },
   bytes: { file: 'bytes.ts', what: 'bytes of a register: seconds' },
