@@ -181,4 +181,16 @@ export const registers: readonly Regression[] = [
     ],
     situation: 'rolledBackWithoutGuardians',
   },
+  {
+    name: 'deadCloneHidesGuardian',
+    says: 'the checkers count a running guardian as dead because its clone is off',
+    patches: [
+      {
+        file: 'testing/truth/limits.ts',
+        search: '!node.isGone || !byStore.has(store)',
+        replace: 'true',
+      },
+    ],
+    test: ['testing/checkers/exemptions.test.ts', 'only the clone is off'],
+  },
 ];

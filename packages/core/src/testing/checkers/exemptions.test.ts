@@ -5,7 +5,7 @@ import type { Machine } from '../contract/index.ts';
 import { tellForget } from '../events/index.ts';
 import { bury, type SimNode } from '../machine/index.ts';
 import { grown } from '../run/lossFixtures.ts';
-import { OldAllocator } from '../truth/index.ts';
+import { hasNoQuorum, OldAllocator } from '../truth/index.ts';
 import type { Cluster } from '../world/index.ts';
 import { convergence } from './convergence.ts';
 import { givenByOwner } from './givenByOwner.ts';
@@ -125,4 +125,16 @@ it.each([
   store(one, { outbox });
   cluster.tainted.add(tainted);
   expect(convergence().settled?.(cluster)).toEqual(verdict);
+});
+
+it.each([
+  ['counts if only the clone is off', ['clone'], false],
+  ['counts if only the original is off', ['original'], false],
+  ['is lost if both machines are off', ['clone', 'original'], true],
+] as const)('a cloned guardian %s', (_, off, isLost) => {
+  const { cluster, one, other } = stage(3);
+  bury(cluster.nodes[2] as SimNode, 'die');
+  const machines = { original: other, clone: cluster.place(other.signer, other.disk.copy()) };
+  for (const name of off) bury(machines[name], 'die');
+  expect(hasNoQuorum(cluster, one.member)).toBe(isLost);
 });

@@ -17,7 +17,7 @@ import { isFenced } from './standing.ts';
  */
 export function hasNoQuorum(cluster: World, member: string): boolean {
   const struck = new Set([...cluster.wentBack.values()].map(({ store }) => store));
-  const byStore = new Map(cluster.nodes.map((node) => [storeOf(node), node]));
+  const byStore = machinesByStore(cluster);
   const isStuck = cluster.registers.setsOf(member).some((set) => {
     const answering = set.members.filter((guardian) => {
       const key = guardianKey(guardian);
@@ -35,6 +35,16 @@ export function hasNoQuorum(cluster: World, member: string): boolean {
     return answering.length < quorumOf(set);
   });
   return isStuck && counted(cluster, 'a register without a quorum of voting guardians');
+}
+
+/** Maps each store to its machine. A clone shares the store id of its original, so a machine that is not gone takes precedence. */
+function machinesByStore({ nodes }: World): ReadonlyMap<string, Machine> {
+  const byStore = new Map<string, Machine>();
+  for (const node of nodes) {
+    const store = storeOf(node);
+    if (!node.isGone || !byStore.has(store)) byStore.set(store, node);
+  }
+  return byStore;
 }
 
 /** True while a living machine stores the previous epoch's final value, from which the new guardians can start. */
