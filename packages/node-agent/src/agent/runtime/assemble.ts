@@ -34,6 +34,7 @@ import { openTransport } from './network.ts';
 import type { Parts, StoredNode } from './parts.ts';
 import { createPoolFiles, publicationsOf } from './poolFiles.ts';
 import { containerPools } from './poolKinds.ts';
+import { type Signatures, withRecentSignatures } from './recentSignatures.ts';
 import { openRoutes } from './routing.ts';
 import { SharedNames } from './sharedNames.ts';
 import { Shell } from './shell.ts';
@@ -104,11 +105,12 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   const { store, key } = state;
   const [log, name] = [options.log ?? silent, nodeName(options.name || importedName(state))];
   const genesis = storedGenesis(store.identity.genesis, store.identity.network);
-  const votes = new CheckedVotes(verify, store, log);
-  const set = openSet(state, genesis, votes, log);
+  const signatures = withRecentSignatures({ signer: signerOf(key), verify });
+  const votes = new CheckedVotes(signatures.verify, store, log);
+  const set = openSet({ store, ...signatures }, genesis, votes, log);
   if (!set.ok) return set;
   const { replica, ...stored } = set.value;
-  const env = createEnv(state, replica);
+  const env = createEnv(signatures, replica);
   const bootId = chooseBootId(options, store, containerPools({ env }).length > 0);
   if (!bootId.ok) return bootId;
   const register = store.loadRegister();
@@ -242,7 +244,7 @@ export function restMsOf(options: AgentOptions, pool?: Pool): number {
   return pool?.restMs ?? options.restMs ?? defaultRestMs;
 }
 
-function createEnv({ key }: State, replica: Replica): Env {
+function createEnv(signatures: Signatures, replica: Replica): Env {
   return {
     get nowMs() {
       return performance.now();
@@ -251,8 +253,7 @@ function createEnv({ key }: State, replica: Replica): Env {
       return Date.now();
     },
     random: Math.random,
-    signer: signerOf(key),
-    verify,
+    ...signatures,
     replica,
   };
 }

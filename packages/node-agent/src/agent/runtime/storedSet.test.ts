@@ -29,8 +29,14 @@ it('a set is loaded from its checkpoint and the later entries, compacted or not'
   const { network } = store.identity;
   const genesis = storedGenesis(store.identity.genesis, network);
   const start = (on: Store) =>
-    must(openSet({ ...state, store: on }, genesis, new CheckedVotes(verify, on, silent), silent))
-      .replica;
+    must(
+      openSet(
+        { store: on, signer: signerOf(key), verify },
+        genesis,
+        new CheckedVotes(verify, on, silent),
+        silent,
+      ),
+    ).replica;
   const first = start(store);
   const said = {
     network,

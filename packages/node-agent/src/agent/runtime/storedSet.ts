@@ -11,9 +11,9 @@ import {
 } from '@hedgerow/core/membership';
 import { createLedger, createYjsReplica, type YjsReplica } from '@hedgerow/core/replica';
 import type { Log } from '../../contract/log.ts';
-import { signerOf, verify } from '../../identity/keys/index.ts';
 import type { State, Store } from '../../store/index.ts';
 import type { CheckedVotes } from './checkedVotes.ts';
+import type { Signatures } from './recentSignatures.ts';
 
 /** The replicated set, with the operations that maintain its copy in the database. */
 export interface StoredSet {
@@ -32,7 +32,7 @@ const readAtOnce = 32;
 
 /** Loads the replicated set from the store. */
 export function openSet(
-  { store, key }: State,
+  { store, signer, verify }: Pick<State, 'store'> & Signatures,
   genesis: Genesis,
   votes: CheckedVotes,
   log: Log,
@@ -51,7 +51,6 @@ export function openSet(
     hasFailed = true;
     throw new Error(problem);
   };
-  const signer = signerOf(key);
   const { storeId } = store;
   const replica = createYjsReplica({ network, signer, storeId, verify, ledger, readAgain });
   const shelve = (update: Uint8Array): void => {

@@ -1,0 +1,52 @@
+/**
+ * Skips the verification of signatures that this node has just made or verified. A record reaches a node several times:
+ * in a grant, in a register write and by gossip.
+ *
+ * Guarantee: a signature is accepted from the cache only if its signer, content and bytes all match.
+ */
+import { hash } from 'node:crypto';
+import type { MemberId, Signer, Verify } from '@hedgerow/core/crypto';
+
+/** The cache holds this many signatures, in about 50 kB. That covers a burst of grants. */
+const cachedSignatures = 512;
+
+/** The means by which a node signs and verifies. */
+export interface Signatures {
+  readonly signer: Signer;
+  readonly verify: Verify;
+}
+
+/** Adds one cache of valid signatures to both functions. A full cache drops its oldest signature. */
+export function withRecentSignatures(
+  { signer, verify }: Signatures,
+  capacity: number = cachedSignatures,
+): Signatures {
+  const valid = new Set<string>();
+  function remember(key: string): void {
+    valid.add(key);
+    if (valid.size > capacity) valid.delete(valid.values().next().value as string);
+  }
+  return {
+    signer: {
+      member: signer.member,
+      sign(bytes) {
+        const signature = signer.sign(bytes);
+        remember(keyOf(signer.member, bytes, signature));
+        return signature;
+      },
+    },
+    verify(member, bytes, signature) {
+      const key = keyOf(member, bytes, signature);
+      if (valid.has(key)) return true;
+      if (!verify(member, bytes, signature)) return false;
+      remember(key);
+      return true;
+    },
+  };
+}
+
+/** Hashes the three parts. The header fixes their boundaries, so that no byte can move from one part to another. */
+function keyOf(member: MemberId, bytes: Uint8Array, signature: Uint8Array): string {
+  const header = Buffer.from(JSON.stringify([member, signature.length]));
+  return hash('sha256', Buffer.concat([header, signature, bytes]), 'base64');
+}
