@@ -42,6 +42,14 @@ it('writes the bytes that CBOR with sorted keys has, each holding encoded once',
   );
 });
 
+it('follows changes of the outbox and the guardians', () => {
+  const [first, second] = [1, 2].map((at) => ({ record: { signature: Uint8Array.of(at) } }));
+  for (const [epoch, outbox] of [[first], [first, second], [second], []].entries()) {
+    const value = { outbox, guardians: { epoch, members: [] } } as unknown as Estate;
+    expect(toHex(estateBytes(value))).toBe(toHex(encode(['hedgerow/estate/1', value])));
+  }
+});
+
 it('writes heads of every length', () => {
   for (const count of [0, 1, 23, 24, 255, 256, 65_535, 65_536]) {
     const piece: Holding = { pool: 'p', prefix: '::/0', version: 1, record: 'r', use: 'reserve' };

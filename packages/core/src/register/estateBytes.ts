@@ -1,10 +1,10 @@
 /**
  * Encodes an estate for hashing: CBOR with sorted keys, byte for byte as cborg's `encode` writes it. The owner and the
- * guardians do this on every write, and most holdings are unchanged, so each holding's encoding is cached.
+ * guardians do this on every write, and most of an estate is unchanged, so the encodings of its parts are cached.
  */
 import { encode } from 'cborg';
-import type { Estate, Holding } from '../estate/types.ts';
-import { once } from '../memoized.ts';
+import type { Estate } from '../estate/types.ts';
+import { memoized, once } from '../memoized.ts';
 
 const estateTag: Uint8Array = encode('hedgerow/estate/1');
 
@@ -12,16 +12,18 @@ const estateTag: Uint8Array = encode('hedgerow/estate/1');
 const arrayType = 0x80;
 const mapType = 0xa0;
 
-/** Cache of encoded holdings, which are immutable. */
-const known = new WeakMap<Holding, Uint8Array>();
+/** Cache of encoded holdings, outbox entries and guardian sets, which are immutable. */
+const known = new WeakMap<object, Uint8Array>();
+const keyBytes = memoized(32, (key) => encode(key));
 
 /** The CBOR encoding of `['hedgerow/estate/1', estate]`. */
 export function estateBytes(estate: Estate): Uint8Array {
   const keys = Object.keys(estate).sort(compareKeys) as (keyof Estate)[];
   const parts = [headOf(arrayType, 2), estateTag, headOf(mapType, keys.length)];
   for (const key of keys) {
-    parts.push(encode(key));
-    if (key === 'holdings') addHoldings(parts, estate.holdings);
+    parts.push(keyBytes(key));
+    if (key === 'holdings' || key === 'outbox') addList(parts, estate[key]);
+    else if (key === 'guardians') parts.push(partBytes(estate.guardians));
     else parts.push(encode(estate[key]));
   }
   return joined(parts);
@@ -35,9 +37,13 @@ function compareKeys(one: string, other: string): number {
   return one < other ? -1 : 1;
 }
 
-function addHoldings(parts: Uint8Array[], holdings: readonly Holding[]): void {
-  parts.push(headOf(arrayType, holdings.length));
-  for (const holding of holdings) parts.push(once(known, holding, (each) => encode(each)));
+function addList(parts: Uint8Array[], items: readonly object[]): void {
+  parts.push(headOf(arrayType, items.length));
+  for (const item of items) parts.push(partBytes(item));
+}
+
+function partBytes(part: object): Uint8Array {
+  return once(known, part, (each) => encode(each));
 }
 
 /** The CBOR header of an array or map: the encoding of the integer `count`, with the major type replaced. */

@@ -1,6 +1,6 @@
 // The registers that this node stores as a guardian, one row per owner and epoch. Proposers rely on replies that were
 // based on a row, so its promised ballot never decreases, and it is deleted only once its epoch has ended permanently.
-import type { DatabaseSync } from 'node:sqlite';
+import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
 import { checkAcceptorRecord } from '@hedgerow/core/codec';
 import type { Estate } from '@hedgerow/core/estate';
@@ -25,6 +25,7 @@ export function acceptorRows(database: DatabaseSync, path: string): Stored<Rows>
   const promises = new Map<string, Ballot>(
     loaded.value.map((record) => [keyOf(record), record.promised]),
   );
+  let put: StatementSync | undefined;
   return ok({
     loadAcceptors,
     persistAcceptor: (record) => {
@@ -41,11 +42,10 @@ export function acceptorRows(database: DatabaseSync, path: string): Stored<Rows>
         );
       }
       const stored = durably(database, path, () => {
-        database
-          .prepare(
-            'INSERT OR REPLACE INTO acceptors (owner, epoch, value, sum) VALUES (?, ?, ?, ?)',
-          )
-          .run(record.owner, record.set.epoch, text, sum);
+        put ??= database.prepare(
+          'INSERT OR REPLACE INTO acceptors (owner, epoch, value, sum) VALUES (?, ?, ?, ?)',
+        );
+        put.run(record.owner, record.set.epoch, text, sum);
       });
       if (stored.ok) promises.set(keyOf(record), record.promised);
       return stored;

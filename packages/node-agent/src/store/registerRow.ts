@@ -2,7 +2,7 @@
 // checksum: a flipped bit must stop the start instead of changing an address.
 
 import { createHash } from 'node:crypto';
-import type { DatabaseSync } from 'node:sqlite';
+import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { checkVersioned } from '@hedgerow/core/codec';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -21,6 +21,7 @@ interface RegisterRow {
 export function registerRow(database: DatabaseSync, path: string, member: MemberId): RegisterRow {
   const corrupt = (detail: string): Stored<never> =>
     storageRefusal('storage-corrupt', path, `register of ${member}: ${detail}`);
+  let put: StatementSync | undefined;
   return {
     load: () => {
       const found = guarded(
@@ -36,9 +37,10 @@ export function registerRow(database: DatabaseSync, path: string, member: Member
     },
     write: (value) => {
       const { text, sum } = toText(value);
-      database
-        .prepare('INSERT OR REPLACE INTO register (member, value, sum) VALUES (?, ?, ?)')
-        .run(member, text, sum);
+      put ??= database.prepare(
+        'INSERT OR REPLACE INTO register (member, value, sum) VALUES (?, ?, ?)',
+      );
+      put.run(member, text, sum);
     },
   };
 }

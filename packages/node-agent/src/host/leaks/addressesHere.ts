@@ -106,17 +106,22 @@ async function pathsOf({ members, closed }: Seen, found: Found): Promise<Map<str
   const problems = new Map<string, string>();
   if (!existsSync('/proc/1/mountinfo'))
     found.problems.push('/proc hides the processes of other users');
-  const isContained = await hasOwnRoot();
   for (const [pid, root] of [
     ['self', ''],
     ['1', '/proc/1/root'],
   ] as const) {
     if (!existsSync(`/proc/${pid}/mountinfo`)) continue;
-    await eachInTurns(await mountedNamespaces(pid), ({ inode, path }) => {
-      if (paths.has(inode) || (root !== '' && members.has(inode))) return;
+    const mounts = await mountedNamespaces(pid);
+    const isKnown = (inode: string): boolean =>
+      paths.has(inode) || (root !== '' && members.has(inode));
+    // Process 1 rarely has further mounts, and `hasOwnRoot` reads both mount tables again.
+    if (mounts.every(({ inode }) => isKnown(inode))) continue;
+    const ignoresRun = root !== '' && !(await hasOwnRoot());
+    await eachInTurns(mounts, ({ inode, path }) => {
+      if (isKnown(inode)) return;
       // The systemd unit shares /run with process 1, so those mounts are known already. Any other agent with the same
       // root and its own /run acts as a separate host, and must ignore them.
-      if (root !== '' && !isContained && path.startsWith('/run/')) return;
+      if (ignoresRun && path.startsWith('/run/')) return;
       // A mount that a later mount hides belongs to an enclosing host, and is skipped.
       const there = inodeOrProblem(`${root}${path}`);
       if (there === inode) paths.set(inode, `${root}${path}`);
