@@ -20,6 +20,9 @@ const pools = ['large=10.0.0.0/16', 'small=10.1.0.0/26', 'burst=10.2.0.0/26'];
 /** The last writes and records of an ADD have spread after this time. */
 const settleMs = 1_500;
 const [rest, total] = ['the rest: libp2p, garbage collection, timers', 'all CPU'];
+/** The protocol prescribes the calls of these rows. Their sum is a floor for tuning the code around them. */
+const prescribed = ['signatures', 'verifications', 'database commits', 'socket writes'];
+const floor = 'the floor, and its share of all CPU';
 const cleanup = createCleanup();
 
 /** Returns what the agent has done since the previous call. */
@@ -50,11 +53,13 @@ async function account(
   const share = (value: number): string => (value / divisor).toFixed(1);
   const rows = [...new Set(all.flatMap(Object.keys))].sort();
   const restMs = rows.reduce((left, row) => left - sumOf(row, 'ms'), allMs);
+  const floorMs = prescribed.reduce((sum, row) => sum + sumOf(row, 'ms'), 0);
   const cellOf = (row: string): string =>
     `${share(sumOf(row, 'count'))} / ${share(sumOf(row, 'ms'))}`;
   return new Map(rows.map((row) => [row, cellOf(row)]))
     .set(rest, share(restMs))
-    .set(total, share(allMs));
+    .set(total, share(allMs))
+    .set(floor, `${share(floorMs)} (${Math.round((100 * floorMs) / allMs)} %)`);
 }
 
 try {
@@ -94,7 +99,11 @@ try {
 that it calls. The writes come from ${singles} durable allocations, and include the announcements of those.
 The grants come from ${singles} ADDs in a row in a /26 of single-address blocks, and
 include the writes that grant, accept, open and acknowledge a block. The burst is ${burst} ADDs at once in such a pool.
-The figures include the probe's own cost, and the idle work until ${settleMs / 1000} s after the last call.
+The figures include the probe's own cost, and the idle work until ${settleMs / 1000} s after the last call. The agents run with default timers.
+
+The floor is the sum of signatures, verifications, database commits and socket writes, gossip included. Lowering it takes fewer writes or messages.
+An agent reads /proc before it grants or opens a block, to find addresses that containers still use, so that row grows with the machine's processes.
+It polls the run directory once a second, because plugins allocate there without the agent.
 
 Machine: ${where}.
 

@@ -71,7 +71,12 @@ if (process.argv[2] === 'agent') {
   measure('verifications', crypto, 'verify');
   measure('socket writes', Socket.prototype, 'write');
   measure('calls of zlib', zlib, 'deflateRawSync', 'inflateRawSync');
-  measure('reads of directories and links', fs, 'lstatSync', 'readdirSync', 'readlinkSync');
+  for (const name of ['lstatSync', 'readdirSync', 'readlinkSync']) {
+    const inProc = measured('reads of /proc', fs[name]);
+    const elsewhere = measured('reads of the run directory', fs[name]);
+    fs[name] = (path, options) =>
+      (String(path).startsWith('/proc') ? inProc : elsewhere)(path, options);
+  }
   process.on('SIGUSR2', () => {
     const path = `${process.env.ACCOUNT_PROBE}/${process.pid}`;
     fs.writeFileSync(`${path}.new`, JSON.stringify(totals));
