@@ -5,7 +5,7 @@ import { ok, type Result } from '@hedgerow/core';
 import type { Address } from '@hedgerow/core/address';
 import { blockOf, bookPool } from '@hedgerow/core/book';
 import { defaultRestMs, defaultRunDir, type RunPlace, runPlace } from '@hedgerow/core/claims';
-import { createNode, type Env, type Input, isLargeCluster } from '@hedgerow/core/cluster';
+import { createNode, type Env, type Input } from '@hedgerow/core/cluster';
 import { hasEnded, isDurableInheritable } from '@hedgerow/core/internal/durable';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Replica } from '@hedgerow/core/replica';
@@ -126,7 +126,7 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
     zone,
   });
   const shell = new Shell(node, env);
-  const lateStore = createLateStore(store, log, stored.shelve, () => isLargeCluster(node));
+  const lateStore = createLateStore(store, log, stored.shelve);
   return ok({
     ...known,
     ...stored,

@@ -25,12 +25,7 @@ function lateStore(answer: Answer = ok(undefined)) {
   };
   const log = { ...silent, warn: (fields: object) => warnings.push(fields) };
   const stored: Uint8Array[] = [];
-  const late = createLateStore(
-    { appendUpdates },
-    log,
-    (each) => stored.push(each),
-    () => false,
-  );
+  const late = createLateStore({ appendUpdates }, log, (each) => stored.push(each));
   return { late, writes, stored, warnings };
 }
 
@@ -71,19 +66,4 @@ it('warns of what could not be stored, and drops it: others send it again', () =
   late.flush();
   expect(writes).toEqual([1, 1]);
   expect(late.flush()).toBe(false);
-});
-
-it('a large cluster stores a steady flow of updates once in two seconds', () => {
-  const appendUpdates = vi.fn(() => ok(undefined));
-  const late = createLateStore(
-    { appendUpdates },
-    silent,
-    () => {},
-    () => true,
-  );
-  for (let n = 0; n < 40; n++) {
-    late.storeLater(update(n));
-    vi.advanceTimersByTime(100);
-  }
-  expect(appendUpdates).toHaveBeenCalledTimes(2);
 });

@@ -116,8 +116,7 @@ function compact(store: Store, replica: YjsReplica, log: Log): void {
 // Other members' updates are stored in batches after this delay, which saves disk writes. Losing a batch in a crash
 // costs only one round of anti-entropy.
 
-/** A large cluster has a steady flow of updates, which would cost every member five synced writes per second. */
-const delayMs = { small: 200, large: 2000 };
+const delayMs = 200;
 /** The queue is written immediately when it has this many updates. */
 const maxWaiting = 256;
 
@@ -134,7 +133,6 @@ export function createLateStore(
   store: Pick<Store, 'appendUpdates'>,
   log: Log,
   onStored: (update: Uint8Array) => void,
-  isLargeCluster: () => boolean,
 ): LateStore {
   let waiting: Uint8Array[] = [];
   let timer: NodeJS.Timeout | undefined;
@@ -157,7 +155,7 @@ export function createLateStore(
     storeLater(update) {
       waiting.push(update);
       if (waiting.length >= maxWaiting) flush();
-      else timer ??= setTimeout(flush, isLargeCluster() ? delayMs.large : delayMs.small);
+      else timer ??= setTimeout(flush, delayMs);
     },
     storeWith(write) {
       const stored = write(waiting);
