@@ -86,7 +86,7 @@ const parts: Readonly<Record<string, Part>> = {
   },
   scale: {
     file: 'scale.ts',
-    what: '15 and 150 agents, replaced and restarted, in 20 GB: half an hour or more',
+    what: '15 and 150 agents, replaced and restarted, as root, in 20 GB: twenty minutes or more',
   },
   floor: { file: 'floor.ts', what: "the share of Hedgerow's own code in a start: two minutes" },
   bytes: { file: 'bytes.ts', what: 'bytes of a register: seconds' },
@@ -118,7 +118,7 @@ Options of dns: --runs 10, --idle 600
 Options of repair: --runs 5
 Options of docker: --runs 300
 Options of weight: --runs 9, --nodes 20, --idle 60
-Options of scale: --nodes 15,150, --idle 60, --logs DIRECTORY (keeps the agents' logs)
+Options of scale: --nodes 15,150, --idle 60, --logs DIRECTORY (for the agents' logs)
 Options of page: --nodes 5, --seconds 20`;
 
 const args = process.argv.slice(2);

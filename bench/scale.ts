@@ -6,18 +6,27 @@ import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { idleCostOfAgents, settle } from './idle.ts';
 import { circumstances, createSection, machine, progress } from './page.ts';
-import { addressesPerRound, atOnce, Fleet } from './scale/fleet.ts';
+import {
+  addressesPerRound,
+  Fleet,
+  filesRoot,
+  largestWave,
+  membersPerSponsor,
+} from './scale/fleet.ts';
+import { patienceMs } from './scale/member.ts';
 import { table } from './tables.ts';
 
 const { values } = parseArgs({
   options: {
     nodes: { type: 'string', default: '15,150' },
     idle: { type: 'string', default: '60' },
-    logs: { type: 'string' },
+    logs: { type: 'string', default: join(tmpdir(), `hedgerow-scale-logs-${process.pid}`) },
     write: { type: 'boolean', default: false },
   },
 });
 const idleSeconds = Number(values.idle);
+if (process.getuid?.() !== 0)
+  throw new Error('This benchmark gives each agent a PID namespace. Run it as root.');
 
 /** A cluster, and its figures by row. */
 interface Subject {
@@ -38,10 +47,20 @@ async function measureStep(
 ): Promise<void> {
   const { fleet, size } = subject;
   const [beganMs, cpuMs] = [performance.now(), fleet.cpuMs()];
+  const [retried, failed] = [fleet.retried.length, fleet.failed.length];
   await step();
   await fleet.allocateEverywhere();
   record(subject, `${name}: until all allocate, s`, (performance.now() - beganMs) / 1000);
   record(subject, `${name}: CPU per agent, ms`, (fleet.cpuMs() - cpuMs) / size);
+  record(subject, `${name}: resident MB`, fleet.medianResidentMb());
+  const retries = fleet.retried.slice(retried);
+  const joins = retries.filter((operation) => operation === 'join').length;
+  record(subject, `${name}: retried joins`, joins);
+  record(subject, `${name}: other retries`, retries.length - joins);
+  record(subject, `${name}: failed operations`, fleet.failed.length - failed);
+  if (fleet.failed.length > 0) process.exitCode = 1;
+  if (fleet.duplicates.length > 0) throw new Error(fleet.duplicates.join('\n'));
+  record(subject, `${name}: addresses in use, all distinct`, fleet.addressCount());
 }
 
 async function measureIdle(subject: Subject): Promise<void> {
@@ -50,42 +69,65 @@ async function measureIdle(subject: Subject): Promise<void> {
   const { cpuMsPerMinute, residentMb } = await idleCostOfAgents(fleet.pids(), idleSeconds);
   record(subject, 'idle agent, CPU in ms per minute', cpuMsPerMinute);
   record(subject, 'idle agent, resident MB', residentMb);
-  record(subject, 'addresses in use, all distinct', fleet.addressCount());
 }
 
 const conditions = circumstances();
 const cleanup = createCleanup();
 const subjects = values.nodes
   .split(',')
-  .map((size): Subject => ({ size: Number(size), fleet: new Fleet(cleanup), figures: new Map() }));
+  .map(
+    (size): Subject => ({
+      size: Number(size),
+      fleet: new Fleet(cleanup, Number(size)),
+      figures: new Map(),
+    }),
+  );
+
+async function finish(): Promise<void> {
+  try {
+    for (const { fleet, size } of subjects) fleet.copyLogs(join(values.logs, `${size}`));
+    progress(`the agents' logs are in ${values.logs}`);
+  } finally {
+    await Promise.all(subjects.map(({ fleet }) => fleet.stop()));
+    await cleanup.run();
+  }
+}
+
+for (const signal of ['SIGINT', 'SIGTERM'])
+  process.on(signal, () => void finish().finally(() => process.exit(1)));
 try {
   for (const subject of subjects) {
-    const { fleet, size } = subject;
-    await measureStep(subject, 'forming', () => fleet.form(size));
+    const { fleet } = subject;
+    await measureStep(subject, 'forming', () => fleet.form());
     await measureStep(subject, 'a third replaced', () => fleet.replaceThird());
     await measureStep(subject, 'a third restarted', () => fleet.restartThird());
   }
   await Promise.all(subjects.map(measureIdle));
 } finally {
-  if (values.logs !== undefined)
-    for (const { fleet, size } of subjects) fleet.copyLogs(join(values.logs, `${size}`));
-  await cleanup.run();
+  await finish();
 }
 
 const rows = [...(subjects[0]?.figures.keys() ?? [])].map((label) => {
   const cells = subjects.map(({ figures }) => figures.get(label) ?? Number.NaN);
   const ratio = Number(cells.at(-1)) / Number(cells[0]);
-  return [label, ...cells.map((cell) => cell.toFixed(0)), ratio.toFixed(2)];
+  return [
+    label,
+    ...cells.map((cell) => cell.toFixed(0)),
+    Number.isFinite(ratio) ? ratio.toFixed(2) : '-',
+  ];
 });
 const section = createSection('Replacements and restarts by cluster size');
-section.print(`\`npm run bench -- --only scale\` runs real agents on loopback, with a cooldown of 1 s and otherwise default timers. They start ${atOnce} at a time, at a lower priority than the founder. Then a third are replaced: one in twenty
+section.print(`\`npm run bench -- --only scale\` runs real agents on loopback, with a cooldown of 1 s and otherwise default timers.
+Each has its own PID namespace. Their files are in memory, so the figures leave out the cost of disk syncs. One in ${membersPerSponsor} is a sponsor, and runs throughout.
+The others start in waves of up to ${largestWave}, at a lower priority. Then a third are replaced: one in twenty
 of those is killed and removed with \`forget --now\`, and the others leave. Then another third are killed and started again at once.
 A step ends when every agent is ready and has allocated ${addressesPerRound} more addresses, which is one block. A duplicate address fails the run.
+An operation is retried for ${patienceMs / 1000} s. Then it counts as failed, and the step ends without it. Memory is the median at the end of a step.
 All agents share the machine's CPUs, so elapsed times grow with their number. CPU is the mean over the agents, and includes their idle work during the step.
 The idle figures of both clusters are taken together, after the last step.
 
-Machine: ${machine(tmpdir())};
+Machine: ${machine(filesRoot)};
 ${conditions}.
 
-${table(['<', ...subjects.map(({ size }) => `${size} agents`), 'ratio'], rows)}`);
+${table(['<measure', ...subjects.map(({ size }) => `${size} agents`), 'ratio'], rows)}`);
 if (values.write) section.write();

@@ -21,7 +21,7 @@ export function summaryOf(report: string): string {
 These figures come from [the full report](${reportLink}), which has the command and set-up of every run. The runs used different
 machines and builds, so compare figures only within one run.
 
-${[peers, agent, library, repair, scale].map((part) => part(report)).join('\n\n')}
+${[peers, agent, library, repair, churn, scale].flatMap((part) => part(report) ?? []).join('\n\n')}
 `;
 }
 
@@ -129,6 +129,24 @@ function repair(report: string): string {
 
 In [a cluster of three](${link}), a deleted tunnel, route or firewall rule was back after at most ${slowest('back after, ms')} ms, or ${slowest('deleted again, ms')} ms if it was
 deleted again at once.
+Machine: ${machine}.`;
+}
+
+/** Returns undefined if the report lacks this section, whose benchmark needs a large machine. */
+function churn(report: string): string | undefined {
+  const title = 'Replacements and restarts by cluster size';
+  if (!report.includes(`## ${title}\n`)) return undefined;
+  const { rows, link, machine } = sourceOf(report, title);
+  const columns = Object.keys(rows[0] ?? {}).filter((column) => column !== 'measure');
+  const lines = valuesOf(rows, 'measure')
+    .filter((measure) => /until all allocate|CPU|failed|idle/.test(measure))
+    .map((measure) => [measure, ...columns.map((column) => cellOf(rows, column, { measure }))]);
+  return `## Scale, on real agents
+
+${table(['<measure', ...columns], lines)}
+
+[Method](${link}): all agents share one machine's CPUs, so elapsed times grow with their number. Their files are in memory.
+A duplicate address fails the run.
 Machine: ${machine}.`;
 }
 

@@ -1,101 +1,129 @@
 // A cluster of real agents whose members are replaced and restarted, with a check that no address is in use twice.
-import { cpSync, readdirSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '../../packages/core/src/index.ts';
 import { openAllocator } from '../../packages/node-agent/src/allocator/index.ts';
-import type { AgentProcess } from '../../tests/support/agentProcess.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
-import { usageOf } from '../../tests/support/processUsage.ts';
-import { createHome, createNode, type TestNode } from '../../tests/support/testNode.ts';
-import { until } from '../../tests/support/until.ts';
-import { start } from '../agents.ts';
-import { progress } from '../page.ts';
+import { createNode } from '../../tests/support/testNode.ts';
+import { median, progress } from '../page.ts';
+import { isolated, Member, patienceMs } from './member.ts';
 
 /** The size of a block, so that every round makes each agent write its register. */
 export const addressesPerRound = 16;
-/** So many agents start at a time. Members then process the gossip of several joins in one batch. */
-export const atOnce = 12;
+/** The most agents that start together. Members process the gossip of a wave in batches. */
+export const largestWave = 50;
+/** One in so many members is a sponsor. */
+export const membersPerSponsor = 12;
+/** The agents' files are in memory, because real hosts do not wait for each other's disk. */
+export const filesRoot = '/dev/shm';
+/** So many `join` commands, departures or allocations run at a time. */
+const atOnce = 25;
+const retryPauseMs = 3000;
 const pool = 'default=10.0.0.0/14,block=28,rest=1s';
-const patienceMs = 300_000;
 
-interface Member {
-  readonly node: TestNode;
-  agent: AgentProcess;
-  /** The addresses that it has in use, by attachment. */
-  readonly addresses: Map<string, string>;
-}
+type Operation = 'join' | 'start' | 'allocate' | 'leave' | 'forget';
 
 /** Works through the items with `atOnce` workers. */
-async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
-  const remaining = items.values();
+async function inParallel<T>(
+  items: readonly T[],
+  work: (item: T, at: number) => Promise<void>,
+): Promise<void> {
+  const remaining = items.entries();
   const worker = async (): Promise<void> => {
-    for (const item of remaining) await work(item);
+    for (const [at, item] of remaining) await work(item, at);
   };
   await Promise.all(Array.from({ length: atOnce }, worker));
 }
 
-/** The agents of one cluster. Its founder is never replaced or restarted. */
+async function createToken({ node }: Member, ...flags: readonly string[]): Promise<string> {
+  return (await node.json<{ token: string }>('token', 'create', ...flags)).token;
+}
+
+/** The agents of one cluster. Its sponsors, of which the founder is one, are never replaced or restarted. */
 export class Fleet {
+  /** Has one element for each retry. */
+  readonly retried: Operation[] = [];
+  /** The operations that did not succeed within `patienceMs`. */
+  readonly failed: Operation[] = [];
+  /** Describes each allocation of an address that was in use. */
+  readonly duplicates: string[] = [];
   readonly #cleanup: Cleanup;
-  readonly #home: string;
+  readonly #size: number;
+  readonly #home = mkdtempSync(join(filesRoot, 'hedgerow-scale-'));
+  /** Includes the members that have departed. */
+  readonly #created: Member[] = [];
+  /** The current members, oldest first. */
   readonly #members = new Set<Member>();
   /** The name of the node that uses each address. */
   readonly #users = new Map<string, string>();
-  /** The latest reading of every agent's CPU time, including agents that have ended. */
-  readonly #cpuMs = new Map<AgentProcess, number>();
-  #token = '';
-  #created = 0;
+  /** Has one token of each sponsor. */
+  readonly #tokens: string[] = [];
+  #isStopped = false;
 
-  constructor(cleanup: Cleanup) {
+  constructor(cleanup: Cleanup, size: number) {
     this.#cleanup = cleanup;
-    this.#home = createHome(cleanup);
+    this.#size = size;
+    cleanup.add(this.#home, () => rmSync(this.#home, { recursive: true, force: true }));
   }
 
-  async form(size: number): Promise<void> {
-    const founder = await createNode(this.#cleanup, this.#home, 'founder');
-    this.#token = await founder.init(pool);
-    await this.#start(founder);
-    await inParallel(await this.#admit(size - 1), (node) => this.#start(node));
+  /** Starts the sponsors, and then waves that at most triple the cluster, so that no donor serves many at once. */
+  async form(): Promise<void> {
+    const founder = await this.#create('sponsor');
+    await founder.node.init(pool);
+    await this.#start([founder]);
+    const sponsors = Math.ceil(this.#size / membersPerSponsor);
+    const sponsorToken = await createToken(founder, '--role', 'sponsor');
+    await this.#start(await this.#admit(sponsors - 1, 'sponsor', [sponsorToken]));
+    // Only its creator accepts a token with limited uses, which spreads the joins evenly.
+    for (const sponsor of this.#members)
+      this.#tokens.push(await createToken(sponsor, '--uses', `${2 * this.#size}`));
+    const waiting = await this.#admit(this.#size - sponsors, 'member', this.#tokens);
+    while (waiting.length > 0)
+      await this.#start(waiting.splice(0, Math.min(largestWave, 2 * this.#members.size)));
   }
 
   /** Kills members one at a time, because several deaths at once could cost a register its quorum. */
   async replaceThird(): Promise<void> {
-    const replaced = this.#third(1);
+    const replaced = this.#oldestThird();
     const killed = replaced.filter((_, at) => at % 20 === 0);
     const leaving = replaced.filter((member) => !killed.includes(member));
     const forgetKilled = async (): Promise<void> => {
       for (const member of killed) await this.#forget(member);
     };
-    const joining = await this.#admit(replaced.length);
+    const joining = await this.#admit(replaced.length, 'member', this.#tokens);
     await Promise.all([
       forgetKilled(),
       inParallel(leaving, (member) => this.#leave(member)),
-      inParallel(joining, (node) => this.#start(node)),
+      this.#start(joining),
     ]);
   }
 
   async restartThird(): Promise<void> {
-    const restart = async (member: Member): Promise<void> => {
-      this.#readCpu(member);
-      await member.agent.kill();
-      member.agent = (await start(member.node)).agent;
-    };
-    await Promise.all(this.#third(2).map(restart));
+    const restarted = this.#oldestThird();
+    await Promise.all(restarted.map((member) => member.kill()));
+    await this.#start(restarted);
   }
 
-  /** Allocates one round of addresses on every member. Throws on a duplicate. */
+  /** Allocates one round of addresses on every member. */
   async allocateEverywhere(): Promise<void> {
-    await Promise.all([...this.#members].map((member) => this.#allocate(member)));
+    await inParallel([...this.#members], async (member) => {
+      const total = member.addresses.size + addressesPerRound;
+      await this.#retry('allocate', member, () => this.#allocateUpTo(total, member));
+    });
   }
 
   /** The CPU time of all agents so far. */
   cpuMs(): number {
-    for (const member of this.#members) this.#readCpu(member);
-    return [...this.#cpuMs.values()].reduce((sum, each) => sum + each, 0);
+    return this.#created.reduce((sum, member) => sum + member.usage().cpuMs, 0);
+  }
+
+  medianResidentMb(): number {
+    return median([...this.#members].map((member) => member.usage().residentMb));
   }
 
   pids(): readonly number[] {
-    return [...this.#members].map(({ agent }) => agent.pid);
+    return [...this.#members].flatMap((member) => member.pid() ?? []);
   }
 
   addressCount(): number {
@@ -107,44 +135,85 @@ export class Fleet {
       if (name.endsWith('.log')) cpSync(join(this.#home, name), join(directory, name));
   }
 
-  #third(offset: number): readonly Member[] {
-    return [...this.#members].filter((_, at) => at % 3 === offset);
+  /** Kills all agents. No operation is tried after that. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await Promise.all(this.#created.map((member) => member.kill()));
   }
 
-  #readCpu({ agent }: Member): void {
-    this.#cpuMs.set(agent, usageOf(agent.pid).cpuMs);
+  #oldestThird(): readonly Member[] {
+    const sponsors = this.#tokens.length;
+    return [...this.#members].slice(sponsors, sponsors + Math.round(this.#size / 3));
   }
 
-  /**
-   * Runs `join` for new nodes. They get a lower priority than the founder, which serves every join: with an equal share
-   * of the CPUs among a hundred agents, its handshakes would time out.
-   */
-  async #admit(count: number): Promise<readonly TestNode[]> {
-    const nodes: TestNode[] = [];
-    while (nodes.length < count)
-      nodes.push(
-        await createNode(this.#cleanup, this.#home, `n${++this.#created}`, ['nice', '-n', '15']),
-      );
-    await inParallel(nodes, (node) => node.join(this.#token));
-    return nodes;
+  /** Repeats the work until it succeeds or `patienceMs` has passed. Returns whether it succeeded. */
+  async #retry(
+    operation: Operation,
+    { name }: Member,
+    work: () => Promise<unknown>,
+  ): Promise<boolean> {
+    const deadlineMs = performance.now() + patienceMs;
+    while (!this.#isStopped) {
+      try {
+        await work();
+        return true;
+      } catch (error) {
+        const isLate = performance.now() > deadlineMs;
+        const reason = (error as Error).message.split('\n').at(-1)?.slice(-300);
+        progress(`${name}: ${operation} ${isLate ? 'FAILED' : 'is retried'}: ${reason}`);
+        (isLate ? this.failed : this.retried).push(operation);
+        if (isLate) return false;
+      }
+      await sleep(retryPauseMs);
+    }
+    throw new Error('The benchmark was stopped.');
   }
 
-  async #start(node: TestNode): Promise<void> {
-    const { agent, afterMs } = await start(node);
-    this.#members.add({ node, agent, addresses: new Map() });
-    progress(`${node.place.name} is ready after ${afterMs} ms`);
+  /** Plain members get a lower priority. With an equal share of the CPUs, a sponsor's handshakes would time out. */
+  async #create(role: 'sponsor' | 'member'): Promise<Member> {
+    const prefix = role === 'sponsor' ? isolated : ['nice', '-n', '5', ...isolated];
+    const name = `n${this.#created.length}`;
+    const member = new Member(await createNode(this.#cleanup, this.#home, name, prefix));
+    this.#created.push(member);
+    return member;
   }
 
-  async #allocate({ node: { place }, addresses }: Member): Promise<void> {
-    const allocator = must(openAllocator({ runDir: place.runDir, network: 'pods' }));
-    for (let count = 0; count < addressesPerRound; count += 1) {
+  /** Runs `join` for new nodes, with the tokens in turn. Returns those that were admitted. */
+  async #admit(
+    count: number,
+    role: 'sponsor' | 'member',
+    tokens: readonly string[],
+  ): Promise<Member[]> {
+    const created: Member[] = [];
+    while (created.length < count) created.push(await this.#create(role));
+    const admitted: Member[] = [];
+    await inParallel(created, async (member, at) => {
+      const token = tokens[at % tokens.length] ?? '';
+      if (await this.#retry('join', member, () => member.join(token))) admitted.push(member);
+    });
+    progress(`${admitted.length} nodes are admitted`);
+    return admitted;
+  }
+
+  async #start(wave: readonly Member[]): Promise<void> {
+    let ready = 0;
+    const start = async (member: Member): Promise<void> => {
+      this.#members.add(member);
+      if (await this.#retry('start', member, () => member.start()))
+        progress(`${member.name} is ready, ${++ready} of ${wave.length}`);
+    };
+    await Promise.all(wave.map(start));
+  }
+
+  async #allocateUpTo(total: number, { node, name, addresses }: Member): Promise<void> {
+    const allocator = must(openAllocator({ runDir: node.place.runDir, network: 'pods' }));
+    while (addresses.size < total) {
       const attachment = `c${addresses.size}`;
-      const request = { attachment, pools: ['default'], waitMs: patienceMs };
+      const request = { attachment, pools: ['default'], waitMs: 60_000 };
       for (const { address } of must(await allocator.allocate(request))) {
         const user = this.#users.get(address);
-        if (user !== undefined)
-          throw new Error(`${address} is in use on ${user} and ${place.name}`);
-        this.#users.set(address, place.name);
+        if (user !== undefined) this.duplicates.push(`${address} is in use on ${user} and ${name}`);
+        this.#users.set(address, name);
         addresses.set(attachment, address);
       }
     }
@@ -152,38 +221,25 @@ export class Fleet {
 
   /** From here on, other members may allocate this member's addresses. */
   #remove(member: Member): void {
-    this.#readCpu(member);
     this.#members.delete(member);
     for (const address of member.addresses.values()) this.#users.delete(address);
   }
 
   async #leave(member: Member): Promise<void> {
-    const { node, agent, addresses } = member;
+    const { node, name, addresses } = member;
     const allocator = must(openAllocator({ runDir: node.place.runDir, network: 'pods' }));
     for (const attachment of addresses.keys()) must(allocator.release({ attachment }));
     this.#remove(member);
-    await agent.ask('/v1/leave', {});
-    let hasEnded = false;
-    void agent.ended.then(() => {
-      hasEnded = true;
-    });
-    const hasLeft = (): boolean => {
-      if (!hasEnded) this.#readCpu(member);
-      return hasEnded;
-    };
-    await until(`${node.place.name} has left`, hasLeft, patienceMs);
-    if ((await agent.ended) !== 0) throw new Error(`${node.place.name} failed while it left`);
-    progress(`${node.place.name} has left`);
+    if (await this.#retry('leave', member, () => member.leave())) progress(`${name} has left`);
   }
 
   async #forget(member: Member): Promise<void> {
     const [founder] = this.#members;
-    const { name } = member.node.place;
     this.#remove(member);
-    await member.agent.kill();
+    await member.kill();
     // The command is refused until the founder has noticed the disconnection.
-    const forget = () => founder?.node.json('forget', name, '--now', '--yes', '--wait');
-    await until(`${name} is forgotten`, forget, patienceMs);
-    progress(`${name} is forgotten`);
+    const forget = async () =>
+      founder?.node.json('forget', member.name, '--now', '--yes', '--wait');
+    if (await this.#retry('forget', member, forget)) progress(`${member.name} is forgotten`);
   }
 }

@@ -1,0 +1,91 @@
+// One agent of the scale benchmark. Waiting for it costs the agent nothing, and the benchmark little.
+import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { AgentProcess, Prefix } from '../../tests/support/agentProcess.ts';
+import { childrenOf, type ProcessUsage, usageOf } from '../../tests/support/processUsage.ts';
+import { mustRun } from '../../tests/support/run.ts';
+import { hedgerow, type TestNode } from '../../tests/support/testNode.ts';
+
+/** How long one operation may take before it counts as failed. */
+export const patienceMs = 300_000;
+/** Gives a program its own PID namespace, so that it does not scan the processes of the other agents. */
+export const isolated: Prefix = ['unshare', '--pid', '--kill-child', '--mount-proc'];
+
+/** A node whose programs run behind the prefix `isolated`. */
+export class Member {
+  readonly node: TestNode;
+  readonly name: string;
+  /** The addresses that it has in use, by attachment. */
+  readonly addresses: Map<string, string> = new Map();
+  #agent: AgentProcess | undefined;
+  /** Undefined while the agent runs, and null if a signal ended it. */
+  #exitCode: number | null | undefined;
+  #earlierCpuMs = 0;
+  #usage: ProcessUsage = { cpuMs: 0, residentMb: 0 };
+
+  constructor(node: TestNode) {
+    this.node = node;
+    this.name = node.place.name;
+  }
+
+  /** Makes one attempt, so that the caller can count retries. */
+  async join(token: string): Promise<void> {
+    const { stateDir, runDir } = this.node.place;
+    const [command = hedgerow, ...words] = [...isolated, hedgerow, 'join', token, '--if-needed'];
+    await mustRun(command, [...words, '--state', stateDir, '--run', runDir]);
+  }
+
+  /** Starts the agent, and waits until its log says that it is ready. */
+  async start(): Promise<void> {
+    const log = (): Buffer => readFileSync(this.node.place.logFile, { flag: 'a+' });
+    const offset = log().length;
+    this.#earlierCpuMs = this.#usage.cpuMs;
+    this.#exitCode = undefined;
+    this.#agent = this.node.start();
+    void this.#agent.ended.then((code) => {
+      this.#exitCode = code;
+    });
+    await this.#waitWhileRunning(() => log().includes('"ready to allocate addresses"', offset));
+    if (this.#exitCode !== undefined) throw new Error(`the agent exited with ${this.#exitCode}`);
+  }
+
+  async kill(): Promise<void> {
+    this.usage();
+    await this.#agent?.kill();
+  }
+
+  async leave(): Promise<void> {
+    if (this.#exitCode === undefined) await this.#agent?.ask('/v1/leave', {});
+    await this.#waitWhileRunning(() => false);
+    if (this.#exitCode !== 0) throw new Error(`the agent exited with ${this.#exitCode}`);
+  }
+
+  /** The agent's process id, or undefined if it does not run. */
+  pid(): number | undefined {
+    if (this.#agent === undefined || this.#exitCode !== undefined) return undefined;
+    return childrenOf(this.#agent.pid)[0];
+  }
+
+  /** The latest reading. Its CPU time includes the node's earlier agents. */
+  usage(): ProcessUsage {
+    try {
+      const pid = this.pid();
+      if (pid === undefined) return this.#usage;
+      const { cpuMs, residentMb } = usageOf(pid);
+      this.#usage = { cpuMs: this.#earlierCpuMs + cpuMs, residentMb };
+    } catch {
+      // The agent has just exited, so the previous reading is its last.
+    }
+    return this.#usage;
+  }
+
+  async #waitWhileRunning(isDone: () => boolean): Promise<void> {
+    const beganMs = performance.now();
+    while (this.#exitCode === undefined && !isDone()) {
+      const waitedMs = performance.now() - beganMs;
+      if (waitedMs > patienceMs) throw new Error(`not finished after ${patienceMs / 1000} s`);
+      this.usage();
+      await sleep(Math.min(2000, 200 + waitedMs / 20));
+    }
+  }
+}
