@@ -73,15 +73,13 @@ async function measureIdle(subject: Subject): Promise<void> {
 
 const conditions = circumstances();
 const cleanup = createCleanup();
-const subjects = values.nodes
-  .split(',')
-  .map(
-    (size): Subject => ({
-      size: Number(size),
-      fleet: new Fleet(cleanup, Number(size)),
-      figures: new Map(),
-    }),
-  );
+const subjects = values.nodes.split(',').map(
+  (size): Subject => ({
+    size: Number(size),
+    fleet: new Fleet(cleanup, Number(size)),
+    figures: new Map(),
+  }),
+);
 
 async function finish(): Promise<void> {
   try {
@@ -118,7 +116,7 @@ const rows = [...(subjects[0]?.figures.keys() ?? [])].map((label) => {
 });
 const section = createSection('Replacements and restarts by cluster size');
 section.print(`\`npm run bench -- --only scale\` runs real agents on loopback, with a cooldown of 1 s and otherwise default timers.
-Each has its own PID namespace. Their files are in memory, so the figures leave out the cost of disk syncs. One in ${membersPerSponsor} is a sponsor, and runs throughout.
+Each has its own PID namespace, so it scans no other processes. Their files are in memory, so the figures leave out the cost of disk syncs. One in ${membersPerSponsor} is a sponsor, and runs throughout.
 The others start in waves of up to ${largestWave}, at a lower priority. Then a third are replaced: one in twenty
 of those is killed and removed with \`forget --now\`, and the others leave. Then another third are killed and started again at once.
 A step ends when every agent is ready and has allocated ${addressesPerRound} more addresses, which is one block. A duplicate address fails the run.

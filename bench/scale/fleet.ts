@@ -11,8 +11,11 @@ import { isolated, Member, patienceMs } from './member.ts';
 
 /** The size of a block, so that every round makes each agent write its register. */
 export const addressesPerRound = 16;
-/** The most agents that start together. Members process the gossip of a wave in batches. */
-export const largestWave = 50;
+/**
+ * The most agents that join together. Members process the gossip of a wave in batches, so larger waves cost them less.
+ * But a joining agent with less than about 3 % of a CPU misses the deadlines of its handshakes, and must repeat them.
+ */
+export const largestWave = 25;
 /** One in so many members is a sponsor. */
 export const membersPerSponsor = 12;
 /** The agents' files are in memory, because real hosts do not wait for each other's disk. */
@@ -67,20 +70,17 @@ export class Fleet {
     cleanup.add(this.#home, () => rmSync(this.#home, { recursive: true, force: true }));
   }
 
-  /** Starts the sponsors, and then waves that at most triple the cluster, so that no donor serves many at once. */
   async form(): Promise<void> {
     const founder = await this.#create('sponsor');
     await founder.node.init(pool);
     await this.#start([founder]);
     const sponsors = Math.ceil(this.#size / membersPerSponsor);
     const sponsorToken = await createToken(founder, '--role', 'sponsor');
-    await this.#start(await this.#admit(sponsors - 1, 'sponsor', [sponsorToken]));
+    await this.#startInWaves(await this.#admit(sponsors - 1, 'sponsor', [sponsorToken]));
     // Only its creator accepts a token with limited uses, which spreads the joins evenly.
     for (const sponsor of this.#members)
       this.#tokens.push(await createToken(sponsor, '--uses', `${2 * this.#size}`));
-    const waiting = await this.#admit(this.#size - sponsors, 'member', this.#tokens);
-    while (waiting.length > 0)
-      await this.#start(waiting.splice(0, Math.min(largestWave, 2 * this.#members.size)));
+    await this.#startInWaves(await this.#admit(this.#size - sponsors, 'member', this.#tokens));
   }
 
   /** Kills members one at a time, because several deaths at once could cost a register its quorum. */
@@ -95,7 +95,7 @@ export class Fleet {
     await Promise.all([
       forgetKilled(),
       inParallel(leaving, (member) => this.#leave(member)),
-      this.#start(joining),
+      this.#startInWaves(joining),
     ]);
   }
 
@@ -193,6 +193,17 @@ export class Fleet {
     });
     progress(`${admitted.length} nodes are admitted`);
     return admitted;
+  }
+
+  /** A wave at most triples the cluster, so that no donor serves many nodes at once. */
+  async #startInWaves(joining: readonly Member[]): Promise<void> {
+    const waiting = [...joining];
+    while (waiting.length > 0) {
+      await this.#start(waiting.splice(0, Math.min(largestWave, 2 * this.#members.size)));
+      progress(
+        `${this.#members.size} members, ${(this.cpuMs() / 1000).toFixed(0)} s of CPU so far`,
+      );
+    }
   }
 
   async #start(wave: readonly Member[]): Promise<void> {
