@@ -15,6 +15,7 @@ import {
 } from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { SharedNames } from '../../packages/node-agent/src/agent/runtime/sharedNames.ts';
 import { generationOf } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
@@ -435,4 +436,20 @@ describe('a node that also serves containers', () => {
     applyFsGroup(options.stateDir);
     expect(await createAgent(options)).toMatchObject(refused('state-permissions'));
   });
+});
+
+test('a stopped agent does not continue its leave, which would write to the closed database', async () => {
+  const leave = vi.spyOn(SharedNames.prototype, 'leave');
+  cleanup.add('the spy', () => leave.mockRestore());
+  const elm = await found(cleanup, quickOptions(home, 'elm'), 'pods=10.79.0.0/20');
+  await elm.untilReady();
+  const fir = await enter(cleanup, quickOptions(home, 'fir'), must(elm.createToken()));
+  await fir.untilReady();
+  must(fir.leave());
+  await fir.stop();
+  await until('the handover begins', () => leave.mock.contexts.length > 0);
+  // The handover follows a scan of the containers, which may end after the stop.
+  const proceed = vi.fn();
+  (leave.mock.contexts[0] as SharedNames).leave(proceed);
+  expect(proceed).not.toHaveBeenCalled();
 });

@@ -86,6 +86,7 @@ export class SharedNames {
   #lastStatus = '';
   #needed: readonly MemberId[] = [];
   #isLeaving = false;
+  #isStopped = false;
   #onMayLeave: (() => void) | undefined;
 
   private constructor(node: Needs, loader: NameLogLoader) {
@@ -138,6 +139,7 @@ export class SharedNames {
   }
 
   stop(): void {
+    this.#isStopped = true;
     this.#ports = undefined;
     clearInterval(this.#timer);
     for (const call of this.#calls.values()) call.end(refusalOf('stopped'));
@@ -184,8 +186,9 @@ export class SharedNames {
     });
   }
 
-  /** Hands this node's vote to the other members, and then calls `proceed`. */
+  /** Hands this node's vote to the other members, and then calls `proceed`. After a stop, it does nothing: the next start resumes the leave. */
   leave(proceed?: () => void): void {
+    if (this.#isStopped) return;
     if (this.#timer === undefined) return proceed?.();
     this.#isLeaving = true;
     this.#onMayLeave = proceed;

@@ -77,8 +77,9 @@ const addrLs: CommandSpec = {
 /** The names of the `durable=only` pools, which every node has. */
 async function listShared(run: string): Promise<Result<DurableList>> {
   const all = await callAgent(run, 'GET /v1/pools');
-  if (!all.ok) return all;
-  const pools = all.value.filter((pool) => pool.durable).map((pool) => pool.name);
+  // The agent of the first release lacks this route, and has no such pools.
+  if (!all.ok && !['not-found', 'agent-version'].includes(all.error.code)) return all;
+  const pools = (all.ok ? all.value : []).filter((pool) => pool.durable).map((pool) => pool.name);
   if (pools.length === 0) return ok({ allocations: [], stale: false });
   return callAgent(run, 'POST /v1/durable/find', { pools, allowStale: true });
 }
