@@ -64,7 +64,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('the network be
     // A veth would pass unsegmented packets of any size.
     const script = `ip link set eth0 gso_max_segs 1
       head -c 1000000 /dev/zero >${cluster.home}/big
-      busybox httpd -f -h ${cluster.home} & trap "kill $!; wait" EXIT
+      busybox httpd -f -h ${cluster.home} >/dev/null 2>&1 & trap "kill $!; wait" EXIT
       ${client.enter.join(' ')} curl -fs --noproxy '*' -m 20 --retry 3 --retry-connrefused http://${host}/big | wc -c`;
     return Number(await shellIn(server, script));
   }
@@ -82,6 +82,9 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('the network be
       '--reclaim-delay',
       '1h',
     );
+    // Pings pass through the old tunnel, so they do not show that the agent has applied the new settings.
+    await expect.poll(() => shellIn(a.host, 'ip link'), patience).toContain('mtu 1350');
+    await expect.poll(() => shellIn(a.host, 'nft list ruleset'), patience).toContain('maxseg');
     await untilReached(pa, pb);
     for (const address of pb.addresses) expect(await download(pa, pb, address)).toBe(1_000_000);
     for (const address of pa.addresses) expect(await download(pb, pa, address)).toBe(1_000_000);

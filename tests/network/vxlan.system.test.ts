@@ -66,7 +66,7 @@ describe.skipIf(blocked)('routes: vxlan', () => {
     await shellIn(
       pb,
       `head -c 5000000 /dev/urandom >${file}
-      busybox httpd -f -h ${cluster.home} & trap "kill $!" EXIT
+      busybox httpd -f -h ${cluster.home} >/dev/null 2>&1 & trap "kill $!" EXIT
       ${get(`${pb.addresses[0]}`)}; ${get(`[${pb.addresses[1]}]`)}`,
     );
     expect(await shellIn(a.host, `ip link show ${device}`)).toContain('mtu 1450');
