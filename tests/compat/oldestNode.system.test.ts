@@ -1,6 +1,6 @@
 // The library works on the lowest Node of each range in its `engines`. `node:sqlite` in particular differs between minor versions.
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { root } from '../../scripts/setup/paths.mjs';
@@ -26,19 +26,21 @@ describe.each(lowest)('Node %s', { timeout: timeoutMs }, (version) => {
     node = join(await fetchNode(process.platform, process.arch, advice, version), 'bin/node');
   }, timeoutMs);
 
-  it("runs the first example of the built library's README", async () => {
+  it.each([
+    ['A replicated allocator', '10.8.0.2'],
+    ['An agent for containers', 'pod-1 has 10.244.'],
+  ])("runs the example '%s' of the built library's README", async (heading, printed) => {
     const readme = readFileSync(join(library, 'README.md'), 'utf8');
-    const [, example = ''] = /^```js\n(.*?)^```$/ms.exec(readme) ?? [];
-    const options = { env: { TMPDIR: createHome(cleanup) }, timeoutMs };
-    const ran = await run(
-      'env',
-      ['-C', library, node, '--input-type=module', '-e', example],
-      options,
-    );
-    expect(ran, ran.stderr).toMatchObject({
-      code: 0,
-      stdout: expect.stringContaining('pod-1 has 10.244.'),
-    });
+    const section = readme.split(`## ${heading}\n`)[1] ?? '';
+    const [, example = ''] = /^```js\n(.*?)^```$/ms.exec(section) ?? [];
+    const home = createHome(cleanup);
+    symlinkSync(join(root, 'node_modules'), join(home, 'node_modules'));
+    // Another test may be using the default port.
+    const listening = "openIpam({ listen: ['/ip4/127.0.0.1/tcp/0'],";
+    writeFileSync(join(home, 'example.mjs'), example.replace('openIpam({', listening));
+    const options = { env: { TMPDIR: home }, timeoutMs };
+    const ran = await run('env', ['-C', home, node, 'example.mjs', '--create'], options);
+    expect(ran, ran.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining(printed) });
   });
 
   it('passes the tests that write, read and migrate every table', async () => {
