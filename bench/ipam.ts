@@ -68,9 +68,16 @@ Machine: ${machine(home)}; ${before}.
 
 ${speedTable(ours, etcd)}
 
+A single caller shares its disk writes and messages with no other call. Its largest cost is one synced SQLite commit on each replica, which writes
+every changed page whole, while etcd appends one record to its log. The next largest is encrypting, sending and validating the messages.
+
 ${growthTable(ours, etcd, names)}
 
-${stallTable(stalls)}`);
+${stallTable(stalls)}
+
+The import stalls a program once, because Node compiles and runs a module's static imports without yielding. The module exports the synchronous
+\`initCluster\`, so it cannot defer Yjs, zod or the store. Import it before the program serves requests. The agent and libp2p load later, in
+separate turns of the event loop.`);
 } finally {
   await cleanup.run();
 }

@@ -7,6 +7,7 @@ import { initCluster } from '../agent/setup/initCluster.ts';
 import { joinForKey } from '../agent/setup/joinCluster.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import { newTokenAdvice } from '../identity/token/index.ts';
+import { nextTurn } from '../support/turns.ts';
 import { parseAgentAddress } from '../transport/agentAddress.ts';
 import { aborted, withPublicCode } from './errors.ts';
 import { type Invitation, storeAuthorityKey } from './invitation.ts';
@@ -22,6 +23,10 @@ export async function joinOrFound(
 ): Promise<Result<unknown>> {
   const { stateDir, create, cluster = 'ipam', peers = [], signal } = options;
   if (invitation !== undefined) {
+    // Load the network code in steps. Otherwise the join would load all of it and dial in one turn of the event loop.
+    await nextTurn();
+    const { preloadLibp2p } = await import('../transport/index.ts');
+    await preloadLibp2p();
     const { token, voucher } = invitation;
     const joined = await joinForKey(
       { stateDir, token, ...(signal && { signal }) },

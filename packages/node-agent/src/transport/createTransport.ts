@@ -12,6 +12,13 @@ import type { Transport, TransportOptions } from './types.ts';
 /** A peer with a wrong key keeps retrying, so each host is logged only once in this many seconds. */
 const toldSeconds = 600;
 
+/** Loads libp2p in a turn of the event loop of its own, so that its first use stalls the program less. */
+export async function preloadLibp2p(): Promise<void> {
+  await nextTurn();
+  await import('./node.ts');
+  await nextTurn();
+}
+
 /** Makes a transport; it neither listens nor dials before `start`. */
 export async function createTransport(options: TransportOptions): Promise<Transport> {
   // Import libp2p on demand, so that a program which connects to no member never loads it.
