@@ -60,7 +60,7 @@ for the address if neither exists.
 - The ${callers} callers are spread over the members, and are measured while they add the second half of the names. A single caller then adds ${singles} through each member.
 - CPU time and disk writes are sums over the members and their callers.
 - Each member is killed in turn. The takeover is the longest time until both others have allocated again.
-- A stall is the gap between two ticks of a 10 ms timer.
+- A stall is the gap between two ticks of a 10 ms timer. Its elapsed time includes waiting for synced writes, and for a CPU that the replicas share.
 - In etcd's favor, its traffic is not encrypted, and its callers share a counter, so they never compete for an address. In Hedgerow's favor,
   its callers run inside the replicas.
 
