@@ -441,12 +441,12 @@ describe('a node that also serves containers', () => {
 test('a stopped agent does not continue its leave, which would write to the closed database', async () => {
   const leave = vi.spyOn(SharedNames.prototype, 'leave');
   cleanup.add('the spy', () => leave.mockRestore());
-  const elm = await found(cleanup, quickOptions(home, 'elm'), 'pods=10.79.0.0/20');
-  await elm.untilReady();
-  const fir = await enter(cleanup, quickOptions(home, 'fir'), must(elm.createToken()));
-  await fir.untilReady();
-  must(fir.leave());
-  await fir.stop();
+  const teak = await found(cleanup, quickOptions(home, 'teak'), 'pods=10.79.0.0/20');
+  await teak.untilReady();
+  const plum = await enter(cleanup, quickOptions(home, 'plum'), must(teak.createToken()));
+  await plum.untilReady();
+  must(plum.leave());
+  await plum.stop();
   await until('the handover begins', () => leave.mock.contexts.length > 0);
   // The handover follows a scan of the containers, which may end after the stop.
   const proceed = vi.fn();
