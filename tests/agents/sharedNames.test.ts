@@ -441,9 +441,10 @@ describe('a node that also serves containers', () => {
 test('a stopped agent does not continue its leave, which would write to the closed database', async () => {
   const leave = vi.spyOn(SharedNames.prototype, 'leave');
   cleanup.add('the spy', () => leave.mockRestore());
-  const teak = await found(cleanup, quickOptions(home, 'teak'), 'pods=10.79.0.0/20');
+  const ownHome = createHome(cleanup);
+  const teak = await found(cleanup, quickOptions(ownHome, 'teak'), 'pods=10.79.0.0/20');
   await teak.untilReady();
-  const plum = await enter(cleanup, quickOptions(home, 'plum'), must(teak.createToken()));
+  const plum = await enter(cleanup, quickOptions(ownHome, 'plum'), must(teak.createToken()));
   await plum.untilReady();
   must(plum.leave());
   await plum.stop();
