@@ -160,13 +160,16 @@ it('counts each address once, and logs a container that ends at once', async () 
 });
 
 it('counts nothing of an unreachable owner as free, and logs later what happened meanwhile', async () => {
-  const before = await totals();
+  const before = await until("the totals include birch's addresses", async () => {
+    const found = await totals();
+    return found?.inUse === '2' && found;
+  });
   await older.stop();
   await owner.kill();
   expect((await alder.cli('addr', 'show', orders)).stdout).toContain(
     'unknown: birch did not reply',
   );
-  expect(Number((await totals())?.free)).toBeLessThan(Number(before?.free));
+  expect(Number((await totals())?.free)).toBeLessThan(Number(before.free));
   await add('night', '');
   for (const id of ['night', 'db']) await birch.cni('DEL', id);
   birch.install({ hedgerowIpam: release.hedgerowIpam });
@@ -189,7 +192,7 @@ it("counts a forgotten member's blocks as held down, and nothing of a disabled p
     120_000,
   );
   await expect.poll(() => totals(), patience).toMatchObject({ unknown: '0', missing: [] });
-  expect(Number((await totals())?.heldDown)).toBeGreaterThan(0);
+  await expect.poll(async () => Number((await totals())?.heldDown), patience).toBeGreaterThan(0);
   const address = logged('name', 'outdated')[0]?.['address'];
   await alder.json('pool', 'set', 'default', `exclude=${address}/32`, 'disabled=true');
   await expect
@@ -237,7 +240,7 @@ it('refuses invalid input, with status 400 on the routes that are newer than 0.1
 it('shows durable names without a run directory, and logs each change once', async () => {
   for (const name of ['stays', 'before', 'during'])
     await birch.json('addr', 'add', name, '--pool', 'six');
-  const address = logged('name', 'stays')[0]?.['address'];
+  const address = await until('the name is logged', () => logged('name', 'stays')[0]?.['address']);
   const holder = async () =>
     (
       await owner.ask<{ holder: { since: string; claim: string } }>(

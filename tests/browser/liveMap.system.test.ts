@@ -97,7 +97,11 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
     it('shows who joins, and goes back to before that', async () => {
       for (const [at, name] of others.entries()) {
         const options = quickOptions(home, name);
-        await until(`${name} has joined`, () => tryToJoin({ ...options, token }), patienceMs);
+        await until(
+          `${name} has joined`,
+          () => tryToJoin({ stateDir: options.stateDir, token }),
+          patienceMs,
+        );
         last = await start(cleanup, options);
         peers.push(last);
         for (let count = 12 - 3 * at; count > 0; count--) {

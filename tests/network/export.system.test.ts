@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { openPage } from '../callers/docPage.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { ownersOf } from '../support/hostCluster.ts';
@@ -40,6 +40,13 @@ describe.skipIf(blocked)('routes: export', () => {
     const routes = await shellIn(host, 'ip route show table all type blackhole');
     return (routes.match(new RegExp(`\\S+/\\d+(?=.* table ${table} )`, 'g')) ?? []).sort();
   };
+  /** Reads both sides in each attempt, because the member may still open blocks. */
+  const expectOpenBlocksExported = (member: Member, table?: number): Promise<void> =>
+    vi.waitFor(
+      async () =>
+        expect(await exported(member, table)).toEqual(await holdings(member, 'committed')),
+      { timeout: 60_000, interval: 250 },
+    );
   function startBird({ name }: Namespace, config: string): void {
     const path = `${cluster.home}/${name}`;
     writeFileSync(`${path}.conf`, config);
@@ -73,8 +80,7 @@ describe.skipIf(blocked)('routes: export', () => {
   afterAll(() => cleanup.run());
 
   test('the table lists the open blocks of both families, and no reserve', async () => {
-    for (const member of [a, c])
-      expect(await exported(member)).toEqual(await holdings(member, 'committed'));
+    for (const member of [a, c]) await expectOpenBlocksExported(member);
   });
 
   test('doctor calls the routes good only when the router forwards', async () => {
@@ -114,7 +120,7 @@ describe.skipIf(blocked)('routes: export', () => {
     await shellIn(c.host, `ip route add ${block} via 198.18.3.1 proto bird`);
     await restart(c, 'export', '--export-table', '105');
     await until('the old table is empty', async () => (await exported(c)).length === 0);
-    expect(await exported(c, 105)).toEqual(await holdings(c, 'committed'));
+    await expectOpenBlocksExported(c, 105);
     expect(await doctor(c)).toContain('no pool overlaps');
   });
 });

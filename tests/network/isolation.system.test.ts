@@ -113,11 +113,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('isolation', ()
     );
     for (const address of forged) await shellIn(neighbour, `ip address add ${address} dev lo`);
     await untilReached(local, remote);
-  }, 240_000);
+  });
 
   test('without the option, every intrusion succeeds', async () => {
     for (const [message, intrude] of Object.entries(intrusions))
-      await expect.poll(intrude, { message, timeout: 30_000 }).toEqual(both);
+      await expect.poll(intrude, { message }).toEqual(both);
   });
 
   test('with it, containers reach each other, and get out past a final REJECT', async () => {
@@ -187,6 +187,6 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('isolation', ()
     await shellIn(a.host, `${wideRoutes('delete')}; nft flush ruleset`);
     expect(await leaks()).toEqual(neither);
     await shellIn(a.host, 'ip route flush table 4710; ip -6 route flush table 4710');
-    await expect.poll(leaks, { timeout: 30_000 }).toEqual(both);
+    await expect.poll(leaks).toEqual(both);
   });
 });

@@ -18,13 +18,14 @@ import {
   type RoutedCluster,
   restart,
   startPod,
+  statusOf,
+  untilConnected,
   untilReached,
 } from './routedCluster.ts';
 
 const needs = { root: true, netns: true, binaries: ['ip', 'nft', 'iptables', 'ptp', 'ping'] };
-const timeout = 180_000;
 
-describe.skipIf(requires(needs))('the packet probe', { timeout }, () => {
+describe.skipIf(requires(needs))('the packet probe', () => {
   const cleanup = createCleanup();
   let cluster: RoutedCluster;
   let [a, b, c] = [] as unknown as [Member, Member, Member];
@@ -64,6 +65,12 @@ describe.skipIf(requires(needs))('the packet probe', { timeout }, () => {
     await restart(a, 'vxlan', '--forwarding', 'on');
     pod = await startPod(cluster, b);
     await untilReached(a.host, pod);
+    await untilConnected(a);
+    const tunnelOfC = await until('c has a tunnel address of each family', async () => {
+      const { tunnel } = await statusOf(c);
+      return tunnel?.addresses.length === 2 && tunnel;
+    });
+    await untilReached(a.host, tunnelOfC);
     const { stateDir, runDir } = a.node.place;
     doctor = `${hedgerow} doctor --json --state ${stateDir} --run ${runDir} --conf-dir ${cluster.home} --bin-dir ${debianPluginDir} --bin-dir ${dirname(hedgerow)}`;
     const programs = join(cluster.home, 'programs');
@@ -71,12 +78,12 @@ describe.skipIf(requires(needs))('the packet probe', { timeout }, () => {
     writeFileSync(join(programs, 'ping'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
     withoutPing = `PATH=${programs}:$PATH`;
     writeNetwork();
-  }, timeout);
+  });
   afterEach(async () => {
     writeNetwork();
     for (const where of filtered.splice(0)) await shellIn(where, 'nft delete table inet broken');
   });
-  afterAll(() => cleanup.run(), timeout);
+  afterAll(() => cleanup.run());
 
   test('reaches a container, a member and the gateway, and leaves nothing', async () => {
     for (const prefix of ['', withoutPing]) {

@@ -1,5 +1,6 @@
 // Three agents with the rights of the packaged unit, on three subnets, with an IPv4 and an IPv6 pool.
 
+import { existsSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Status } from '@hedgerow/node-agent';
 import type { AgentProcess } from '../support/agentProcess.ts';
@@ -55,11 +56,24 @@ export async function createRoutedCluster(
   return { ...subnets, home, members: [await add('a'), await add('b'), await add('c')] };
 }
 
-/** Starts the agent again with this mode and these options. */
+/** Starts the agent again with this mode and these options. Unless the mode is `none`, waits for its first kernel round. */
 export async function restart(member: Member, ...mode: readonly string[]): Promise<void> {
   await member.agent.stop();
+  // The agent writes this file at the end of a kernel round, and may be ready before that.
+  const published = `${member.node.place.runDir}/kernel.json`;
+  rmSync(published, { force: true });
   member.agent = member.node.start(...timing, '--routes', ...mode);
   await member.agent.untilReady();
+  if (mode[0] !== 'none')
+    await until('the first kernel round has ended', () => existsSync(published));
+}
+
+/** Waits until the member is connected to both others. It is ready as soon as it has a quorum. */
+export async function untilConnected({ agent }: Member): Promise<void> {
+  await until('both peers are connected', async () => {
+    const { peers } = await agent.status();
+    return peers.filter(({ connected }) => connected).length === 2;
+  });
 }
 
 /** The member's whole status. */

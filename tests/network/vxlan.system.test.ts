@@ -17,6 +17,7 @@ import {
   restart,
   startPod,
   statusOf,
+  untilConnected,
   untilReached,
 } from './routedCluster.ts';
 
@@ -98,6 +99,7 @@ describe.skipIf(blocked)('routes: vxlan', () => {
   });
 
   test('doctor names the member and the port if UDP is blocked', async () => {
+    await untilConnected(a);
     const chain = 'inet blocked input';
     await shellIn(
       b.host,
@@ -135,9 +137,9 @@ describe.skipIf(blocked)('routes: vxlan', () => {
   test('a change of mode removes everything, and doctor names the member', async () => {
     await restart(b, 'none');
     await until('nothing is left', async () => (await leftovers(b)) === '');
-    expect(await doctor(a)).toContain(
-      'b has routes: none, but this node has vxlan on UDP port 4710',
-    );
-    expect((await b.node.cli('addr', 'ls')).stdout).not.toContain('tunnel');
+    await expect
+      .poll(() => doctor(a))
+      .toContain('b has routes: none, but this node has vxlan on UDP port 4710');
+    await expect.poll(async () => (await b.node.cli('addr', 'ls')).stdout).not.toContain('tunnel');
   });
 });

@@ -64,12 +64,17 @@ it('nobody comes in by a token that expired, is used up or revoked, or is for so
 
 it('a member that was taken out changes nothing any more, and does not come back', async () => {
   const identity = must(await comeIn(stand.order.token));
+  const isListedOnAll = async (expected: boolean): Promise<boolean> => {
+    const lists = await Promise.all(stand.nodes.map((each) => each.cli('member', 'ls', '--json')));
+    return lists.every(
+      ({ code, stdout }) => code === 0 && stdout.includes(identity.member) === expected,
+    );
+  };
+  // A node that lacks the admission does not list the member either, and would store both entries during the attack.
+  await until('all have the admission', () => isListedOnAll(true));
   const revoked = await node.cli('member', 'revoke', identity.member, '--yes');
   expect(revoked).toMatchObject({ code: 0 });
-  await until('all know that', async () => {
-    const lists = await Promise.all(stand.nodes.map((each) => each.cli('member', 'ls', '--json')));
-    return lists.every(({ code, stdout }) => code === 0 && !stdout.includes(identity.member));
-  });
+  await until('all have the revocation', () => isListedOnAll(false));
   await settled(stand);
   expect(await attacked({ ...lies, replays }, identity)).toBe('nothing');
   const key = keyFromSeed(Buffer.from(identity.seed, 'hex'));

@@ -49,8 +49,13 @@ export async function createStand(cleanup: Cleanup): Promise<Stand> {
   await Promise.all(agents.map((agent) => agent.untilReady()));
   const nodes = [first, ...others];
   const order = { targets: nodes.map(({ address }) => address), token, from: '127.0.0.66' };
+  // A node can be ready before its register has moved to the guardians, which changes every database.
+  await until('all have three guardians', async () => {
+    const all = await Promise.all(agents.map((agent) => agent.status()));
+    return all.every(({ guardians }) => guardians.members.length === 3);
+  });
   await agreed({ agents });
-  await settled({ nodes });
+  await settled({ nodes, agents });
   return { home, nodes, agents, order, idle: useOf({ agents }) };
 }
 
@@ -60,10 +65,12 @@ export function stateOf({ nodes }: Pick<Stand, 'nodes'>): readonly string[] {
 }
 
 /** Resolves when nothing is written any more: what others published is stored a little later. */
-export async function settled(stand: Pick<Stand, 'nodes'>): Promise<void> {
+export async function settled(stand: Pick<Stand, 'nodes' | 'agents'>): Promise<void> {
   await until('the nodes write nothing any more', async () => {
     const before = stateOf(stand).join();
     await sleep(500);
+    // An agent that got no CPU time has written nothing either, so each must answer first.
+    await Promise.all(stand.agents.map((agent) => agent.status()));
     return stateOf(stand).join() === before;
   });
 }

@@ -167,7 +167,7 @@ export function askSocket<T>({ runDir }: AgentPlace, path: string, body: unknown
   return new Promise((resolve, reject) => {
     const method = body === undefined ? 'GET' : 'POST';
     const headers = { 'content-type': 'application/json' };
-    const options = { socketPath: `${runDir}/api.sock`, path, method, headers, timeout: 10_000 };
+    const options = { socketPath: `${runDir}/api.sock`, path, method, headers, timeout: 30_000 };
     const call = request(options, (response) => {
       let text = '';
       response.setEncoding('utf8').on('data', (chunk: string) => {

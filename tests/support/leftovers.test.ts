@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { leftovers } from './leftovers.ts';
 
 it('finds a process by the mark it inherited, until it has ended', async () => {
@@ -11,9 +11,7 @@ it('finds a process by the mark it inherited, until it has ended', async () => {
   try {
     await once(child, 'spawn');
     // The kernel says that a program was started a moment before it shows the environment it has.
-    await vi.waitFor(() =>
-      expect(leftovers(mark)).toEqual([{ pid: child.pid, command: 'sleep 60' }]),
-    );
+    await expect.poll(() => leftovers(mark)).toEqual([{ pid: child.pid, command: 'sleep 60' }]);
   } finally {
     child.kill('SIGKILL');
     await ended;

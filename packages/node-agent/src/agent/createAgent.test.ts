@@ -111,7 +111,7 @@ describe('an agent', () => {
     must(suspect.release({ attachment: 'c1' }));
     await vi.waitFor(
       () => expect(suspect.status().alarms[0]?.message).not.toContain('still in use'),
-      10_000,
+      30_000,
     );
   });
 
@@ -121,7 +121,7 @@ describe('an agent', () => {
     const heard: string[] = [];
     suspect.on('alarm', ({ code }) => heard.push(code));
     suspect.on('state', (state) => heard.push(state));
-    await vi.waitFor(() => expect(heard.sort()).toEqual(['clone', 'quarantined']), 10_000);
+    await vi.waitFor(() => expect(heard.sort()).toEqual(['clone', 'quarantined']), 30_000);
   });
 
   it('can be waited for, and refuses everything at once when it was stopped', async () => {

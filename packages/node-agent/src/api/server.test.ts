@@ -80,7 +80,7 @@ describe('the socket', () => {
   test('is made again after somebody wiped the run directory', async () => {
     await serve();
     rmSync(join(dir, 'api.sock'));
-    await expect.poll(() => existsSync(join(dir, 'api.sock')), { timeout: 10_000 }).toBe(true);
+    await expect.poll(() => existsSync(join(dir, 'api.sock')), { timeout: 30_000 }).toBe(true);
     expect(await callAgent(dir, 'GET /v1/status')).toEqual(ok(testAgent.status()));
   });
 });

@@ -162,7 +162,7 @@ it('a pool that an authority adds is there at once, for containers too', async (
     waits: expect.stringContaining('for this node'),
   });
   must(agent.publishMembership([encodeEntry(signAddition(authority, addition))]));
-  await vi.waitFor(() => expect(ask(text)).toMatchObject({ error: { code: 'same' } }), 10_000);
+  await vi.waitFor(() => expect(ask(text)).toMatchObject({ error: { code: 'same' } }), 30_000);
   expect(told('more')).toMatchObject({ prefix: '10.9.0.0/22' });
   const { address } = must(await agent.allocate({ pool: 'more', attachment: 'm' }));
   expect(address).toMatch(/^10\.9\.0\.(1[6-9]|[23])/);

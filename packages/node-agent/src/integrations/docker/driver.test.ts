@@ -55,6 +55,7 @@ beforeAll(async () => {
   ];
   must(initCluster({ stateDir, cluster: 'one', pools }));
   agent = must(await createAgent({ stateDir, runDir, listen: ['/ip4/127.0.0.1/tcp/0'] }));
+  must(await agent.untilReady());
   docker = must(openAllocator({ network: 'docker', runDir }));
   await start();
 }, 120_000);
@@ -310,7 +311,7 @@ it('keeps a network in its subnet when the pool grows, and accepts either prefix
   const { addition } = must(agent.planGrowth('grows', '10.4.0.0/27', authority.member));
   must(agent.publishMembership([encodeEntry(signAddition(authority, addition))]));
   await expect
-    .poll(() => must(docker.pools()).map(({ prefix }) => prefix), { timeout: 20_000 })
+    .poll(() => must(docker.pools()).map(({ prefix }) => prefix))
     .toContain('10.4.0.0/27');
   const give = async (id: string, address?: string): Promise<string | undefined> =>
     (await call('RequestAddress', bodies.container(id, newMac(), address))).Address;
