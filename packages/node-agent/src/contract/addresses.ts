@@ -134,7 +134,10 @@ export interface ReleaseReport {
   readonly pool: string;
   /** The MAC address of the foreign machine for which the address was withheld. If present, the strings of `holder` are empty. */
   readonly foreignMac?: string;
-  /** The address is excluded and in hold-down, and the probe now skips it. The strings of `holder` are empty. */
+  /**
+   * Set if the command released no allocation, but made the hold-down probe skip this address, which the pool excludes.
+   * A machine that answers there no longer extends the hold-down. The strings of `holder` are empty.
+   */
   readonly probeExempt?: true;
   readonly holder: AddressHolder;
 }

@@ -56,7 +56,8 @@ export function claimOwn(
     if (!follows) return runs && 'second';
     const maySecond = runs !== undefined && !context.isVm;
     if (maySecond && runs === 'here') return 'second';
-    // A container on another node may have ended a moment ago. Only a running agent finds that out.
+    // Trust the record that a container on another node uses the address only while this node's agent runs. Without
+    // the agent, this node would not learn that the container has ended.
     const isInUse = maySecond && context.isAgentRunning?.() !== false;
     const lack = { resting: 0, leftMs: 0, isInUse };
     const isMoving = isInUse || line.state === 'released';

@@ -35,7 +35,10 @@ export interface PoolFile extends Pool {
   readonly restMs: number;
   /** How many prefixes at the end of `exclude` are the fence of a migration. */
   readonly fenced?: number;
-  /** How many prefixes at the start of `exclude` stand for `range`, `static` and `disabled`. */
+  /**
+   * How many prefixes at the start of `exclude` exist only for older plugins, which ignore `range`, `static` and
+   * `disabled`. These prefixes cover the addresses that those settings keep from automatic allocation.
+   */
   readonly withheld?: number;
 }
 

@@ -118,7 +118,7 @@ export type Input =
       readonly atMs: number;
       readonly questions?: readonly VmQuestion[];
     }
-  /** An operator frees this address of the name that it is kept for. Not stable: programs call `Agent.dropName`. */
+  /** An operator removes this kept address's sticky binding. Not stable: programs call `Agent.dropName`. */
   | { readonly type: 'dropName'; readonly pool: string; readonly prefix: Cidr }
   /** A `persistOffline` effect has ended. With a `failure`, it left the database as it was. */
   | { readonly type: 'offlineStored'; readonly failure?: string }

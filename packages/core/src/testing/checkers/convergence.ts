@@ -87,8 +87,8 @@ function wrongView(cluster: World): string | undefined {
 }
 
 /**
- * True for a block that its recipient accepted, but could not publish before it was lost or quarantined. The donor
- * eventually publishes the grant, after the recipient has been silent for long.
+ * True if the replicated set may lack the grant of this block, because the recipient, `member`, stopped permanently or
+ * was quarantined before publishing the grant. The donor publishes it once the recipient has been silent for long.
  */
 function isUntold(cluster: World, member: string, pool: string, prefix: string): boolean {
   if (!isLost(cluster, member) && !isQuarantined(cluster, member)) return false;

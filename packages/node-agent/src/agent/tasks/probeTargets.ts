@@ -1,4 +1,4 @@
-/** Chooses the addresses of a prefix in hold-down that the probe visits. */
+/** Chooses the addresses of a prefix to which the hold-down probe sends packets. */
 import { type Address, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
 import { countSpans, type Span, spanOf, withoutSpans } from '@hedgerow/core/internal/pool';

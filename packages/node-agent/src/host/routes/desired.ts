@@ -31,8 +31,8 @@ interface Unroutable {
   readonly owner: MemberId;
   readonly reason: string;
   /**
-   * Set if the prefix's owner has not announced itself yet. A route from before this cluster was imported may then
-   * still be right.
+   * Set if the prefix's owner has not announced itself yet. Existing routes to the prefix are then kept, because one
+   * that an earlier installation left may still be right.
    */
   readonly isUnannounced?: true;
   /** Set if every address that the owner announced belongs to this host or to another member. */

@@ -184,7 +184,7 @@ function namesOf({ fields: { metadata } }: Item): readonly string[] {
 
 type Main = Pick<NetworkFile, 'main' | 'ipam'> & { readonly at: number };
 
-/** The one plugin that has an IPAM plugin of this type. */
+/** Finds the network's only plugin that uses IPAM. Its `ipam.type` must be `type`. */
 function mainIn(path: string, plugins: readonly unknown[], type: string): Result<Main> {
   const found: Main[] = [];
   for (const [at, plugin] of plugins.entries()) {

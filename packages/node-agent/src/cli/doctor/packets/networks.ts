@@ -1,4 +1,4 @@
-/** Chooses the networks through which the probe sends packets. */
+/** Chooses the networks that the packet probe tests. */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Pool } from '@hedgerow/core/pool';

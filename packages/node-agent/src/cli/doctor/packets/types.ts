@@ -60,7 +60,7 @@ export interface Lookup {
 
 /** The probe of one network. */
 export interface PacketFacts extends Pick<ProbedNetwork, 'label' | 'repair'> {
-  /** Why the probe could not run, if that is no fault of the network. */
+  /** Why the packet probe could not run, if that is no fault of the network. */
   readonly skipped?: string;
   /** Why the network could not attach the namespace. */
   readonly failure?: string;
