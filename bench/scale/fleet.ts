@@ -12,29 +12,26 @@ import { isolated, Member, patienceMs } from './member.ts';
 /** The size of a block, so that every round makes each agent write its register. */
 export const addressesPerRound = 16;
 /**
- * The most agents that join together. Members process the gossip of a wave in batches, so larger waves cost them less.
- * But a joining agent with less than about 3 % of a CPU misses the deadlines of its handshakes, and must repeat them.
+ * The most agents that join together. Larger waves starve the agents on two cores, which then repeat handshakes and
+ * requests for space that have timed out.
  */
-export const largestWave = 25;
+export const largestWave = 8;
 /** One in so many members is a sponsor. */
 export const membersPerSponsor = 12;
 /** The agents' files are in memory, because real hosts do not wait for each other's disk. */
 export const filesRoot = '/dev/shm';
 /** So many `join` commands, departures or allocations run at a time. */
-const atOnce = 25;
+const atOnce = 8;
 const retryPauseMs = 3000;
 const pool = 'default=10.0.0.0/14,block=28,rest=1s';
 
 type Operation = 'join' | 'start' | 'allocate' | 'leave' | 'forget';
 
 /** Works through the items with `atOnce` workers. */
-async function inParallel<T>(
-  items: readonly T[],
-  work: (item: T, at: number) => Promise<void>,
-): Promise<void> {
-  const remaining = items.entries();
+async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
+  const remaining = items.values();
   const worker = async (): Promise<void> => {
-    for (const [at, item] of remaining) await work(item, at);
+    for (const item of remaining) await work(item);
   };
   await Promise.all(Array.from({ length: atOnce }, worker));
 }
@@ -76,11 +73,11 @@ export class Fleet {
     await this.#start([founder]);
     const sponsors = Math.ceil(this.#size / membersPerSponsor);
     const sponsorToken = await createToken(founder, '--role', 'sponsor');
-    await this.#startInWaves(await this.#admit(sponsors - 1, 'sponsor', [sponsorToken]));
+    await this.#joinInWaves(sponsors - 1, 'sponsor', [sponsorToken]);
     // Only its creator accepts a token with limited uses, which spreads the joins evenly.
     for (const sponsor of this.#members)
       this.#tokens.push(await createToken(sponsor, '--uses', `${2 * this.#size}`));
-    await this.#startInWaves(await this.#admit(this.#size - sponsors, 'member', this.#tokens));
+    await this.#joinInWaves(this.#size - sponsors, 'member', this.#tokens);
   }
 
   /** Kills members one at a time, because several deaths at once could cost a register its quorum. */
@@ -91,11 +88,10 @@ export class Fleet {
     const forgetKilled = async (): Promise<void> => {
       for (const member of killed) await this.#forget(member);
     };
-    const joining = await this.#admit(replaced.length, 'member', this.#tokens);
     await Promise.all([
       forgetKilled(),
       inParallel(leaving, (member) => this.#leave(member)),
-      this.#startInWaves(joining),
+      this.#joinInWaves(replaced.length, 'member', this.#tokens),
     ]);
   }
 
@@ -187,8 +183,8 @@ export class Fleet {
     const created: Member[] = [];
     while (created.length < count) created.push(await this.#create(role));
     const admitted: Member[] = [];
-    await inParallel(created, async (member, at) => {
-      const token = tokens[at % tokens.length] ?? '';
+    await inParallel(created, async (member) => {
+      const token = tokens[this.#created.indexOf(member) % tokens.length] ?? '';
       if (await this.#retry('join', member, () => member.join(token))) admitted.push(member);
     });
     progress(`${admitted.length} nodes are admitted`);
@@ -196,10 +192,15 @@ export class Fleet {
   }
 
   /** A wave at most triples the cluster, so that no donor serves many nodes at once. */
-  async #startInWaves(joining: readonly Member[]): Promise<void> {
-    const waiting = [...joining];
-    while (waiting.length > 0) {
-      await this.#start(waiting.splice(0, Math.min(largestWave, 2 * this.#members.size)));
+  async #joinInWaves(
+    count: number,
+    role: 'sponsor' | 'member',
+    tokens: readonly string[],
+  ): Promise<void> {
+    for (let remaining = count; remaining > 0; ) {
+      const wave = Math.min(remaining, largestWave, 2 * this.#members.size);
+      await this.#start(await this.#admit(wave, role, tokens));
+      remaining -= wave;
       progress(
         `${this.#members.size} members, ${(this.cpuMs() / 1000).toFixed(0)} s of CPU so far`,
       );
