@@ -182,6 +182,18 @@ export const registers: readonly Regression[] = [
     situation: 'rolledBackWithoutGuardians',
   },
   {
+    name: 'bootAwaitsInput',
+    says: 'a node that has finished listening boots late, at its next input, which may be a forged message',
+    patches: [
+      {
+        file: 'cluster/reducer/timetable.ts',
+        search: 'Math.min(listensUntilMs, retryMs)',
+        replace: 'retryMs',
+      },
+    ],
+    test: ['cluster/register/start.test.ts', 'requests a tick for the end of listening'],
+  },
+  {
     name: 'deadCloneHidesGuardian',
     says: 'the checkers count a running guardian as dead because its clone is off',
     patches: [

@@ -107,9 +107,7 @@ export function nextWakeMs(state: State, env: Env): number {
   if (state.retryAtMs !== undefined) return state.retryAtMs;
   const least = env.nowMs + 1;
   const registersMs = registersWakeMs(state, env.nowMs);
-  if (!state.booted) {
-    return Math.max(least, Math.min(registersMs, env.nowMs + state.tuning.persistRetryMs));
-  }
+  if (!state.booted) return Math.max(least, Math.min(registersMs, startingWakeMs(state, env)));
   let atMs = Math.min(state.syncAtMs, registersMs, searchesWakeMs(state, env.nowMs));
   atMs = Math.min(atMs, namesWakeMs(state), handoversWakeMs(state));
   atMs = Math.min(atMs, requestsWakeMs(state));
@@ -132,6 +130,12 @@ export function nextWakeMs(state: State, env: Env): number {
   }
   if (state.isLeaving && !state.hasLeft) atMs = Math.min(atMs, leavingWakeMs(state, env));
   return Math.max(Math.min(atMs, blocksWakeMs(state, env)), least);
+}
+
+/** The next tick of a node that has not booted. It boots as soon as it has finished listening for peers. */
+function startingWakeMs({ listensUntilMs, tuning }: State, { nowMs }: Env): number {
+  const retryMs = nowMs + tuning.persistRetryMs;
+  return listensUntilMs > nowMs ? Math.min(listensUntilMs, retryMs) : retryMs;
 }
 
 /** The next tick of a leaving node. Only ticks settle its grants to departed members, so other inputs must not postpone those. */

@@ -39,6 +39,14 @@ describe('a start on a register of its own store', () => {
     expect(node.isBooted).toBe(true);
   });
 
+  it('requests a tick for the end of listening, whenever its last input came', () => {
+    const node = before();
+    const endMs = node.clock.nowMs + defaultTuning.listenMs;
+    node.start();
+    node.waits(defaultTuning.listenMs - 300);
+    expect(node.state.wakeAtMs).toBe(endMs);
+  });
+
   it('of a node that knows others waits for the word of one of them, however long that takes', () => {
     const node = before('b');
     node.start();
