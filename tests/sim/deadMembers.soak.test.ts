@@ -205,13 +205,14 @@ it('nodes that live for a day, for a week: nothing leaks away', () => {
   for (const node of cluster.nodes) if (node.isDead) expectGone(node);
 });
 
-it('thirty nodes lose ten at once: all reserve is back within three reclaim delays, then it is quiet', () => {
+/** Kills one third of thirty nodes, and checks that their reserve is reclaimed. Returns how many of them still had a quorum and an heir. */
+function loseThird(third: number): number {
   const pools = [
     { name: 'default', prefix: '10.32.0.0/16', blockLength: 26, subnet: 'pool' as const },
   ];
   const cluster = clusterOf(9, 30, { pools });
   cluster.runUntil(5 * minute);
-  const dead = cluster.nodes.filter(({ index }) => index % 3 === 1);
+  const dead = cluster.nodes.filter(({ index }) => index % 3 === third);
   const aliveOf = (member: string): readonly string[] => {
     const all = cluster.registers.setsOf(member)[0]?.members.map((each) => each.member) ?? [];
     return all.filter((each) => !dead.some((node) => node.member === each));
@@ -224,6 +225,10 @@ it('thirty nodes lose ten at once: all reserve is back within three reclaim dela
   for (const node of dead) die(node);
   cluster.runUntil(cluster.nowMs + 3 * reclaimMs);
   for (const node of canDecide) expect(reserveOf(node)).toBe(0);
-  expect(canDecide.length).toBeGreaterThan(2);
   expect(cluster.violation).toBe(undefined);
+  return canDecide.length;
+}
+
+it('thirty nodes lose ten at once: all reserve is back within three reclaim delays, then it is quiet', () => {
+  expect(loseThird(0) + loseThird(1) + loseThird(2)).toBeGreaterThanOrEqual(10);
 });
