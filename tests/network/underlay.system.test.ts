@@ -1,7 +1,10 @@
 // Agents on a network that works against them: small paths without ICMP, and a real systemd-networkd that deletes their routes.
 
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
+import { timing } from '../support/hostCluster.ts';
 import type { Namespace } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
@@ -44,6 +47,21 @@ const runNetworkd = String.raw`ip rule add to 192.0.2.0/24 table 99
 
 const ownState = `(for ip in "ip -4" "ip -6"; do $ip route show table all proto 104; $ip rule; $ip neigh show nud permanent; done
   ip -brief address show type vxlan scope global; bridge fdb | grep dst || :) | sort`;
+
+/**
+ * Restarts the agent, and waits until it has finished a round that covers its own space. Before that, the kernel has a mixture of
+ * both agents' settings. An agent writes kernel.json at the end of a round.
+ */
+async function restartAndApply(member: Member, mode: string): Promise<void> {
+  const published = join(member.node.place.runDir, 'kernel.json');
+  await member.agent.stop();
+  rmSync(published, { force: true });
+  member.agent = member.node.start(...timing, '--routes', mode, '--reclaim-delay', '1h');
+  await member.agent.untilReady();
+  await expect
+    .poll(() => JSON.parse(readFileSync(published, 'utf8')).state.blackholes.prefixes, patience)
+    .not.toEqual([]);
+}
 
 describe.skipIf(requires({ root: true, netns: true, binaries }))('the network below', () => {
   const cleanup = createCleanup();
@@ -108,7 +126,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('the network be
       ['host-gw', 'via 198.18.2.2'],
       ['export', 'table 104'],
     ])('what it deletes comes back with routes: %s', async (mode, expected) => {
-      await restart(a, mode, '--reclaim-delay', '1h');
+      await restartAndApply(a, mode);
       await expect.poll(() => shellIn(a.host, ownState), patience).toContain(expected);
       const before = await shellIn(a.host, ownState);
       await shellIn(a.host, runNetworkd);
