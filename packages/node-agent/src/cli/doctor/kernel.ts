@@ -4,8 +4,9 @@ import { type Difference, kernelDifferences, type PartName } from '../../host/ro
 import type { Facts } from './facts.ts';
 import { type Finding, fault, fine } from './findings.ts';
 
-/** The time in which a running agent repairs a difference. */
-const repairMs = 2_000;
+/** How long `doctor` waits for a running agent to repair a difference. A busy host needs several seconds. */
+const repairMs = 8_000;
+const pollMs = 1_000;
 
 /** The parts of the kernel state that only add protection. Container traffic still flows without them. */
 const safeguards: readonly PartName[] = [
@@ -23,10 +24,12 @@ export async function gatherKernel(
   runDir: string,
   isRunning: boolean,
 ): Promise<readonly Difference[] | undefined> {
-  const found = await kernelDifferences(runDir);
-  if (!isRunning || !found?.some(({ failure }) => failure === undefined)) return found;
-  await sleep(repairMs);
-  return kernelDifferences(runDir);
+  for (let waitedMs = 0; ; waitedMs += pollMs) {
+    const found = await kernelDifferences(runDir);
+    const isRepairing = isRunning && found?.some(({ failure }) => failure === undefined);
+    if (!isRepairing || waitedMs >= repairMs) return found;
+    await sleep(pollMs);
+  }
 }
 
 /** Reports each part of the kernel state that is not as desired, unless `checkRoutes` explains the difference. */
