@@ -1,6 +1,6 @@
 // Three agents with the rights of the packaged unit, on three subnets, with an IPv4 and an IPv6 pool.
 
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Status } from '@hedgerow/node-agent';
 import type { AgentProcess } from '../support/agentProcess.ts';
@@ -59,9 +59,8 @@ export async function createRoutedCluster(
 /** Starts the agent again with this mode and these options. Unless the mode is `none`, waits for its first kernel round. */
 export async function restart(member: Member, ...mode: readonly string[]): Promise<void> {
   await member.agent.stop();
-  // The agent writes this file at the end of a kernel round, and may be ready before that.
+  // The agent removes this file at its start, and writes it after each kernel round. It may be ready before that.
   const published = `${member.node.place.runDir}/kernel.json`;
-  rmSync(published, { force: true });
   member.agent = member.node.start(...timing, '--routes', ...mode);
   await member.agent.untilReady();
   if (mode[0] !== 'none')

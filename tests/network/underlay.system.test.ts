@@ -1,10 +1,9 @@
 // Agents on a network that works against them: small paths without ICMP, and a real systemd-networkd that deletes their routes.
 
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { timing } from '../support/hostCluster.ts';
 import type { Namespace } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
@@ -54,10 +53,7 @@ const ownState = `(for ip in "ip -4" "ip -6"; do $ip route show table all proto 
  */
 async function restartAndApply(member: Member, mode: string): Promise<void> {
   const published = join(member.node.place.runDir, 'kernel.json');
-  await member.agent.stop();
-  rmSync(published, { force: true });
-  member.agent = member.node.start(...timing, '--routes', mode, '--reclaim-delay', '1h');
-  await member.agent.untilReady();
+  await restart(member, mode, '--reclaim-delay', '1h');
   await expect
     .poll(() => JSON.parse(readFileSync(published, 'utf8')).state.blackholes.prefixes, patience)
     .not.toEqual([]);

@@ -61,6 +61,8 @@ export function openRoutes(needs: Needs): {
     scriptState(options.stateDir) !== 'absent';
   if (!isManaging || needs.bootId === noBootId)
     return { routes: undefined, routeProblems: () => [] };
+  // Remove the previous agent's state, or `up` would confirm its settings before this agent has applied the new ones.
+  publishState(options.runDir ?? defaultRunDir, undefined);
   const routes = new Routing(needs);
   const { tunnel } = routes;
   return { routes, routeProblems: () => routes.problems, ...(tunnel && { tunnel }) };
