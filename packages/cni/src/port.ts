@@ -2,7 +2,10 @@ import type { Host } from '@hedgerow/core/claims';
 
 /** The file by which the agent counts and wakes a waiting ADD. */
 export interface PortTicket {
-  /** Sleeps until the agent writes to the file, or has since the last sleep, and at most `ms`. */
+  /**
+   * Sleeps until the agent writes to the ticket, for at most `ms`. Returns at once if the agent has written since the
+   * last sleep.
+   */
   sleepMs(ms: number): void;
   /** Closes the file without removing it. */
   close(): void;
@@ -26,7 +29,7 @@ export interface Port extends Host {
   /** A monotonic clock in milliseconds, with an arbitrary origin. */
   nowMs(): number;
   sleepMs(ms: number): void;
-  /** Creates a ticket, or returns undefined if that fails. Without one, an ADD polls for a new block. */
+  /** Creates a ticket, or returns undefined if that fails. An ADD without a ticket polls for a new block. */
   openTicket?(path: string): PortTicket | undefined;
   /** Reads a short file of the host, and follows symlinks. Returns an empty string if that fails. */
   readText?(path: string): string;

@@ -21,7 +21,7 @@ export function inCni<T>(result: Result<T, HostRefusal>, codes: Partial<Codes> =
   return cniError(codes[code] ?? usual[code], message, advice);
 }
 
-/** A file operation failed. */
+/** Returns the CNI error for a failed file operation. */
 export function ioError(doing: string, code: FileErrorCode): CniResult<never> {
   return inCni<never>(ioProblem(doing, code));
 }

@@ -18,7 +18,7 @@ import type { Port } from './port.ts';
 
 const testBootId = 'b0071d00-0000-4000-8000-000000000001';
 
-/** What one call gave. `answer` is the parsed standard output, or undefined when there was none. */
+/** The outcome of one plugin call. `answer` is the parsed standard output, or undefined if there was none. */
 export interface Answer {
   readonly status: number;
   readonly answer: Readonly<Record<string, unknown>> | undefined;

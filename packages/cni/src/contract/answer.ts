@@ -18,7 +18,7 @@ export interface Given {
   readonly chain?: Chain | undefined;
 }
 
-/** The result of ADD: `ips`, `routes` and `dns`, no interfaces. */
+/** Builds the result of ADD, which has `ips`, `routes` and `dns`, but no interfaces. */
 export function addAnswer(
   version: CniVersion,
   given: readonly Given[],

@@ -1,4 +1,7 @@
-/** `CNI_ARGS`, the pairs that a runtime adds, and the names of the container that follow from them. Unknown keys are no error. */
+/**
+ * Parses `CNI_ARGS`, the key-value pairs that a runtime passes, and derives the container's names from them. Unknown
+ * keys are ignored.
+ */
 import { ok } from '@hedgerow/core';
 import type { AttachContext } from '@hedgerow/core/claims';
 import { isLauncher, lastingName } from '@hedgerow/core/internal/podNames';
@@ -21,7 +24,7 @@ function remembered<T>(parse: (text: string) => T): (text: string) => T {
   };
 }
 
-/** `KEY=VALUE;KEY=VALUE`; undefined when it is malformed. */
+/** Parses `CNI_ARGS`, which has the form `KEY=VALUE;KEY=VALUE`. Returns undefined if the text is malformed. */
 export const readCniArgs: (text: string) => readonly CniArg[] | undefined = remembered(parseArgs);
 
 function parseArgs(text: string): readonly CniArg[] | undefined {
@@ -50,10 +53,13 @@ function parsePod(text: string): string | undefined {
   return namespace === '' ? pod : `${namespace}/${pod}`;
 }
 
-/** `namespace/job/group@region`. It is not a sticky name, because all instances of a task group share it. */
+/**
+ * Returns the display name of a Nomad allocation, `namespace/job/group@region`. That is not a sticky name, because all
+ * instances of a task group share it.
+ */
 function nomadName(text: string): Names {
   if (!text.includes('NOMAD_NAMESPACE=')) return {};
-  // Nomad omits a job or group whose name has a semicolon.
+  // Some of these values may be missing, because Nomad omits a job or group whose name has a semicolon.
   const [region, ...names] = ['REGION', 'NAMESPACE', 'JOB_ID', 'GROUP_NAME'].map(
     (name) => readCniArgs(text)?.find(({ key }) => key === `NOMAD_${name}`)?.value,
   );
@@ -63,7 +69,10 @@ function nomadName(text: string): Names {
 /** A container's names: `pod` for display, and `stickyName`, for which a sticky pool keeps its address. */
 type Names = Pick<AttachContext, 'pod' | 'stickyName' | 'isVm'>;
 
-/** `ipam.stickyName` takes precedence over the runtime's name, and always counts as a lasting name. */
+/**
+ * Reads a container's display name and sticky name. The sticky name comes from `ipam.stickyName` if that is set, and
+ * otherwise from the runtime's name, unless the runtime generates a new name for each pod.
+ */
 export function readNames(port: Port, config: JsonObject): CniResult<Names> {
   const ipam = readObject(config.ipam, 'ipam');
   const said = ipam.ok ? readText(ipam.value.stickyName, 'ipam.stickyName') : ipam;

@@ -36,7 +36,7 @@ export interface CniError {
   readonly code: number;
   /** A short description of the problem. */
   readonly msg: string;
-  /** What it means and what to do. */
+  /** An explanation of the error, with advice for the operator. */
   readonly details: string;
 }
 

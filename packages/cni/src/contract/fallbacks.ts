@@ -1,8 +1,8 @@
 /**
- * `ipam.fallbackPools`: which pools follow which, and what becomes of the network's gateway and routes in them.
+ * Applies `ipam.fallbackPools`: orders the pools, and adapts the network's gateway and routes to each fallback pool.
  *
- * Guarantee: a network whose gateway, routes or main plugin cannot work in one of these pools is refused at every ADD, not only once
- * its first pool is full.
+ * Guarantee: a network whose gateway, routes or main plugin cannot work in one of these pools is refused at every ADD,
+ * not only once its first pool is full.
  */
 import { ok } from '@hedgerow/core';
 import {
@@ -111,8 +111,8 @@ function pluginMisfit(config: JsonObject, [first]: Chain, pool: OpenPool): Misfi
   if (pool.prefix.family !== family)
     return [`it is not an IPv${family} pool`, `name an IPv${family} pool`];
   const isRouter = config.isGateway === true || config.isDefaultGateway === true;
-  // A bridge that is the gateway holds one IPv4 subnet. Its option `forceAddress` does not help: the bridge would
-  // change its address, which cuts off the containers of the other pool.
+  // Refuse IPv4 fallbacks on a bridge that is the gateway, because it holds only one IPv4 subnet. Its option
+  // `forceAddress` does not help: the bridge would change its address, which cuts off the containers of the other pool.
   if (config.type !== 'bridge' || !isRouter || family !== 4) return undefined;
   return [
     'the bridge plugin with isGateway holds only one IPv4 subnet',

@@ -24,7 +24,7 @@ import { type Link, readLinks } from './subnets.ts';
 
 const maxWaitMs = 120_000;
 
-/** One route of the answer, as the configuration has it. */
+/** A route from the network configuration, which the plugin adds to the ADD result. */
 export interface Route {
   readonly family: 4 | 6;
   readonly fields: JsonObject;
@@ -185,7 +185,7 @@ function readRequested(port: Port, config: JsonObject): CniResult<readonly strin
   return ok([...(byRuntime.value ?? []), ...byEnvironment]);
 }
 
-/** The addresses of `IP=` in `CNI_ARGS`; undefined when it is malformed. */
+/** Returns the addresses that `IP=` requests in `CNI_ARGS`, or undefined if `CNI_ARGS` is malformed. */
 function requestedIn(text: string): readonly string[] | undefined {
   const found = readCniArgs(text)?.flatMap(({ key, value }) =>
     key === 'IP' ? value.split(',') : [],

@@ -55,7 +55,7 @@ const onlyInside = [
 
 /** Refuses the first key that it would be harmful to ignore. */
 export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
-  // A Go main plugin accepts `IPAM` in any letter case, and would call this plugin, which would see no settings.
+  // Refuse `ipam` in another letter case. A Go main plugin accepts `IPAM`, but this plugin would see no settings.
   const shouted = Object.keys(config).find((key) => key !== 'ipam' && plain(key) === 'ipam');
   if (shouted !== undefined)
     return cniError('config', `hedgerow-ipam does not read ${shouted}`, 'write `ipam`');
@@ -64,7 +64,7 @@ export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
   const outside = onlyInside.find((key) => config[key] !== undefined);
   if (outside !== undefined)
     return cniError('config', `${outside} is outside ipam`, `move it into \`ipam\``);
-  // By the CNI conventions, a runtime passes `ipRanges` for host-local if the network has that capability.
+  // Refuse `ipRanges`, which a runtime passes for host-local if the network has that capability.
   if (isObject(config.runtimeConfig) && config.runtimeConfig.ipRanges !== undefined)
     return cniError(
       'config',

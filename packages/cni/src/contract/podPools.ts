@@ -19,7 +19,7 @@ export interface PoolChoice {
   readonly pools: readonly string[];
   /** The setting that names the pools, such as `ipam.pools`. */
   readonly by: string;
-  /** `namespace/pod`, where the runtime tells it. */
+  /** The container's `namespace/pod`, if the runtime supplied it. */
   readonly pod?: string;
 }
 

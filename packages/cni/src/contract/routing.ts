@@ -75,7 +75,7 @@ function take(
   for (const [key, value] of Object.entries(fields)) {
     if (!matches(plain(key))) continue;
     delete fields[key];
-    // `"via": false` sets nothing. `ipam.gateway` keeps its value, so that a wrong type is reported.
+    // Treat `false` as unset, as in `"via": false`. `ipam.gateway` is exempt, so that its wrong type is reported.
     const isUnset = (value ?? '') === '' || (value === false && at + key !== 'ipam.gateway');
     if (!isUnset) found.push([at + key, value]);
   }

@@ -1,4 +1,4 @@
-/** `ipam.subnets` and `ipam.staticAddresses`: the keys with which a network departs from the subnet of its pool. */
+/** Reads `ipam.subnets` and `ipam.staticAddresses`, with which a network uses other subnets than that of its pool. */
 import { ok } from '@hedgerow/core';
 import {
   type Address,

@@ -23,7 +23,7 @@ export function portOf(env: Readonly<Record<string, string>>, input: string = ''
   };
 }
 
-/** The value that was read, or "7: ipam must be an object". */
+/** Returns the parsed value, or else the error's code and message, such as "7: ipam must be an object". */
 export function outcomeOf(result: Result<unknown, CniError>): unknown {
   return result.ok ? result.value : `${result.error.code}: ${result.error.msg}`;
 }

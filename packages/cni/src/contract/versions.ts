@@ -3,7 +3,7 @@ export const supportedVersions = ['0.3.0', '0.3.1', '0.4.0', '1.0.0', '1.1.0'] a
 
 export type CniVersion = (typeof supportedVersions)[number];
 
-/** The version of answers to requests whose own version is not known. */
+/** The plugin answers in this CNI version if it cannot determine the version of the request. */
 export const newestVersion: CniVersion = '1.1.0';
 
 export function isSupported(version: string): version is CniVersion {
@@ -18,6 +18,9 @@ export function atLeast(version: CniVersion, since: CniVersion): boolean {
 /** The version of this program. `npm run release` sets it, and a build between releases appends metadata (scripts/build/buildVersion.mjs). */
 export const version = '0.2.1';
 
-/** What the plugin prints when it is run without a verb, as the reference plugins do: Nomad reads a version there. */
+/**
+ * The plugin prints this text when it runs without a verb, as the reference plugins do. Nomad reads the plugin's
+ * version from the text.
+ */
 export const about: string = `CNI hedgerow-ipam plugin v${version}
 CNI protocol versions supported: ${supportedVersions.join(', ')}`;

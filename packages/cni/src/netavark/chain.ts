@@ -1,5 +1,6 @@
 /**
- * Translates a Podman network into a CNI chain: a main plugin with `hedgerow-ipam`, then those that a container needs.
+ * Translates a Podman network into a CNI chain: a main plugin that uses `hedgerow-ipam`, followed by the other plugins
+ * that the container needs.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { JsonObject } from '../contract/fields.ts';
@@ -56,7 +57,7 @@ export function mainPlugin(network: Network): Result<PluginConfig> {
   return ok({ ...common, bridge: interfaceName, isGateway: true, ipam });
 }
 
-/** The keys of `ipam` that say where addresses come from. `-o fallback` names the pools that follow the first one. */
+/** Converts the options `pools`, `fallback` and `exclude` to keys of `ipam`. The fallbacks apply to the first pool. */
 function addressKeys({ pools = 'default', fallback, exclude }: Network['options']): JsonObject {
   const listOf = (text: string): readonly string[] => text.split(/[+,]/).map((item) => item.trim());
   const [first = ''] = listOf(pools);
@@ -99,7 +100,7 @@ export function chainOf(connection: Connection): Result<readonly PluginConfig[]>
   return ok(chain);
 }
 
-/** Podman has ranges of ports and lists of protocols in one entry; CNI has an entry for each. */
+/** Expands one Podman port mapping, which can have several ports and protocols, into one CNI mapping for each pair. */
 function mappingsOf(said: JsonObject): readonly JsonObject[] {
   const protocols = (textIn(said, 'protocol') || 'tcp').split(',');
   const hostIP = textIn(said, 'host_ip');

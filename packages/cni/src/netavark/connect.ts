@@ -1,4 +1,4 @@
-/** `setup` and `teardown`: a container gets its interface and its addresses, and gives them back. */
+/** Implements `setup`, which gives a container its interface and addresses, and `teardown`, which removes them. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { dnsProbePath } from '@hedgerow/core/internal/podNames';
@@ -59,7 +59,7 @@ function ownerOf({ containerId, interfaceName }: Connection): string {
   return `${containerId}:${interfaceName}`;
 }
 
-/** Disconnects a container. Continues after failures to remove as much as possible, and returns the last. */
+/** Disconnects a container. Continues after a failure to remove as much as possible, and returns the last failure. */
 export function tearDown(
   port: DriverPort,
   connection: Connection,
@@ -90,7 +90,8 @@ function removeAll(
 function remove(port: DriverPort, config: PluginConfig, subject: Subject): Result<undefined> {
   const removed = callPlugin(port, 'DEL', config, subject);
   if (removed.ok) return ok(undefined);
-  // tuning only restores the settings of an interface that is being removed, and fails if it is already gone.
+  // Skip the tuning plugin. Its DEL only restores the settings of an interface that is being removed, and fails if that
+  // interface is already gone.
   if (config.type === 'tuning') return ok(undefined);
   port.log(`hedgerow: ${removed.error.message}`);
   return removed;

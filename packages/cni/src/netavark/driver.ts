@@ -20,7 +20,7 @@ export function drive(port: DriverPort): number {
     const why = error instanceof Error ? error.message : String(error);
     result = refuse('internal', `The driver failed; please report it: ${why}`);
   }
-  // Podman rejects an error object with any key other than `error`.
+  // Print only the key `error`, because Podman rejects an error object with any other key.
   if (!result.ok) port.answer(`${JSON.stringify({ error: result.error.message })}\n`);
   else if (result.value !== undefined) port.answer(`${JSON.stringify(result.value)}\n`);
   return result.ok ? 0 : 1;

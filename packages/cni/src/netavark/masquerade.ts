@@ -52,7 +52,7 @@ export function mask(port: DriverPort, cidrs: readonly string[], owner: string):
 
 const chain = `add chain ${table} postrouting { type nat hook postrouting priority srcnat; }`;
 
-/** Stops masquerading this owner's addresses, if it has any. */
+/** Stops masquerading the addresses that `mask` added for the same `owner`, if there are any. */
 export function unmask(port: DriverPort, owner: string): Result<undefined> {
   const listed = nft(port, ['-j', 'list', 'table', ...table.split(' ')], '');
   // If the firewall was flushed, the table is gone and there is nothing to remove.

@@ -48,7 +48,7 @@ function variablesOf(subject: Subject | undefined): Readonly<Record<string, stri
     CNI_CONTAINERID: containerId,
     CNI_IFNAME: interfaceName,
     CNI_NETNS: netns,
-    // Runtimes pass the container's name as `K8S_POD_NAME`, even outside Kubernetes.
+    // Pass the container's name as `K8S_POD_NAME`, as runtimes do even outside Kubernetes.
     CNI_ARGS: `IgnoreUnknown=1;K8S_POD_NAME=${containerName}`,
   };
 }

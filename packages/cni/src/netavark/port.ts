@@ -4,7 +4,7 @@ import type { Port } from '../port.ts';
 export interface Ended {
   /** The exit status; 0 means success. */
   readonly status: number;
-  /** All of its standard output. */
+  /** The complete standard output of the process. */
   readonly output: string;
 }
 

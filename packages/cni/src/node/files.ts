@@ -1,4 +1,4 @@
-/** Files on Node, as the run directory needs them. */
+/** Implements the file operations of the run directory with Node's `fs` module. */
 import * as fs from 'node:fs';
 import { type Files, filesOver } from '@hedgerow/core/claims';
 import { appendOver } from '@hedgerow/core/internal/addNotes';

@@ -1,4 +1,7 @@
-/** The plugin's port on Node: for tests, and where no executable could be built. */
+/**
+ * Implements `Port`, the plugin's interface to the operating system, on Node. It serves tests, and platforms for which
+ * no executable could be built.
+ */
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import { appendOver } from '@hedgerow/core/internal/addNotes';

@@ -1,4 +1,4 @@
-/** The driver's port on QuickJS. */
+/** Implements `DriverPort`, the Podman driver's interface to the operating system, on QuickJS. */
 import * as os from 'quickjs:os';
 import * as std from 'quickjs:std';
 import type { DriverPort, Ended } from '../netavark/port.ts';

@@ -1,5 +1,5 @@
-// What is used of QuickJS's built-in modules; the build maps these names to `std` and `os`.
-// Every call of `os` gives 0 or a negative errno, or a pair of a value and a positive errno.
+// Declares the parts of QuickJS's built-in modules that the plugin uses. The build maps these names to `std` and `os`.
+// Every call of `os` returns 0 or a negative errno, or a pair of a value and a positive errno.
 
 /** The functions of `scripts/plugin/system.c`. They are added after the modules have loaded. */
 declare const system: {
@@ -26,7 +26,7 @@ declare module 'quickjs:std' {
     getByte(): number;
     puts(text: string): void;
     flush(): void;
-    /** True when something could not be written. */
+    /** Returns true if a write to this file has failed. */
     error(): boolean;
     close(): number;
   }

@@ -1,4 +1,4 @@
-/** The plugin's port on QuickJS: what runs in the static executable. */
+/** Implements `Port`, the plugin's interface to the operating system, on QuickJS, for the static executable. */
 import * as os from 'quickjs:os';
 import * as std from 'quickjs:std';
 import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
@@ -74,7 +74,7 @@ export const quickjsPort: Port = {
   isListening: (path) => system.isListening(path),
   randomId: () => system.randomId(),
   readText,
-  // There is no geteuid; the directory of a process belongs to its effective user.
+  // Read the effective user id from the owner of the process's directory, because QuickJS has no geteuid.
   uid: () => os.stat('/proc/self/')[0]?.uid ?? -1,
   bootId() {
     bootId ??= readText('/proc/sys/kernel/random/boot_id').trim();

@@ -1,4 +1,7 @@
-/** Asks the agent where the VM of a launcher pod runs. Other containers, and pools whose addresses do not follow names, cost nothing. */
+/**
+ * Asks the agent where the VM of a KubeVirt launcher pod runs. The plugin asks nothing for other containers, or for
+ * pools whose sticky addresses do not move between nodes.
+ */
 import {
   type AgentFile,
   type AttachContext,
@@ -21,7 +24,10 @@ import type { Port } from '../port.ts';
 
 /** How long an ADD waits for the agent's report on a VM, which usually arrives within 2 s. */
 const answerMs = 3_000;
-/** The wait for an agent that is starting, or still listens on its socket. It may be connecting to its peers, or short of CPU. */
+/**
+ * How long an ADD waits for a VM report if the agent is starting, or still listens on its socket. Such an agent may be
+ * connecting to its peers, or short of CPU.
+ */
 const busyAgentMs = 15_000;
 const longestPauseMs = 100;
 
@@ -47,15 +53,16 @@ export function findGuest(
       files.mkdir(namesChangedPath(place));
       return readVmReport(files, place, id);
     }
-    // An agent of 0.2.0 answers no VM lookups. A timestamp in its list of names shows that it has reached its
-    // guardians.
+    // An agent of 0.2.0 answers no VM lookups, so assume an empty report once that agent has reached its guardians. A
+    // timestamp in its list of sticky names shows that it has.
     const isListed = pools.some((pool) => readNames(files, place, pool)?.seenAtMs);
     return isListed ? { addresses: [] } : undefined;
   };
   const isAlive = (): boolean =>
     port.isListening?.(agentSocketPath(place.root)) === true || wasJustStarted(port, place.root);
   let report = isRunning(port, agent) || isAlive() ? poll(port, look, answerMs) : undefined;
-  // A starting agent writes heartbeats before it listens, so the socket is tried after the first wait.
+  // Wait longer if the agent is alive. Check that after the first wait, because a starting agent writes heartbeats
+  // before it listens on its socket.
   if (report === undefined && isAlive()) report = poll(port, look, busyAgentMs - answerMs);
   endVmQuestion(files, place, id);
   return { ...(report ?? { doubt: 'no-agent', addresses: [] }), skipped };

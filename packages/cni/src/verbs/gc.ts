@@ -20,7 +20,10 @@ import { inCni, ioError } from '../runDirectory.ts';
 import { enter } from './enter.ts';
 import type { Verb } from './request.ts';
 
-/** CNI specification 1.1, section "GC", and the key of its earlier text, which libcni writes too. */
+/**
+ * The keys under which a runtime lists the valid attachments for GC. The first is that of CNI specification 1.1. The
+ * second comes from an earlier text of the specification, and libcni writes both.
+ */
 const keys = ['cni.dev/valid-attachments', 'cni.dev/attachments'] as const;
 
 /** How many failures the error lists individually. */
@@ -36,7 +39,8 @@ export const gc: Verb = (request) => {
   if (!entered.ok) return entered;
   if (entered.value === 'absent') return ok(undefined);
   const { place } = entered.value;
-  // Older layouts do not record namespaces, so GC could not tell which unlisted containers still run.
+  // Refuse a run directory of another layout version. Older layouts do not record namespaces, so GC could not tell
+  // which unlisted containers still run.
   const agent = readAgent(port, place);
   if (!agent.ok && agent.error.code === 'other-layout') return inCni(agent);
   const way = [place.boot, attachmentsPath(place)];
@@ -68,7 +72,10 @@ function isNamespace({ files }: Port, path: string): boolean {
   return stat.kind === 'file' ? stat.mode === 0o444 : path.startsWith('/proc/');
 }
 
-/** Names of the valid attachments, in either key. An absent list is an error, `null` is an empty one. */
+/**
+ * Reads the names of the attachments that the runtime lists as valid. A missing list is an error, and `null` counts as
+ * an empty list.
+ */
 function readValid(config: JsonObject): CniResult<ReadonlySet<string>> {
   const present = keys.filter((key) => config[key] !== undefined);
   if (present.length === 0)

@@ -10,7 +10,10 @@ import type { PoolChoice } from '../contract/podPools.ts';
 import type { Port } from '../port.ts';
 import { inCni } from '../runDirectory.ts';
 
-/** Reads the chosen pools, and fails if one is missing. `whileStarting`: the code if the agent may still publish it. */
+/**
+ * Reads the chosen pools, and fails if one is missing. `whileStarting` is the error code to use if the agent is
+ * starting, and may still write the missing pool's file.
+ */
 export function readPools(
   port: Port,
   place: RunPlace,

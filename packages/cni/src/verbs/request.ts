@@ -3,7 +3,7 @@ import type { JsonObject } from '../contract/fields.ts';
 import type { CniVersion } from '../contract/versions.ts';
 import type { Port } from '../port.ts';
 
-/** One call of the plugin, its version checked. */
+/** One call of the plugin, whose CNI version has been validated. */
 export interface Request {
   readonly port: Port;
   readonly version: CniVersion;

@@ -22,7 +22,7 @@ const burstSize = 32;
 /** How long an ADD of a burst waits if the network sets no `waitMs`. */
 const burstWaitMs = 30_000;
 
-/** What all waits of one ADD share. */
+/** The state that one ADD keeps across all its waits for a block. */
 export interface Waiting {
   readonly port: Port;
   readonly place: RunPlace;

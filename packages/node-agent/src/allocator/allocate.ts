@@ -187,7 +187,8 @@ function attempt(
       attachment: asked.attachment,
       ...asked.named,
       netns: asked.netns,
-      // A repeated call returns the same addresses. That is safe here, because no runtime undoes the call with a DEL.
+      // Make a repeated call return the same addresses. The library can do that safely, because no runtime undoes its
+      // calls with a DEL.
       repeat: 'answer',
       newAdd: () => randomBytes(16).toString('hex'),
       wallMs: host.wallMs,

@@ -46,7 +46,7 @@ export function openAllocator(
       return allocate(ground, wish);
     },
     release(held) {
-      // An entry of `list` is a valid argument, although it has more fields.
+      // Do not warn about the extra fields of an entry from `list`, which is a valid argument.
       if (!('cidr' in Object(held))) warnOfUnknown('release', held, ['attachment', 'address']);
       return release(ground, held);
     },

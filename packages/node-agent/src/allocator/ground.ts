@@ -42,11 +42,12 @@ export interface Ground {
 }
 
 /**
- * The pool to check a requested address against. An import (`isAdopting`) ignores the fence, the ranges and `disabled`.
+ * Returns the pool against which a requested address is checked. For an import or an adoption (`isAdopting`), the
+ * result omits the fence, the ranges and `disabled`.
  */
 export function forRequests({ isAdopting, ownExclusions }: Ground, pool: OpenPool): OpenPool {
   if (isAdopting !== true) return pool;
-  // A running container keeps its address, also outside the ranges and in a disabled pool.
+  // Lift these limits, because a running container keeps its address even outside the ranges or in a disabled pool.
   const { ranges = [], statics = [], isDisabled: _, ...rest } = withoutFence(pool);
   const listed = [...ranges, ...statics];
   return {
@@ -56,7 +57,7 @@ export function forRequests({ isAdopting, ownExclusions }: Ground, pool: OpenPoo
   };
 }
 
-/** A refusal as a result. */
+/** A failed `Result` that carries the refusal of an allocation. */
 export type Refused = { readonly ok: false; readonly error: AllocationRefusal };
 
 /** Finds the current boot's part of the run directory. Codes: those of `HostRefusal`. */

@@ -135,8 +135,8 @@ export function release(
   const entered = enter(ground);
   if (!entered.ok) return entered.error.code === 'not-started' ? ok([]) : told(entered.error);
   const place = entered.value;
-  // A newer layout may store claims where this version would not look. No other problem with the agent's file prevents
-  // a release.
+  // Refuse a run directory of a newer layout, which may store claims where this version would not look. No other
+  // problem with the agent's file prevents a release.
   const agent = readAgent(ground.host, place);
   if (!agent.ok && hasNewerLayout(ground.host.files, place.root)) return told(agent.error);
   const pools = readablePools(ground, place);

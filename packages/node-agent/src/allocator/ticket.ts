@@ -9,7 +9,7 @@ import { Asker, type Ticket } from '@hedgerow/core/internal/noSpace';
 
 /** A ticket on which a program sleeps without blocking its event loop. */
 export interface WatchedTicket extends Ticket {
-  /** Calls `wake` when the agent writes to the ticket, or at once if it has since the last call. */
+  /** Calls `wake` when the agent writes to the ticket, or at once if the agent has written since the last call. */
   onWake(wake: () => void): void;
 }
 

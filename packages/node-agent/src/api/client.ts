@@ -12,10 +12,16 @@ import { version } from '../support/version.ts';
 import { apiSocketPath, importPath, streamPath } from './handle.ts';
 import type { Responses, Routes } from './operations.ts';
 
-/** The paths for which the agent may have to dial other members over a slow link, or wait for its turn to ask them. */
+/**
+ * Matches the paths that get a longer timeout. To answer them, the agent may have to dial other members over a slow
+ * link, or queue behind other queries.
+ */
 const asksMembers = /^\/v1\/(cluster\/|node\/|nodes$|migrations$)/;
 
-/** How long to wait for an answer, in milliseconds. A file of durable addresses may have 65,536 rows for each pool. */
+/**
+ * Returns how long to wait for an answer, in milliseconds. Imports and exports get the most time, because a file of
+ * durable addresses may have 65,536 rows for each pool.
+ */
 function timeoutOf(path: string): number {
   if (path === importPath) return 3_600_000;
   if (asksMembers.test(path)) return 60_000;
@@ -112,7 +118,7 @@ export function followEvents(
     const call = request({ socketPath, path, agent: false }, (response) => {
       if (response.statusCode === 404) resolve(agentLacks(path));
       const lines = createInterface(response);
-      // A killed agent cuts the stream; `close` below reports it.
+      // Ignore the error that a killed agent causes, because the `close` handler below reports the end of the stream.
       lines.on('error', () => undefined);
       lines.on('line', (line) => {
         if (line.startsWith('data: ')) read(JSON.parse(line.slice('data: '.length)));
@@ -176,7 +182,7 @@ function explain(runDir: string, error: NodeJS.ErrnoException): Result<never> {
   return refuse('agent', `Cannot reach the agent on ${socketPath}: ${error.message}.${advice}`);
 }
 
-// What a command says when the running agent is of an earlier version: the programs were replaced, and it was not restarted.
+// The functions below handle a running agent of an earlier version, which was not restarted after an upgrade.
 
 /** True if the status comes from an agent of 0.1.0 (commit 623671a), the only release that reports no version. */
 function isOf623671a(status: unknown): boolean {

@@ -1,4 +1,4 @@
-/** The part of an agent that the local API shows. */
+/** Defines the agent's methods that the local API exposes, and the paths that its client and server share. */
 import type { Agent } from '../agent/index.ts';
 
 /** A running agent, without the methods and fields that are reserved for the program that embeds it. */

@@ -1,4 +1,4 @@
-/** What Prometheus reads of a running agent. Names and units are those of docs/reference/metrics.md, which a test compares. */
+/** Defines the Prometheus metrics of an agent. A test compares their names and units with docs/reference/metrics.md. */
 
 import { type CollectFunction, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { Agent } from '../agent/index.ts';
@@ -20,7 +20,10 @@ export interface Metrics {
   stop(): void;
 }
 
-/** An ADD takes a millisecond or two; one that waits for a block takes seconds. */
+/**
+ * The histogram buckets for the duration of an ADD, in seconds. An ADD takes a millisecond or two, or several seconds
+ * if it waits for a block.
+ */
 const addBuckets = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5];
 /** How often the plugins' ADD timings are collected, so that they do not pile up when nothing scrapes the metrics. */
 const takeMs = 60_000;

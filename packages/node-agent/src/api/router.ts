@@ -14,7 +14,10 @@ const maxImportBytes = 256 * 1024 * 1024;
 /** A parsed body, or the HTTP status and the reason for its rejection. */
 type Read = { readonly body: unknown } | (Refusal & { readonly status: number });
 
-/** The paths that answer all invalid input with status 400. Older ones keep the statuses and codes that were released. */
+/**
+ * Matches the paths that answer all invalid input with status 400. Older paths keep the statuses and codes of earlier
+ * releases.
+ */
 export const strictPaths: RegExp = /^\/v1\/(durable|cluster\/)/;
 const notJson = { status: 400, code: 'input', message: 'The body is not valid JSON in UTF-8.' };
 
@@ -54,7 +57,7 @@ async function readBody(request: IncomingMessage, path: string, maxBytes: number
   if (Number(request.headers['content-length']) > maxBytes) return rejections.size;
   const chunks: Buffer[] = [];
   let bytes = 0;
-  // The connection must outlive a rejected body, to carry the response.
+  // Do not destroy the request if its body is rejected, because the connection must still carry the response.
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
     bytes += chunk.length;
     if (bytes > maxBytes) return rejections.size;
@@ -128,7 +131,7 @@ export class Router {
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method, url = '' } = request;
-    // A client that takes the socket for a proxy sends a whole URL.
+    // Skip any scheme and host, because a client that treats the socket as a proxy sends a whole URL.
     const [, written = '', search = ''] = /^(?:https?:\/\/[^/]*)?([^?#]*).?(.*)/.exec(url) ?? [];
     const path = decoded(written);
     if (path === undefined) {
@@ -203,7 +206,7 @@ export function sendError(response: ServerResponse, status: number, error: Refus
 
 // Server-sent events, as browsers read them: https://html.spec.whatwg.org/multipage/server-sent-events.html
 
-/** Sends one event. `name` and `id` are those of the standard. */
+/** Sends one server-sent event. `name` and `id` become its fields `event` and `id`. */
 type Send = (data: unknown, about?: { readonly name?: string; readonly id?: number }) => void;
 
 /** The interval of keep-alive comments, which show proxies and clients that the stream is alive. */

@@ -122,7 +122,7 @@ async function perform(
  * the agent resumes.
  */
 async function hasGone(socket: Socket): Promise<boolean> {
-  // Two turns of the event loop are enough to read an end of stream that arrived with the request.
+  // Wait two turns of the event loop, which is enough to read an end of stream that arrived with the request.
   for (let turn = 0; turn < 2; turn += 1) await new Promise((next) => setImmediate(next));
   return socket.destroyed || socket.readableEnded;
 }

@@ -100,7 +100,10 @@ const change = {
 
 const ruling = { network: 'sha256:00', sequence: 1, stands: ['ab'], yields: ['12D3b'] };
 
-/** The member `self` is refused, and so are the address 10.0.0.66 and tokens for less than a minute. */
+/**
+ * A fake agent with fixed answers. It refuses the member `self`, the address 10.0.0.66, and tokens that last less than
+ * a minute.
+ */
 export const testAgent: AgentHandle = {
   status: () => status,
   nodes: async () => [

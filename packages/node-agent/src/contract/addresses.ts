@@ -62,7 +62,7 @@ export interface PoolCounts {
   readonly static: number;
   /** This node's share of `PoolTotals.withheld`. */
   readonly withheld: number;
-  /** What this node may allocate automatically, free or in use. */
+  /** The number of addresses that this node may allocate automatically, whether they are free or in use. */
   readonly capacity: number;
 }
 
@@ -171,7 +171,7 @@ export interface BlockAddress {
   readonly holder?: Omit<AddressReport, 'address' | 'pool' | 'block'>;
 }
 
-/** What was lost from the run directory while containers may have been running. */
+/** The blocks that a wipe of the run directory affected, and whether running containers may still use them. */
 export interface LossReport {
   readonly lost: readonly LostBlock[];
   /** A description of a running container that has an address in a lost block. */

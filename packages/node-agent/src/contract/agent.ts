@@ -86,9 +86,10 @@ export interface AgentOptions {
   /** `off`: end a hold-down without probing whether its addresses still answer. Default: `on`. */
   readonly holdDownProbe?: 'on' | 'off';
   /**
-   * On an operator node: forget members that have been unreachable for this long, at least three heartbeats. It confirms in advance
-   * that such a member is off. If one still runs containers, their addresses can be allocated twice after the hold-down.
-   * On any node: stop allocating after this long without a quorum. Default: never.
+   * An operator node forgets members that have been unreachable for this long, which must be at least three heartbeats.
+   * By setting it, you confirm in advance that those members are off. If one still runs containers, their addresses can
+   * be allocated twice after the hold-down. Any node with this option also stops allocating after this long without a
+   * quorum. Default: never.
    */
   readonly forgetAfterMs?: number;
   /** Confirms that this machine is the legitimate owner of the state directory, although its machine ids have changed. */

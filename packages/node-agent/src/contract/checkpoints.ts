@@ -28,8 +28,8 @@ export interface CheckpointReport {
 /** The agent's methods that confirm checkpoints. */
 export interface CheckpointMethods {
   /**
-   * Takes a checkpoint that other members offer and this node cannot confirm, within 5 s. Read the id on a member that you trust.
-   * Codes: `bad-option`, `not-offered`, `not-taken`.
+   * Accepts a checkpoint that other members offer and this node cannot confirm by itself, and waits up to 5 s for the
+   * result. Read the id on a member that you trust. Codes: `bad-option`, `not-offered`, `not-taken`.
    */
   takeCheckpoint(id: string): Promise<Result<CheckpointReport>>;
 }

@@ -6,7 +6,10 @@ import type { NamedMember } from './members.ts';
 
 /** A member whose addresses are unknown, wholly or in part. They may be in use. */
 export interface MissingMember extends NamedMember {
-  /** `too-old`: it runs 0.1.2 or earlier. `unconfirmed`: it does not confirm that it owns the space. `pending`: ask again. */
+  /**
+   * Why the member's addresses are unknown. With `too-old`, the member runs 0.1.2 or earlier. With `unconfirmed`, the
+   * member does not confirm that it owns the space. With `pending`, there is no reply yet, so ask again.
+   */
   readonly reason: 'unreachable' | 'too-old' | 'invalid-reply' | 'unconfirmed' | 'pending';
   /** Present if the member is this node, and no quorum has confirmed its names of `durable=only` pools. */
   readonly stale?: true;
@@ -60,7 +63,10 @@ export interface PoolTotals {
 export interface ClusterViewMethods {
   /** Like `showAddress`, but asks the owner. */
   showClusterAddress(address: string): Promise<Result<ClusterAddressDetail>>;
-  /** One page of the cluster's allocations. `name`: a part of the name, container, network or address, in any case. */
+  /**
+   * Lists one page of the cluster's allocations. `name` selects those whose name, container, network or address
+   * contains that text, ignoring letter case.
+   */
   listClusterAddresses(options?: {
     readonly name?: string | undefined;
     readonly cursor?: string | undefined;

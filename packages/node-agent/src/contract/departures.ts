@@ -7,7 +7,7 @@ import type { GiveUpOrder, Order } from '@hedgerow/core/entries';
 import type { NamedMember } from './members.ts';
 import type { Status } from './status.ts';
 
-/** `hedgerow forget`: what a member owns, and what happens to it. */
+/** The report of `hedgerow forget`: the space that a member owns, and the progress of the member's removal. */
 export interface ForgetReport {
   readonly member: MemberId;
   readonly name: string;
@@ -33,7 +33,7 @@ export interface ForgetReport {
   readonly durable?: number;
   /** Present if a plain `forget` passes the member's durable addresses to the heir. */
   readonly keepsDurable?: true;
-  /** This predicts the answer to a `forget`. It is absent if the member is gone, and from agents of earlier releases. */
+  /** The predicted answer to a `forget`. Absent if the member has departed, and from agents of earlier releases. */
   readonly preview?: {
     /** This says why a plain `forget` would be refused now. */
     readonly obstacle?: string;
@@ -75,8 +75,9 @@ export interface Unsafe {
 /** The options of `Agent.leave`. */
 export interface LeaveOptions {
   /**
-   * Releases the member's durable addresses instead of passing them to an heir, and must be their number. It is required
-   * for the last node, for a force-forget, and while a member is below feature level 4.
+   * Releases the member's durable addresses instead of passing them to an heir. The value must equal the number of
+   * those addresses. The option is required for the last node, for a force-forget, and while a member is below feature
+   * level 4.
    */
   readonly releaseDurable?: number | undefined;
 }

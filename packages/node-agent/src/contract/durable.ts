@@ -46,7 +46,10 @@ export interface DurableEvent extends DurableAllocation {
 
 /** An address that a name holds until it is released. */
 export interface DurableAllocation extends Allocation {
-  /** The holder's name. After a restore of the disk from before the allocation, it is absent until requested again. */
+  /**
+   * The durable name. If the disk was restored from before the allocation, the name is absent until a caller allocates
+   * for it again.
+   */
   readonly name?: string;
   /** Present in a list that no quorum confirmed. The name may have been released since. */
   readonly stale?: true;

@@ -3,9 +3,9 @@ import type { Refusal, Result } from '@hedgerow/core';
 
 /** The argument of `Agent.exportDurable`. */
 export interface DurableExportOptions {
-  /** Default: `json`. */
+  /** The format of the file. Default: `json`. */
   readonly format?: 'json' | 'csv' | undefined;
-  /** Default: all pools. */
+  /** The pools to export. Default: all pools. */
   readonly pools?: readonly string[] | undefined;
   readonly signal?: AbortSignal | undefined;
 }

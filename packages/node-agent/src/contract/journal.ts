@@ -45,5 +45,5 @@ export interface JournalEntry {
   readonly runbook?: string;
 }
 
-/** An entry before it is written. */
+/** An entry of the event log that has no number and time yet. */
 export type News = Omit<JournalEntry, 'number' | 'time'>;

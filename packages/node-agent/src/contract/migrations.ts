@@ -9,7 +9,7 @@ export type MigrationStep = { readonly pool: string } & (
   | {
       /** Fences `range` on all nodes. Returns once every member has confirmed that. */
       readonly step: 'begin';
-      /** What the old allocator may allocate. Default: the whole pool. */
+      /** The prefixes from which the old allocator may allocate. Default: the whole pool. */
       readonly range?: readonly Cidr[];
       /**
        * Set this if other nodes' old allocators have ranges that this node does not know. The step then fences the
@@ -64,9 +64,12 @@ export interface MigrationReport {
   readonly state: 'open' | 'ended';
   /** Counts the migrations of the pool, from 1. */
   readonly generation: number;
-  /** What the old allocator may allocate. Empty once the migration has ended. */
+  /** The prefixes from which the old allocator may allocate. Empty once the migration has ended. */
   readonly range: readonly Cidr[];
-  /** What this node does not allocate: the range without its own part, and all held addresses. */
+  /**
+   * The prefixes that are fenced on this node: all held addresses, and `range` except for the part that only this
+   * node's old allocator used.
+   */
   readonly fenced: readonly Cidr[];
   /** The number of fenced addresses, capped at 2^53 - 1. */
   readonly fencedAddresses: number;

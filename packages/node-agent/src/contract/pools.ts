@@ -65,7 +65,7 @@ export interface PoolRemainder {
   readonly uncounted: readonly { readonly member: MemberId; readonly name: string }[];
 }
 
-/** What an authority signs to add a pool, and the effect. */
+/** The plan for adding a pool: the statement that an authority must sign, and its effect. */
 export interface AdditionPlan {
   readonly addition: AdditionBody;
   /** An authority has already signed this addition. */
@@ -74,7 +74,7 @@ export interface AdditionPlan {
   readonly waits: string;
 }
 
-/** What an authority signs to widen a pool, and the effect. It signs `addition` with `signAddition`. */
+/** The plan for widening a pool, with its effect. An authority must sign `addition` with `signAddition`. */
 export interface GrowthPlan extends AdditionPlan {
   readonly addition: AdditionBody & { readonly grows: Cidr };
   readonly before: PoolReport;
@@ -83,7 +83,7 @@ export interface GrowthPlan extends AdditionPlan {
   readonly warnings: readonly string[];
 }
 
-/** What an authority signs to change a pool, and the effect. */
+/** The plan for changing a pool: the statement that an authority must sign, and its effect. */
 export interface PoolPlan {
   readonly change: PropertiesBody;
   readonly before: PoolReport;

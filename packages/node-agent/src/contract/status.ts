@@ -128,7 +128,7 @@ export interface PoolStatus {
   readonly disabled?: true;
   /** Present if the pool does not serve this node: the node's zone, or '', and those of the pool. */
   readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };
-  /** Milliseconds until the first of its holdings leaves the hold-down. Absent if none is in hold-down. */
+  /** Milliseconds until the next hold-down ends in this node's part of the pool. Absent if nothing is in hold-down. */
   readonly holdDownLeftMs?: number;
   /** Present if `holdDownLeftMs` is only the time until the next check. The waiting code `hold-down` says why. */
   readonly holdDownExtended?: true;
@@ -309,7 +309,7 @@ export interface NodeRoutes {
   readonly mode: string;
   /** The UDP port of the member's tunnel. */
   readonly port?: number;
-  /** Some pool addresses that are live on the member, as targets for a probe. */
+  /** Some pool addresses that are live on the member, as targets for the packet probe. */
   readonly addresses: readonly string[];
 }
 
@@ -321,7 +321,7 @@ export interface TunnelStatus {
   readonly port: number;
   /** The pool addresses of the tunnel device, at most one per family. */
   readonly addresses: readonly string[];
-  /** Where the tunnel sends, for each other member that owns space. */
+  /** The tunnel's destination for each other member that owns space. */
   readonly endpoints?: readonly {
     readonly member: MemberId;
     /** The destination of the outer packets. */
@@ -337,7 +337,7 @@ export interface TunnelStatus {
     readonly address: string;
     readonly up: boolean;
   }[];
-  /** Present if the agent cannot limit the port to members. */
+  /** Present if the agent cannot restrict the tunnel's UDP port to members. */
   readonly warning?: string;
 }
 
@@ -354,7 +354,7 @@ export interface PoolUse {
 
 /** One block, or a prefix in reserve or in hold-down. */
 export interface BlockUse extends Pick<HoldingStatus, 'prefix' | 'use' | 'closed' | 'used'> {
-  /** The number of addresses that can be allocated, now or once it is open. Capped at 2^53 - 1. */
+  /** The number of addresses that can be allocated, now or once their block is open. Capped at 2^53 - 1. */
   readonly usable: number;
 }
 
@@ -380,9 +380,15 @@ export interface StatusMethods {
   nodes(): Promise<readonly NodeReport[]>;
   /** Asks one other member for its status. Resolves to undefined if it does not reply. */
   askNode(member: MemberId): Promise<NodeTold | undefined>;
-  /** A member's alarms, at most 24. Undefined if it is unknown, does not answer within seconds, or is of a release that does not report them. */
+  /**
+   * Asks a member for its alarms, and returns at most 24. Resolves to undefined if the member is unknown, does not
+   * answer within seconds, or runs a release that does not report alarms.
+   */
   askAlarms(member: MemberId): Promise<readonly NodeAlarm[] | undefined>;
-  /** How a member routes. Undefined if it is not connected, or is of a release that does not report it. */
+  /**
+   * Asks a member how it routes container traffic. Resolves to undefined if the member is not connected, or runs a
+   * release that does not report its routes.
+   */
   askRoutes(member: MemberId): Promise<NodeRoutes | undefined>;
   map(pool?: string): MapReport;
   /** Events since the agent started, oldest first: the last 1,000, or those after entry number `after`. */
@@ -398,7 +404,7 @@ export interface StatusMethods {
 
 /** This node's replica of the names in `durable=only` pools. */
 export interface SharedNamesStatus {
-  /** Calls succeed only while it is `serving`. Otherwise the waiting code `names` says what to do. */
+  /** The state of the name log. Calls succeed only in `serving`. Otherwise the waiting code `names` says what to do. */
   readonly state: 'serving' | 'no-quorum' | 'census' | 'lost';
   /** The member that orders the changes. */
   readonly leader?: MemberId;

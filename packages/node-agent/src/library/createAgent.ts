@@ -14,7 +14,7 @@ import { nextTurn } from '../support/turns.ts';
  * servers, `already-running`, `socket` and `http`.
  */
 export async function createAgent(options: AgentOptions): Promise<Result<Agent>> {
-  // The agent is most of the library's code. Loading it here shortens the stall that importing the library causes.
+  // Load the agent on demand. It is most of the library's code, so a static import would stall the program longer.
   const { createAgent: startAgent } = await import('../agent/createAgent.ts');
   await nextTurn();
   const started = await startAgent(options);
@@ -26,12 +26,12 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   if (http !== undefined) starts.push(() => serveHttp(http, agent));
   if (starts.length === 0) return started;
 
-  // The servers take some turns of the event loop to start. The caller must still get the events of that time.
+  // Buffer the agent's events while the servers start, so that the caller still gets them.
   const events = createOutlet(agent);
   const servers: ApiServer[] = [];
   let stopping: Promise<unknown> | undefined;
   async function stop(): Promise<void> {
-    // A server waits for its open requests, which the agent ends by stopping.
+    // Stop the agent and the servers together. A server waits for its open requests, which end when the agent stops.
     stopping ??= Promise.all([...servers.map((server) => server.close()), agent.stop()]);
     await stopping;
   }
@@ -49,7 +49,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
 
 async function serveApi(runDir: string, agent: Agent): Promise<Result<ApiServer>> {
   try {
-    // An agent that serves no containers has not created this directory.
+    // Create the run directory for the socket, because an agent that serves no containers has not created it.
     mkdirSync(runDir, { recursive: true, mode: 0o700 });
   } catch (error) {
     return refuse(

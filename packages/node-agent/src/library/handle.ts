@@ -18,7 +18,7 @@ import { watchChanges } from './watchChanges.ts';
 
 const scopeKinds = { pools: 'a list of texts?', signal: 'an AbortSignal?' } as const;
 
-/** The options of the methods that accept more than a scope. */
+/** The option types of the methods that accept more options than those of `IpamScope`. */
 const kinds = {
   allocate: {
     ...scopeKinds,
@@ -145,7 +145,8 @@ function trackRemoval(agent: Agent): () => boolean {
   agent.on('alarm', ({ code }) => {
     isRemoved ||= code === 'forgotten' || code === 'revoked';
   });
-  // A leave cannot be undone, and the others stop answering this replica before it ends.
+  // Count a replica as removed once it begins to leave. A leave cannot be undone, and the other replicas stop answering
+  // before the leave is complete.
   return () => isRemoved || agent.leaving().state !== 'no';
 }
 

@@ -1,8 +1,9 @@
 /**
- * Makes all replicas equal. Only a founder or an authority can appoint the members that admit others, so a cluster could not outlive
- * its first replicas unless the authority key passed from one to the next.
+ * Passes the authority key to each invited replica. Only a founder or an authority can appoint the members that admit
+ * others, so without that key a cluster could not outlive its first replicas.
  *
- * An invitation is a join token, a dot, and a voucher. A sponsor exchanges the voucher for that key only while the token is valid.
+ * An invitation is a join token, a dot, and a voucher. A sponsor exchanges the voucher for the key only while the token
+ * is valid.
  */
 import { randomBytes } from 'node:crypto';
 import { existsSync, renameSync, rmSync } from 'node:fs';
@@ -63,7 +64,7 @@ export function parseInvitation(text: string): Result<Invitation> {
 export function storeAuthorityKey(stateDir: string, key: AgentKey): Result<void> {
   const path = authorityKeyPath(stateDir);
   if (existsSync(path)) return ok(undefined);
-  // Write a draft first, so that a crash leaves no partial key that the next start would keep.
+  // Write a temporary file first, so that a crash leaves no partial key that the next start would keep.
   const draft = `${path}.new`;
   try {
     rmSync(draft, { force: true });

@@ -50,7 +50,7 @@ async function open(options: IpamOptions): Promise<Result<Ipam>> {
     await agent.stop();
     return ready.ok ? aborted() : ready;
   }
-  // Allocation needs no operator role. `invite` and `remove` try again, and report a failure.
+  // Ignore a failure, because allocation needs no operator role. `invite` and `remove` try again, and report errors.
   becomeOperator(agent, membership.value);
   warnOfCreate(agent, options);
   if (isNew && options.name) warnOfNamesakes(agent, options.name);

@@ -54,7 +54,7 @@ export function settingsOf(options: IpamOptions): Result<Settings> {
     const written = parseNewPools(specs);
     return withPublicCode(written.ok ? pools : written, 'bad-pool');
   }
-  // Templates pass an unset variable as an empty string. That is enough to reopen a replica.
+  // Treat an empty `join` as absent. Templates pass an unset variable that way, and reopening needs no invitation.
   const invitation = join ? parseInvitation(join) : ok(undefined);
   if (!invitation.ok) return withPublicCode(invitation, 'cannot-join');
   return ok({ agent: agent.value, pools: pools.value, invitation: invitation.value });

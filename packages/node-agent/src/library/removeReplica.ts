@@ -30,7 +30,7 @@ export async function removeReplica(
   }
   if (!found.ok && found.error.code !== 'self') return found;
   if (found.ok) {
-    // A removal cannot finish without a quorum. Any lookup shows whether there is one.
+    // Look up an arbitrary name to check for a quorum, without which the removal could not finish.
     const quorum = await agent.findDurable({ name: found.value.member, signal });
     if (!quorum.ok) return quorum;
   }

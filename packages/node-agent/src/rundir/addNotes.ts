@@ -20,11 +20,14 @@ export function noteAdd(runDir: string, note: AddNote): void {
     const place = runPlace(runDir, readBootId());
     if (place !== undefined) appendOver(fs, addsPath(place), addNoteText(note));
   } catch {
-    // A missing note must not fail the allocation.
+    // Ignore the error, because a failure to record metrics must not fail the allocation.
   }
 }
 
-/** Takes the notes written since the last call. The first call creates the file. A concurrent note may be lost. */
+/**
+ * Removes and returns the ADD timings that plugins have written since the last call. The first call creates their file.
+ * A timing that is written during the call may be lost.
+ */
 export function takeAddNotes(place: RunPlace): readonly AddNote[] {
   const path = addsPath(place);
   try {
@@ -37,16 +40,16 @@ export function takeAddNotes(place: RunPlace): readonly AddNote[] {
   }
 }
 
-/** Creates the file. That fails if this boot's directory is missing, in which case there are no ADDs either. */
+/** Creates the file for ADD timings. That fails if this boot's directory is missing, but then there are no ADDs. */
 function begin(path: string): void {
   try {
     closeSync(openSync(path, 'a', 0o600));
   } catch {
-    // The next call tries again.
+    // Ignore the error. The next call of `takeAddNotes` tries again to create the file.
   }
 }
 
-/** Removes the file, so that plugins stop writing notes. */
+/** Removes the file for ADD timings, so that plugins stop recording them. */
 export function endAddNotes(place: RunPlace): void {
   rmSync(addsPath(place), { force: true });
 }

@@ -58,7 +58,8 @@ export function* auditSteps(
       ({ key, logged, line }) =>
         held.get(key)?.claim === logged && !isReleasedSince(key, Number.parseInt(line, 10)),
     );
-    // Also report a gap for an unlogged cooldown, the only trace of a container that ran between two audits.
+    // Also report a gap in the log if an address is in cooldown without a logged release. That cooldown is the only
+    // trace of a container that ran between two audits.
     if (missing.length > 0 || [...cooldowns].some(([key, ms]) => !isReleasedSince(key, ms)))
       log.gap(
         'unreported',

@@ -22,7 +22,7 @@ const gaps = {
 const lineShape =
   /^(\d{1,15}) (\S+) ([0-9a-f]{16,64})(?: (\S+) ([^\s/]+)\/([^\s:]+):(\S+) (".*"))?$/s;
 
-/** A line of the queue. */
+/** An allocation or release that a plugin has queued for the agent's log. */
 interface Change {
   readonly line: string;
   readonly atMs: number;
@@ -58,7 +58,7 @@ export class AllocationLog {
   readonly held: Map<string, Pick<Change, 'claim' | 'line'>> = new Map();
   /** The times of recent releases. The audit removes older ones. */
   readonly releasedMs: Map<string, number> = new Map();
-  /** Set at the start and after a gap: the next audit must compare every holder. */
+  /** True if the next audit must compare every holder with the log, as at the start or after lines were lost. */
   isInDoubt = true;
   /** Identifies the state of the blocks at the last audit, if they agreed with `held`. */
   agreedStamp: string | undefined;
@@ -85,7 +85,10 @@ export class AllocationLog {
     }
   }
 
-  /** Logs the batch that the previous call took, whose writers have finished by now, and takes the next. */
+  /**
+   * Logs the queued lines that the previous call set aside, because their writers have finished by now. Then sets aside
+   * the current queue for the next call.
+   */
   *drain(): Steps<void> {
     const [queue, taken] = [this.#queue, `${this.#queue}.taken`];
     const batch = fs.lstatSync(taken, { throwIfNoEntry: false });
@@ -125,7 +128,7 @@ export class AllocationLog {
     const code = holder ? 'allocated' : 'released';
     const fields = holder ?? parseChange(before?.line ?? '')?.holder;
     const at = new Date(atMs).toISOString();
-    // Durable addresses outlast their claims, so `DurableAddresses` logs them.
+    // Skip durable addresses. They outlast their claims, so `DurableAddresses` logs them instead.
     if (fields?.['network'] !== durableNetwork)
       this.#log.info({ code, at, ...fields, ...(inferred && { inferred }) }, `address ${code}`);
     if (!holder && !inferred) this.releasedMs.set(key, atMs);

@@ -53,7 +53,7 @@ interface NotedBlock {
   readonly prefix: Cidr;
 }
 
-/** Notes of one boot. */
+/** The block journal, which stores the phase of each block on this boot. */
 export interface BlockNotes {
   get(pool: string, prefix: Cidr): BlockPhase | undefined;
   /** Stores a block's phase for this boot. A refusal changes nothing. */
@@ -76,7 +76,7 @@ const start = 'block ';
 const numberName = 'block notes';
 const phases: ReadonlySet<string> = new Set<BlockPhase>(['open', 'closed', 'draining', 'removed']);
 
-/** Reads all notes once; a store that cannot be read is a refusal. */
+/** Loads the block journal of this boot. Refuses if the store cannot be read. */
 export function readBlockNotes(
   store: NoteStore,
   bootId: string,
@@ -102,7 +102,7 @@ export function readBlockNotes(
   const unwritten: Record<string, string | undefined> = { [numberName]: `${last} ${bootId}` };
   for (const name of ofBoot.keys()) unwritten[name] = undefined;
   for (const [name, phase] of known) unwritten[name] = `${phase} ${bootId}`;
-  // If this write fails, the next one includes its changes.
+  // Continue even if this write fails, because the journal's next write includes these changes.
   const isWritten = store.putNotes(unwritten).ok;
   return ok(notesOver(store, bootId, { known, unwritten: isWritten ? {} : unwritten, counter }));
 }
@@ -211,7 +211,7 @@ function createNoteCounter(
 ): NoteCounter {
   let isLost = wasLost;
   let shown = last;
-  /** Advances only in `written`, so the number of a failed write is reused. */
+  /** The journal's last stored sequence number. Only `written` advances it, so a failed write's number is reused. */
   let number = last;
   function look(): boolean {
     isLost ||= numberIn(files, place) !== shown;

@@ -191,7 +191,7 @@ function remove(context: BlockContext, block: BlockRef): BlockOutcome {
     files.rmdir(aside);
     return noted(context, block, 'draining') ?? failed('remove the block', removed);
   }
-  // The marker existed a moment ago, so if it is gone, another process is deleting symlinks right now.
+  // Treat a missing marker as a wipe. It existed a moment ago, so another process is deleting symlinks right now.
   if (unmarkBlock(files, place, block.pool, prefix) === 'ENOENT') {
     noted(context, block, 'closed');
     files.rmdir(aside);

@@ -93,7 +93,7 @@ export class DurableAddresses {
     this.#vacated = new VacatedBlocks(context);
   }
 
-  /** Reads what earlier starts left. Call it once, with the stored register. */
+  /** Loads the durable allocations that earlier starts left. Call it once, with the stored register. */
   load(estate: Estate): Result<void> {
     const { files, place, notes } = this.#context;
     const names = notes.notes(notePrefix);
@@ -137,7 +137,7 @@ export class DurableAddresses {
     return this.#names;
   }
 
-  /** True while `settle` has work that waits only for time to pass. */
+  /** True while a leaving node must still wait before it removes the durable claims from a closed block. */
   get isWaiting(): boolean {
     return this.#vacated.isWaiting;
   }
@@ -162,7 +162,7 @@ export class DurableAddresses {
     return new Map(bindings.map((each) => [placeOfBinding(each).address.value, this.#row(each)]));
   }
 
-  /** Call it after each write of the register to the disk. Only changed blocks are read. */
+  /** Updates the known bindings from the blocks that changed. Call it after each write of the register to the disk. */
   stored({ holdings }: Pick<Estate, 'holdings'>, isLogged = true): void {
     const before = this.blocks;
     this.blocks = new Map(
@@ -186,7 +186,10 @@ export class DurableAddresses {
     }
   }
 
-  /** Stores the names that only the register has, as after an inheritance. Notes those that the register lacks. */
+  /**
+   * Stores the durable names that only the register has, as after an inheritance. Also remembers the bindings whose
+   * names the register lacks.
+   */
   #learnNames(before: ReadonlyMap<string, Holding>): void {
     const notes: Record<string, string> = {};
     for (const holding of this.blocks.values()) {
@@ -202,7 +205,7 @@ export class DurableAddresses {
         notes[notePrefix + id] = JSON.stringify([name]);
       }
     }
-    // If this fails, the next start reads the names from the register again.
+    // Ignore a failed write, because the next start reads the names from the register again.
     if (Object.keys(notes).length > 0) this.#context.notes.putNotes(notes);
   }
 
@@ -251,13 +254,13 @@ export class DurableAddresses {
     return stored;
   }
 
-  /** Queues a change for the next `settle`. The address of a new binding must be claimed already. */
+  /** Queues a change of a binding for the register. The address of a new binding must be claimed already. */
   change(kind: DurableChange['kind'], binding: DurableBinding): void {
     if (kind === 'unbindDurable') this.#endangered.delete(durableId(binding));
     this.#pending.set(durableId(binding), { ...binding, kind });
   }
 
-  /** Has the next `settle` compare an allocation's claims with the register. */
+  /** Schedules a comparison of an allocation's claims with the register, which the next call of `settle` begins. */
   recheck(id: string): void {
     if (!this.#unchecked.has(id)) this.#unchecked.set(id, undefined);
   }
@@ -284,7 +287,10 @@ export class DurableAddresses {
     );
   }
 
-  /** Does the next slice of work. Returns true if it should be called again at once. Do not call it within a step of the reducer. */
+  /**
+   * Does one slice of the work that keeps durable claims and the register in agreement. Returns true if it should be
+   * called again at once. Do not call it within a step of the reducer.
+   */
   settle(): boolean {
     const { state, hasEnded } = this.#context;
     if (hasEnded()) {
@@ -300,7 +306,7 @@ export class DurableAddresses {
       this.#unchecked.delete(id);
       if (done.push(id) === stepsPerTurn) break;
     }
-    // If this fails, the next start removes the names.
+    // Remove the stored names that have no binding. If that fails, the next start removes them.
     this.#putNames(done.filter((id) => !this.#bound.has(id) && this.#names.delete(id)));
     return done.length === stepsPerTurn;
   }

@@ -23,7 +23,10 @@ export interface Readiness {
   readonly confirmed: boolean;
   /** While offline blocks serve unconfirmed: the wall-clock time, in milliseconds, at which plugins must stop. */
   readonly offlineUntilMs?: number;
-  /** How long plugins may allocate if the node gets no further quorum, in milliseconds. Asked at each write. Default: no limit. */
+  /**
+   * Returns how many milliseconds plugins may allocate if the node gets no further quorum. It is called at each write
+   * of agent.json. Default: no limit.
+   */
   readonly leftMs?: () => number | undefined;
   /** True once the time of `leftMs` has run out. */
   readonly isIsolated?: boolean;
@@ -35,37 +38,40 @@ export interface Readiness {
 
 /** The writer of agent.json. */
 export interface Heartbeat {
-  /** Sets the state, and writes the file immediately if that has changed. */
+  /** Sets the agent's readiness. If the readiness has changed, agent.json is written immediately. */
   set(readiness: Readiness): void;
-  /** Rewrites the file if it is due or missing. */
+  /** Rewrites agent.json if a periodic write is due, or if the file is missing. */
   beat(): void;
   /** Writes the final state, which is not ready. `why` replaces the default reason, that the agent is stopped. */
   stop(why?: string): void;
   /** True once plugins allocate no more, because the blocks have been unconfirmed for too long. */
   hasExpired(): boolean;
-  /** Why the file could not be written, or plugins cannot write, if so. */
+  /** The error that keeps the agent from writing agent.json, or plugins from writing to the run directory, if any. */
   readonly failure: FileError;
 }
 
-/** What stays the same in every heartbeat. */
+/** The fields of agent.json that never change while the agent runs. */
 export type HeartbeatIdentity = Pick<
   AgentFile,
   'member' | 'name' | 'cluster' | 'bootId' | 'forgetRestMs' | 'wakesWaiters' | 'findsVms'
 >;
 
-/** What plugins are told after an ordinary stop. */
+/** The reason that plugins report after the agent has stopped normally. */
 const stoppedReason = 'the agent is stopped';
 const startingReason = 'the agent is starting';
 /** The reasons that every agent writes when it starts and stops. They do not explain why an agent is down. */
 export const ordinaryReasons: readonly string[] = [stoppedReason, startingReason];
 
 const beatSeconds = 10;
-/** The least number of heartbeats in half of the hold-down, after which plugins would stop allocating. */
+/**
+ * The agent writes agent.json at least this many times in half of the hold-down. Plugins stop allocating after that
+ * long without a write.
+ */
 const beatsInHalfRest = 4;
 
 /**
- * Writes a first heartbeat, which is not ready. Calls `onStoodStill` if the agent was suspended for over half of the
- * hold-down, because other members may have its blocks by then.
+ * Creates the writer of agent.json, and writes the file as not ready. The writer calls `onStoodStill` if the agent was
+ * suspended for over half of the hold-down, because other members may have its blocks by then.
  */
 export function createHeartbeat(
   files: Files,
@@ -86,7 +92,7 @@ export function createHeartbeat(
   let wasReady = own?.wasReady ?? false;
   let limit = limitIn(last);
   let writtenAt = Number.NEGATIVE_INFINITY;
-  /** The time of the last attempt. Even a failed write shows that this process was not suspended. */
+  /** The time of the last attempt to write agent.json. Even a failed write shows that the agent was not suspended. */
   let triedAt = Number.NEGATIVE_INFINITY;
   const { forgetRestMs } = identity;
   const boundSeconds = forgetRestMs / 2000 / beatsInHalfRest;
@@ -175,7 +181,10 @@ function dueSeconds({ quorumDeadline, forgetRestMs = 0 }: Limit, everySeconds: n
  */
 const leastLeftMs = 4_000;
 
-/** Shortens the limit to the time that the node may allocate without a quorum. Plugins of every version obey the result. */
+/**
+ * Shortens the time for which plugins may allocate to the time that the node has left without a quorum. Plugins of
+ * every version obey the result.
+ */
 function withDeadline(
   limit: Limit,
   readiness: Readiness,

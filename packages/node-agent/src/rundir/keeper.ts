@@ -43,7 +43,10 @@ export interface BlockKeeper {
   publish(block: BlockRef): void;
   /** Opens a closed block again, with its existing allocations. */
   reopen(block: BlockRef): void;
-  /** Registers an opening that must wait. The returned function runs it, unless a later request or an accepted loss has overtaken it. */
+  /**
+   * Defers the opening of a block. The returned function opens the block, unless a later request for it has arrived, or
+   * an operator has accepted its loss in a wipe.
+   */
   defer(goal: 'publish' | 'reopen', block: BlockRef): () => void;
   /** Closes a block. To lend it in a handover, closes it only if the VM has its address, and emits `lent`. */
   close(block: BlockRef): void;
@@ -112,7 +115,7 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
   function aim(goal: Goal, block: BlockRef): void {
     const key = keyOf(block);
     const kept = blocks.get(key);
-    // A wiped block is only reported again, and a withdrawal is never cancelled.
+    // Ignore the new goal of a wiped block, and report the wipe again. A new goal never cancels a withdrawal either.
     if (kept?.outcome.kind === 'wiped') return tell(emit, kept, kept.outcome);
     if (kept?.goal === 'withdraw' && goal !== 'withdraw') return;
     advance(key, { ...block, goal, outcome: { kind: 'waiting', reason: '' } });

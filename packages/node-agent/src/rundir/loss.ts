@@ -34,18 +34,22 @@ import { type BlockContext, type BlockRef, lossOf } from './blocks.ts';
 export interface LossOptions {
   readonly context: BlockContext;
   readonly namespaces: Pick<Namespaces, 'inodeAt'>;
-  /** Addresses in other network namespaces. */
+  /** Lists the addresses that are live in other network namespaces. */
   readonly inUse: () => Promise<AddressesSeen>;
   /** The blocks that should be open on this node. They may be lost even if they have no note. */
   readonly known: () => readonly BlockRef[];
-  /** Called once the acceptance is stored. */
+  /** Called with the lost blocks once the operator's acceptance of their loss is stored. */
   readonly onAccepted: (blocks: readonly BlockRef[]) => void;
 }
 
 /** Reports what the run directory has lost, and accepts that loss. */
 export interface Loss {
   report(): Promise<LossReport>;
-  /** Refusals: `in-use` while a container can be seen that has an address there; `blind` unless `ignoreBlind`; `run-directory`, `storage-...`. */
+  /**
+   * Accepts the loss of the wiped blocks. Refuses with `in-use` while a visible container has an address in them, and
+   * with `blind` if a namespace cannot be inspected, unless `ignoreBlind` is set. Other refusals: `run-directory`,
+   * `storage-...`.
+   */
   accept(ignoreBlind?: boolean): Promise<Result<LossReport>>;
 }
 
@@ -94,7 +98,7 @@ function blindText(unseen: string): string {
   );
 }
 
-/** Every block that was wiped, or of which links were removed. */
+/** Lists the blocks that a wipe has removed, or from which symlinks were deleted. */
 export function lostBlocks(
   context: BlockContext,
   known: readonly BlockRef[],
@@ -132,7 +136,7 @@ function strayAddresses({ files, place }: BlockContext): readonly LostBlock[] {
   });
 }
 
-/** Stores the acceptance. After a refusal, whatever was not processed yet is still lost. */
+/** Stores that the operator accepted the loss of these blocks. After a refusal, the unprocessed ones are still lost. */
 export function acceptLost(context: BlockContext, lost: readonly LostBlock[]): Result<void> {
   const { files, place, notes } = context;
   const noted = notes.acceptLoss(

@@ -1,9 +1,9 @@
-/** Files on Node, as the run directory needs them. */
+/** Implements the file operations of the run directory with Node's `fs` module. */
 import fs from 'node:fs';
 import { type Files, filesOver } from '@hedgerow/core/claims';
 import { appendOver } from '@hedgerow/core/internal/addNotes';
 
-/** The files of the run directory on Node. Never throws. */
+/** The file operations of the run directory, implemented on Node. They never throw. */
 export const nodeFiles: Files = {
   ...filesOver(fs, process.pid, Date.now),
   appendTimed: (path, line) => appendOver(fs, path, `${Date.now()} ${line}\n`),

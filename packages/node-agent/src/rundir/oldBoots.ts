@@ -39,7 +39,7 @@ function moveAside(
 ): readonly string[] {
   const names = files.readdir(root);
   const before = readAgentFile(files, root);
-  // Only this member's agent.json shows that these directories are its own.
+  // Remove the directories of other boots only if agent.json shows that they belong to this member.
   const isOurs = typeof before !== 'string' && before.ok && before.value.member === member;
   if (typeof names === 'string' || !isOurs) return [];
   return names.flatMap((name) => {

@@ -1,12 +1,10 @@
-/**
- * Uses inotify to notice that a container with a sticky address has ended. Without it, polling takes up to a second.
- */
+/** Uses inotify to notice at once that a container with a sticky address has ended. Polling takes up to a second. */
 import { type FSWatcher, watch } from 'node:fs';
 import { prefixOf } from '@hedgerow/core/address';
 import { blockPath, type RunPlace } from '@hedgerow/core/claims';
 import type { SeenName } from '@hedgerow/core/internal/nameFiles';
 
-/** Returns a function that watches the blocks of the names that are in use, and ends all other watches. */
+/** Returns a function that watches the block of each sticky name in use, and stops watching all other blocks. */
 export function watchReleases(
   place: RunPlace,
   onChange: () => void,

@@ -1,5 +1,6 @@
 /**
- * Tracks the reducer's requests for each block: the one that answers name, and an opening that is deferred.
+ * Tracks two of the reducer's requests for each block: the latest that has begun, whose number the block's events
+ * carry, and any deferred opening.
  *
  * Guarantee: a deferred opening never runs after a later request for its block, or after the block's loss was accepted.
  */
@@ -10,7 +11,7 @@ export function keyOf({ pool, prefix }: BlockRef): string {
   return `${pool} ${prefix}`;
 }
 
-/** The requests of one agent process. */
+/** The reducer's requests to open, close or withdraw blocks, during one start of the agent. */
 export class BlockRequests {
   readonly #numbers = new Map<string, number>();
   readonly #deferred = new Map<string, BlockRef>();
@@ -30,7 +31,7 @@ export class BlockRequests {
     return block;
   }
 
-  /** Returns a function that calls `open`, unless the opening has been overtaken by then. */
+  /** Defers the opening of a block. The returned function calls `open`, unless a later request has cancelled it. */
   defer(requested: BlockRef, open: (block: BlockRef) => void): () => void {
     const block = this.#overtake(requested);
     this.#deferred.set(keyOf(block), block);

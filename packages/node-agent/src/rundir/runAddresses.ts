@@ -1,4 +1,4 @@
-/** What the run directory knows of single addresses, and what an operator may do with them. */
+/** Lists and inspects the addresses in the run directory, and releases them for an operator. */
 
 import type { Result } from '@hedgerow/core';
 import {

@@ -68,7 +68,7 @@ export interface RunDirectoryOptions
   readonly forgetRestMs?: number;
   /** Whether to release the addresses of attachments whose namespace is gone. Default true. */
   readonly collectsLeaks?: boolean;
-  /** Awaited at each leak scan, also where leaks are not collected. */
+  /** A callback that each leak scan awaits, even if `collectsLeaks` is false. */
   readonly onScan?: () => Promise<void>;
   /** Inspects network namespaces. The default inspects those of this machine. */
   readonly namespaces?: Namespaces;
@@ -92,8 +92,8 @@ export interface RunDirectory extends RunAddresses {
   /** Opens a closed block again, with its existing allocations. Emits the same events as `publish`. */
   reopen(block: BlockRef): void;
   /**
-   * Defers a `publish` or `reopen`. The returned function runs it, unless a later request or an accepted loss has
-   * superseded it.
+   * Defers a `publish` or `reopen`. The returned function opens the block, unless a later request for it has arrived,
+   * or an operator has accepted its loss in a wipe.
    */
   defer: BlockKeeper['defer'];
   /** Closes a block to new allocations. Reports its usage before the next poll, for alarms that count addresses. */
@@ -108,11 +108,11 @@ export interface RunDirectory extends RunAddresses {
   hasExpired(): boolean;
   /** Writes the pool files for plugins. False if that failed; it is retried at each poll. */
   setPools(pools: readonly Pool[]): boolean;
-  /** Looks for leaks and garbage now. */
+  /** Looks now for leaks, and for files that interrupted plugin calls left. With `isDry`, it removes nothing. */
   collect(isDry: boolean): Promise<GcReport>;
   /** Reports and accepts what a wipe has removed. */
   readonly loss: Loss;
-  /** What does not work or is not done yet, in words. */
+  /** Lists the run directory's failures and unfinished work, as diagnostics for the operator. */
   problems(): readonly Diagnostic[];
   /** Sets the listener that is called, asynchronously, at each poll and after the ADD of a sticky name. */
   onNames(look: () => void): void;
@@ -279,10 +279,11 @@ function writingProblems(
   return [waiting('run-directory', 'unsafe', { path: root, detail: problem })];
 }
 
-/** What does not work in the run directory, in words. */
+/** Lists the problems with the run directory's files, as diagnostics for the operator. */
 function fileProblems({ files, place }: Where, heartbeat: Heartbeat): readonly Diagnostic[] {
   const problems = writingProblems({ files, place }, heartbeat);
-  // If the files that name the holders were deleted, their addresses stay allocated: the containers may still run.
+  // Report if the files that name the holders were deleted. Their addresses stay allocated, because the containers may
+  // still run.
   if (areRecordsComplete(files, place)) return problems;
   return [...problems, waiting('run-directory', 'records-lost', {})];
 }

@@ -143,7 +143,8 @@ function dying(changes: number): { readonly files: Files; readonly notes: NoteSt
   const files = {
     ...nodeFiles,
     mkdir: change(mkdir),
-    // The watch for requests tries to remove a marker at every look, also after its agent was "killed".
+    // Do not count the removal of a missing directory as a change. The watch for block requests attempts one at every
+    // look, even after its agent was "killed".
     rmdir: (path: string) => (nodeFiles.lstat(path) === 'ENOENT' ? 'ENOENT' : change(rmdir)(path)),
     rename: change(rename),
     unlink: change(unlink),

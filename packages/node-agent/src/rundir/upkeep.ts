@@ -1,4 +1,7 @@
-/** Looks for garbage and leaks: at the start of the agent, once a minute, and on request. All of it runs in slices. */
+/**
+ * Sweeps the run directory and looks for leaks: when the agent starts, once a minute, and on request. The work runs in
+ * slices.
+ */
 import { type Files, type RunPlace, type Swept, sweepSteps } from '@hedgerow/core/claims';
 import { putBackSteps } from '@hedgerow/core/internal/scans';
 import type { GcReport } from '../contract/addresses.ts';
@@ -20,13 +23,13 @@ export interface UpkeepContext {
   readonly nowMs: () => number;
   /** If false, only `collect` looks for leaks. */
   readonly collectsLeaks: boolean;
-  /** Awaited at each scan, before anything is released. */
+  /** A callback that each leak scan awaits before it releases anything. */
   readonly onScan?: (() => Promise<void>) | undefined;
 }
 
 /**
- * A sweep takes two steps per held address, and garbage is rare. After a sweep of more steps than this, the next one waits for a
- * proportional number of minutes, up to `mostMinutes`.
+ * The budget for sweeps, which take two steps per allocated address and rarely find anything. After a sweep of more
+ * steps than this, the next one waits for a proportional number of minutes, up to `mostMinutes`.
  */
 const sweepStepsPerMinute = 2_500;
 const mostMinutes = 10;
@@ -39,7 +42,7 @@ export interface Upkeep {
   readonly claims: ClaimList;
   /** The cleanup to run each minute. Does nothing while the previous one is running. */
   look(): Promise<void>;
-  /** Removes garbage, and looks for no leaks. */
+  /** Removes the files that interrupted plugin calls left, without looking for leaks. */
   sweep(): void;
   /** Collects leaks and garbage now, for `addr gc`. With `isDry`, it only reports the leaks. */
   collect(isDry: boolean): Promise<GcReport>;
@@ -58,7 +61,7 @@ export function createUpkeep(context: UpkeepContext): Upkeep {
   let [isStopped, isLooking, minutesToSweep] = [false, false, 1];
   const sweepAll = (): Steps<Swept> =>
     sweepSteps(files, place, { wallMs: wallMs(), readWallMs: wallMs });
-  /** Returns the number of steps that ran. */
+  /** Runs the steps until they end or the cleanup is stopped, and returns how many ran. */
   function* untilStopped(steps: Steps<unknown>): Steps<number> {
     let count = 0;
     for (; !isStopped && !steps.next().done; count += 1) yield;

@@ -28,7 +28,10 @@ export function reportOf({ pool, prefix, used }: Lying, isOpenNow: boolean): Blo
   return { pool, prefix, used, ...(isOpenNow && { isOpen: true }) };
 }
 
-/** Passes a report on if its blocks or counts have changed, or a block has opened. */
+/**
+ * Returns a function that passes a usage report to `tell` only if its blocks or counts have changed, or a block has
+ * opened.
+ */
 export function usageTeller(
   tell: (blocks: readonly BlockUsage[]) => void,
 ): (blocks: readonly BlockUsage[]) => void {

@@ -1,6 +1,7 @@
 /**
- * Serves the ADDs that wait for a block: tells the reducer how many they are, and wakes as many as there are free addresses, the
- * longest waiting first. While any waits it looks ten times a second, so that the waiters need not. See core's `claims/messages/tickets.ts`.
+ * Serves the ADDs that wait for a block. It tells the reducer their number, and wakes one for each free address, the
+ * longest waiting first. While any ADD waits, the agent checks ten times a second, so that the plugins need not poll.
+ * See core's `claims/messages/tickets.ts`.
  */
 import { closeSync, constants, fstatSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { prefixOf } from '@hedgerow/core/address';
@@ -21,7 +22,7 @@ export interface WaitersContext {
   readonly place: RunPlace;
   /** Reads a monotonic clock. */
   readonly nowMs: () => number;
-  /** Reports the use of all blocks to the reducer, which compares it with the next count. */
+  /** Reports the usage of all blocks to the reducer, which compares that usage with the next count of waiting ADDs. */
   readonly tellUsage: () => void;
   /** Passes on a request for space. `count` is the number of ADDs with a ticket for it, if any. */
   readonly tell: (wish: SpaceWish & { readonly count?: number }) => void;
@@ -42,14 +43,20 @@ interface Seen {
 type Queued = Seen & { readonly ticket: TicketName };
 
 const lookMs = 100;
-/** The first look after a block has opened comes sooner, because the reducer searches on only once it sees that block in use. */
+/**
+ * The shorter pause before the first look after a block has opened. The reducer seeks more space only once it sees that
+ * block in use.
+ */
 const afterOpeningMs = 20;
 /** A waiter that found nothing when it was woken is woken again after this time, or when a block opens. */
 const wakeAgainMs = 250;
-/** A ticket is removed after this time, so that those of killed processes stop counting, unless it is a pipe with a reader. A live waiter creates it again. */
+/**
+ * The agent removes a ticket after this time, so that the tickets of killed processes stop counting. A pipe with a
+ * reader is exempt. An ADD that is still waiting creates its ticket again.
+ */
 const leaseMs = 5_000;
 
-/** The waiters of one run directory. */
+/** Counts and wakes the ADDs that wait for a block in one run directory. */
 export class Waiters {
   readonly #context: WaitersContext;
   /** The requests for space that tickets refer to, by name. */
@@ -157,7 +164,7 @@ export class Waiters {
     return queues;
   }
 
-  /** Wakes one waiter for each free address. Returns true if some are left without. */
+  /** Wakes one waiting ADD for each free address. Returns true if there are too few addresses for all of them. */
   #serve(wish: SpaceWish, queue: readonly Queued[], hasOpened: boolean): boolean {
     const { files, place } = this.#context;
     const nowMs = this.#context.nowMs();
@@ -194,7 +201,7 @@ export class Waiters {
   }
 }
 
-/** True for a pipe that a plugin has open. Does not wake it. */
+/** True if the ticket is a pipe that a plugin has open. The check does not wake the plugin. */
 function hasReader(path: string): boolean {
   try {
     const fd = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);

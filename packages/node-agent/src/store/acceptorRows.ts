@@ -10,8 +10,9 @@ import { fromText, toText } from './registerRow.ts';
 import type { Store } from './types.ts';
 
 /**
- * Matches a number of 16 or more digits. A Byzantine owner could start a counter at the largest valid number and then
- * increment it. The next start could not read that row, and would treat the whole database as damaged.
+ * Matches a number of 16 or more digits, which the store refuses to write. A Byzantine owner could start a counter at
+ * the largest valid number and then increment it. The next start could not read that row, and would treat the whole
+ * database as damaged.
  */
 const unreadable = /[:,[]\d{16}/;
 

@@ -4,7 +4,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { Damage, defineRowSum } from './rowSums.ts';
 
-/** Why the database did not do something. */
+/** The codes of a failed database operation. */
 export type StorageFault =
   | 'storage-full'
   | 'storage-io'
@@ -22,7 +22,10 @@ export type Stored<T> = Result<T, Refusal<StorageFault>>;
 /** How long to wait for the lock of a previous agent that is shutting down. */
 const busyTimeoutMs = 250;
 
-/** SQLite's primary result codes (sqlite.org/rescode.html); extended ones have them in the low byte. Any other code is our own error. */
+/**
+ * Maps SQLite's primary result codes (sqlite.org/rescode.html) to storage faults. An extended code has its primary code
+ * in the low byte. Any other code indicates a bug in Hedgerow.
+ */
 const faults: Readonly<Record<number, StorageFault>> = {
   3: 'storage-io',
   5: 'storage-busy',
@@ -123,7 +126,7 @@ export function untilReboot<T>(database: DatabaseSync, path: string, work: () =>
   try {
     return durably(database, path, work);
   } finally {
-    // An error here must stop the agent, because later writes would not be durable.
+    // Turn syncing back on. An error here must stop the agent, because later writes would not be durable.
     database.exec('PRAGMA synchronous = FULL');
   }
 }
@@ -154,6 +157,6 @@ function rollBack(database: DatabaseSync): void {
   try {
     database.exec('ROLLBACK');
   } catch {
-    // The first error is the one to report; SQLite rolls back by itself when it cannot go on.
+    // Ignore a failed rollback, so that the original error is reported. SQLite rolls back by itself if it must.
   }
 }

@@ -20,7 +20,7 @@ export function moveState(from: string, to: string): Result<void> {
   const state = openState(from);
   if (!state.ok) return state;
   const { member } = state.value.key;
-  // Closing merges the write-ahead log into the database file.
+  // Close the store before the move, because closing merges the write-ahead log into the database file.
   state.value.store.close();
   const prepared = prepareStateDirectory(to);
   if (!prepared.ok) return prepared;
@@ -29,7 +29,7 @@ export function moveState(from: string, to: string): Result<void> {
   const [leaving, coming] = [draftKeyPath(from, member), draftKeyPath(to, member)];
   try {
     rmSync(coming, { force: true });
-    // Give the key its draft name in both directories. A draft key counts only where the database is beside it.
+    // Give the key its temporary name in both directories. Under that name, it counts only beside the database.
     renameSync(keyPath(from), leaving);
     linkSync(leaving, coming);
     syncDirectory(to);
@@ -46,7 +46,7 @@ export function moveState(from: string, to: string): Result<void> {
   return finishKey(to, member);
 }
 
-/** A member that can never start again. */
+/** A member that can never start again, because its database is corrupt or missing. */
 export interface DamagedState {
   readonly member: MemberId;
   /** The folder to which `setAside` moves the damaged member's files. */

@@ -44,5 +44,5 @@ export function notesOf(
   };
 }
 
-/** The note with the name that a node had before it was imported. It applies while no `name` is configured. */
+/** The note with the name that a node had in its 0.1.0 cluster. That name applies while no `name` is configured. */
 export const importedNameNote = 'imported name';

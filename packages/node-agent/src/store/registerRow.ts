@@ -17,7 +17,7 @@ interface RegisterRow {
   write(value: Versioned): void;
 }
 
-/** The row of this member. */
+/** Returns the reader and writer of the database row that holds this member's register. */
 export function registerRow(database: DatabaseSync, path: string, member: MemberId): RegisterRow {
   const corrupt = (detail: string): Stored<never> =>
     storageRefusal('storage-corrupt', path, `register of ${member}: ${detail}`);

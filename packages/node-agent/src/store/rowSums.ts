@@ -17,7 +17,7 @@ export const rowSums = {
 
 type Table = keyof typeof rowSums;
 
-/** A row is not what was written. `guarded` turns this into `storage-corrupt`. */
+/** Thrown if a row differs from what was written. `guarded` turns the error into `storage-corrupt`. */
 export class Damage extends Error {}
 
 /** Defines `row_sum` on a connection. */
@@ -55,7 +55,7 @@ export function checkRows(database: DatabaseSync): void {
   if (database.prepare(renamed).get() !== undefined) throw new Damage('a column has a wrong name');
   for (const table of Object.keys(rowSums) as Table[]) {
     const damaged = database.prepare(`${selectChecked('sum', table)} WHERE damaged NOT NULL`);
-    // The name log is too long to check in one turn of the event loop. Each start checks it page by page as it loads.
+    // Skip the name log, which is too long for one turn of the event loop. Each start checks it page by page instead.
     if (table !== 'name_log') intact(damaged.get());
   }
 }

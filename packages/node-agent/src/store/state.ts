@@ -132,8 +132,8 @@ export function finishKey(directory: string, member: MemberId): Result<void> {
 }
 
 /**
- * A key that was made ahead of the member, so that a genesis can name its owner as a founder. `init` or `join` takes it: from then on it is
- * the member's key, and the prepared file is gone.
+ * Returns the path of a key that is created before its member, so that a genesis can name that member as a founder.
+ * `init` or `join` makes it the member's key, and removes the file.
  */
 function preparedKeyPath(directory: string): string {
   return join(directory, 'prepared-key');

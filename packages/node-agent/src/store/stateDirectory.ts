@@ -77,7 +77,10 @@ function causeOf(path: string, error: NodeJS.ErrnoException): NodeJS.ErrnoExcept
   }
 }
 
-/** Refuses a directory that another user owns or can access, unless it is a group volume, or that this user cannot write to. */
+/**
+ * Refuses a directory that this user cannot write to. Also refuses one that another user owns or can access, unless it
+ * is a volume that Kubernetes shares through `fsGroup`.
+ */
 export function checkStateDirectory(path: string): Result<void, Refusal<StateDirectoryFault>> {
   let stat: Stats;
   try {
@@ -95,7 +98,10 @@ export function checkStateDirectory(path: string): Result<void, Refusal<StateDir
   return access.ok ? (checkWritable(path) ?? access) : access;
 }
 
-/** Refuses an existing directory that another user owns or can access. An agent that serves containers accepts no group volume. */
+/**
+ * Refuses an existing directory that another user owns or can access. An agent that serves containers makes no
+ * exception for a volume that Kubernetes shares through `fsGroup`.
+ */
 export function checkPrivate(path: string): Result<void, Refusal<StateDirectoryFault>> {
   const stat = statSync(path);
   return checkOwner(path, stat) ?? checkMode(path, stat) ?? ok(undefined);

@@ -31,7 +31,7 @@ export function databasePath(directory: string): string {
 export function openStore(directory: string, options: StoreOptions = {}): Result<Store> {
   const path = databasePath(directory);
   if (!existsSync(path)) return refuse('storage-missing', `There is no database ${path}.`);
-  // SQLite would treat an empty file as a new database, and delete its write-ahead log.
+  // Refuse an empty file, because SQLite would treat it as a new database and delete its write-ahead log.
   if (statSync(path).size === 0)
     return storageRefusal('storage-corrupt', path, 'the file is empty');
   const opened = openDatabase(path);

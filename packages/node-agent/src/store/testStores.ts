@@ -8,7 +8,7 @@ import { type AgentKey, keyFromSeed } from '../identity/keys/index.ts';
 import { type NewStore, openStore, type Store } from './index.ts';
 import type { StoreOptions } from './store.ts';
 
-/** The member whose store it is. */
+/** The key of the member that owns the test stores. */
 export const key: AgentKey = keyFromSeed(new Uint8Array(32).fill(1));
 /** Another member. */
 export const stranger: AgentKey = keyFromSeed(new Uint8Array(32).fill(2));

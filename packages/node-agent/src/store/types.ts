@@ -44,7 +44,7 @@ interface StoredCheckpoint {
   readonly isCompacted: boolean;
 }
 
-/** What one durable write contains. */
+/** The data that `Store.persist` writes in one transaction. */
 export interface Write {
   readonly register?: Versioned;
   readonly updates?: readonly Uint8Array[];
@@ -66,9 +66,12 @@ export interface Store {
   persistAcceptor(record: AcceptorRecord<Estate>): Stored<void>;
   /** Deletes the record of one owner and epoch. The proof that the epoch has ended must be stored first. */
   dropAcceptor(owner: MemberId, epoch: number): Stored<void>;
-  /** Updates of the replicated set, oldest first: all, or `most` of those after a number. */
+  /**
+   * Loads the stored updates of the replicated set, oldest first. With arguments, it loads at most `most` updates whose
+   * numbers follow `after`.
+   */
   loadUpdates(after?: number, most?: number): Stored<readonly Uint8Array[]>;
-  /** The number of an update that this store loaded or stored, until the log is compacted. */
+  /** Returns the row number of an update that this store loaded or stored. The number is valid until `compact`. */
   numberOf(update: Uint8Array): number | undefined;
   /** The update of this number, if there is one. */
   readUpdate(number: number): Stored<Uint8Array | undefined>;
@@ -81,8 +84,8 @@ export interface Store {
   /** Replaces the stored checkpoint. The updates stay until `compact`. */
   persistCheckpoint(bytes: Uint8Array): Stored<void>;
   /**
-   * Replaces the log by these updates, which must contain all of it that the stored checkpoint does not cover. Earlier numbers of
-   * updates are reused.
+   * Replaces all stored updates with these, which must contain every entry that the stored checkpoint does not cover.
+   * The numbers of earlier updates are reused.
    */
   compact(whole: readonly Uint8Array[]): Stored<void>;
   /** Up to `most` rows of the name log whose keys follow `after`, in order, each verified against its checksum. */

@@ -1,4 +1,5 @@
-// The replicated set on disk: a log of updates. After a checkpoint, the entries that remain replace it.
+// Stores the replicated set as a log of updates. After a checkpoint, the log is rewritten with only the entries that
+// the checkpoint does not cover.
 import type { DatabaseSync } from 'node:sqlite';
 import { durably, guarded, type Stored } from './database.ts';
 import { intact, selectChecked } from './rowSums.ts';
@@ -17,7 +18,7 @@ interface UpdateLog {
   compact(whole: readonly Uint8Array[]): Stored<void>;
 }
 
-/** Opens the log. */
+/** Opens the table that stores the updates of the replicated set. */
 export function updateLog(database: DatabaseSync, path: string): UpdateLog {
   const numbers = new WeakMap<Uint8Array, number>();
   const insert = database.prepare(insertUpdate);

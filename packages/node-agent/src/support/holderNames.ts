@@ -18,7 +18,10 @@ export function checkHolderName(name: string): Result<string, Refusal<'bad-name'
   return refuse('bad-name', `The name has ${bytes} bytes; use 1 to ${maxBytes} bytes of UTF-8.`);
 }
 
-/** The name as lists show it: as a JSON string if a terminal or a claim's pod link would misread it. */
+/**
+ * Returns the name as lists show it. The result is a JSON string if the name has control characters, begins with a
+ * quote, or is a word that claims use internally.
+ */
 export function labelOf(name: string): string {
   if (!/\p{Cc}|^"|^(answered|undone)$/u.test(name)) return name;
   return JSON.stringify(name).replace(

@@ -1,8 +1,8 @@
-// Finds the static plugin, which the agent runs for netlink: Node has no such sockets.
+// Finds the plugin's static executable. The agent runs it to use netlink sockets, which Node lacks.
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** A program that is bundled as CommonJS has no module URL, and no plugin beside it. */
+/** This module's URL. It is undefined in a program that is bundled as CommonJS, which has no plugin beside it. */
 const moduleUrl: string | undefined = import.meta.url;
 
 /** The path of the plugin that came with this program. The candidates cover a build, a package and the source tree. */

@@ -9,7 +9,7 @@ interface ProgramOptions {
 }
 
 interface ProgramResult {
-  /** Null on success. Its `code` is a number only if the program ran and exited with that status. */
+  /** The error, or null on success. Its `code` is a number only if the program ran and exited with that status. */
   readonly error: ExecFileException | null;
   readonly stdout: string;
   readonly stderr: string;

@@ -25,7 +25,7 @@ export class CountedFiles {
     this.files = Object.fromEntries(counted) as Files;
   }
 
-  /** `between` runs once in each turn of the event loop until the scan ends. */
+  /** Runs a scan and counts its file operations. `between` runs once in each turn of the event loop meanwhile. */
   async cost(scan: () => Promise<unknown>, between: () => void = () => {}): Promise<Cost> {
     this.#operations = 0;
     let [before, mostInOneTurn] = [0, 0];

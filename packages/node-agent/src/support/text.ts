@@ -44,8 +44,8 @@ export function shellWord(word: string): string {
 }
 
 /**
- * Control characters, and those that turn the direction of writing. Names come from other machines, and with these they could colour, move
- * or overwrite what a person reads.
+ * Matches control characters, and characters that change the direction of writing. A name from another machine could
+ * use them to colour, move or overwrite text on the terminal.
  */
 const hidden = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
 /** Matches the colour sequences of `paint` and `tint`, and single control characters other than newline and tab. */

@@ -2,7 +2,10 @@
 import { type FSWatcher, readdirSync, watch } from 'node:fs';
 
 const fallbackMs = 1000;
-/** All programs of a user share one limit on watches. Beyond this number, only a directory's creation and removal are noticed. */
+/**
+ * The most directories to watch, because all programs of a user share one limit on inotify watches. For further
+ * directories, only their creation and removal are noticed.
+ */
 const mostWatches = 2048;
 
 /** Watches a directory and `depth` levels of directories below it. */

@@ -7,7 +7,10 @@ import { setImmediate as immediate } from 'node:timers/promises';
 /** Work that may be interrupted at each `yield`. Anything may change there, including the run directory. */
 export type Steps<T> = Generator<void, T>;
 
-/** A step is at most about ten file operations. More steps per turn delay other work; fewer make a scan on a busy agent take longer. */
+/**
+ * The number of steps in one slice, where a step is at most about ten file operations. A higher value delays other
+ * work, and a lower one makes a scan on a busy agent take longer.
+ */
 export const stepsPerTurn = 64;
 
 let lastTurn: Promise<void> = Promise.resolve();
@@ -67,7 +70,7 @@ export function atOnce<T>(steps: Steps<T>): T {
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
 }
 
-/** Rows that take about as long to serialize as another step takes. */
+/** The number of rows that one step serializes. They take about as long as a step of file operations. */
 const rowsPerStep = 16;
 
 /**

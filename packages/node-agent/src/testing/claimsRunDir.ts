@@ -58,7 +58,7 @@ import { type BlockKeeper, createBlockKeeper } from '../rundir/keeper.ts';
 import { acceptLost, lostBlocks } from '../rundir/loss.ts';
 import { withRequest } from './requests.ts';
 
-/** Operations that change something. */
+/** The names of the file operations that modify the file system. */
 const changes: ReadonlySet<string> = new Set(['mkdir', 'rmdir', 'rename', 'unlink', 'symlink']);
 
 /** Returns the attachment of a simulated container. */
@@ -81,7 +81,7 @@ function noteStore(disk: Disk): Parameters<typeof readBlockNotes>[0] {
   };
 }
 
-/** Removes all of these kinds below a directory. */
+/** Removes every file of the given kinds below a directory. */
 function removeBelow(files: Files, path: string, kinds: readonly FileStat['kind'][]): void {
   const names = files.readdir(path);
   for (const name of typeof names === 'string' ? [] : names) {
@@ -113,7 +113,10 @@ export function claimsRunDir(parts: RunDirParts): ClaimsRunDir {
 export class ClaimsRunDir implements RunDir {
   /** Called before each change that the agent makes to files or the block journal. Throw to kill the agent there. */
   beforeChange: () => void = () => undefined;
-  /** @internal Stands for the agent's look at its host, which precedes each opening and each `withdrawn`. */
+  /**
+   * @internal Calls `then` after a simulated look at the host. The agent takes that look before it opens a block, and
+   * before it reports a block as withdrawn.
+   */
   afterLook: (then: () => void) => void = (then) => then();
   /** The number of plugin calls that were killed. */
   kills = 0;
@@ -123,7 +126,7 @@ export class ClaimsRunDir implements RunDir {
   private context!: BlockContext;
   private keeper: BlockKeeper;
   private events: RunEvent[] = [];
-  /** Events that wait for a look. Later ones wait behind them. */
+  /** The events that are held back until the simulated look at the host ends. Later events queue behind them. */
   private readonly delayed = new WeakSet<RunEvent>();
   private node: Machine | undefined;
   private durable: DurableAddresses | undefined;
@@ -337,7 +340,10 @@ export class ClaimsRunDir implements RunDir {
     this.isDirty = true;
   }
 
-  /** @internal The durable addresses of the node's running agent, as its disk has them now. Disk faults spare the names. */
+  /**
+   * @internal Returns the durable addresses of the node's running agent, as its disk has them now. Simulated disk
+   * faults do not affect the stored names.
+   */
   durableOf(node: Machine): DurableAddresses | undefined {
     const { state, replica, disk } = node;
     this.node = node;

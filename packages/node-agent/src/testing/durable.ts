@@ -26,7 +26,7 @@ import type { ClaimsRunDir } from './claimsRunDir.ts';
 const everyMs = 250;
 const names = ['a', 'b', 'c', 'd'];
 
-/** Callers allocate and release a few names on every node. After the faults, they release all. */
+/** A workload that allocates and releases a few durable names on every node, and releases all after the faults. */
 export const durableNames: FaultEvent = {
   ...durableEvents.durableNames,
   hourly: () => 0,

@@ -5,7 +5,7 @@ import { observeEveryMs, unattendedOrders, type Watch } from '../agent/forgettin
 import { isApart, silentFor } from '../agent/status/peers.ts';
 import type { PeerStatus } from '../contract/status.ts';
 
-/** Sets the option on all present and future nodes, until the faults end. */
+/** Sets `--forget-after` on all present and future nodes, until the faults end. */
 export const forgetAfter: FaultEvent = {
   name: 'forgetAfter',
   args: [{ name: 'afterMs', says: 'the value of the option', least: 30_000, most: 300_000 }],
@@ -48,7 +48,7 @@ function observerOf(node: SimNode, afterMs: number): () => void {
   };
 }
 
-/** Call the result every `observeEveryMs`. It returns the members that the node must now forget. */
+/** Returns a function that lists the members that the node must now forget. Call it every `observeEveryMs`. */
 export function policyOf(node: SimNode, afterMs: number): () => readonly string[] {
   const ordered = new Set<string>();
   let watch: Watch = { gone: {}, forgotten: {} };

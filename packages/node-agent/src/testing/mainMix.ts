@@ -53,7 +53,10 @@ const scriptedShares = { smallStart: 0.2, forgottenWhileRunning: 0.2, requestedA
 
 type Feature = keyof typeof shares | keyof typeof scriptedShares | 'zonedPools';
 
-/** The share of seeds that have these events, which are ordinary use or need another fault first. */
+/**
+ * The share of seeds that have each of these events. They are drawn more often than other faults, because they are part
+ * of ordinary use, or take effect only after another fault.
+ */
 const frequent: Faults = {
   ...{ forget: 0.5, forgetUnsafe: 0.3, rule: 0.5, upgrade: 0.8, join: 0.4, partition: 0.4 },
   ...{ moveName: 0.4, migrateVm: 0.4, seek: 0.3, migrate: 0.2, growPool: 0.2, wrongForget: 0.25 },
@@ -159,7 +162,10 @@ function scriptedActions(
   ];
 }
 
-/** A small start has one or two nodes. Two thirds of those clusters grow to `size` while faults strike. */
+/**
+ * Draws the initial number of nodes and the later joins. With the feature `smallStart`, a cluster begins with one or
+ * two nodes, and two thirds of those clusters grow to `size` during the faults.
+ */
 function startOf(
   has: (feature: Feature) => boolean,
   random: Random,
@@ -173,7 +179,7 @@ function startOf(
   return { nodes, joins: isReplacing ? [...replacementOf(random), ...joins] : joins };
 }
 
-/** A third host joins just as one of two goes off, for minutes or permanently. */
+/** Draws actions in which a third node joins just as one of the first two stops, for minutes or permanently. */
 function replacementOf(random: Random): readonly Action[] {
   const atMs = 5_000 + random.below(30_000);
   const node = random.below(2);

@@ -1,4 +1,7 @@
-/** Hold-down probes that get an answer. Random faults seldom keep a forgotten node running until its hold-down ends. */
+/**
+ * Forgets a running node on purpose, so that hold-down probes get an answer. Random faults seldom keep a forgotten node
+ * running until its hold-down ends.
+ */
 import {
   type Action,
   action,
@@ -60,7 +63,10 @@ function play(cluster: World, { name, args }: Action): void {
   cluster.say(() => `— ${said}`);
 }
 
-/** Checks that a block which answered every probe of its heir stays in hold-down, so no address is duplicated (S1). */
+/**
+ * Checks that a block stays in hold-down while it answers every hold-down probe of its heir. Otherwise an address could
+ * be live on two nodes (invariant S1).
+ */
 export function answeredStaysHeld(): Checker {
   /**
    * Whether each block has answered all probes, keyed by member and block. One unanswered probe sets it to false

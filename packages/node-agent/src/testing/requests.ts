@@ -36,7 +36,10 @@ export const requestAddress: FaultEvent = {
   },
 };
 
-/** Between 5 and 24 requests. For a third of them, the next node requests the same address at the same time. */
+/**
+ * Draws 5 to 24 requests for fixed addresses. For a third of them, the next node requests the same address at the same
+ * time.
+ */
 export function requestActions(random: Random, lastsMs: number): readonly Action[] {
   const { name, draw } = requestAddress;
   return Array.from({ length: 5 + random.below(20) }).flatMap(() => {

@@ -1,13 +1,16 @@
-/** Faults between the reducer and the run directory. An agent looks at its host before it opens a block, and before it releases one. */
+/**
+ * Simulates delays between the reducer and the run directory. They arise because an agent inspects its host before it
+ * opens a block, and before it reports one as withdrawn.
+ */
 import { type FaultEvent, type Machine, Random, type Script } from '@hedgerow/core/testing';
 import { ClaimsRunDir } from './claimsRunDir.ts';
 
-/** The time in which the last heartbeat of an agent gets out. Milliseconds. */
+/** The milliseconds that a stopping agent gets to send its last heartbeat. */
 const stopMs = 5;
 
 const node = { name: 'node', says: 'picks the node', least: 0, most: 11 };
 
-/** Delays the openings and the answers of one node's run directory, until the faults end. */
+/** Makes one node slow to open blocks and to report them as withdrawn, until the faults end. */
 export const slowLooks: FaultEvent = {
   name: 'slowLooks',
   args: [node, { name: 'mostMs', says: 'the longest look', least: 50, most: 5_000 }],
@@ -36,7 +39,7 @@ export const acceptLossAtStart: FaultEvent = {
     const machine = cluster.nodes[pick % cluster.nodes.length] as Machine;
     const { run, containers } = machine;
     if (!(run instanceof ClaimsRunDir) || !machine.isUp) return undefined;
-    // After a clean stop, the next start opens its blocks without waiting for a heartbeat.
+    // Stop the agent cleanly, so that the next start opens its blocks without waiting for a heartbeat.
     machine.take({ type: 'stopping' });
     inThisLife(machine, stopMs, () => {
       machine.crash('stop', false);

@@ -3,7 +3,7 @@ import { levelOfPool } from '@hedgerow/core/internal/levels';
 import { type Action, type FaultEvent, Random } from '@hedgerow/core/testing';
 
 const node = { name: 'node', says: 'the node', least: 0, most: 1023 };
-/** Nodes start in the first three zones. */
+/** The simulated zones. Nodes start only in the first three. */
 const zones = ['zone-0', 'zone-1', 'zone-2', 'zone-3'];
 
 const zonePools: FaultEvent = {
@@ -40,7 +40,7 @@ const moveZone: FaultEvent = {
 /** An authority changes the zones of the pools, and an agent restarts in another zone. */
 export const zoneEvents: readonly FaultEvent[] = [zonePools, moveZone];
 
-/** True for 15% of the seeds. */
+/** True if this seed restricts pools to zones, as 15% of the seeds do. */
 export function hasZonedPools(seed: number): boolean {
   return new Random(seed, 198).chance(0.15);
 }

@@ -1,6 +1,6 @@
 /**
- * What addresses of agents look like: `/ip4|ip6|dns|dns4|dns6/HOST/tcp/PORT`, with or without `/p2p/MEMBER`. They come
- * from tokens and from other members, so everything else is refused, Unix sockets in particular.
+ * Parses the multiaddrs of agents: `/ip4|ip6|dns|dns4|dns6/HOST/tcp/PORT`, with or without `/p2p/MEMBER`. They come
+ * from tokens and from other members, so every other form is refused, Unix sockets in particular.
  */
 import {
   CODE_DNS,

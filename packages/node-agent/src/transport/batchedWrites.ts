@@ -2,7 +2,10 @@
 // and a system call, whatever its size.
 import type { MessageStream, StreamMuxer } from '@libp2p/interface';
 
-/** A batch fits into one packet on any path, so short messages still arrive where large packets are dropped. */
+/**
+ * The size limit of a batch of frames. It fits into one packet on any path, so short messages still arrive where large
+ * packets are dropped.
+ */
 const maxBatchBytes = 1150;
 
 /** Makes the multiplexer write its frames in batches. Their order stays, and a closing multiplexer writes at once. */

@@ -1,4 +1,4 @@
-// One attempt to reach a peer at any of its addresses, never at one that leads back here.
+// Makes one attempt to reach a peer at any of its addresses. It skips addresses that lead to this node itself.
 
 import { networkInterfaces } from 'node:os';
 import { ok, type Refusal, type Result } from '@hedgerow/core';

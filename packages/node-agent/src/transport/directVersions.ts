@@ -47,7 +47,10 @@ function inVersion9(message: Message): Message {
   return request;
 }
 
-/** Removes the mark of a batch. An older donor then grants each block as its request arrives. */
+/**
+ * Removes the field `batch` from a request for space, because version 12 lacks it. An older donor then grants each
+ * block as its request arrives.
+ */
 function inVersion12(message: Message): Message {
   if (message.type !== 'request') return message;
   const { batch: _, ...request } = message;

@@ -11,7 +11,7 @@ import type { Limits } from './types.ts';
 
 const firstPauseMs = 1000;
 const maxPauseMs = 600_000;
-/** A peer's offences are forgiven if it commits no new one for this long after its block ends. */
+/** A peer's protocol violations are forgiven if it commits no new one for this long after it was last blocked. */
 const forgivenMs = 3_600_000;
 /**
  * The most offenders to track, because an attacker can create any number of identities. The peer whose last offence is
@@ -36,7 +36,7 @@ export class Standing {
     this.#nowMs = nowMs;
   }
 
-  /** Notes that a peer broke the protocol. Returns its pause, in milliseconds. */
+  /** Records that a peer violated the protocol. Returns for how many milliseconds the peer is blocked. */
   offended(member: MemberId): number {
     const nowMs = this.#nowMs();
     const last = this.#offenders.get(member);
@@ -50,7 +50,7 @@ export class Standing {
     return pauseMs;
   }
 
-  /** True while a peer is kept out. */
+  /** True while a peer is blocked for violating the protocol. */
   isPaused(member: MemberId): boolean {
     return this.#nowMs() < (this.#offenders.get(member)?.pausedUntilMs ?? 0);
   }

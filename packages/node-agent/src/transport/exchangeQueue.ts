@@ -2,7 +2,7 @@
 // beyond its limits, which the requester could not tell from a failure.
 import type { MemberId } from '@hedgerow/core/crypto';
 
-/** What a member accepts from one peer on one protocol. Released agents enforce these values, so they cannot grow. */
+/** The limits that a member applies to one peer on one protocol. Released agents enforce them, so they cannot grow. */
 export interface ExchangeLimits {
   /** The number of concurrent streams. */
   readonly streams: number;
@@ -42,7 +42,10 @@ export class ExchangeQueue {
     this.#perform = perform;
   }
 
-  /** Sends the request in its turn. Equal requests share one exchange only while it waits, so no reply is older than its call. */
+  /**
+   * Queues a request, and resolves to its outcome. An equal request shares the exchange only if that has not begun yet,
+   * so no reply is older than its call.
+   */
   send(member: MemberId, request: Uint8Array = new Uint8Array()): Promise<Outcome> {
     const lane: Lane = this.#lanes.get(member) ?? {
       waiting: new Map(),
@@ -63,7 +66,7 @@ export class ExchangeQueue {
   #advance(member: MemberId, lane: Lane): void {
     const { streams, rate } = this.#limits;
     for (const [content, waiting] of lane.waiting) {
-      // Use half of the streams, because that of a finished exchange counts until both sides have closed it.
+      // Use only half of the allowed streams, because a finished exchange's stream counts until both sides close it.
       if (lane.running >= streams / 2 || lane.counted === rate?.points) return;
       lane.waiting.delete(content);
       void this.#run(member, lane, waiting);
@@ -78,7 +81,7 @@ export class ExchangeQueue {
     const outcome = await this.#perform(member, request);
     lane.running -= 1;
     if (outcome instanceof Uint8Array) lane.replies += 1;
-    // A member that was silent for a whole timeout fails the waiting requests too. Otherwise their timeouts would add up.
+    // Also fail the queued requests if the member was silent for a whole timeout, so that timeouts do not add up.
     if (outcome === 'late' && lane.replies === repliesBefore) {
       for (const waiting of lane.waiting.values()) callers.push(...waiting.callers);
       lane.waiting.clear();

@@ -1,4 +1,4 @@
-// The requesting side of notices and queries. Each exchange waits in its protocol's queue, and then uses one stream.
+// Sends queries and one-way notices to members. Each waits in its protocol's queue, and then uses one stream.
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { Stream } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
@@ -11,7 +11,7 @@ import { allowedMs, type Exchange, exchangeProtocol } from './protocols.ts';
 interface Rules extends ExchangeLimits {
   /** The time limit from the opening of the stream. The requester adds two round trips. */
   readonly timeoutMs: number;
-  /** Absent if the exchange has no reply. */
+  /** The size limit of the reply. Absent if the exchange has no reply. */
   readonly maxReplyBytes?: number;
 }
 
@@ -40,7 +40,7 @@ const rules: Record<Exchange, Rules> = {
   about: aboutRules,
   alarms: aboutRules,
   routes: aboutRules,
-  // The member first inspects its containers.
+  // Allow more time, because the member inspects its containers before it replies.
   look: { ...aboutRules, timeoutMs: 4000 },
   addresses: queryRules,
 };
@@ -81,7 +81,7 @@ export class Exchanges {
       await stream.close({ signal });
       return reply.subarray();
     } catch (error) {
-      // A stream that stays open counts toward the limit, so a few slow replies would block all later requests.
+      // Abort the stream. Open streams count toward the limit, so a few slow replies would block all later requests.
       stream?.abort(error as Error);
       if ((error as Error).name === 'UnsupportedProtocolError') return 'too-old';
       return signal.aborted ? 'late' : 'unreachable';

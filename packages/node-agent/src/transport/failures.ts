@@ -125,7 +125,7 @@ export function explainDial(
     const at = places.filter((_, index) =>
       shows.test(seen[Math.min(index, seen.length - 1)] ?? ''),
     );
-    // An address that leads back to this node does not explain why the other addresses failed.
+    // Report `self` only if every address leads back to this node, because it explains no other address's failure.
     if (at.length === 0 || (fault === 'self' && at.length < places.length)) continue;
     return { code: fault, message: message(at.join(', ')) };
   }

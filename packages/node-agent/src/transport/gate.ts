@@ -15,7 +15,7 @@ const lookMs = 50;
 
 type Registrar = GossipSubComponents['registrar'];
 
-/** What libp2p gives to a service, as far as it is needed here. */
+/** The components of libp2p that `forMembers` uses. */
 export interface Components {
   readonly registrar: Registrar;
   readonly events: TypedEventTarget<Libp2pEvents>;

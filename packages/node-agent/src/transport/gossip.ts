@@ -1,8 +1,8 @@
-// Gossip of updates to everybody, over gossipsub. The only file that knows gossipsub.
+// Spreads updates to all members over gossipsub. Only this file depends on how gossipsub works.
 //
-// Connections are authenticated and every entry is signed by its writer, so messages carry no signature of
-// their own (StrictNoSign) and are known by the hash of their content: the same bytes are one message,
-// whoever sends them. A message is passed on only after the validator accepted it.
+// Connections are authenticated and every entry is signed by its writer, so messages carry no signature of their own
+// (StrictNoSign). The hash of its content identifies a message, whichever member sends it. A message is forwarded only
+// after the validator has accepted it.
 import { createHash } from 'node:crypto';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { GossipBatches } from '@hedgerow/core/internal/gossip';
@@ -28,9 +28,10 @@ export const maxGossipBytes: number = 256 * 1024;
 const messageIdBytes = 12;
 
 /**
- * Each member forwards new updates to about three others. It also advertises their ids to a few more, in two
- * consecutive seconds, so a peer that missed one learns of it a second later. Anti-entropy repairs the rest, so neither
- * has to be reliable. IDONTWANT is sent only for large updates, because it costs peers as much as a small duplicate.
+ * The fan-out of gossip. Each member forwards new updates to about three others. It also advertises their ids to a few
+ * more, in two consecutive seconds, so a peer that missed one learns of it a second later. Anti-entropy repairs the
+ * rest, so neither has to be reliable. IDONTWANT is sent only for large updates, because it costs peers as much as a
+ * small duplicate.
  */
 const spread = {
   D: 3,
@@ -71,7 +72,7 @@ export function gossipService(gate: Gate): GossipService {
     doPX: false,
     tagMeshPeers: false,
     ...spread,
-    // Several members behind one IP address are normal. With the default penalty, they would stop exchanging gossip.
+    // Turn off the penalty for sharing an IP address. Members often do, and would otherwise stop exchanging gossip.
     scoreParams: { IPColocationFactorWeight: 0 },
     maxInboundDataLength: 2 * maxGossipBytes,
     maxOutboundBufferSize: 16 * maxGossipBytes,
@@ -96,7 +97,7 @@ export function gossipService(gate: Gate): GossipService {
   };
 }
 
-/** The streams over which gossipsub sends, by peer. Its class shows them, its interface does not. */
+/** Returns gossipsub's outbound streams by peer, which its TypeScript interface does not expose. */
 function streamsOf(service: GossipSub): Map<MemberId, { readonly rawStream: Stream }> {
   return (service as unknown as { streamsOutbound: ReturnType<typeof streamsOf> }).streamsOutbound;
 }
@@ -126,8 +127,9 @@ interface Sending {
 }
 
 /**
- * gossipsub sends each update in a message of its own; under load we put several into one. They keep their ids and are validated one
- * by one, so the receiver needs to know nothing of batches. Control messages, and the updates that answer them, never wait.
+ * Makes gossipsub put several updates into one message under load, instead of one in each. The updates keep their ids
+ * and are validated one by one, so the receiver needs no support for batches. Control messages, and the updates that
+ * answer them, never wait.
  */
 function forwardInBatches(service: GossipSub): void {
   const sending = service as unknown as Sending;

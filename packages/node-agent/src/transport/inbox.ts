@@ -72,10 +72,16 @@ export async function readMessages(
 
 /** After this many frames in a row, timers and other connections get a turn of the event loop. */
 const framesPerTurn = 16;
-/** With more unread bytes than this the reader does not wait: a stream ends when its buffer overflows. */
+/**
+ * The reader stops yielding to the event loop above this many unread bytes, because a stream ends when its buffer
+ * overflows.
+ */
 const maxBacklogBytes = maxFrameBytes / 4;
 
-/** Returns a function to await after each frame. Pausing the stream would not do, because resuming it adds a whole window to the buffer. */
+/**
+ * Returns a function to await after each frame, which regularly yields to the event loop. It does not pause the stream,
+ * because resuming a stream adds a whole flow-control window to its buffer.
+ */
 export function turnSharer(stream: Stream): (frameBytes: number) => Promise<void> {
   let [unread, frames] = [0, 0];
   let resume: (() => void) | undefined;
@@ -100,7 +106,7 @@ export function turnSharer(stream: Stream): (frameBytes: number) => Promise<void
 const burstMs = 10_000;
 /** The fraction of this node's time that a peer may use once its burst is spent. */
 const share = 0.2;
-/** Shorter waits are skipped until they add up to this. */
+/** The shortest pause that throttles a peer. Shorter pauses are postponed until they add up to this time. */
 const leastWaitMs = 20;
 
 /**
@@ -117,7 +123,7 @@ export class FairPace {
     this.#lastMs = nowMs();
   }
 
-  /** Does a piece of the peer's work. Returns for how long it must wait then, in milliseconds. */
+  /** Runs work for the peer, and returns how many milliseconds the peer's next message must wait. */
   work(work: () => void): number {
     const begunMs = this.#nowMs();
     this.#spentMs = Math.max(0, this.#spentMs - (begunMs - this.#lastMs) * share);

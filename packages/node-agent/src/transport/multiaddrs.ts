@@ -1,4 +1,4 @@
-// Addresses that are dialled, and whom to expect there.
+// Parses the multiaddrs that this node dials, with the member that each should lead to.
 
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -13,7 +13,7 @@ const maxShown = 400;
 /** Only this many of a member's advertised addresses are dialled, because each may take seconds. */
 export const maxPlaces = 16;
 
-/** A dialable address and whom to expect there. */
+/** An address to dial, and the member that is expected to answer there. */
 interface DialAddress {
   readonly address: Multiaddr;
   readonly member: MemberId | undefined;

@@ -24,7 +24,7 @@ interface Options {
   receive(from: MemberId, frame: Uint8Array): void;
 }
 
-/** A peer may have one stream, and one that replaces it. */
+/** The limits on streams per peer. Each direction allows two, so that a new stream can replace an old one. */
 const streams = { maxInboundStreams: 2, maxOutboundStreams: 2 };
 /** The most frames that wait for a stream to open. */
 const maxEarlyFrames = 16;
@@ -71,7 +71,7 @@ export class NameLogStreams {
   async #dial(to: MemberId): Promise<Stream | undefined> {
     const { node, protocol, reach } = this.#options;
     await reach(to);
-    // The newest connection is the one most likely to work after the peer has restarted.
+    // Use the newest connection, which is the most likely to work after the peer has restarted.
     const connection = node.getConnections(peerIdFromString(to)).at(-1);
     return connection?.newStream(protocol, {
       signal: AbortSignal.timeout(allowedMs(2)),

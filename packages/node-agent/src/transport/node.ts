@@ -17,7 +17,7 @@ import { watchedMuxer } from './watchedMuxer.ts';
 /** The libp2p services that run beside Hedgerow's own protocols. */
 export type Services = { gossip: GossipSub };
 
-/** How to make a node. */
+/** The options for creating a libp2p node. */
 interface NodeOptions {
   readonly key: AgentKey;
   /** Pre-shared keys that are accepted, the one to dial with first. */
@@ -48,7 +48,7 @@ const handshakeMs = allowedMs(7);
 /** The time limit for negotiating a protocol, which takes one round trip for each version that is offered. */
 const negotiationTimeoutMs = allowedMs(4);
 
-/** A node with gossip, not started. */
+/** Creates a libp2p node with gossip, without starting it. */
 export function createNode(options: NodeOptions, gossip: GossipService): Promise<Libp2p<Services>> {
   return createLibp2p<Services>({
     ...common(options),
@@ -76,7 +76,10 @@ function withoutPeerRecords(node: Libp2p<Services>): Libp2p<Services> {
   return node;
 }
 
-/** libp2p builds several loggers for each connection and stream, although they print only if `DEBUG` is set. */
+/**
+ * A shared logger that prints nothing. Without it, libp2p builds several loggers for each connection and stream,
+ * although they print only if `DEBUG` is set.
+ */
 const silent: Logger = Object.assign(() => {}, {
   enabled: false,
   error: () => {},
@@ -99,11 +102,11 @@ function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { st
     streamMuxers: [watchedMuxer()],
     connectionProtector: provenKey(keys, onWrongKey),
     connectionGater: gater,
-    // `watchedMuxer` detects dead connections instead.
+    // Turn off libp2p's connection monitor, because `watchedMuxer` detects dead connections.
     connectionMonitor: { enabled: false },
     connectionManager: {
       maxConnections,
-      // High enough that `Doorkeeper` aborts slow handshakes before libp2p refuses new ones.
+      // Set this limit so high that `Doorkeeper` aborts slow handshakes before libp2p refuses new ones.
       maxIncomingPendingConnections: 16 * limits.maxPending,
       inboundConnectionThreshold: limits.maxInboundPerSecond,
       maxParallelDials: 16,

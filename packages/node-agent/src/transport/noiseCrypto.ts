@@ -1,5 +1,5 @@
-// The primitives of Noise, all from node:crypto. The library's own derive keys in JavaScript, and pass every key through
-// OpenSSL's DER decoder, which takes longer than the key exchange itself.
+// Implements the primitives of Noise with node:crypto. The Noise library's defaults derive keys in JavaScript, and pass
+// every key through OpenSSL's DER decoder, which takes longer than the key exchange itself.
 import {
   createCipheriv,
   createDecipheriv,
@@ -18,7 +18,7 @@ const authTagLength = 16;
 const keyBytes = 32;
 const curve = { kty: 'OKP', crv: 'X25519' };
 
-/** Importing a private key derives its public key, so each is imported only once. */
+/** Caches the `KeyObject` of each private key, because creating one derives the public key again. */
 const imported = new WeakMap<object, KeyObject>();
 
 function privateKeyOf(secret: { subarray(): Uint8Array }): KeyObject {
@@ -71,7 +71,7 @@ export const noiseCrypto: ICryptoInterface = {
     const plaintext = decipher.update(body);
     // This call throws if the message is not authentic.
     decipher.final();
-    // Decoders copy with `slice`, which a Buffer would not do.
+    // Return a plain Uint8Array, because decoders expect `slice` to copy, and that of a Buffer does not.
     return new Uint8Array(plaintext.buffer, plaintext.byteOffset, plaintext.length);
   },
 };

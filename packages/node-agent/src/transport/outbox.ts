@@ -15,15 +15,15 @@ export interface Outbox {
   /** The peer's reason if it rejects this node; undefined once the stream has ended without one. */
   readonly refusal: Promise<string | undefined>;
   /**
-   * Sends what waits, ends the stream, and waits until the peer has read it all and ended it too. Gives up
-   * when the signal says so.
+   * Sends the queued frames, ends the stream, and waits until the peer has read them and ended its side. Stops waiting
+   * when the signal aborts.
    */
   close(signal: AbortSignal): Promise<void>;
 }
 
 /** The size limit, in bytes, of the reason that a peer sends when it rejects this node. */
 const maxWords = 2048;
-/** The bound for urgent frames, as a multiple of that for others. */
+/** Urgent frames may fill the send queue to this multiple of its usual size limit. */
 const urgentRoom = 1.25;
 
 /** Creates the send queue of a stream, which holds at most `maxQueuedBytes`. */

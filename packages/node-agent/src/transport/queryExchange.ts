@@ -1,4 +1,4 @@
-// One bounded question to a member, and one bounded reply. No ownership is decided by either.
+// Answers queries between members, each with one size-limited question and reply. Queries never decide ownership.
 
 import { lpStream, RateLimiter } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';

@@ -34,7 +34,7 @@ class Unmet {
     return spent !== undefined && spent.consumedPoints >= bound.points ? spent.msBeforeNext : 0;
   }
 
-  /** Makes an attempt, and counts it unless it is answered. */
+  /** Dials the target. The attempt counts toward the rate limit unless the target answers. */
   async attempt(target: Target, dial: () => Promise<Dialled>): Promise<void> {
     if (target.isReal) return void (await dial());
     const kind = kindOf(target);
@@ -44,14 +44,14 @@ class Unmet {
 }
 
 /**
- * First attempts and retries have separate limits, so that retries to stopped members cannot delay the first dial to
- * others.
+ * Returns which rate limit applies to a dial. First attempts and retries have separate limits, so that retries to
+ * stopped members cannot delay the first dial to others.
  */
 function kindOf({ failures }: Target): string {
   return failures === 0 ? 'first' : 'again';
 }
 
-/** How long an on-demand target is dialled after the last message for it. */
+/** How long this node tries to open an on-demand connection after the last message for the member. */
 const calledMs = 10_000;
 
 /**
@@ -76,7 +76,7 @@ class Called {
     return this.#called.get(member)?.target;
   }
 
-  /** The targets that have not expired, or are being dialled. Drops the others. */
+  /** Returns the on-demand dials that have not expired, or are in progress. Drops the others. */
   targets(): readonly Target[] {
     const nowMs = performance.now();
     for (const [member, { target, untilMs }] of this.#called) {
@@ -103,8 +103,8 @@ const lasting: ReadonlySet<DialFault> = new Set([
 ]);
 
 /**
- * The pause before jitter, after so many `failures` in a row. `cutOffFrom` counts the members to stay connected with
- * while none of them is, and is 0 otherwise.
+ * Returns the pause before the next dial, without jitter, after `failures` consecutive failures. If no member is
+ * connected, `cutOffFrom` is the number of members that this node should stay connected to. Otherwise it is 0.
  */
 function pauseAfterMs(fault: DialFault, failures: number, cutOffFrom: number): number {
   if (lasting.has(fault)) return redialMs;
@@ -186,7 +186,7 @@ export class Redialer {
     this.#called.end(member);
   }
 
-  /** The peer is gone: try again soon. */
+  /** Records that the member has disconnected, and schedules a new dial. */
   disconnected(member: MemberId): void {
     const pauseMs = againPauseMs * (1 + this.#options.random()) + this.#turnMs(member);
     for (const target of this.#targetsOf(member)) target.dueMs = performance.now() + pauseMs;
@@ -220,7 +220,7 @@ export class Redialer {
     return this.#members.has(member);
   }
 
-  /** True if the member is a target, and no dial to it has failed since it was last connected. */
+  /** True if this node is trying to connect to the member, and no dial has failed since their last connection. */
   isConnecting(member: MemberId): boolean {
     const target = this.#members.get(member) ?? this.#called.of(member);
     return this.#running && target?.failures === 0;
@@ -249,7 +249,10 @@ export class Redialer {
     return [...known, ...this.#members.values(), ...this.#called.targets()];
   }
 
-  /** The bootstrap targets, except those of departed members and, while a member is connected, the fallbacks. */
+  /**
+   * Returns the configured addresses to dial and, while no member is connected, the addresses from a token. Omits those
+   * of departed members.
+   */
   #places(): readonly Target[] {
     const hasPeer = this.#hasPeer();
     return [...this.#bootstrap.values()].filter(
@@ -279,7 +282,7 @@ export class Redialer {
     return this.#options.self < member ? 0 : secondPauseMs;
   }
 
-  /** Starts what is due, and sets the timer for what is next. */
+  /** Starts the dials that are due, and sets the timer for the next one. */
   #plan(): void {
     clearTimeout(this.#timer);
     if (!this.#running) return;

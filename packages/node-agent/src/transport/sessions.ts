@@ -36,7 +36,7 @@ const maxReopens = 4;
 const partingMs = 1000;
 /** How long queued messages may delay a stop. */
 const lastWordsMs = 500;
-/** Streams a peer may have open each way: one, and one that replaces it. */
+/** The limit on a peer's streams in each direction. It is two, so that a new stream can replace an old one. */
 const maxStreams = 2;
 
 /**
@@ -78,8 +78,8 @@ interface SessionOptions {
 export const whyDropped = {
   absent: 'it is not connected',
   slow: 'it reads too slowly',
-  // Other members' data in registers and the replicated set can make a message too long. Throwing would let them crash
-  // this agent.
+  // Drop an oversized message instead of throwing. Other members' data in registers and the replicated set can make a
+  // message too long, so throwing would let them crash this agent.
   long: 'the message is too large',
   unspoken: 'its version of the protocol has no such message',
 } as const;

@@ -8,10 +8,10 @@ import { encode } from 'cborg';
 
 const [plain, deflated] = [0, 1];
 
-/** Shorter messages are not worth compressing. Bytes. */
+/** The size in bytes below which a message is not worth compressing. */
 const leastBytes = 384;
 
-/** The frame of a longer message is not kept for reuse. */
+/** The size limit of a message whose compressed frame is cached for reuse. */
 const maxCachedBytes = 16 * 1024;
 
 /**
@@ -26,7 +26,7 @@ const pace = { windowBits: 13, memLevel: 5, level: 4 } as const;
 /** What zlib returns with `info: true`, which its types do not cover. */
 interface ZlibResult {
   readonly buffer: Uint8Array;
-  /** `bytesWritten` is how much of the input it read. */
+  /** `bytesWritten` is the number of input bytes that zlib consumed. */
   readonly engine: { readonly bytesWritten: number; _outBuffer: unknown };
 }
 
@@ -50,7 +50,7 @@ export class Squeezer {
     this.#dictionary = commonWords(network);
   }
 
-  /** The frame of a message. */
+  /** Returns the frame for a message, which is compressed if that is worthwhile. */
   squeeze(bytes: Uint8Array): Uint8Array {
     if (bytes.length < leastBytes) return framed(plain, bytes);
     if (this.#latest?.bytes.equals(bytes)) return this.#latest.frame;

@@ -1,6 +1,7 @@
 /**
- * TCP with a short timeout for the connection itself. The handshake after it takes several round trips and needs a long one, which
- * would otherwise be spent on every address that drops packets. The stage also shows whether a firewall can be the cause.
+ * Gives the TCP connection a short timeout of its own. The handshake that follows needs a long timeout, which would
+ * otherwise be spent on every address that drops packets. Knowing which of the two timed out also shows whether a
+ * firewall can be the cause.
  */
 import type { DialTransportOptions, Upgrader } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';

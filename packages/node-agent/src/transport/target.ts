@@ -22,7 +22,7 @@ export interface Target {
   readonly isFallback: boolean;
 }
 
-/** True while an attempt is made. */
+/** True while a dial to the target is in progress. */
 export function isUnderway(target: Target): boolean {
   return target.underway !== undefined;
 }

@@ -110,8 +110,8 @@ interface TransportHandlers {
   /** Answers a member's `askToLook`. */
   onAskedToLook?(): Promise<Uint8Array | undefined>;
   /**
-   * Takes an update in, and says whether it may be passed on to others. Must be quick. `from` is the neighbour, not the
-   * author.
+   * Processes a gossiped update, and says whether to forward it. The handler must be quick. `from` is the peer that
+   * forwarded the update, which need not be its writer.
    */
   checkGossip(from: MemberId, update: Uint8Array): Verdict;
 }
@@ -134,7 +134,7 @@ export interface Limits {
   readonly idleMs: number;
 }
 
-/** How to make a transport. */
+/** The options of `createTransport`. */
 export interface TransportOptions {
   readonly key: AgentKey;
   /**
@@ -168,7 +168,7 @@ export interface TransportOptions {
   readonly log?: Log;
 }
 
-/** Counts since the start. */
+/** The transport's traffic counters since it started. */
 export interface TransportStats {
   readonly sent: number;
   readonly received: number;
@@ -186,7 +186,9 @@ export interface TransportStats {
 export interface Transport {
   /** Listens and begins to dial. Codes: `address-in-use`, `address-denied`, `address-unknown`, `listen-failed`. */
   start(): Promise<Result<void>>;
-  /** Sends what waits, within half a second, and closes everything; resolves when the ports are free. */
+  /**
+   * Sends the queued messages for up to half a second, and closes all connections. Resolves when the ports are free.
+   */
   stop(): Promise<void>;
   /**
    * Queues a message for a connected peer. An unconnected member is dialled; the message waits for that if `placesOf`
@@ -201,7 +203,10 @@ export interface Transport {
   tellKeys(told: Uint8Array, to?: MemberId): void;
   /** Sends a connected member an order to leave, or the notice of its revocation. False if it could not be delivered. */
   orderLeave(to: MemberId, order: Uint8Array): Promise<boolean>;
-  /** Asks a connected member for its encoded status. Undefined if it does not reply within a second. */
+  /**
+   * Asks a connected member for its encoded status. Resolves to undefined if the member does not reply within a second
+   * plus two round trips.
+   */
   ask(member: MemberId): Promise<Uint8Array | undefined>;
   /** Like `ask`, for a member's mode of `routes`. */
   askRoutes(member: MemberId): Promise<Uint8Array | undefined>;
@@ -211,7 +216,7 @@ export interface Transport {
   askToLook(member: MemberId): Promise<Uint8Array | undefined>;
   /** Asks a member about its addresses, and dials it if necessary. */
   query(member: MemberId, question: Uint8Array): Promise<Uint8Array | 'unreachable' | 'too-old'>;
-  /** Dials these addresses now and until they are connected; the outcome of the first attempt. */
+  /** Dials these addresses now, and retries until they are connected. Resolves to the outcome of the first attempt. */
   dial(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>>;
   /**
    * Sets the members to stay connected to, with their addresses. Members in `gone` have departed permanently and are

@@ -115,7 +115,7 @@ export class Visits {
     while (!isOpen() || this.#ending.has(member)) {
       const places = placesOf?.(member) ?? [];
       if (places.length === 0 && !redialer.keeps(member)) return;
-      // Repeat the call, because the redialer drops a target that has waited long for a slot.
+      // Request the dial in each round, because the redialer drops a target that has waited long for a free slot.
       redialer.call(member, addressesOf(member, places));
       const afterFailureMs = places.length > 0 ? retriesMs : 0;
       const limitMs = redialer.isConnecting(member) ? reachMs : afterFailureMs;

@@ -64,7 +64,7 @@ export function wentUnanswered(stream: object): boolean {
 
 /** Creates the multiplexer for libp2p's `streamMuxers` option. */
 export function watchedMuxer(everyMs: number = askEveryMs): () => StreamMuxerFactory {
-  // yamux's own keep-alive sends pings, but does nothing when they go unanswered.
+  // Turn off yamux's own keep-alive, which sends pings but does nothing when they go unanswered.
   const create = yamux({ enableKeepAlive: false });
   return () => {
     const factory = create();

@@ -14,7 +14,7 @@ export function difference(before: Snapshot, after: Snapshot): Omit<Change, 'atM
   const set: Partial<Record<keyof Snapshot, Rows<unknown>>> = {};
   const gone: Partial<Record<keyof Snapshot, readonly string[]>> = {};
   for (const table of tables) {
-    // Tables are immutable, so the same object has the same rows.
+    // Skip a table that is the same object in both snapshots. Tables are immutable, so its rows are unchanged.
     if (before[table] === after[table]) continue;
     const [was, is]: readonly Rows<unknown>[] = [before[table], after[table]];
     const rows = Object.entries(is ?? {}).filter(([key, row]) => !isSame(was?.[key], row));

@@ -12,7 +12,7 @@ const maxMissed = 2;
 
 type Reader = (told: UseTold) => void;
 
-/** What is known of one member. */
+/** The polling state of one member, with its last report. */
 interface Known {
   readonly askedMs: number;
   readonly missed: number;

@@ -50,7 +50,7 @@ export class Recorder {
 
   /** Returns the history so far, and passes each later change to `reader` until `end` is called. */
   follow(reader: (change: Change) => void): { readonly past: Past; readonly end: () => void } {
-    // Sampling is slow without readers, so the last sample may be stale.
+    // Take a sample for the first reader. Sampling is infrequent without readers, so the last sample may be old.
     if (this.#readers.size === 0) this.#look();
     this.#readers.add(reader);
     this.#plan();

@@ -27,7 +27,7 @@ const shown: ReadonlySet<string> = new Set([
   'listMembers',
 ]);
 
-/** What a live map needs beside its agent. */
+/** The options of the live map's server. */
 export interface UiOptions {
   /** The `host:port` to listen on. */
   readonly endpoint: string;

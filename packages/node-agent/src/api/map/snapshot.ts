@@ -14,7 +14,7 @@ import type {
 /** Rows by their keys. */
 export type Rows<Row> = Readonly<Record<string, Row>>;
 
-/** Everything that is known of one moment. */
+/** The state of the cluster at one moment, as the live map shows it. */
 export interface Snapshot {
   /** The pools, by name. */
   readonly pools: Rows<Pick<PoolMap, 'prefix' | 'blockLength'>>;
@@ -76,7 +76,7 @@ export function keyOf(pool: string, prefix: string): string {
   return `${pool} ${prefix}`;
 }
 
-/** Pool and prefix of a key. */
+/** Splits a key from `keyOf` into its pool and prefix. */
 export function placeOf(key: string): { readonly pool: string; readonly prefix: string } {
   const [pool = '', prefix = ''] = key.split(' ');
   return { pool, prefix };

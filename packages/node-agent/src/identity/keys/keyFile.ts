@@ -59,7 +59,7 @@ export function writeKey(path: string, key: AgentKey): Result<void> {
  */
 export function sealKey(path: string, key: AgentKey, passphrase: string): Result<void> {
   const next = `${path}.new`;
-  // An interrupted attempt may have left this file.
+  // Remove any temporary file that an interrupted attempt left.
   rmSync(next, { force: true });
   const written = writeNew(next, seal(keyToBytes(key), passphrase));
   if (!written.ok) return written;
@@ -109,7 +109,10 @@ function load(path: string, use: Use, passphrase?: string): Result<AgentKey, Ref
   }
 }
 
-/** The key of an authority from the content of its file, or from the base64 of that. `source` names it in messages. */
+/**
+ * Parses an authority's key from the content of its file, which may be encoded as base64. `source` says in error
+ * messages where the content came from.
+ */
 export function parseAuthorityKey(
   bytes: Buffer,
   source: string,
@@ -186,7 +189,7 @@ const mark = Buffer.from('hedgerow-sealed-key/1\n');
 const lengths = { salt: 16, nonce: 12, tag: 16 } as const;
 const headLength = mark.length + lengths.salt + lengths.nonce + lengths.tag;
 
-/** Each guess of the passphrase costs about 64 MB and 0.1 to 0.2 seconds. */
+/** The parameters of scrypt. They make each guess of the passphrase cost about 64 MB and 0.1 to 0.2 seconds. */
 const scrypt = { N: 2 ** 16, r: 8, p: 1, maxmem: 2 ** 27 };
 
 /** True if the bytes are a key that is encrypted with a passphrase. */

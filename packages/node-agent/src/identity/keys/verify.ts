@@ -41,7 +41,7 @@ function publicKeyOf(member: MemberId): KeyObject | undefined {
   try {
     const id = peerIdFromString(member);
     if (id.type !== 'Ed25519' || id.toString() !== member) return undefined;
-    // OpenSSL imports a JWK several times faster than DER.
+    // Pass the key as a JWK, which OpenSSL imports several times faster than DER.
     const x = Buffer.from(id.publicKey.raw).toString('base64url');
     return createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' });
   } catch {

@@ -1,4 +1,4 @@
-/** Makes a token on a member. */
+/** Issues join tokens: signs their invitations, and encodes them as text. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId, NetworkId, Signer } from '@hedgerow/core/crypto';
 import type { TokenWish } from '../../contract/tokens.ts';

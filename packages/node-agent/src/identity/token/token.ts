@@ -23,14 +23,14 @@ export interface JoinToken {
   readonly bearer?: Uint8Array;
 }
 
-/** A token that was read, with what it allows. */
+/** A decoded token, with the terms of its invitation. */
 export interface ReadToken extends JoinToken {
   readonly invitation: Invitation;
 }
 
 /**
- * Fits a multiaddr with a DNS name and a member id. A joining node must accept every address that a member may
- * advertise.
+ * The length limit of an address in a token. It fits a multiaddr with a DNS name and a member id, because a joining
+ * node must accept every address that a member may advertise.
  */
 const maxAddressChars = 400;
 
@@ -64,7 +64,8 @@ export function encodeToken({ psk, dial, signed, bearer }: JoinToken): string {
  */
 export function findToken(text: string): string {
   const starts = [...text.matchAll(/(?<![\w-])hedgerow\d+-(h[A-Z])?/g)];
-  // After its prefix, a token begins with "h" and a capital letter, unlike a host name such as hedgerow2-a.
+  // Prefer a match whose prefix is followed by "h" and a capital letter. Every token begins that way, unlike a host
+  // name such as hedgerow2-a.
   const start = starts.findLast(([, body]) => body !== undefined) ?? starts.at(-1);
   return start === undefined ? text.trim() : joinPieces(text.slice(start.index));
 }

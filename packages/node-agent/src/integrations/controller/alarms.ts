@@ -23,7 +23,7 @@ export function createAlarmPoll(
     const add = (name: string, alarms: readonly NodeAlarm[] | undefined): void => {
       if (alarms !== undefined) found.set(name, [...(found.get(name) ?? []), ...alarms]);
     };
-    // A name that an admitted member has is taken: after a rejoin, the Node belongs to the new member of that name.
+    // Skip a former member whose name a current member has. After a rejoin, the Node belongs to the new member.
     const taken = new Set([self, ...all.filter(isAdmitted).map(({ name }) => name)]);
     const peers = all.filter((peer) => isAdmitted(peer) || !taken.has(peer.name));
     // Raise the alarm for each revoked node here. Members reject its connections, so it cannot report that itself.

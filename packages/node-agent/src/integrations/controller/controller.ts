@@ -47,7 +47,7 @@ export interface ControllerOptions {
 const againMs = 300_000;
 /** The duration of the Lease, in poll intervals. After that, another replica takes over. */
 const looksHeld = 3;
-/** Every call has a deadline, so a loop that makes no progress for this long is stuck. */
+/** The controller counts as stuck after this long without progress. Each of its calls has a shorter deadline. */
 const stuckMs = 300_000;
 /** The minimum time between writes of one series of Events, in poll intervals. */
 const looksQuiet = 4;
@@ -181,7 +181,7 @@ async function look(run: Run, passedMs: number): Promise<Result<Status | undefin
   }
   // This node leaves last, because a leaving agent gives no more orders. Another replica then takes over.
   const left = decided.leavesHere ? await callAgent(runDir, 'POST /v1/leave') : ok(undefined);
-  // A refusal is not a failed poll, because that would stop the timers of deleted Nodes and the reports of alarms.
+  // Only log a refused leave. Failing the poll would stop the timers of deleted Nodes and the reports of alarms.
   run.sayRefusedLeave(left.ok ? [] : [`this node cannot leave: ${left.error.message}`]);
   return status;
 }

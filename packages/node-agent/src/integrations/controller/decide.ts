@@ -40,7 +40,7 @@ export function decide(memory: Memory, look: Look): Decision {
   const isLeaving = (name: string): boolean => nodes.get(name)?.isLeaving === true;
   return {
     ...verdict,
-    // `apart` members have no standing connection to this node; sending the order opens one.
+    // Include members that are `apart`, because sending the order opens an on-demand connection to them.
     leave: peers.filter(({ name, connected, apart }) => (connected || apart) && isLeaving(name)),
     leavesHere: !shared.has(status.name) && isLeaving(status.name),
   };

@@ -9,7 +9,7 @@ import { printable } from '../../support/text.ts';
 import type { KubernetesClient, Nodes } from '../kubernetes/index.ts';
 import type { AlarmsByNode } from './alarms.ts';
 
-/** Nodes have no namespace, and the API accepts their Events only in `default`. */
+/** The API path for Events about Nodes. Nodes have no namespace, so the API accepts their Events only in `default`. */
 const eventsPath = '/api/v1/namespaces/default/events';
 /** The label that marks an Event whose alarm is still raised. Its value is the controller's namespace. */
 const raisedLabel = 'hedgerow.dev/raised-by';

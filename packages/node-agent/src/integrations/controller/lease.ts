@@ -65,7 +65,7 @@ export function openLease(
     async hold(memory) {
       const { metadata = { name }, spec = {}, ...rest } = seen;
       const annotations = { ...metadata.annotations, [memoryKey]: JSON.stringify(memory) };
-      // The API wants microseconds.
+      // Pad the time to microseconds, as the Kubernetes API requires.
       const now = new Date().toISOString().replace('Z', '000Z');
       const isNew = spec.holderIdentity !== holder;
       const written = await client.ask('PUT', path, {

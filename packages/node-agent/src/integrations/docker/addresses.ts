@@ -39,7 +39,7 @@ export const networkName = 'docker';
 const macOption = 'com.docker.network.endpoint.macaddress';
 const nameOption = 'com.docker.network.endpoint.name';
 
-/** An address as Docker wants it. */
+/** The response to Docker's `RequestAddress`, or a refusal. */
 type Answer = Result<{ readonly Address: string; readonly Data: object }>;
 
 /** Allocates an address for a container, reserves a gateway or auxiliary address, or returns the pool's gateway. */
@@ -165,7 +165,7 @@ function attachmentOf({ network }: PoolId, mac: string): Exclude<Wish['attachmen
 /** True for a refusal that may clear without any change to the container. */
 function isTemporary({ allocator }: DriverState, code: string): boolean {
   if (['not-started', 'silent', 'no-space', 'io'].includes(code)) return true;
-  // A starting node has not yet published all its pools and blocks.
+  // These two codes are temporary while the node starts, because some of its pools and blocks are not open yet.
   return ['not-here', 'unknown-pool'].includes(code) && supplyOf(allocator.runDir) !== 'all';
 }
 
@@ -216,9 +216,9 @@ export function releaseAddress({ allocator, kept }: DriverState, said: Said): Re
 const generatedMac = '02:42:';
 
 /**
- * The name under which a sticky pool keeps a container's address. It survives the removal of the container and of its network. `name` is
- * the container's, which Docker 29 and later send; otherwise '', and only a MAC address that the user chose identifies the container.
- * Undefined where nothing does. /
+ * Returns the name under which a sticky pool keeps a container's address, even after the container and its network are
+ * removed. `name` is the container's name, which only Docker 29 and later send. If it is '', only a MAC address that
+ * the user chose identifies the container. Returns undefined if there is neither.
  */
 function stickyNameOf(id: PoolId, name: string, mac: string): string | undefined {
   if (name !== '') return withoutTaskId(name);

@@ -13,9 +13,9 @@ import { addressOf, type Kept } from './kept.ts';
 export interface Comparison {
   /** Allocations that no endpoint had in two consecutive polls. */
   readonly left: readonly Held[];
-  /** Entries of `Kept` whose address no network named in two consecutive polls. */
+  /** The reserved gateways and auxiliary addresses that no Docker network listed in two consecutive polls. */
   readonly unnamed: readonly string[];
-  /** What was missing in this poll, to pass to the next. */
+  /** The allocations and reservations that Docker did not list in this poll. The caller passes them to the next. */
   readonly missing: ReadonlySet<string>;
 }
 

@@ -121,7 +121,7 @@ function networkOf({ IPAM, Containers }: Network): DockerNetwork {
     .map(({ Subnet = '', IPRange, Gateway, AuxiliaryAddresses }) => {
       const subnet = maskedPrefix(Subnet);
       const space = IPRange ? maskedPrefix(IPRange) : subnet;
-      // A gateway that the user did not name may be missing here. Docker then took the first usable address.
+      // Docker may omit a gateway that the user did not name. Assume the first usable address, which Docker takes then.
       const first = space.value === subnet.value ? space.value + 1n : space.value;
       const implied = formatAddress({ family: space.family, value: first });
       addTo(reserved, [Gateway || implied, ...Object.values(AuxiliaryAddresses ?? {})]);
@@ -162,7 +162,7 @@ function addTo(addresses: Set<string>, texts: readonly (string | undefined)[]): 
   }
 }
 
-/** What decides whether the driver starts a container. */
+/** The properties of a Docker container by which the driver decides whether to start it. */
 export interface Container {
   readonly id: string;
   readonly name: string;

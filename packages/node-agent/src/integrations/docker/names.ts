@@ -1,4 +1,7 @@
-/** Tells the agent the names of Docker's containers. Each pass lists all of them, so a missed event leaves nothing behind. */
+/**
+ * Tells the agent the names of Docker's containers. Each update lists all containers, so a missed event leaves no
+ * outdated name behind.
+ */
 import { existsSync, rmSync } from 'node:fs';
 import { type ClientRequest, request } from 'node:http';
 import { dirname } from 'node:path';
@@ -31,9 +34,9 @@ interface Inspected {
   readonly NetworkSettings?: { readonly Networks?: Readonly<Record<string, Endpoint>> | null };
 }
 
-/** Events within this time share one pass. */
+/** The driver collects Docker's events for this long, and then lists the containers once. */
 const batchMs = 200;
-/** The driver waits this long after a pass has failed. */
+/** The driver waits this long before it retries a failed listing of the containers. */
 const retryMs = 2000;
 /** In case it missed an event, the driver lists the containers this often. */
 const refreshMs = 600_000;
@@ -44,7 +47,10 @@ const filters = {
 };
 const eventsPath = `/events?filters=${encodeURIComponent(JSON.stringify(filters))}`;
 
-/** Keeps the file of names current. While names are off, it only waits for the agent to turn them on. */
+/**
+ * Keeps the file with the DNS names of Docker's containers current. While the agent's option `dns` is off, the follower
+ * only waits for that to change.
+ */
 export class NameFollower {
   readonly #options: Options;
   readonly #watch: TreeWatch;
@@ -60,7 +66,7 @@ export class NameFollower {
     this.#watch = new TreeWatch(dirname(dockerNamesPath(options.runDir)), 1, () => this.#wake());
   }
 
-  /** Resolves after the signal has aborted. */
+  /** Updates the file of container names after each change, until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     signal.addEventListener('abort', () => this.#wake());
     while (!signal.aborted) {
@@ -75,7 +81,7 @@ export class NameFollower {
     this.#unsubscribe();
   }
 
-  /** Schedules a pass, because Docker has shown that it runs and that its containers change. */
+  /** Schedules a new listing of the containers. Call it when Docker shows that it runs and its containers change. */
   changed(): void {
     if (this.#isDue) return;
     this.#isDue = true;
@@ -87,7 +93,8 @@ export class NameFollower {
     const path = dockerNamesPath(runDir);
     const wasDue = this.#isDue;
     this.#isDue = false;
-    // A watch on the run directory itself would wake the driver at each heartbeat of the agent.
+    // Create the subdirectory, so that the driver can watch it. A watch on the run directory itself would wake the
+    // driver each time that the agent rewrites agent.json.
     if (existsSync(agentPath(runDir))) ensureDirectory(dirname(path));
     this.#watch.renew();
     if (!existsSync(dnsProbePath(runDir))) {
@@ -107,7 +114,7 @@ export class NameFollower {
     return events.on('close', () => {
       if (this.#events !== events) return;
       this.#events = undefined;
-      // An immediate call would make systemd start a Docker that the user has just stopped.
+      // Delay the next listing. An immediate call would make systemd start a Docker that the user has just stopped.
       this.#isDue = false;
       this.#listAfter(events.socket?.bytesRead ? this.#options.lookMs : retryMs);
     });
@@ -135,7 +142,10 @@ export class NameFollower {
   }
 }
 
-/** Calls `onChange` once the subscription stands, and after each event. The request is destroyed when the stream ends. */
+/**
+ * Subscribes to Docker's events. Calls `onChange` once the stream is open, and after each event. The request is
+ * destroyed when the stream ends.
+ */
 function subscribe(socketPath: string, onChange: () => void): ClientRequest {
   const call = request({ socketPath, path: eventsPath, agent: false }, (response) => {
     response.on('data', onChange).on('close', () => call.destroy());
@@ -151,7 +161,7 @@ async function listNames(engine: string, signal: AbortSignal): Promise<DockerNam
   for (const { Id } of listed) {
     const found = (await get(engine, `/containers/${Id}/json`, signal)) as Inspected | undefined;
     if (found === undefined) continue;
-    // The default host name is the beginning of the container's id.
+    // Use the host name only if it is not Docker's default, which is the beginning of the container's id.
     const hostname = found.Config?.Hostname ?? '';
     const own = [
       found.Name.slice(1),

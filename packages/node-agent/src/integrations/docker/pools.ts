@@ -101,7 +101,7 @@ function rangeIn(
   if (text === '') return ok({});
   const range = parseMasked(text);
   if (!range.ok) return range;
-  // Docker's own allocator reads a range that is larger than the subnet as the whole subnet.
+  // Ignore a range that covers the whole subnet, as Docker's own allocator does.
   if (covers(range.value, subnet)) return ok({});
   if (covers(subnet, range.value)) return ok({ range: range.value });
   const where = `pool ${name}, which is ${formatPrefix(subnet)}`;

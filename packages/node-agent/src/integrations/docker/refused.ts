@@ -14,7 +14,10 @@ import {
   startContainer,
 } from './engine.ts';
 
-/** Ends each temporary refusal. Docker stores it with the container, so later versions must still recognize this text. */
+/**
+ * The driver appends this text to each temporary refusal. Docker stores the refusal with the container, so later
+ * versions must still recognize the text.
+ */
 export const retryNote = 'Hedgerow retries containers that have a restart policy';
 
 /** Docker's errors for a call that did not reach this driver. */

@@ -45,7 +45,7 @@ export const bodies = {
 export interface FakeEngine {
   /** The addresses of the network's endpoints, with prefix lengths. */
   addresses: readonly string[];
-  /** What the network names by `--aux-address`. */
+  /** The addresses that the network reserves with `--aux-address`. */
   auxiliary: readonly string[];
   /** How many requests for the network the fake API has received. */
   readonly looks: number;

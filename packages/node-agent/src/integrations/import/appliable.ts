@@ -5,7 +5,7 @@ import { jsonText, separateObjects } from './documents.ts';
 import { isFields } from './goJson.ts';
 import { parseYaml } from './kubectlYaml.ts';
 
-/** The API server refuses an object in which these fields of `metadata` are out of date. */
+/** The fields of `metadata` that the API server sets. It refuses an object in which they are out of date. */
 const serverFields = ['resourceVersion', 'uid', 'creationTimestamp', 'generation', 'managedFields'];
 
 /**

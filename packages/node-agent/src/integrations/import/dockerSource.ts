@@ -75,7 +75,10 @@ async function readKnown(site: Site, engine: string): Promise<Result<Known>> {
   });
 }
 
-/** The part of a plan that names this network, its ranges, and the other networks in them. */
+/**
+ * Returns the fields of an import plan that give this Docker network's name and ranges, and list the other networks
+ * that allocate in those ranges.
+ */
 function inRanges(
   site: Site,
   name: string,

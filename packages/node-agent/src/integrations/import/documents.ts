@@ -1,4 +1,4 @@
-/** Files of JSON or YAML as runtimes and kubectl have them: one object, a list, or several YAML documents. */
+/** Reads the JSON and YAML files of runtimes and kubectl, which hold one object, a list, or several YAML documents. */
 import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { ok, type Result, refuse } from '@hedgerow/core';

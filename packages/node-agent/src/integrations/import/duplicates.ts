@@ -88,8 +88,9 @@ export async function withDuplicatesElsewhere(site: Site, plan: Plan): Promise<P
 }
 
 /**
- * What one member's report says about an address that is in use here. Members report only counts, so a duplicate is certain only if
- * every address of the block is allocated. `usable` proves nothing: it omits fenced and excluded addresses, which `used` includes.
+ * Returns a warning if another member's report suggests that an address in use here is also in use there. Members
+ * report only counts, so a duplicate is certain only if every address of the block is allocated. `usable` proves
+ * nothing: it omits fenced and excluded addresses, which `used` includes.
  */
 export function rivalry(
   { address, pool }: Pick<Step, 'address' | 'pool'>,

@@ -1,4 +1,4 @@
-/** What an import asks of the agent: the pools, their migrations, and the steps that change the fence. */
+/** The calls of an import to the agent. They read the pools and their migrations, and change the fence. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatPrefix, overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { type RunPlace, runPlace } from '@hedgerow/core/claims';

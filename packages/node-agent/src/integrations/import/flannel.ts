@@ -44,7 +44,7 @@ const environment = z.object({
 /** A flannel network as the plugin that flannel delegates to sees it. */
 export interface Delegated {
   readonly file: NetworkFile;
-  /** The range of all nodes; empty without flannel's subnet file. */
+  /** The subnets that flannel divides among all nodes. Empty if flannel's subnet file is missing. */
   readonly clusterSubnets: readonly Prefix[];
   readonly notes: readonly string[];
 }

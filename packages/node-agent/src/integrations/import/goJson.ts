@@ -48,7 +48,7 @@ export function respell(fields: Fields, names: readonly string[]): Result<Fields
   return ok(Object.fromEntries(found));
 }
 
-/** An object with exactly these keys, in any letter case. */
+/** Returns a schema for an object that accepts only these keys, in any letter case. */
 export function goObject<Shape extends z.ZodRawShape>(
   shape: Shape,
 ): z.ZodType<z.output<z.ZodObject<Shape>>> {
@@ -114,7 +114,7 @@ export function textAs<T>(read: (text: string) => T | undefined, what: string): 
   });
 }
 
-/** A key that may be absent or an empty string. */
+/** Makes a schema optional, and treats an empty string as an absent value. */
 export function unlessEmpty<T>(schema: z.ZodType<T>): z.ZodOptional<z.ZodType<T | undefined>> {
   return z.preprocess((value) => (value === '' ? undefined : value), schema.optional()).optional();
 }

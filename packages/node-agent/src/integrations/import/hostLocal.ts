@@ -214,7 +214,10 @@ function rangeOf(written: Written, given: readonly Prefix[]): Result<Range> {
   return ok({ subnet, first, last, gateway, excluded: [single(gateway)] });
 }
 
-/** Calico replaces `usePodCidr` and `usePodCidrIPv6` with the subnet of the Node object. */
+/**
+ * Parses a `subnet` of host-local. Calico's placeholders `usePodCidr` and `usePodCidrIPv6` stand for the subnet of the
+ * Kubernetes Node, which must be among `given`.
+ */
 function subnetOf(text: string, given: readonly Prefix[]): Result<Prefix> {
   if (/^usePodCidr(IPv6)?$/i.test(text)) {
     const family = /6$/.test(text) ? 6 : 4;

@@ -120,7 +120,7 @@ function allocationsIn(
         `the allocation ${JSON.stringify(offset)} is not an offset in the IPPool of ${formatAddress(spec.range.address)}`,
       );
     if (!subnets.some((subnet) => contains(subnet, address))) continue;
-    // whereabouts before 0.7 records no interface; Multus names the first one net1.
+    // Default to net1, Multus' first additional interface, because whereabouts before 0.7 records no interface.
     held.push({
       address: formatAddress(address),
       network,

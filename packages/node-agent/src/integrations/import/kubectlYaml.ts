@@ -51,7 +51,10 @@ function indented(document: string): string {
   return text;
 }
 
-/** The offset of the first line at which the lexer gives up a scalar or collection, and the column at which that began. */
+/**
+ * Finds the first line at which the YAML lexer ends a quoted scalar or flow collection too early. Returns the line's
+ * offset, and the column at which the scalar or collection began.
+ */
 function firstCut(text: string): { line: number; column: number } | undefined {
   const lineOf = (at: number): number => text.lastIndexOf('\n', at) + 1;
   let [at, opened, isPlain] = [0, 0, false];

@@ -25,7 +25,10 @@ export interface Machine {
   readonly cache: RuntimeCache;
 }
 
-/** The sandboxes that may use a lease. None if its container has ended or runs on another machine. */
+/**
+ * Returns the sandboxes that may use a lease. The list is empty if the lease's container has ended, or runs on another
+ * machine.
+ */
 export type Locate = (
   lease: Foreign,
 ) => Required<Pick<Step, 'sandboxes'>> & Pick<Step, 'isUncertain'>;

@@ -16,7 +16,7 @@ export interface NetworkFile {
   readonly name: string;
   /** `namespace/name` of a NetworkAttachmentDefinition, otherwise `name`. */
   readonly label: string;
-  /** '' if the file names none. */
+  /** The network's CNI version, or '' if the file names none. */
   readonly cniVersion: string;
   /** True for a NetworkAttachmentDefinition: runtimes read it from the cluster, not from this file. */
   readonly isObject: boolean;
@@ -27,7 +27,7 @@ export interface NetworkFile {
   rewritten(main: Fields, cniVersion: string): string;
 }
 
-/** A network configuration, and how it is put back into its file. */
+/** A network configuration, with the Kubernetes object that contains it, if any. */
 interface Config {
   readonly value: unknown;
   /** The name of a network whose configuration has none. */
@@ -192,7 +192,7 @@ function mainIn(path: string, plugins: readonly unknown[], type: string): Result
     if (!main.ok) return main;
     const ipam = respell(isFields(main.value['ipam']) ? main.value['ipam'] : {}, ['type']);
     if (!ipam.ok) return badFile(path, `ipam ${ipam.error.message}`);
-    // flannel calls host-local unless its file names another plugin.
+    // Default to host-local for flannel, which calls that plugin unless its file names another.
     const implied = main.value['type'] === 'flannel' ? { type: 'host-local' } : {};
     const whole: Fields = { ...implied, ...ipam.value };
     if (whole['type']) found.push({ at, main: main.value, ipam: whole });

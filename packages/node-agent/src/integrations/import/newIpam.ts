@@ -1,4 +1,7 @@
-/** The `ipam` that replaces another plugin's: the same addresses, prefix lengths, gateways, routes and DNS. */
+/**
+ * Builds the `ipam` section that replaces that of the old allocator. It keeps the network's addresses, prefix lengths,
+ * gateways, routes and DNS settings.
+ */
 import { must, ok, type Result } from '@hedgerow/core';
 import {
   type Address,
@@ -33,11 +36,11 @@ export interface NewNetwork {
   readonly gateways: readonly string[];
   /** Why the file must not be written. */
   readonly objections: readonly string[];
-  /** What differs from the old network, including the notes of `OldNetwork`. */
+  /** Notes for the operator on how the new network differs from the old one. They include those of `OldNetwork`. */
   readonly notes: readonly string[];
 }
 
-/** A range in the pool that covers it. */
+/** A range of the old allocator, with the pool that contains it. */
 interface Placed extends Range {
   readonly pool: OpenPoolInfo;
 }
@@ -208,7 +211,10 @@ function widenedNote({ subnet, pool }: Placed): string {
   return `new containers get addresses and the gateway of the whole pool ${pool.name} (${pool.prefix}), not only of ${formatPrefix(subnet)}: routes between nodes must follow Hedgerow's blocks`;
 }
 
-/** The first pool of each set, and the pools that follow when it is full. */
+/**
+ * Builds `ipam.pools` and `ipam.fallbackPools`. Each group of ranges in `sets` supplies one address: its first pool
+ * goes into `pools`, and its other pools become the fallbacks.
+ */
 function poolKeys(sets: readonly (readonly Placed[])[]): Fields {
   const names = sets.map((set) => [...new Set(set.map(({ pool }) => pool.name))]);
   const chains = names.filter((each) => each.length > 1).map(([first, ...rest]) => [first, rest]);
@@ -218,7 +224,10 @@ function poolKeys(sets: readonly (readonly Placed[])[]): Fields {
   };
 }
 
-/** The shortest way to give each range its prefix length and gateway: nothing, `gateway`, or `subnets`. */
+/**
+ * Returns the fewest keys of `ipam` that give each range its prefix length and gateway: no key, `gateway`, or
+ * `subnets`.
+ */
 function subnetKeys(
   ranges: readonly Placed[],
   narrowed: readonly Placed[],
@@ -243,7 +252,7 @@ function subnetKeys(
   return { subnets: [...bySubnet].map(([subnet, gateway]) => withoutEmpty({ subnet, gateway })) };
 }
 
-/** What hedgerow-ipam never allocates in a subnet. */
+/** Returns the reserved addresses of a subnet, which hedgerow-ipam never allocates. */
 function reservedIn({ subnet, gateway }: Range): readonly Prefix[] {
   const broadcast = subnet.family === 4 ? lastAddress(subnet) : undefined;
   return [subnet, broadcast, gateway].flatMap((each) => (each ? [single(each)] : []));

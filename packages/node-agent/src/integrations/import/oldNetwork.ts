@@ -12,7 +12,7 @@ import { type PoolNaming, whereaboutsSettings } from './whereabouts.ts';
 /** The allocators whose files import reads. */
 export type Source = 'host-local' | 'whereabouts';
 
-/** What the operator adds to the file of a network. */
+/** The options of `hedgerow import` that supply information which the network's file lacks. */
 export interface ReadOptions {
   /** `--subnet`: this node's subnets, for a file that takes them from elsewhere. */
   readonly subnets?: readonly string[] | undefined;
@@ -32,7 +32,7 @@ export interface OldNetwork extends Settings {
   readonly subnets: readonly Prefix[];
   /** Exactly the addresses that the old allocator can allocate with this file. */
   readonly space: readonly Prefix[];
-  /** The range of all nodes; empty if the source does not say. */
+  /** The subnets that the old network divides among all nodes. Empty if its configuration does not name them. */
   readonly clusterSubnets: readonly Prefix[];
   /** How whereabouts names this network's IPPools. Absent for host-local. */
   readonly naming?: PoolNaming;
@@ -75,7 +75,10 @@ export function readOldNetwork(
   return ok({ ...read.value, source, isDone, subnets, space });
 }
 
-/** What host-local or whereabouts can allocate in a network. Undefined if import would refuse it. */
+/**
+ * Returns the prefixes from which host-local or whereabouts can allocate in a network. Returns undefined if an import
+ * would refuse the network.
+ */
 export function spaceOfNetwork(network: ListedNetwork): readonly Prefix[] | undefined {
   const [local, shared] = [network.read('host-local'), network.read('whereabouts')];
   const read = local.ok
@@ -86,7 +89,7 @@ export function spaceOfNetwork(network: ListedNetwork): readonly Prefix[] | unde
   return read.ok ? read.value.sets.flat().flatMap(spaceOf) : undefined;
 }
 
-/** What the old allocator has allocated in a network. Code: `input`. */
+/** Reads the addresses that the old allocator has allocated in a network. Code: `input`. */
 export function readLeases(old: OldNetwork, { ippools }: ReadOptions = {}): Result<Leases> {
   const { file, subnets, naming } = old;
   if (naming === undefined) return readHostLocal(file);

@@ -1,6 +1,7 @@
 /**
- * Finds other networks whose old allocator allocates in the fenced range. A node counts as imported only when none is left, so the
- * migration cannot end before that. The state directory remembers which networks this node has imported.
+ * Finds other networks whose old allocator allocates in the fenced range. A node's import is finished only when no such
+ * network is left, so the migration cannot end before that. The state directory remembers which networks this node has
+ * imported.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -33,7 +34,7 @@ export interface Sign {
   readonly isPast?: boolean;
 }
 
-/** What the state directory has about one network. */
+/** The record of one network's import, as the state directory stores it. */
 type Imported = Pick<Plan, 'ranges'> & {
   readonly names: readonly string[];
   readonly isDone: boolean;
@@ -133,7 +134,10 @@ function inFolder(
   );
 }
 
-/** Networks of host-local and whereabouts in the runtime's directory and beside `own`. A file of the same name is a copy of `own`. */
+/**
+ * Finds other networks of host-local and whereabouts in /etc/cni/net.d and in the folder of `own`, the file being
+ * imported. A network with the same name as `own` counts as a copy, and is skipped.
+ */
 export function signsInFiles(own?: OldNetwork['file']): readonly Sign[] {
   const folders = new Set(['/etc/cni/net.d', ...(own ? [dirname(resolve(own.path))] : [])]);
   return [...folders].flatMap((folder) =>
@@ -158,14 +162,20 @@ export function signsInFiles(own?: OldNetwork['file']): readonly Sign[] {
   );
 }
 
-/** The subnets that a configuration names, for one that import would refuse. Undefined unless it has some, and all are CIDRs. */
+/**
+ * Extracts the subnets from a configuration that an import would refuse. Returns undefined if there are none, or if one
+ * is not a CIDR.
+ */
 function subnetsIn(config: string): readonly Prefix[] | undefined {
   const texts = [...config.matchAll(/"(?:subnet|range)\\?"\s*:\s*\\?"(?:[^"-]*-)?([^"\\]*)/gi)];
   const subnets = texts.flatMap(([, text = '']) => cidrIn(text)?.prefix ?? []);
   return subnets.length > 0 && subnets.length === texts.length ? subnets : undefined;
 }
 
-/** Networks whose old allocator has containers: by the runtime's cache, the IPPools, and host-local's other directories. */
+/**
+ * Finds other networks in which an old allocator has containers. The evidence comes from the runtime's cache,
+ * whereabouts' IPPools, and host-local's other lease directories.
+ */
 export function signsInUse(
   old: OldNetwork,
   leases: Leases,

@@ -10,7 +10,7 @@ import { type ClusterState, heldHere, stageIn } from './fence.ts';
 import type { Locate } from './machine.ts';
 import type { Foreign, Plan, Step } from './types.ts';
 
-/** What is known of this machine and the old network. */
+/** The information about this machine and the old network from which an import is planned. */
 export interface Facts {
   readonly allocator: Pick<Allocator, 'holder' | 'probe'>;
   readonly cluster: ClusterState;
@@ -33,7 +33,10 @@ export interface Facts {
    * Without a message, such an address is held instead.
    */
   readonly whyUnlisted?: string;
-  /** The addresses of different nodes share blocks, so blocks are requested only for pods with a sticky address. */
+  /**
+   * True if the addresses of different nodes share blocks. The import then requests blocks only for pods with a sticky
+   * address.
+   */
   readonly isInterleaved?: boolean;
   /** The gateways that new containers get. */
   readonly gateways?: readonly string[];

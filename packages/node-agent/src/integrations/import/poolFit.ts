@@ -39,7 +39,7 @@ function common(spans: readonly Span[], others: readonly Span[]): readonly Span[
   return withoutSpans(spans, withoutSpans(spans, others));
 }
 
-/** Disjoint prefixes as the fewest spans. */
+/** Merges disjoint prefixes into as few contiguous address ranges as possible. */
 function joined(prefixes: readonly Prefix[]): readonly Span[] {
   const spans: Span[] = [];
   for (const span of prefixes.map(spanOf).sort((a, b) => Number(a.first - b.first))) {
@@ -56,11 +56,11 @@ export function allowedIn(pool: PoolReport, space: readonly Prefix[]): readonly 
   return withoutSpans(common(space.map(spanOf), listed), spansIn(pool.exclude));
 }
 
-/** What a network needs of a pool. */
+/** The requirements that a pool must meet to replace a network's old allocator. */
 export interface Demand {
-  /** What the old allocator allocates in the pool. */
+  /** The prefixes of the pool from which the old allocator allocates. */
   readonly space: readonly Prefix[];
-  /** Containers can start although the pool allocates them nothing automatically: they request an address. */
+  /** True if containers can request an address, and so can start even if the pool allocates none automatically. */
   readonly mayRequest: boolean;
   /** The network has another pool to fall back on. */
   readonly hasFallback: boolean;
@@ -118,10 +118,10 @@ function blockNote(pool: PoolReport, spans: readonly Span[], nodes: number): rea
   ];
 }
 
-/** The old network in one subnet that no pool contains. */
+/** The properties of the pool to suggest for an old subnet that no pool contains. */
 export interface Wanted {
   readonly subnet: Prefix;
-  /** What the pool may allocate. Missing: the whole subnet. */
+  /** The prefixes from which the suggested pool may allocate. Default: the whole subnet. */
   readonly space?: readonly Prefix[];
   readonly gateway: Address | 'none' | undefined;
   /** False where the link or another program carries the traffic between nodes. */

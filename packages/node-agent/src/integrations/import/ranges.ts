@@ -1,4 +1,4 @@
-/** What import knows of the old allocator's configuration, whichever allocator that is. */
+/** Describes the configuration and the leases of an old allocator, in a form that is the same for all allocators. */
 import { type Address, type Prefix, subtract } from '@hedgerow/core/address';
 import { prefixesOf } from '@hedgerow/core/internal/pool';
 import type { Fields, HostPrefix } from './goJson.ts';
@@ -15,13 +15,13 @@ export interface Range {
   readonly excluded: readonly Prefix[];
 }
 
-/** The effect of an old `ipam` section. */
+/** The settings that result from the old allocator's `ipam` section. */
 export interface Settings {
   /** The ranges, grouped into sets. A container gets one address from each set. */
   readonly sets: readonly (readonly Range[])[];
   readonly routes: readonly Fields[];
   readonly dns: Fields;
-  /** Addresses that every container gets in addition. */
+  /** Fixed addresses that every container gets in addition to its allocated ones. */
   readonly statics: readonly {
     readonly address: HostPrefix;
     readonly gateway?: Address | undefined;
@@ -39,7 +39,7 @@ export interface Leases {
   readonly held: readonly Foreign[];
   /** whereabouts: the names of this network's IPPools. */
   readonly ipPools?: readonly string[];
-  /** whereabouts: what overlapping IPPools of other networks list. `network` is the name of the IPPool. */
+  /** With whereabouts, the allocations in overlapping IPPools of other networks. `network` is the IPPool's name. */
   readonly ofOthers?: readonly Foreign[];
   /** False if the lease directory, or the IPPool of a range, was not there to be read. */
   readonly isFound: boolean;

@@ -14,8 +14,8 @@ const patienceMs = 60_000;
 const lookAgainMs = 100;
 
 /**
- * Resolves when every ADD that began before the end of the next second has ended. `ignoring`: the name of an IPAM plugin whose
- * calls do not matter. Code: `busy`.
+ * Waits one second, and then until every ADD that has begun by then has ended. It skips the calls of the IPAM plugin
+ * named `ignoring`. Code: `busy`.
  */
 export async function untilAddsEnd(ignoring?: string): Promise<Result<void>> {
   const startMs = performance.now();

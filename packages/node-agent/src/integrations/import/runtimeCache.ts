@@ -82,7 +82,7 @@ function entryOf(folder: string, file: string): CacheEntry {
     file,
     network: networkName,
     container: containerId,
-    // libcni before 1.2 has the namespace only in the result.
+    // Fall back on the CNI result, the only place where libcni before 1.2 records the namespace.
     netns: netns || (result.interfaces.find(({ sandbox }) => sandbox !== '')?.sandbox ?? ''),
     config: Buffer.from(config, 'base64').toString(),
     pod: namespace && pod ? `${namespace}/${pod}` : pod,
@@ -106,7 +106,7 @@ export function isOfOldAllocator({ config }: CacheEntry): boolean {
   return config === '' || oldAllocator.test(config);
 }
 
-/** What the old allocator answered to the ADDs of a network. */
+/** Lists the addresses that the old allocator allocated in a network, according to the runtime's cache. */
 export function cachedLeases({ entries }: RuntimeCache, network: string): readonly Foreign[] {
   return entries
     .filter((entry) => entry.network === network && isOfOldAllocator(entry))

@@ -154,7 +154,10 @@ function finalStep(step: Step, isNew: boolean): Step {
   return { ...step, state: 'hold', reason };
 }
 
-/** Holds what is in use without an allocation, and releases what was held for Docker containers that have ended. */
+/**
+ * Holds the addresses that are in use without an allocation, and releases the held addresses of Docker containers that
+ * have ended.
+ */
 async function holdAll(
   site: Site,
   steps: readonly Step[],

@@ -1,4 +1,4 @@
-/** What another allocator allocated on this machine, and what an import does about it. */
+/** The types of an import: the addresses that another allocator allocated on this machine, and the plan for them. */
 import type { Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
 import type { Allocator } from '../../allocator/index.ts';
@@ -65,7 +65,7 @@ export interface Plan {
   readonly isSwitched: boolean;
   /** What the operator must do, before a second run, to stop the old allocator. Missing where writing `file` stops it. */
   readonly manualStep?: string;
-  /** What this network is called: first the name that identifies it, then those in the runtime's cache and the IPPools. */
+  /** The network's names. The first identifies it, and the others appear in the runtime's cache and the IPPools. */
   readonly names?: readonly string[];
   /** Other networks of an old allocator in the fenced range. This node's import is unfinished while there are any. */
   readonly otherNetworks?: readonly string[];
@@ -73,7 +73,7 @@ export interface Plan {
   readonly duplicates?: readonly string[];
 }
 
-/** The node that imports. */
+/** The node on which an import runs, with the operations that the import needs there. */
 export interface Site {
   readonly runDir: string;
   readonly stateDir: string;

@@ -97,7 +97,10 @@ export async function undoNetwork(
   return restored.ok ? way : restored;
 }
 
-/** Releases what an import of this Docker network adopted. Its range stays fenced. Codes: `unknown`, `io`, those of the migration steps. */
+/**
+ * Releases the allocations that an import of this Docker network created. The network's range stays fenced. Codes:
+ * `unknown`, `io`, and those of the migration steps.
+ */
 export async function undoDocker(
   site: Site,
   name: string,

@@ -19,7 +19,7 @@ const defaultTiming = {
   totalMs: 30_000,
   /** The timeout for all attempts of one call. It is long because a newly started node has no route to the API yet. */
   patienceMs: 60_000,
-  /** The server ends a watch after this time, and the next watch shows that it is still there. */
+  /** The server ends each watch after this time. Starting the next watch shows that the server is still reachable. */
   watchMs: 60_000,
   /** The pause after the first failure. */
   backoffMs: 1_000,
@@ -53,7 +53,7 @@ export interface KubernetesClient {
   watch<T>(path: string, read: (event: T) => void, onOpen: () => void): Promise<Result<void>>;
 }
 
-/** Changes to the defaults. */
+/** The options of the Kubernetes client, each of which has a default. */
 interface ClientOptions {
   /** Ends all requests and pauses. */
   readonly signal?: AbortSignal;

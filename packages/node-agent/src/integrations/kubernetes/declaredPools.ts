@@ -121,8 +121,8 @@ function prefixProblem(now: Existing, pool: Pool): string | undefined {
   const { name, prefix } = now;
   if (pool.prefix === prefix) return undefined;
   if (isWider(pool, now)) {
-    // A pool grows a moment before it gets its new properties. Only `disabled` or a range prevents allocation
-    // meanwhile.
+    // A pool grows a moment before it gets its new properties. So accept new restrictions together with growth only if
+    // `disabled` or a range already prevents allocation in the added space.
     const isHeld = now.disabled === true || now.range !== undefined;
     const excludesNew = pool.exclude?.some((each) => !covers(prefixOf(prefix), prefixOf(each)));
     if (isHeld || !(excludesNew || pool.range || pool.static)) return undefined;

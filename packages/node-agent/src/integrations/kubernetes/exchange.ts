@@ -46,7 +46,7 @@ export function exchange(
 ): Promise<Result<Reply>> {
   // Load the module on demand, because importing TLS would slow the start of every command.
   const { request } = process.getBuiltinModule('node:https');
-  // The only patches are server-side applies, and JSON is YAML.
+  // Send every PATCH as a server-side apply. Its JSON body needs no conversion, because JSON is valid YAML.
   const type = method === 'PATCH' ? 'application/apply-patch+yaml' : 'application/json';
   const headers = { authorization: `Bearer ${token}`, 'content-type': type };
   return new Promise((resolve) => {

@@ -1,4 +1,4 @@
-/** What the pods of a Kubernetes cluster show: their addresses, and where agents run. */
+/** Reads from the Kubernetes API which addresses pods have, and on which nodes agents run. */
 import { ok, type Result } from '@hedgerow/core';
 import type { Address } from '@hedgerow/core/address';
 import { validAddresses } from '../../support/addresses.ts';
@@ -26,7 +26,7 @@ interface PodList {
 /** One address of a pod. */
 export interface PodAddress {
   readonly address: Address;
-  /** `namespace/name`. */
+  /** The pod's `namespace/name`. */
   readonly holder: string;
 }
 
@@ -53,7 +53,10 @@ export async function readPodAddresses(
   return ok(found);
 }
 
-/** The nodes whose agent pod is past its init containers, which it passes only as a member. Codes: those of `KubernetesClient.ask`. */
+/**
+ * Lists the nodes whose agent pod is running. These nodes are members, because the pod's init containers finish only on
+ * a member. Codes: those of `KubernetesClient.ask`.
+ */
 export async function readAgentNodes(client: KubernetesClient): Promise<Result<readonly string[]>> {
   const selector = encodeURIComponent('app.kubernetes.io/name=hedgerow');
   const list = await client.ask<PodList>('GET', `/api/v1/pods?labelSelector=${selector}`);

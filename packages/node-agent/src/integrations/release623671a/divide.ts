@@ -54,7 +54,7 @@ export function divide(given: readonly NodeExport[], gone: readonly string[]): R
   return ok({ cluster, network, pools, founders, unclaimed });
 }
 
-/** Refuses what does not fit into a genesis, whose founders, prefixes and bytes are bounded. Code: `too-large`. */
+/** Refuses a cluster that exceeds the limits of a genesis on founders, prefixes or bytes. Code: `too-large`. */
 export function checkFounding(
   { cluster, pools }: Pick<Division, 'cluster' | 'pools'>,
   founders: readonly Founder[],

@@ -10,7 +10,7 @@ import { type NodeExport, prefixesIn } from './nodeExport.ts';
 import { type Places, withOldNode } from './oldNode.ts';
 import { convertRunDirectory } from './oldRunDirectory.ts';
 
-/** An export, and how many addresses are live on its node. */
+/** The content of a 0.1.0 node's export file, and the number of live addresses on that node. */
 export interface ExportPlan {
   readonly exported: NodeExport;
   readonly addresses: number;

@@ -34,7 +34,7 @@ import { type NodeExport, prefixesIn } from './nodeExport.ts';
 import { type OldNode, type Places, withOldNode } from './oldNode.ts';
 import { convertRunDirectory } from './oldRunDirectory.ts';
 
-/** A node that is a member of the new cluster. */
+/** A node of release 0.1.0 that has become a member of the cluster that replaces its old one. */
 export interface Imported extends Born {
   readonly name: string;
   readonly blocks: number;
@@ -149,7 +149,7 @@ function fill(staging: string, { exported, bootId, place }: OldNode): Result<unk
     if (!stored.ok) return stored;
     const isNamed = exported.name !== '' && exported.name !== hostname();
     const named = store.putNotes(isNamed ? { [importedNameNote]: exported.name } : {});
-    // Notes the blocks of the run directory, so that the first start notices if it was removed meanwhile.
+    // Record the existing blocks in the block journal, so that the first start notices a wipe of the run directory.
     return named.ok ? readBlockNotes(store, bootId, nodeFiles, place) : named;
   } finally {
     store.close();
@@ -197,7 +197,8 @@ function otherCluster({ member }: NodeExport): Result<never> {
 function replaceDatabase(staging: string, { stateDir, database }: OldNode): Result<void> {
   const path = databasePath(stateDir);
   try {
-    // Leave WAL mode: the log is found by file name, and would be applied to the new database. The lock is kept.
+    // Leave WAL mode, but keep the lock. SQLite finds the write-ahead log by file name, and would apply the old log to
+    // the new database.
     database.exec('PRAGMA journal_mode = MEMORY');
     rmSync(keptPath(stateDir), { force: true });
     linkSync(path, keptPath(stateDir));

@@ -62,7 +62,7 @@ function readStored(database: DatabaseSync): NodeExport {
   const estate = readEstate(database, member);
   const updates = all('SELECT bytes FROM updates').map((row) => bytes.parse(row['bytes']));
   const { names, gone } = must(membersOf623671a(updates));
-  // The replicated set is stored lazily, so after a crash the registers may know members that it lacks.
+  // Also collect members from the registers. The replicated set is stored lazily, so it may lack some after a crash.
   const known = new Set([
     member,
     ...names.keys(),

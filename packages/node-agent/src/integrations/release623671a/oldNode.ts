@@ -34,7 +34,7 @@ export interface OldNode {
   readonly place: RunPlace;
   readonly database: DatabaseSync;
   readonly key: AgentKey;
-  /** True once no agent can start on its database. */
+  /** True once the export has marked the node's database, so that no agent can start on it. */
   readonly isExported: boolean;
   readonly exported: NodeExport;
   /** The number of allocated addresses. */

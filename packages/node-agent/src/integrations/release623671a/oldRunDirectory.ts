@@ -19,7 +19,7 @@ import { nodeFiles, rootProblem } from '../../rundir/index.ts';
 import type { NodeExport, Part } from './nodeExport.ts';
 import type { OldState } from './oldDatabase.ts';
 
-/** What lies in the run directory of this boot. */
+/** The blocks and addresses that release 0.1.0 left in the run directory of this boot. */
 export interface OldClaims {
   /** Blocks that are open, and draining ones with live addresses. */
   readonly blocks: readonly Part[];

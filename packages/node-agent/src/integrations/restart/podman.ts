@@ -19,7 +19,10 @@ export interface PodmanContainer {
     readonly Status: string;
     readonly StartedAt: string;
     readonly FinishedAt: string;
-    /** Podman 5.4 clears this at each boot, and sets it also for a container that does not run. */
+    /**
+     * True if the user stopped the container. Podman 5.4 clears the flag at each boot, and sets it even if the
+     * container was not running.
+     */
     readonly StoppedByUser?: boolean;
   };
   readonly HostConfig: { readonly RestartPolicy?: { readonly Name: string } };
@@ -53,8 +56,9 @@ export async function findWaiting(
 }
 
 /**
- * Returns what to record at shutdown: the runs of the containers that are running, or still waiting since the boot.
- * While the host stays up it returns `recorded` unchanged, because the user could still stop a container.
+ * Returns the list to store at shutdown. It identifies the last run of each container that is running, or has been
+ * waiting to start since the boot. Unless the host is shutting down, the result is `recorded`, because the user could
+ * still stop a container.
  */
 export async function runsToResume(
   exec: Exec,

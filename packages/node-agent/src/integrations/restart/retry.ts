@@ -49,7 +49,7 @@ export class Retry {
     if (supply !== this.#lastSupply) this.#pause = 1;
     this.#lastSupply = supply;
     this.#waited += 1;
-    // Try occasionally even without a supply, because a node that is not ready may still have blocks of some pools.
+    // Try occasionally even if the supply is `none`, because a node that is not ready may have blocks of some pools.
     if (this.#waited < (supply === 'none' ? longestPause : this.#pause)) return;
     this.#waited = 0;
     this.#isPending = false;

@@ -5,7 +5,10 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 
 const fileName = 'podman-running';
 
-/** Reads the record, which is empty if its file does not exist. Code: `install`. */
+/**
+ * Reads the list of container runs that the last shutdown interrupted. A missing file reads as an empty list. Code:
+ * `install`.
+ */
 export function readRecord(stateDir: string): Result<readonly string[]> {
   try {
     return ok(readFileSync(join(stateDir, fileName), 'utf8').split('\n'));
@@ -15,7 +18,7 @@ export function readRecord(stateDir: string): Result<readonly string[]> {
   }
 }
 
-/** Replaces the record atomically. Code: `install`. */
+/** Atomically replaces the list of container runs that the shutdown interrupts. Code: `install`. */
 export function writeRecord(stateDir: string, runs: readonly string[]): Result<undefined> {
   const path = join(stateDir, fileName);
   try {

@@ -32,7 +32,7 @@ interface Header {
 export function* formatCsv(rows: readonly Row[]): Steps<string> {
   let text = stringify([[...fields]]);
   for (const { name, address, pool } of rows) {
-    // In some locales, a spreadsheet would start a new cell at an unquoted semicolon.
+    // Also quote cells with a semicolon, because in some locales a spreadsheet would start a new cell there.
     text += stringify([[cellOf(name), address, cellOf(pool)]], { quoted_match: ';' });
     yield;
   }

@@ -11,7 +11,7 @@ export function decodeFile(data: string | Uint8Array, encoding?: string): Result
   const text = decoded.value.replace(/^\ufeff+/, '');
   if (text.startsWith('PK\x03\x04')) return badFile('it is a workbook or archive. Save it as CSV');
   if (text.trim() === '') return badFile('it is empty');
-  // Exports write U+FFFD as an escape, so a literal one stands for bytes that could not be decoded.
+  // Refuse a literal U+FFFD, which marks bytes that could not be decoded. Exports write that character as an escape.
   const damage = text.indexOf('\ufffd');
   if (damage < 0) return ok(text);
   const line = text.slice(0, damage).split(/\r\n?|\n/).length;
@@ -24,7 +24,7 @@ function decodeBytes(bytes: Uint8Array, encoding: string = 'utf-8'): Result<stri
   try {
     const decoder = new TextDecoder(encoding);
     if (isUtf8(bytes) || bytes.includes(0)) return ok(decodeInput(Buffer.from(bytes)));
-    // Without `stream`, some versions of Node decode windows-1252 as Latin-1.
+    // Decode with `stream`, because some versions of Node otherwise decode windows-1252 as Latin-1.
     return ok(decoder.decode(bytes, { stream: true }) + decoder.decode());
   } catch {
     return refuse(

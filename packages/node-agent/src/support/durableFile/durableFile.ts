@@ -21,6 +21,6 @@ export async function parseFile(
   await nextTurn();
   if (/^\s*[[{]/.test(text.value)) return inTurns(parseJson(text.value));
   const rows = await parseCsv(text.value);
-  // A JSON list with other text above it needs the JSON parser's message.
+  // If the file is not CSV but has a JSON list below other text, report the JSON parser's error instead.
   return !rows.ok && /^\[\s*({|$)/m.test(text.value) ? inTurns(parseJson(text.value)) : rows;
 }
