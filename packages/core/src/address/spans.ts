@@ -78,7 +78,7 @@ export function spansOverlap(a: Span, b: Span): boolean {
   return a.family === b.family && a.first <= b.last && b.first <= a.last;
 }
 
-/** What remains of `spans` without the addresses of `removed`, in the same order. */
+/** Returns `spans` in the same order, without the addresses of `removed`. */
 export function withoutSpans(spans: readonly Span[], removed: readonly Span[]): readonly Span[] {
   return removed.reduce(
     (left, cut) =>

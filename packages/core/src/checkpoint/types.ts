@@ -1,4 +1,4 @@
-/** What a checkpoint consists of, as plain data. */
+/** Defines the plain data types of a checkpoint. */
 
 import type { MemberId, NetworkId } from '../crypto/index.ts';
 import type { RecordId, SignedEntry } from '../entries/types.ts';

@@ -64,7 +64,7 @@ function signingBytes(network: NetworkId, choice: Choice, said: Said): Uint8Arra
   return encode(['hedgerow/checkpoint-vote/1', network, generation, round, id, said]);
 }
 
-/** What a voter signs. */
+/** Returns the bytes that a member signs to vote for a proposed checkpoint. */
 export function voteBytes(network: NetworkId, choice: Choice): Uint8Array {
   return signingBytes(network, choice, null);
 }
@@ -85,7 +85,7 @@ export function signSupport(signer: Signer, network: NetworkId, choice: Choice):
   return entryOf(signer, network, choice, 'support');
 }
 
-/** The signer's vote. */
+/** Signs a vote for a proposed checkpoint. */
 export function signVote(signer: Signer, network: NetworkId, choice: Choice): SignedRegister {
   return entryOf(signer, network, choice, null);
 }

@@ -20,6 +20,6 @@ export function appendOver(fs: AppendingFs, path: string, text: string): void {
       fs.closeSync(file);
     }
   } catch {
-    // A missing line must not fail the allocation.
+    // Ignore the error, because a missing log line must not fail the allocation.
   }
 }

@@ -62,7 +62,8 @@ export class Oracle {
       if (!this.halfDeleted.has(name)) this.live.set(name, result.value);
     } else {
       expect(result.error.code).not.toBe('io');
-      // `held` leaves the earlier addresses allocated, even if their ADD was killed just before it returned.
+      // The refusal `held` leaves the earlier addresses allocated, even if their ADD was killed just before it
+      // returned.
       if (result.error.code === 'held') expect(this.entriesOf(name)).not.toEqual([]);
       else expect(this.entriesOf(name)).toEqual([]);
     }

@@ -17,7 +17,7 @@ export interface FileOperation {
 export interface MemoryFilesOptions {
   /** Wall clock, milliseconds since the epoch. */
   readonly nowMs: () => number;
-  /** Called before each operation. What it throws goes to the caller, and nothing has happened. */
+  /** Called before each operation. If it throws, the caller gets the exception and the operation does not run. */
   readonly before?: (operation: FileOperation) => void;
   /** False: directories always have one link, as on overlayfs and btrfs. Default true. */
   readonly countsLinks?: boolean;

@@ -17,7 +17,7 @@ export type FileErrorCode =
 /** Outcome of a file operation: undefined is success. */
 export type FileError = FileErrorCode | undefined;
 
-/** What `lstat` tells. */
+/** The result of `lstat`. */
 export interface FileStat {
   readonly kind: 'directory' | 'symlink' | 'file' | 'other';
   /** Hard links. Of a directory on most file systems: subdirectories + 2; 1 where the file system does not count. */

@@ -69,7 +69,7 @@ const outboxEntry: z.ZodType<OutboxEntry> = z.strictObject({
 });
 const counters = z.record(member, counter);
 
-/** All that one member owns. */
+/** The schema of an estate. */
 export const estate: z.ZodType<Estate> = z.strictObject({
   member,
   holdings: z.array(holding),

@@ -15,7 +15,7 @@ interface Conditions<Entry> {
 interface Present {
   alarm(code: keyof AlarmArguments): boolean;
   waiting(code: keyof WaitingArguments): boolean;
-  /** True if each of these members has a `connection` entry. */
+  /** True if the node reports the waiting code `connection` for each of these members. */
   areUnreachable(members: unknown): boolean;
 }
 

@@ -1,4 +1,7 @@
-/** The remedy for a full pool. It imports nothing, so that the allocator and the Docker driver can use it without loading the catalogue. */
+/**
+ * The pool that a message reports as full. This module imports nothing, so that the allocator and the Docker driver can
+ * use it without loading the diagnostics catalogue.
+ */
 
 interface FullPool {
   readonly pool: string;

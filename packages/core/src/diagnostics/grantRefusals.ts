@@ -96,7 +96,7 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
     messages: {
       donor: () => 'the donor is not ready to write',
       'requester-removed': () => 'the requester was forgotten or has left',
-      // An agent that is too old for migrations shows this text in its status.
+      // "This node" means the requester: an agent that is too old for migrations shows this text in its own status.
       'fence-unconfirmed': () =>
         'the pool is being migrated, and this node has not confirmed the fence; if that lasts, upgrade its agent',
       rereading: () => 'the donor is reading its register again',

@@ -21,7 +21,10 @@ export const joinAnew: string = 'move its state directory away and run `hedgerow
 /** The command that removes members whose registers have lost their quorum. */
 export const forceForget: string = '`hedgerow forget NAME --unsafe --authority-key FILE`';
 
-/** Why a member that guardians can still reach is not forgotten. `waitMs`: three heartbeats, if the caller knows them. */
+/**
+ * Explains why a member that guardians can still reach is not forgotten. `waitMs` is the duration of three heartbeats,
+ * if the caller knows it.
+ */
 export function stillRunning(
   member: string,
   guardians: readonly string[],

@@ -34,7 +34,7 @@ export interface RecoveryStep extends Remedy {
   readonly risk?: string;
 }
 
-/** What the wording of a step depends on. */
+/** The facts about this node and its cluster that the wording of a recovery step depends on. */
 export interface RecoveryContext {
   /** A word that identifies the member on the command line, and is safe in a shell. */
   readonly nameOf: (member: string) => string;

@@ -66,10 +66,10 @@ function conditionRenderer<Codes>(catalogue: Catalogue<Codes, Wording>): Render<
   };
 }
 
-/** A fault that `doctor` found. */
+/** Renders a fault that `doctor` found. */
 export const finding: Render<FindingArguments, Condition> = conditionRenderer(findings);
 
-/** A warning, or advice. */
+/** Renders a warning or a piece of advice. */
 export const warning: Render<WarningArguments, Condition> = conditionRenderer(warnings);
 
 /** A warning with its remedy, as one string. */
@@ -77,13 +77,13 @@ export function warningText({ message, remedy }: Wording): string {
   return remedy === undefined ? message : `${message}. ${remedy}`;
 }
 
-/** An alarm. */
+/** Renders an alarm. */
 export const alarm: Render<
   AlarmArguments,
   { readonly member?: string; readonly records?: readonly string[] }
 > = renderer(alarms, ['member', 'records']);
 
-/** Something that the node waits for. */
+/** Renders the diagnostic of a waiting code. */
 export const waiting: Render<
   WaitingArguments,
   { readonly member?: string; readonly pool?: string }
@@ -104,7 +104,10 @@ export function refusal<
   return refuse(code, refusals[code].messages[cause](args));
 }
 
-/** Why a member is not forgotten, as the text that travels between nodes and ends in the refusal `refused`. */
+/**
+ * Explains why a member is not forgotten. Nodes send this text to each other, and the operator sees it in the refusal
+ * `refused`.
+ */
 export function notForgotten<Cause extends keyof RefusalArguments['refused']>(
   cause: Cause,
   args: RefusalArguments['refused'][Cause],

@@ -27,7 +27,7 @@ export interface GiveUpOrder extends Order {
   readonly heir: MemberId;
 }
 
-/** What verifying an order needs: who may currently give orders, and the signature check. */
+/** The means to verify an order to forget or leave: which keys may currently give orders, and the signature check. */
 export interface OrderTrust {
   readonly admissions: { mayOrder(member: MemberId): boolean };
   readonly verify: Verify;
@@ -91,7 +91,7 @@ export function isGiveUpOrdered(
   return verify(order.by, giveUpBytes(network, order), order.signature);
 }
 
-/** What verifying a force-forget order needs: the keys that may sign it, and the signature check. */
+/** The means to verify a force-forget order: the keys that may sign it, and the signature check. */
 export interface GiveUpTrust {
   readonly authorities: ReadonlySet<MemberId>;
   readonly verify: Verify;

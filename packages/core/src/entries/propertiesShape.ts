@@ -7,7 +7,7 @@ import { isFields, matches, type Problem } from './shapeFields.ts';
 /** A valid pool name. It must match the rule in `checkPools`. */
 export const poolShape: RegExp = /^[a-z0-9-]{1,63}$/;
 
-/** What is wrong with the pool and the properties that a body names. */
+/** Validates the pool name and the properties in an entry's body. Returns the problem, if any. */
 export function propertiesProblem(pool: unknown, properties: unknown): Problem {
   if (!matches(pool, poolShape)) return 'the pool is not the name of a pool';
   if (!isFields(properties)) return 'the properties are not a map';
@@ -23,7 +23,10 @@ export function propertiesProblem(pool: unknown, properties: unknown): Problem {
   return undefined;
 }
 
-/** What is wrong with the shape of a complete pool definition. `checkPool` checks whether its values are consistent. */
+/**
+ * Validates the shape of a complete pool definition, and returns the problem, if any. `checkPool` checks whether its
+ * values are consistent.
+ */
 export function wholePoolProblem(pool: unknown): Problem {
   if (!isFields(pool)) return 'the pool is not a map';
   const { name, prefix, blockLength, subnet, durable, ownsExcluded, ...properties } = pool;

@@ -41,7 +41,7 @@ export type Change =
     }
   /** Drops a prefix, even if it has open blocks, because an authority resolved a dispute in another member's favour. */
   | { readonly kind: 'yield'; readonly pool: string; readonly prefix: Cidr }
-  /** `to` accepted every grant up to `counter`. */
+  /** Records that the member `to` has accepted every grant up to `counter`. */
   | { readonly kind: 'acknowledged'; readonly to: MemberId; readonly counter: number }
   | Promising
   | DurableChange

@@ -41,7 +41,10 @@ export function coalesceBodies(estate: Estate, network: NetworkId): readonly Rec
 /** A prefix, and the holdings that fill it. */
 type Filled = readonly [Prefix, readonly Holding[]];
 
-/** The largest prefixes that the holdings of one pool fill. Both are in address order, so one pass suffices. */
+/**
+ * Yields the largest prefixes that the holdings of one pool fill, each with its holdings. Prefixes and holdings are
+ * both in address order, so one pass suffices.
+ */
 function* byAggregate(holdings: readonly Holding[]): Generator<Filled, void> {
   let end = 0;
   for (const prefix of mergedPrefixes(holdings)) {

@@ -89,8 +89,8 @@ export function weightOf({ holdings, durableSerial }: Estate): number {
 }
 
 /**
- * An estate of this weight stores no more names, so that `maxDurable` addresses still fit. Guardians apply this limit
- * too, so changing it or the weights needs a feature level.
+ * An estate of this size (see `weightOf`) stores no more durable names, so that `maxDurable` addresses still fit.
+ * Guardians apply this limit too, so changing it or the weights needs a feature level.
  */
 export const mostWeightWithNames = 2048;
 
@@ -161,7 +161,7 @@ function withEntries(
   return hasNames ? { ...bound, durableNames: names.join(' ') } : bound;
 }
 
-/** True if there are no durable addresses, or the operator named their number. */
+/** True if there are no durable addresses to release, or the operator has confirmed how many there are. */
 export function isReleaseConfirmed(count: number, confirmed: number | undefined): boolean {
   return count === 0 || count === confirmed;
 }

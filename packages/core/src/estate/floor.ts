@@ -14,7 +14,7 @@ import { ok, refuse } from '../result.ts';
 import type { Changed, Recovery } from './changes.ts';
 import type { Estate, Stamped } from './types.ts';
 
-/** What a register knows of the grants that it accepted. */
+/** The fields of an estate that record which grants it has accepted. */
 export type Accepted = Pick<Estate, 'in' | 'generations' | 'floor'>;
 
 /** Returns the `generation` field of a grant. It omits generation 0, because release 0.1.1 rejects the field. */

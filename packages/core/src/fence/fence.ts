@@ -26,7 +26,7 @@ export interface Fence {
   readonly generation: number;
   /** Any member may begin or widen this migration, not only an operator. */
   readonly isOpenToAll: boolean;
-  /** What the old allocator may allocate. Empty unless the state is `open`. */
+  /** The prefixes from which the old allocator may allocate. Empty unless the state is `open`. */
   readonly range: readonly Prefix[];
   /**
    * The part of `range` that an operator or this node has ordered fenced. It stays fenced even if the pool is in use.
@@ -65,7 +65,8 @@ export function fenceOf(
   { isOperator, hasDeparted }: Standings,
 ): Fence {
   const all = [...statements];
-  // A node believes its own statement, so revoking an operator undoes nothing that the node has confirmed.
+  // Trust the statements of operators and of this node itself. Revoking an operator then undoes nothing that this node
+  // has confirmed.
   const trusted = all.flatMap(([member, each]) =>
     member === self || isOperator(member) ? [each] : [],
   );
@@ -99,7 +100,7 @@ function hasHolders(statements: Statements, { holders }: Statement): boolean {
   return holders.every(([tag, sequence]) => (known.get(tag) ?? 0) >= sequence);
 }
 
-/** True where the member has stated that it obeys the fence as this node has it. */
+/** True if the member's latest fence statement confirms this fence, or its end. */
 export function hasConfirmed(fence: Fence, member: MemberId): boolean {
   const statement = fence.statements.get(member);
   if (statement?.generation !== fence.generation) return false;
@@ -117,7 +118,7 @@ export function mayReceive(fence: Fence | undefined, member: MemberId): boolean 
   return !isInForce(fence) || hasConfirmed(fence, member);
 }
 
-/** True where the operator has stated that it knows of the member's last return to its old allocator. */
+/** True if the operator has stated that it knows of the last time that the member went back to its old allocator. */
 export function knowsOfReturn(fence: Fence, operator: MemberId, member: MemberId): boolean {
   const { returnsSeen = [] } = fence.statements.get(operator) ?? {};
   const seen = returnsSeen.find(([tag]) => tag === tagOf(member))?.[1] ?? 0;

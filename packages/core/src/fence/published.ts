@@ -1,8 +1,8 @@
 /**
  * The fence as plugins get it: appended to `exclude` in `pool.json`, which every released plugin obeys.
  *
- * Guarantee: what is published covers the whole fence, also outside this node's blocks. An ADD reads the file before it
- * looks for blocks, so it may find a block that was opened after the file was written.
+ * Guarantee: the file covers the whole fence, also outside this node's blocks. An ADD reads the file before it looks
+ * for blocks, so it may find a block that was opened after the file was written.
  */
 import {
   covers,
@@ -24,12 +24,12 @@ export interface FencedPool extends Pool {
 }
 
 /**
- * The most fenced prefixes that are published exactly, because a plugin parses all of them at each ADD. Beyond that,
- * those outside this node's blocks are merged into larger ones.
+ * The most fenced prefixes that `pool.json` lists exactly, because a plugin parses all of them at each ADD. Beyond
+ * that, those outside this node's blocks are merged into larger ones.
  */
 const maxExact = 128;
 
-/** Room in the file for the keys that the fence adds, and for a longer cooldown. Bytes. */
+/** The bytes that stay free in `pool.json` for the keys that the fence adds, and for a longer cooldown. */
 const spareBytes = 64;
 
 /** The parts of these prefixes that lie in the pool. */
@@ -53,7 +53,7 @@ export function withFence(
   return { ...pool, exclude, fenced: told.length };
 }
 
-/** Prefixes that cover the pool's part of `prefixes`, and fit into the room that is left in its file. */
+/** Returns prefixes that cover the pool's part of `prefixes`, and fit into the room that is left in `pool.json`. */
 export function fitIntoFile(
   pool: Pool,
   prefixes: readonly Prefix[],

@@ -1,4 +1,4 @@
-/** What one member states about the migration of one pool. It travels in an envelope: see `entries/envelope.ts`. */
+/** Encodes and signs fence statements. Each travels in an envelope: see `entries/envelope.ts`. */
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { bitsOf, enclosingPrefix, type Family, type Prefix } from '../address/index.ts';
@@ -23,8 +23,8 @@ export interface Statement {
   /** Counts the migrations of the pool, from 1. */
   readonly generation: number;
   /**
-   * What the member fences on behalf of the old allocator. This is both how a member begins a migration and how it
-   * confirms one.
+   * The prefixes that the member fences for the old allocator. A member sets them both to begin a migration and to
+   * confirm one.
    */
   readonly range: readonly Prefix[];
   /** The part of `range` that stays fenced even if the pool is in use. Other members accept it only from an operator. */
@@ -77,7 +77,7 @@ export function tagOf(member: MemberId): string {
   return member.slice(-10);
 }
 
-/** True for an entry that carries a statement, valid or not. */
+/** True for an entry that carries a fence statement, valid or not. */
 export function isStatement(entry: SignedEntry): boolean {
   return entry.type === 'register' && entry.body.owner === carrier;
 }
@@ -160,7 +160,7 @@ export function fitsInEntry(statement: Statement): boolean {
   );
 }
 
-/** The signer's statement as an entry of the set. Check `fitsInEntry` first. */
+/** Signs a fence statement as an entry of the replicated set. Check `fitsInEntry` first. */
 export function signStatement(
   signer: Signer,
   network: NetworkId,

@@ -1,7 +1,4 @@
-/**
- * The next statement of a node: its confirmation of what others stated, and the steps of a migration that it takes
- * itself.
- */
+/** Computes a node's next fence statement, which confirms the statements of other members or takes a migration step. */
 import { mergePrefixes, type Prefix, prefixOf } from '../address/index.ts';
 import type { MemberId, Signer } from '../crypto/types.ts';
 import type { SignedRegister } from '../entries/types.ts';
@@ -51,7 +48,7 @@ export type FenceStep =
       readonly abandon?: boolean;
     };
 
-/** What a node knows when it writes a statement about one pool. */
+/** The facts from which a node computes its next fence statement for one pool. */
 export interface Position extends Standings {
   readonly self: MemberId;
   readonly pool: string;
@@ -69,7 +66,7 @@ export interface Position extends Standings {
   readonly recipients: readonly MemberId[];
 }
 
-/** Why a step is not taken. Messages name members by id. */
+/** Why a migration step is refused. Messages name members by id. */
 export type StepRefusal = Refusal<'not-operator' | 'not-migrating' | 'not-imported' | 'too-many'>;
 
 type Known = Position & { readonly fence: Fence };
@@ -102,7 +99,10 @@ export function awaited(position: Position, isUndo: boolean): readonly MemberId[
   return [...new Set([...silent, ...named.filter((tag) => !byTag.has(tag))])];
 }
 
-/** The statement by which this node confirms the fence as it is now. Undefined where its last statement still does. */
+/**
+ * Returns the statement by which this node confirms the current fence. Undefined if its last statement already confirms
+ * that fence.
+ */
 export function confirmation(position: Position): Statement | undefined {
   const known = withFence(position);
   if (!isConfirmationDue(known)) return undefined;
@@ -135,7 +135,10 @@ function isConfirmationDue({ fence, self, prefix, isOperator }: Known): boolean 
   return last.dropped.length < fence.dropped.length || returned(fence).some(isUnseen);
 }
 
-/** This node's statement after a step, or why it may not take it. Undefined where the step changes nothing. */
+/**
+ * Returns this node's fence statement after a migration step, or refuses the step. The statement is undefined if the
+ * step changes nothing.
+ */
 export function afterStep(
   position: Position,
   step: FenceStep,
@@ -180,7 +183,7 @@ function begin(
   return ok({ ...begun.value, stage: 'importing' });
 }
 
-/** The statement with `range` fenced too: in the open migration, or in the next one. */
+/** Adds `range` to the addresses that a statement fences. If the last migration has ended, this begins the next one. */
 function widen(
   { fence, self, pool, isOperator }: Known,
   base: Statement,

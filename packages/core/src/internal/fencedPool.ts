@@ -1,4 +1,4 @@
-/** What plugins and allocators need to know of fenced and restricted pools, without the protocol. */
+/** Exports the helpers for fenced and restricted pools, so that plugins and allocators need not load the protocol. */
 
 export { allocatesNothing } from '../claims/allocation/whyNoSpace.ts';
 export { withoutFence } from '../claims/layout/poolFile.ts';

@@ -162,7 +162,10 @@ export class Admissions {
     return isChanged;
   }
 
-  /** Invalidates the cached standing of the entry's member, or of all members if that one has admitted others. */
+  /**
+   * Clears the cached role and admission of the entry's member. If that member has admitted others, clears the whole
+   * cache.
+   */
   #judgeAgain({ body: { member }, writer }: OfMember): void {
     if (this.#writers.has(member)) this.#known.clear();
     else this.#known.delete(member);

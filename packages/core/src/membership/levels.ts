@@ -32,7 +32,7 @@ export const durableLevel = 3;
 /** The level that can read the names of durable addresses in a register, and transfers that carry such addresses. */
 export const inheritanceLevel = 4;
 
-/** The level that can take a checkpoint. */
+/** The feature level that an agent needs to use checkpoints. */
 export const checkpointLevel = 2;
 
 /** The level at which a guardian can read a partial reclaim. Its records are readable at level 0. */
@@ -89,7 +89,7 @@ function signingBytes(network: NetworkId, level: number): Uint8Array {
   return encode(['hedgerow/feature-level/1', network, level]);
 }
 
-/** The signer's level as an entry of the set. */
+/** Signs the announcement of the signer's feature level, as an entry of the replicated set. */
 export function signLevel(signer: Signer, network: NetworkId, level: number): SignedRegister {
   return signEnvelope(signer, { network, owner: carrier }, [level], signingBytes(network, level));
 }

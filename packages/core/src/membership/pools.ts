@@ -89,8 +89,8 @@ export class Pools {
   }
 
   /**
-   * What a current pool would be with these properties. This method is static, because a new instance method would
-   * change a released type.
+   * Returns an existing pool as it would be with these properties. This method is static, because a new instance method
+   * would change a released type.
    */
   static preview(pools: Pools, pool: Pool, properties: Properties): Pool {
     pools.#look();
@@ -112,7 +112,9 @@ export class Pools {
     return [created, ...changes.map((change) => withProperties(created, change))];
   }
 
-  /** What the pool of this request would be once it is carried out, or why it never will be. */
+  /**
+   * Returns the pool that a request to add or grow it would produce, or the reason why the request cannot take effect.
+   */
   static previewAddition(
     pools: Pools,
     request: Pick<AdditionBody, 'pool' | 'grows'>,
@@ -139,7 +141,10 @@ export class Pools {
     return 1 + Math.max(wish, ...said);
   }
 
-  /** The effective property values that this authority signed. Another must sign them again before it is removed. */
+  /**
+   * The effective property values that this authority signed. Another authority must sign them again before this one is
+   * removed.
+   */
   saidBy(writer: MemberId): readonly PropertiesBody[] {
     this.#look();
     return [...this.#born.values()].flatMap((pool) =>
@@ -244,15 +249,15 @@ function textOf(pools: PoolsByName): string {
   return JSON.stringify([...pools.values()]);
 }
 
-// What an addition does to the list of pools, and what a pool keeps when it grows.
+// The functions below add a pool to the list of pools, or grow one.
 //
 // Guarantee: containers that started before a pool grew keep a working subnet. The default gateway stays where it was,
 // and no address that an earlier subnet reserved is ever allocated: those containers would take it for their network or
 // broadcast address.
 
 /**
- * The pools after this addition: with one more, or with one that is wider. Refuses what would overlap, or does not fit
- * the pool as it is.
+ * Returns the pools after one was added or has grown. Refuses a request that would make pools overlap, or that does not
+ * match the pool that it grows.
  */
 export function afterAddition(
   pools: readonly Pool[],
@@ -282,8 +287,8 @@ function growthProblem({ prefix, subnet }: Pool, wider: Prefix): string | undefi
 }
 
 /**
- * The pool with what its earlier prefixes reserved, as `gateway` and `exclude`: plugins of every release obey these. With
- * `subnet=block` no container's subnet changes, so there is nothing to keep.
+ * Makes a grown pool keep the addresses that its earlier prefixes reserved. It sets `gateway` and `exclude`, which
+ * plugins of every release obey. With `subnet=block` no container's subnet changes, so there is nothing to keep.
  */
 export function withFormerSubnets(pool: Pool): Pool {
   const [first, ...later] = pool.grownFrom ?? [];

@@ -66,7 +66,10 @@ export class Rulings {
     return this.#signed().reduce((next, { body }) => Math.max(next, body.sequence + 1), 1);
   }
 
-  /** The resolutions that no other current authority has signed. One must sign them before this authority is removed. */
+  /**
+   * The dispute resolutions that `writer` has signed, and no other current authority. Another authority must sign them
+   * before `writer` is removed.
+   */
   saidBy(writer: MemberId): readonly RulingBody[] {
     const others = this.#authorities.current.filter((each) => each !== writer);
     return this.#signed()

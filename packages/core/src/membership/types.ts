@@ -3,7 +3,7 @@ import type { Cidr } from '../address/types.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { Pool } from '../pool/types.ts';
 
-/** What a founder owns from the start. */
+/** A founder, with the prefixes that it owns from the start. */
 export interface Founder {
   readonly member: MemberId;
   readonly prefixes: readonly { readonly pool: string; readonly prefix: Cidr }[];

@@ -14,7 +14,10 @@ export function needsCensus(replica: Replica): boolean {
   return !isMajority(replica.storage.table.voters, (voter) => !isLost(replica, voter));
 }
 
-/** True if the lost voters cannot have decided anything alone, or if an operator has accepted that risk. */
+/**
+ * True if a census may run: the lost voters were too few to decide an entry alone, or an operator has accepted that
+ * changes may be lost.
+ */
 export function isCensusPermitted(replica: Replica): boolean {
   const { voters } = replica.storage.table;
   if (!isMajorityLost(replica, voters)) return true;

@@ -6,7 +6,7 @@ export const maxNames: number = 65_536;
 export const maxRequests: number = 128;
 /** The most requests in one entry. With the longest names, such an entry still fits in one frame. */
 export const maxEntryRequests: number = 256;
-/** The number of voters that a large cluster has. */
+/** The number of voters in a cluster that has enough members. */
 export const maxVoters: number = 5;
 
 /** The sizes that the simulator reduces, so that short runs reach them. */
@@ -21,7 +21,7 @@ export interface Sizes {
 /** The sizes of a real node. */
 export const defaultSizes: Sizes = { names: maxNames, tailRows: 32_768, chunkRows: 512 };
 
-/** The interval of heartbeats and probes. */
+/** The interval of the leader's heartbeats, and of the `probe` messages that a leaderless or leaving replica sends. */
 export const heartbeatMs: number = 250;
 /** How long a replica waits for an answer before it repeats a request. */
 export const retryMs: number = 500;

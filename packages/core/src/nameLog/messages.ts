@@ -7,12 +7,12 @@ import type { NameCommand } from './types.ts';
 export interface Batch {
   readonly member: MemberId;
   readonly id: string;
-  /** An index at which the member saw that the batch had not been applied. */
+  /** An index of the history at which the sending member saw that this batch had not been applied yet. */
   readonly seen: number;
   readonly commands: readonly NameCommand[];
 }
 
-/** What every message says about its sender. */
+/** The state of its sender that every message of the name log carries. */
 export interface Header {
   readonly store: string;
   readonly term: number;

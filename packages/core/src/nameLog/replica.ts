@@ -126,7 +126,9 @@ export function leaderOf({ role, self, following, nowMs }: Replica): MemberId | 
   return following && nowMs - following.heardMs < silenceMs ? following.member : undefined;
 }
 
-/** What is known of a member that is reachable. A replica always reaches itself. */
+/**
+ * Returns the state that a member last reported, or undefined if it is unreachable. A replica always reaches itself.
+ */
 export function contact(replica: Replica, member: MemberId): Header | undefined {
   if (member === replica.self.member) return headerOf(replica);
   const peer = replica.peers.get(member);

@@ -1,4 +1,4 @@
-/** What the name log and the program that runs it exchange. */
+/** Defines the types that the name log exchanges with the program that runs it. */
 import type { AddressText, Cidr } from '../address/types.ts';
 import type { BookPool } from '../book/types.ts';
 import type { MemberId } from '../crypto/types.ts';
@@ -75,7 +75,7 @@ export interface NameLogView {
   departure(member: MemberId): 'gone' | 'forced' | undefined;
   /** The pools with `durable=only`, by name. */
   readonly pools: ReadonlyMap<string, BookPool>;
-  /** True if a first owner of one of these pools has departed, so that a table may have been lost with it. */
+  /** True if the first owner of a `durable=only` pool has departed. The table may have been lost with that member. */
   readonly isCreatorGone: boolean;
   /** True while this node wants to leave. */
   readonly isLeaving: boolean;
@@ -119,7 +119,7 @@ export interface NameLogStatus {
   readonly index: number;
   /** True once this node votes, or the table has enough voters without it. */
   readonly hasJoined: boolean;
-  /** True once this leaving node no longer votes, and a majority of the voters has stored that. */
+  /** True once this leaving node is no longer a voter, and a majority of the voters has stored its removal. */
   readonly mayLeave: boolean;
   /** True while automatic allocation is suspended. */
   readonly isUnverified: boolean;

@@ -16,7 +16,7 @@ export class Changes {
     for (const dispute of disputes) this.disputes.push(dispute);
   }
 
-  /** The pieces that contain what changed, each once, in address order. */
+  /** Lists each piece that contains a changed address once, in address order. */
   result(): ViewChange {
     const seen = new Set<PieceNode>();
     const pieces: { readonly pool: string; readonly piece: Piece }[] = [];
@@ -27,7 +27,7 @@ export class Changes {
         pieces.push({ pool: partition.pool, piece });
       }
     }
-    // No need to sort by pool: a record and its successors change only one, unless the record adds a pool.
+    // Sort by address only: a record and its successors change only one pool, unless the record adds a pool.
     pieces.sort((a, b) => comparePrefix(a.piece.prefix, b.piece.prefix));
     return {
       changed: pieces.map(({ pool, piece }) => ownershipOf(pool, piece)),

@@ -55,7 +55,7 @@ function wasOwned({ parent, region }: Claim): boolean {
   return parent.owns?.some((each) => covers(each, region)) ?? true;
 }
 
-/** The previous owner of the record's addresses. Root records have none, but are never judged. */
+/** Returns the previous owner of the record's addresses. It is never called for a root record, which has none. */
 function giverOf({ predecessors }: RecordState): Owner {
   return (predecessors[0] as RecordState).owner;
 }
@@ -84,7 +84,7 @@ export function verdictOf(state: RecordState): Verdict {
   return state.inactive === 0 && isAuthorised(state) ? 'active' : 'pending';
 }
 
-/** What a record takes out of this predecessor. */
+/** Lists the prefixes that `record` takes from its predecessor `parent`. */
 export function takenBy(
   record: RecordState,
   parent: RecordState,

@@ -45,7 +45,10 @@ export class Partition {
     this.shares.clear();
   }
 
-  /** Widens the base until it covers this prefix, which must be of its family. The new addresses have no owner yet. */
+  /**
+   * Widens the tree's root until it covers this prefix, which must be of the same family. The new addresses have no
+   * owner yet.
+   */
   widen(prefix: Prefix): void {
     while (!covers(this.base, prefix)) {
       const wider = enclosingPrefix(this.base, this.base.length - 1);
@@ -57,7 +60,7 @@ export class Partition {
     }
   }
 
-  /** The piece that contains all of this prefix, which must be inside the base. */
+  /** The piece that contains all of this prefix, which must be inside the prefix of the tree's root. */
   pieceAround(prefix: Prefix): Piece | undefined {
     const { node, length } = this.towards(prefix);
     if (node.top === undefined) return undefined;
@@ -69,7 +72,9 @@ export class Partition {
     return this.towards(prefix).node.top?.owner.member;
   }
 
-  /** The pieces that share addresses with this prefix, which must be inside the base, in address order. */
+  /**
+   * Yields the pieces that overlap this prefix, in address order. The prefix must be inside that of the tree's root.
+   */
   *piecesWithin(prefix: Prefix): Generator<Piece, void> {
     const { node, length: depth } = this.towards(prefix);
     const bits = bitsOf(prefix.family);
@@ -96,7 +101,7 @@ export class Partition {
     return true;
   }
 
-  /** The node of this prefix, or the leaf around it, and the length of its own prefix. */
+  /** Finds the tree node of this prefix, or else the leaf that contains it. Also returns that node's prefix length. */
   private towards(prefix: Prefix): { node: PieceNode; length: number } {
     const words = wordsOf(prefix);
     let node = this.root;

@@ -28,7 +28,9 @@ export class Placement {
   private readonly region: Prefix;
   private readonly words: readonly number[];
 
-  /** Assigns `region`, which must be inside the partition's base, to `record`. A root record has no `parent`. */
+  /**
+   * Assigns `region`, which must be inside the prefix of the tree's root, to `record`. A root record has no `parent`.
+   */
   constructor(record: RecordState, region: Prefix, parent: RecordState | undefined) {
     this.partition = record.partition;
     this.record = record;

@@ -93,7 +93,7 @@ export class Records {
     return state;
   }
 
-  /** Starts from the records of a base, in place of roots. Throws on one that lies outside its pool. */
+  /** Adds the records of a checkpoint's base, in place of root records. Throws if a record lies outside its pool. */
   addBase(records: readonly BaseRecord[]): readonly RecordState[] {
     this.base = new BaseVersions(records);
     return records.map((record) => {
@@ -130,8 +130,8 @@ export class Records {
   }
 
   /**
-   * Checks again the certificates that proved nothing so far: those about the register of `owner`, or all. `activate`
-   * as in `add`.
+   * Retries the certificates that could not be verified so far. With `owner`, it retries only those of that member's
+   * register. Calls `activate` for each record that becomes active.
    */
   recheck(activate: (state: RecordState) => void, owner?: MemberId): void {
     const taken =
@@ -172,7 +172,7 @@ export class Records {
     return { state, verdict: verdictOf(state) };
   }
 
-  /** Copies of the pending records that would become active with a previewed one, predecessors first. */
+  /** Returns copies of the pending records that would become active if `state` were added, predecessors first. */
   previewFollowers(state: RecordState): readonly RecordState[] {
     const waiters = new Set(this.waiting.get(state.id));
     const activated = new Map([[state.id, state]]);

@@ -84,7 +84,7 @@ export interface Contender {
   readonly byDistrusted: number;
 }
 
-/** What one more record did to the view. */
+/** The changes to the ownership view that adding a record caused. */
 export interface ViewChange {
   /** Pieces whose owner, version or dispute changed, as they are now. */
   readonly changed: readonly Ownership[];

@@ -173,7 +173,8 @@ class View implements OwnershipView {
       return state.partition.isUndisputed(region, state.standing === 'active' ? undefined : parent);
     });
     if (!usual && equivocates(state, claims)) return 'disputed';
-    // A record that waits for this one may claim the same addresses out of the same predecessor.
+    // Also check the records that wait for this one, because they may take the same addresses from the same
+    // predecessor.
     for (const follower of this.records.previewFollowers(state)) {
       const later = claimsOf(follower);
       follower.fallen = this.standing.isAgainst(follower, later);

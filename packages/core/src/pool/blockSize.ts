@@ -26,8 +26,8 @@ export function largeBlockLength(pool: Pick<Pool, 'prefix'>): number {
 }
 
 /**
- * The block length that fits the usable addresses of a checked pool. With `subnet=block`, a block is a network and is
- * never cut.
+ * Chooses a block length that suits the number of usable addresses in a valid pool. With `subnet=block`, each block is
+ * a subnet, and so always gets the size that large pools use.
  */
 export function fittedBlockLength(pool: Pool): number {
   const large = largeBlockLength(pool);

@@ -79,7 +79,7 @@ export function parseNewPools(
   );
 }
 
-/** True if the text has `block=LEN`. A text without it also describes an existing pool of any block size. */
+/** True if a pool's definition has `block=LEN`. A definition without it matches an existing pool of any block size. */
 export function namesBlock(text: string): boolean {
   const written = readSpec(text);
   return written.ok && written.value.blockLength !== undefined;

@@ -1,4 +1,4 @@
-/** What a pool is, as plain data. */
+/** Defines the plain data types of a pool and its properties. */
 import type { AddressText, Cidr } from '../address/types.ts';
 
 /** A named prefix from which the cluster allocates addresses. */

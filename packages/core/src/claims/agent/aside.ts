@@ -38,7 +38,10 @@ import type { FileError, FileErrorCode, Files } from '../types.ts';
 
 const ending = '.aside';
 
-/** Hides the claim's entry from ADDs. Returns its address, undefined if the claim has none, or an errno. */
+/**
+ * Hides a claim from ADDs by renaming its link in the address's directory. The address stays allocated. Returns that
+ * address, undefined if the claim has none, or an errno.
+ */
 export function setAside(
   files: Files,
   place: RunPlace,
@@ -50,12 +53,15 @@ export function setAside(
   return renameEntry(files, place, held, claim, claim + ending) ?? held;
 }
 
-/** Undoes `setAside`. */
+/** Undoes `setAside`, so that ADDs find the claim again. */
 export function putBack(files: Files, place: RunPlace, held: HeldAddress): FileError {
   return renameEntry(files, place, held, held.claim + ending, held.claim);
 }
 
-/** Releases an address that was set aside, and removes its claim. After an error the record stays for a retry. */
+/**
+ * Releases an address whose claim `setAside` has hidden, and removes the claim. After an error, the claim's record
+ * stays for a retry.
+ */
 export function freeAside(
   files: Files,
   place: RunPlace,
@@ -84,14 +90,18 @@ export function forget(
 }
 
 /**
- * Restores the entries that a killed process set aside, and counts them. No other process may set any aside meanwhile.
+ * Restores the claims that a killed process hid with `setAside`, and counts them. No other process may call `setAside`
+ * meanwhile.
  */
 export function putBackAll(files: Files, place: RunPlace): number {
   const steps = putBackSteps(files, place);
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
 }
 
-/** `putBackAll` with one step per address. It finds every entry even if the caller moves blocks between steps. */
+/**
+ * Runs `putBackAll` with one step per address. It finds every hidden claim even if the caller moves blocks between
+ * steps.
+ */
 export function* putBackSteps(files: Files, place: RunPlace): Generator<void, number> {
   let count = 0;
   for (const directories of takenAddresses(files, place)) {

@@ -128,7 +128,10 @@ export function prepareClaim(
   return error;
 }
 
-/** Claims the address if it is free. True if no container has it or can get it: the claim exists, or the block is not open. */
+/**
+ * Claims a durable address if it is free. Returns true if no container has the address or can get it, because the
+ * durable claim exists or the block is not open.
+ */
 export function secureClaim(
   { files, place }: Where,
   binding: DurableBinding,

@@ -44,7 +44,8 @@ export function seenNames(files: Files, place: RunPlace, pool: string): readonly
 function seenIn(files: Files, place: RunPlace, pool: string, block: Prefix): SeenName | undefined {
   const address = { family: block.family, value: block.value };
   const holder = holderAt(files, place, { pool, block, address });
-  // An ADD writes its link in `kept/` before it is marked as answered, so the link read below is this container's.
+  // Read the ADD's outcome before the link in `kept/`. An ADD writes that link before it is marked as answered, so the
+  // link then belongs to this container.
   const ending =
     holder && files.readlink(endingPath(place, holder.attachment, addOf(holder.claim)));
   const isUsed = typeof ending === 'object' && ending.target === 'answered';

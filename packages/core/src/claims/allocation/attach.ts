@@ -123,7 +123,7 @@ function claimAll(
   }
   const missing = missingAddress(required.value, held);
   if (missing !== undefined) return giveBack(context, held, missing);
-  // If a block has lost its marker, another container's entry for the claimed address may have been deleted.
+  // Fail if a block has lost its marker, because another container's claim of the address may have been deleted too.
   const lost = held.find(({ pool, block }) => !isMarked(context.files, context.place, pool, block));
   if (lost !== undefined) {
     return giveBack(context, held, refuse('tidied', unmarkedText(lost.block)));
@@ -131,7 +131,8 @@ function claimAll(
   noteNames(context, wishes, chosen);
   const key = chosen.some(({ isSecond }) => isSecond) ? undefined : context.nameKey;
   const { files, place, attachment, add } = context;
-  // `beAnswered` comes first: after `endAdd`, a repeated ADD may return these addresses, so they must not be undone.
+  // Call `beAnswered` first, because its failure undoes the claims. After `endAdd` that would be unsafe, since a
+  // repeated ADD may already have returned their addresses.
   const ending =
     beAnswered(files, place, attachment, key) ?? endAdd(files, place, attachment, add, 'answered');
   if (ending === 'EEXIST') return void giveBack(context, held, cancelled());
@@ -188,7 +189,7 @@ function answeredBefore(
   const held: HeldAddress[] = [];
   for (const add of new Set(claims.map(addOf))) {
     const ending = endAdd(files, place, attachment, add, 'undone');
-    // Absent: a concurrent DEL has removed the attachment.
+    // Skip an ADD that is undone, or whose attachment a concurrent DEL has removed.
     if (ending === 'undone' || isAbsent(ending)) continue;
     if (ending !== 'answered') return ending;
     held.push(
@@ -198,6 +199,6 @@ function answeredBefore(
       ),
     );
   }
-  // If an address is missing, a concurrent DEL may be releasing the others too, so check them again.
+  // If a claim has no address, check the other claims again, because a concurrent DEL may be releasing them too.
   return held.length < claims.length ? held.filter((one) => isHeld(files, place, one)) : held;
 }

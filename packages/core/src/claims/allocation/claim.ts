@@ -19,7 +19,7 @@ import { openNetwork } from '../layout/records.ts';
 import type { FileError, FileErrorCode, Files } from '../types.ts';
 import { undoClaim } from './undo.ts';
 
-/** What every step of an ADD needs. */
+/** The dependencies and arguments that all steps of an ADD share. */
 export interface ClaimContext {
   readonly files: Files;
   readonly place: RunPlace;
@@ -74,7 +74,9 @@ export function claimOne(
     : { kind: 'failed', error, doing: 'undo a claim' };
 }
 
-/** Writes the record, then the directory that will be renamed to the address. Returns undefined on success. */
+/**
+ * Writes the claim's record, and then the directory that will be renamed to the address. Returns undefined on success.
+ */
 function prepare(
   context: ClaimContext,
   claim: string,
@@ -133,7 +135,10 @@ function place(
   return { kind: 'taken' };
 }
 
-/** True if the claim's entry and record both still exist. An ADD must check this before it returns the address. */
+/**
+ * True if the claim's record and its link in the address's directory both still exist. An ADD must check this before it
+ * returns the address.
+ */
 export function stillHolds(context: ClaimContext, held: HeldAddress): boolean {
   const { files, place, attachment } = context;
   const record = files.readlink(recordPath(place, attachment, held.claim));

@@ -41,7 +41,7 @@ export interface WishContext extends ClaimContext {
   readonly takesFollowed?: boolean;
   /** The hash of the container's sticky name: see `nameKey`. */
   readonly nameKey?: string;
-  /** True for the pod of a VM, whose guest keeps its address: a second pod of it must not start with another. */
+  /** True for the pod of a VM. A migrating VM keeps its address, so its second pod must not get a different one. */
   readonly isVm?: boolean;
   /** False if the agent's list of names may be out of date. Default: true. */
   readonly isAgentRunning?: () => boolean;
@@ -220,10 +220,10 @@ export function claimThis(
     const whose = isOpen ? undefined : mayOpen(files, place, pool, requested);
     const mayCome = whose !== undefined || (!isOpen && isClosing(files, place, pool, requested));
     if (mayCome && context.waitForSpace(wish, noneRests)) continue;
-    // The agent may have opened or closed the block between the checks above.
+    // Try again if the agent opened or closed the block between the checks above.
     const stateNow = blockState(files, place, pool.name, block);
     if (!mayCome && typeof stateNow === 'string' && stateNow !== state) continue;
-    // `no-space` invites a retry: this node owns the block, and may open it soon.
+    // Report `no-space`, which invites a retry, if this node owns the block and so may open it soon.
     const code = whose === 'own' ? 'no-space' : 'not-here';
     return refuseFor(pool, code, whyNotHere(files, place, pool, requested));
   }

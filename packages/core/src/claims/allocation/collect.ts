@@ -15,7 +15,7 @@ import { undoClaim } from './undo.ts';
 /** A claim must be older than this to be undone. Milliseconds. */
 export const collectAfterMs = 60_000;
 
-/** What a GC did. */
+/** The result of a CNI garbage collection (GC). */
 export interface Collected {
   /** The number of claims that were undone. */
   readonly freed: number;
@@ -75,7 +75,7 @@ function collectClaim(
   { attachment, claim, changedMs, wallMs }: Collectable,
 ): FileError | 'young' {
   const record = files.lstat(recordPath(place, attachment, claim));
-  // A prepared directory without a record is left to the sweep, which removes it at any age.
+  // If the claim has no record, leave its temporary directory to the sweep, which removes it at any age.
   if (typeof record === 'string') return isAbsent(record) ? 'young' : record;
   const sinceMs = Math.min(record.mtimeMs, changedMs);
   if (sinceMs > wallMs) files.touch(attachmentPath(place, attachment));

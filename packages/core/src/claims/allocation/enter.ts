@@ -83,7 +83,7 @@ export function readAgent(
   const isOther = typeof read !== 'string' && !read.ok && read.error.code === 'other-layout';
   if (typeof read !== 'string' && (read.ok || isOther))
     return read.ok ? read : fileProblem(read.error);
-  // ELOOP: the file is a symbolic link, which the agent never creates.
+  // Do not fall back to the heartbeat link if `agent.json` is a symbolic link (ELOOP), which the agent never creates.
   const times = read === 'ELOOP' ? undefined : readAgentTimes(files, place);
   if (times !== undefined) return ok(times);
   return typeof read === 'string'

@@ -34,7 +34,9 @@ interface Own {
   /** The pool's addresses follow names from node to node. */
   readonly follows: boolean;
   readonly isOpen: boolean;
-  /** Where a container of the name uses the address. */
+  /**
+   * Says whether a container with this sticky name uses the address on this node or on another. Undefined if none does.
+   */
   readonly runs: 'here' | 'elsewhere' | undefined;
 }
 
@@ -132,13 +134,17 @@ function ownIn(context: WishContext, wish: PoolWish): Own | undefined {
     if (leftOf(line, pool, context.wallMs()) === 0) return undefined;
     return { ...own, runs: line.state === 'used' ? 'elsewhere' : undefined };
   }
-  // Another container may have got the address since the agent wrote its list.
+  // Check that the address still belongs to this name. Another container may have got it since the agent wrote its list
+  // of sticky names.
   const isAnswered = answeredAs(files, place, holder.attachment) !== undefined;
   if (isAnswered && keyOf(files, place, pool.name, address) !== key) return undefined;
   return { ...own, line: { ...line, untilMs: 0 }, runs: 'here' };
 }
 
-/** The name's address according to `kept/`. Undefined if the agent's list is newer, or the block is no longer open. */
+/**
+ * Reads the sticky name's address from this node's links in `kept/`. Undefined if the agent's list of names is newer,
+ * or the block is no longer open.
+ */
 function localLine(
   { files, place }: WishContext,
   pool: OpenPool,

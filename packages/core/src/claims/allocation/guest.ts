@@ -19,7 +19,7 @@ import { ownAddress } from './follow.ts';
 import type { AttachRefusal, Refused } from './refused.ts';
 import { outsideZoneText } from './zones.ts';
 
-/** What an ADD knows about its VM. */
+/** The agent's report on where a pod's VM runs, with the pools that the pod's ADD skips. */
 export interface Guest extends VmReport {
   /** The network's pools that do not serve this node. */
   readonly skipped: readonly OpenPool[];
@@ -104,8 +104,8 @@ function listed(context: WishContext, { skipped }: Guest): readonly Used[] {
 }
 
 /**
- * The addresses that this interface has in the VM's other pods. If it has none there, it may have been renamed, so this
- * returns their addresses with the same interface name or from one of `pools`.
+ * Returns the addresses that this interface has in the VM's other pods. If there are none, the interface's network may
+ * have been renamed. The result is then those pods' addresses with the same interface name, or from one of `pools`.
  */
 function toTakeOver(
   context: WishContext,

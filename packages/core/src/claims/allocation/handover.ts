@@ -96,7 +96,7 @@ export function offeredTo(at: At): string | undefined {
   return targetOf(at.files, offerPath(at));
 }
 
-/** What an ADD knows of its container. */
+/** The context of an ADD, with its pod's name and whether that pod runs a VM. */
 type PodContext = ClaimContext & { readonly isVm?: boolean; readonly pod?: string };
 
 /**

@@ -21,10 +21,13 @@ import { isLasting, shortageFor } from './whyNoSpace.ts';
 const otherNodeMs = 2_000;
 /** How long an ADD waits for another node's address while the agent is down or cannot open blocks. */
 const withoutAgentMs = 250;
-/** The wait for a name's container on another node to end. Its node reports a release within about a second. */
+/**
+ * How long an ADD waits for a container with the same sticky name to end on another node. That node reports a release
+ * within about a second.
+ */
 const releaseMs = 3_000;
 
-/** The wait in one pool, for one kind of address. */
+/** The state of an ADD's wait for one kind of address in one pool. */
 interface Step {
   readonly atMs: number;
   readonly wallMs: number;
@@ -47,7 +50,7 @@ export interface Pause<T> {
 export class Patience<T extends Ticket> {
   /** Requests blocks from the agent. The caller must call its `end()` after the ADD. */
   readonly asker: Asker<T>;
-  /** The limit for all pools together, in milliseconds. */
+  /** How long the ADD may wait in all pools together, in milliseconds. */
   waitMs: number;
   readonly #host: Host;
   readonly #nowMs: () => number;
@@ -82,7 +85,8 @@ export class Patience<T extends Ticket> {
     this.#steps.set(key, step);
     if (wish.requested === undefined && this.#wakes > step.wakesBefore) {
       const found = step.shortage ?? shortageFor(this.#host, place, wish, step.wallMs);
-      // With a fallback, the ADD waits neither for a cooldown on another node nor for an unreachable one.
+      // Stop waiting if the shortage will last. An ADD with a fallback pool stops at any shortage, even one that a
+      // cooldown or an unreachable node causes.
       if (wish.isFreeOnly || isLasting(found)) step.shortage = found;
       if (step.shortage !== undefined) return undefined;
     }
@@ -96,7 +100,7 @@ export class Patience<T extends Ticket> {
     return isOver ? undefined : { ...asked, leftMs };
   }
 
-  /** Call it after each sleep. Returns how long the ADD has waited, in milliseconds. */
+  /** Records that the ADD has woken from a sleep. Returns how long it has waited, in milliseconds. */
   woke(): number {
     this.#wakes += 1;
     this.#wokeMs = this.#nowMs();

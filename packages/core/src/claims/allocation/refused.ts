@@ -76,7 +76,7 @@ export function cancelled(): Refused {
   return refuse('cancelled', 'the attachment was deleted while it was being added');
 }
 
-/** A file operation failed. */
+/** Refuses an ADD because a file operation failed. */
 export function ioRefused(error: FileErrorCode, doing: string): Refused {
   const meaning = isAbsent(error)
     ? 'the run directory is gone or was never initialized'

@@ -29,7 +29,10 @@ export interface BlockStock {
   readonly cooldownMs: number;
 }
 
-/** All blocks of a pool or `only` that one, for a network that excludes `excluded`. Blocks that cannot be read are left out. */
+/**
+ * Counts the free addresses outside `excluded` in each block of a pool, or in the block `only` if that is given. Blocks
+ * that cannot be read are left out.
+ */
 export function blockStock(
   files: Files,
   place: RunPlace,

@@ -38,7 +38,7 @@ import type { Files } from '../types.ts';
 import { keptLeft, sweepKept } from './kept.ts';
 import { keepRunning } from './lastingNames.ts';
 
-/** What a sweep removed. */
+/** Counts the files that a sweep removed. */
 export interface Swept {
   /** The number of addresses that were released because they had no claim record. */
   readonly entries: number;
@@ -55,7 +55,7 @@ export interface SweepOptions {
   readonly readWallMs?: () => number;
 }
 
-/** Sweeps all at once. */
+/** Runs a whole sweep without pausing. */
 export function sweep(files: Files, place: RunPlace, options: SweepOptions): Swept {
   const steps = sweepSteps(files, place, options);
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;

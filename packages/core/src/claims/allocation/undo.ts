@@ -25,7 +25,7 @@ export interface UndoOptions {
   readonly rest?: boolean;
   /** The content of the claim's record. An ADD that undoes its own claim passes it, because the record may be gone. */
   readonly record?: Places;
-  /** True for an ADD that knows that its own claim got no address: then there is nothing to look for. */
+  /** True if the caller knows that the claim got no address, so that the undo need not search for one. */
   readonly unplaced?: boolean;
 }
 
@@ -72,7 +72,7 @@ function freeCandidates(
 ): FileError {
   const held = findHeld(files, place, claim, record);
   if (held !== undefined) return removeEntry(files, place, held, owner);
-  // An earlier undo, or one that raced with the ADD's rename, may have left an empty address directory behind.
+  // Remove empty address directories, which an earlier undo or one that raced with the ADD's rename may have left.
   for (const address of record.candidates) {
     const error = removeEmpty(files, place, record.pool, record.block, address);
     if (error !== undefined) return error;

@@ -17,7 +17,10 @@ import { readPool } from './openPools.ts';
 import { type Refused, refuseFor } from './refused.ts';
 import { outsideZoneText, zoneAdvice } from './zones.ts';
 
-/** The remedy for a block whose links were deleted. The agent also detects the loss, and reports it until then. */
+/**
+ * The remedy for a block whose links were deleted. The agent also detects that loss, and reports it until it is
+ * remedied.
+ */
 export const rebootAdvice: string =
   'stop all containers of this node, then run `hedgerow run-dir accept-loss` or reboot';
 
@@ -32,7 +35,7 @@ export function whyNoSpace(
   // If every address is excluded, no new block would help, so the agent's reasons do not matter.
   const exclusion = whyExcluded(host, place, pool, excluded);
   if (exclusion !== undefined) return exclusion;
-  // Blocks without a marker may look free, but nothing is allocated from them.
+  // Mention blocks without a marker, because they may look free although nothing is allocated from them.
   const unmarked = unmarkedBlocks(files, place, pool);
   const reasons = unmarked.map((block) => `${unmarkedText(block)}: ${rebootAdvice}`);
   const agent = readAgent(host, place);

@@ -58,7 +58,7 @@ export function mayOpen(
   return ownerHint(files, place, pool.name, address) === undefined ? 'own' : 'from another';
 }
 
-/** True for a free address in a block that is on its way out of the run directory. The agent can open that block again once it has left. */
+/** True for a free address in a draining block. The agent can open that block again once it is withdrawn. */
 export function isClosing(
   files: Files,
   place: RunPlace,

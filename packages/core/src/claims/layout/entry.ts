@@ -49,8 +49,8 @@ export function isHeld(files: Files, place: RunPlace, held: HeldAddress): boolea
 }
 
 /**
- * Releases an address: starts its cooldown, removes the entry, then the directory. Idempotent. `owner`: the attachment
- * that had it, or undefined to skip the cooldown.
+ * Releases an address: starts its cooldown, and removes the claim's link and then the address's directory. Idempotent.
+ * `owner` is the attachment that had the address, or undefined to skip the cooldown.
  */
 export function removeEntry(
   files: Files,

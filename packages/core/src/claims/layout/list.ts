@@ -129,7 +129,7 @@ function* entriesOf(
   }
 }
 
-/** The attachment that an entry names; undefined when the entry is gone or names none. */
+/** Reads which attachment has this allocated address. Undefined if the claim's link is gone or names no attachment. */
 export function ownerOf(files: Files, place: RunPlace, entry: ListedEntry): Attachment | undefined {
   const { pool, area, block, address, claim } = entry;
   const read = files.readlink(`${addressPath(place, pool, area, block, address)}/${claim}`);
@@ -160,7 +160,7 @@ export function holderAt(
   return undefined;
 }
 
-/** The claims of an attachment, prepared ones included; none when it is not there. */
+/** Lists the claims of an attachment, including unfinished ones. The list is empty if the attachment does not exist. */
 export function claimsOf(
   files: Files,
   place: RunPlace,

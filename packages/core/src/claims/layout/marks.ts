@@ -32,7 +32,7 @@ export function unmarkBlock(files: Files, place: RunPlace, pool: string, block: 
   return files.unlink(markPath(place, pool, block));
 }
 
-/** True if the block has its marker, which shows that no cleanup job has deleted its entries. */
+/** True if the block has its marker, which shows that no cleanup job has deleted its claims. */
 export function isMarked(files: Files, place: RunPlace, pool: string, block: Prefix): boolean {
   const stat = files.lstat(markPath(place, pool, block));
   return typeof stat !== 'string' && stat.kind === 'symlink';

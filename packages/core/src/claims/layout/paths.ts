@@ -178,8 +178,8 @@ export function recordsMarkPath(place: RunPlace): string {
 }
 
 /**
- * The path of the marker that a network has had a directory. Networks with the longest names have none: it would not
- * fit.
+ * The path of the marker that a network has had a directory. Networks with the longest names have no such marker,
+ * because its file name would be too long.
  */
 export function knownNetworkPath(place: RunPlace, network: string): string {
   return `${attachmentsPath(place)}/_.${network}`;

@@ -9,7 +9,10 @@ import { type Attachment, attachmentPath, durableNetwork, ownerText } from './at
 import { type Ending, endingPath, isEnding } from './ending.ts';
 import type { RunPlace } from './paths.ts';
 
-/** Appended to the ADD's id to name the link. No ADD has enough claims to reach this number. */
+/**
+ * This suffix and an ADD's id name the link that stores a container's display name. No claim id has the suffix, because
+ * no ADD makes that many claims.
+ */
 const mark = 'ffff';
 const endings: ReadonlySet<string> = new Set<Ending>(['answered', 'undone']);
 

@@ -187,7 +187,7 @@ function readExclude(
   return { excluded, fenced: excluded.slice(-fenced) };
 }
 
-/** The pool as an import sees it: its own exclusions count, and the fence does not. */
+/** Returns the pool with only its own exclusions, without the migration fence. */
 export function withoutFence(pool: OpenPool): OpenPool {
   const { fenced, excluded = [], ...rest } = pool;
   return fenced === undefined ? pool : { ...rest, excluded: excluded.slice(0, -fenced.length) };

@@ -14,8 +14,9 @@ import { listEntries, ownerOf } from './list.ts';
 import { knownNetworkPath, type RunPlace, recordsMarkPath } from './paths.ts';
 
 /**
- * Declares the records complete, so that an entry without one is garbage. Only for a new run directory, or after an
- * operator confirms that no running container has lost its record: see `giveUpRecords`.
+ * Declares that no claim record is missing, so that an allocated address without one may be released. Call it only for
+ * a new run directory, or after an operator confirms that no running container has lost its record: see
+ * `giveUpRecords`.
  */
 export function completeRecords(files: Files, place: RunPlace): FileError {
   return unlessThere(files.symlink('published', recordsMarkPath(place)));
@@ -43,7 +44,8 @@ export function openNetwork(files: Files, place: RunPlace, network: string): Fil
 }
 
 /**
- * Accepts the loss of deleted records, so that the sweep releases their addresses. Their containers must have stopped.
+ * Accepts the loss of deleted claim records, so that the sweep releases their addresses. The containers with those
+ * addresses must have stopped.
  */
 export function giveUpRecords(files: Files, place: RunPlace): FileError {
   const owners = [...listEntries(files, place)].map((entry) => ownerOf(files, place, entry));

@@ -8,8 +8,8 @@ const always = 4;
 const forEachPool = 3;
 
 /**
- * The target of the trial's links. It is as long as a typical claim record, because some file systems store short
- * targets without using space.
+ * The target of the links that `tryWriting` creates. It is as long as a typical claim record, because some file systems
+ * store short targets without using space.
  */
 const target: string = 'x'.repeat(200);
 
@@ -32,7 +32,7 @@ export function tryWriting(files: Files, place: RunPlace, pools: number = 1): Fi
   return error;
 }
 
-/** Ignores the errors that a concurrent trial can cause. */
+/** Ignores the errors that a concurrent `tryWriting` can cause. */
 function realError(error: FileError): FileError {
   const isOthers = error === 'ENOENT' || error === 'EEXIST' || error === 'ENOTEMPTY';
   return isOthers ? undefined : error;
@@ -46,7 +46,7 @@ const whys: Readonly<Partial<Record<FileErrorCode, string>>> = {
   ENOTDIR: 'a file exists where a directory is required',
 };
 
-/** An errno with what it means, where that can be told. */
+/** Formats an errno for a message, with its meaning if that is known. */
 export function errnoText(error: FileErrorCode): string {
   const why = whys[error];
   return why === undefined ? error : `${error}, ${why}`;

@@ -27,11 +27,11 @@ export interface PublishedBlock {
   readonly area: Area;
   /** The number of allocated addresses. */
   readonly used: number;
-  /** False if entries may have been deleted, so that `used` may be too low. See `marks.ts`. */
+  /** False if the block has lost its marker. Claims may then have been deleted too, so `used` may be too low. */
   readonly isMarked: boolean;
 }
 
-/** All blocks of a pool, open and draining, or `only` that one. */
+/** Counts the allocated addresses in each open or draining block of a pool, or in the block `only` if that is given. */
 export function blockUsage(
   files: Files,
   place: RunPlace,

@@ -8,15 +8,15 @@ export interface AddNote {
   readonly ms: number;
 }
 
-/** Writers stop at this size, because an agent that was killed no longer empties the file. */
+/** Plugins stop appending to their log at this size, because an agent that was killed no longer empties the file. */
 export const maxNotesBytes: number = 4 * 1024 * 1024;
 
-/** Formats the line, including its newline. */
+/** Formats the log line of one ADD, including its newline. */
 export function addNoteText({ isGiven, ms }: AddNote): string {
   return `${isGiven ? 'given' : 'none'} ${Math.round(ms * 1000)}\n`;
 }
 
-/** Parses the log, and skips malformed lines. */
+/** Parses the plugin's log of ADDs, and skips malformed lines. */
 export function parseAddNotes(text: string): readonly AddNote[] {
   return text.split('\n').flatMap((line) => {
     const [, outcome, microseconds] = /^(given|none) (\d{1,12})$/.exec(line) ?? [];

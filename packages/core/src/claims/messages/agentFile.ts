@@ -57,7 +57,7 @@ export interface AgentFile {
   readonly pools: Readonly<Record<string, PoolNote>>;
 }
 
-/** What the agent says about one pool. */
+/** The state of one pool, as the agent reports it in `agent.json`. */
 interface PoolNote {
   readonly reason?: string;
   /** True if the node cannot open a block even though the pool may have space, for example without a quorum. */
@@ -134,7 +134,7 @@ function writeTimes(
   const path = heartbeatPath(place);
   files.unlink(`${path}.new`);
   const error = files.symlink(target, `${path}.new`) ?? files.rename(`${path}.new`, path);
-  // ENOENT: this boot's directory does not exist yet.
+  // Ignore ENOENT, which only means that this boot's directory does not exist yet.
   return error === 'ENOENT' ? undefined : error;
 }
 

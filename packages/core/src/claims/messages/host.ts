@@ -7,7 +7,7 @@ import type { FileRefusal } from '../layout/poolFile.ts';
 import { errnoText } from '../layout/trial.ts';
 import type { FileErrorCode, Files } from '../types.ts';
 
-/** What an allocating process needs from its machine. */
+/** The files, clocks and ids of its machine that an allocating process needs. */
 export interface Host {
   readonly files: Files;
   /** Wall clock in milliseconds since the epoch, as for cooldowns. The heartbeat does not use it. */
@@ -41,12 +41,12 @@ export type HostRefusal = Refusal<
 /** A refusal as a result. */
 type Refused = { readonly ok: false; readonly error: HostRefusal };
 
-/** A refusal: what is wrong, and what it means and what to do. */
+/** Refuses the use of the run directory, with a message that says what is wrong and advice for the operator. */
 export function refuseHost(code: HostRefusal['code'], message: string, advice: string): Refused {
   return { ok: false, error: { code, message, advice } };
 }
 
-/** A file operation failed. */
+/** Returns the refusal for a file operation that failed. */
 export function ioProblem(doing: string, code: FileErrorCode): Refused {
   return refuseHost(
     'io',

@@ -15,7 +15,7 @@ import type { FileError, Files } from '../types.ts';
 /** The most addresses that a cluster keeps for names, in all pools together. */
 export const maxNames = 4096;
 
-/** The size limit of the file, at 160 bytes per line. */
+/** The size limit of a pool's `names` file, at 160 bytes per line. */
 const maxNamesBytes = 160 * (maxNames + 1);
 
 const states = ['used', 'released', 'unreachable', 'hold-down'] as const;
@@ -35,14 +35,14 @@ export interface NameLine {
   readonly refusal?: string;
 }
 
-/** The content of the file. */
+/** The content of a pool's `names` file, in which the agent lists the sticky addresses of all nodes. */
 export interface NameList {
   /** The lines cover everything that happened on this node before this wall-clock time. */
   readonly seenAtMs: number;
   readonly lines: readonly NameLine[];
 }
 
-/** The file as an ADD reads it. Lines are parsed on demand. */
+/** A pool's list of sticky addresses, as an ADD reads it from the `names` file. Lines are parsed on demand. */
 export interface NameLookup {
   readonly seenAtMs: number;
   ofKey(key: string): NameLine | undefined;
@@ -58,7 +58,7 @@ function namesPath(place: RunPlace, pool: string): string {
   return `${poolPath(place, pool)}/names`;
 }
 
-/** Replaces the file if its content differs, or removes it. */
+/** Replaces a pool's `names` file if its content differs. Removes the file if `list` is undefined. */
 export function writeNames(
   files: Files,
   place: RunPlace,

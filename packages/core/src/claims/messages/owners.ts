@@ -38,10 +38,10 @@ export interface Obstacle {
   readonly detail?: string;
 }
 
-/** The size limit of the file: about 2,000 prefixes. */
+/** The size limit of a pool's file of owner hints, which fits about 2,000 prefixes. */
 export const maxOwnersBytes = 65_536;
 
-/** Replaces the hints of a pool. Names are cut and stripped of what would break a line. */
+/** Replaces the owner hints of a pool. Node names are truncated, and lose the characters that would break a line. */
 export function writeOwners(
   files: Files,
   place: RunPlace,
@@ -75,10 +75,13 @@ export function ownerHint(
   return line?.obstacle === 'own' ? undefined : line?.name;
 }
 
-/** One line of the file. `obstacle` and `detail` may be empty. */
+/** One parsed owner hint. `obstacle` and `detail` may be empty. */
 export type OwnerLine = Readonly<Record<'name' | 'obstacle' | 'detail', string>>;
 
-/** The first line that covers the address. A later agent may write obstacles that this version does not know. */
+/**
+ * Finds the first owner hint that covers the address. A later agent may write obstacles that this version does not
+ * know.
+ */
 export function ownerLine(
   files: Files,
   place: RunPlace,

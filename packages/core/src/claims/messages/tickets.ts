@@ -14,7 +14,7 @@ export function ticketsPath(place: RunPlace): string {
   return `${place.boot}/waiting`;
 }
 
-/** What the name of a ticket says. */
+/** The fields that a ticket's file name encodes. */
 export interface TicketName {
   readonly name: string;
   /** The file name of its block request in `wanted/`. */
@@ -37,7 +37,7 @@ export interface Ticket {
   close(): void;
 }
 
-/** What a waiter needs of its runtime. */
+/** The functions that a waiting ADD needs from its JavaScript runtime. */
 interface TicketHost<T extends Ticket> {
   readonly files: Files;
   /** A monotonic clock in milliseconds. */
@@ -84,7 +84,7 @@ export class Asker<T extends Ticket> {
     let dueAtMs = this.#dueAtMs.get(name) ?? nowMs;
     if (isNew || nowMs >= dueAtMs) {
       askForBlock(host.files, place, pool.name, asked);
-      // The agent itself repeats requests that have a ticket.
+      // Use the longer interval if the agent itself repeats the request, which it can do only for one with a ticket.
       const isRepeated = ticket && (!requested || wish.isMoving);
       dueAtMs = nowMs + (isRepeated ? renewWishMs : renewMsOf(pool));
       this.#dueAtMs.set(name, dueAtMs);

@@ -58,12 +58,12 @@ export function readVmReport(files: Files, place: RunPlace, id: string): VmRepor
   }
 }
 
-/** The plugin removes its question and the report. */
+/** For the plugin: removes its question about where a VM runs, and the agent's report. */
 export function endVmQuestion(files: Files, place: RunPlace, id: string): void {
   for (const name of [id, `${id}.json`]) files.unlink(`${directoryOf(place)}/${name}`);
 }
 
-/** The agent reads the open questions, and removes abandoned files. */
+/** For the agent: reads the open questions about where VMs run, and removes abandoned files. */
 export function vmQuestions(files: Files, place: RunPlace, wallMs: number): readonly VmQuestion[] {
   return [...namesIn(files, directoryOf(place))].sort().flatMap((id) => {
     const path = `${directoryOf(place)}/${id}`;
@@ -74,7 +74,10 @@ export function vmQuestions(files: Files, place: RunPlace, wallMs: number): read
   });
 }
 
-/** The agent answers an open question, once. It must have written its lists of names first. */
+/**
+ * For the agent: answers a question about where a VM runs, at most once. The agent must have written its lists of
+ * sticky names first.
+ */
 export function writeVmReport(
   files: Files,
   place: RunPlace,

@@ -12,13 +12,13 @@ import {
 } from '../../address/index.ts';
 import { checkPools, type Pool } from '../../pool/index.ts';
 
-/** Which prefixes are drawn. */
+/** Options for generating prefixes and addresses. */
 export interface PrefixOptions {
   /** Draw only inside these canonical prefixes. Default: anywhere. */
   readonly within?: readonly Cidr[];
 }
 
-/** Which pools are drawn. */
+/** Options for generating pools. */
 export interface PoolOptions {
   /** The most blocks per pool, because a simulated cluster tracks every address. Default: 64. */
   readonly blocks?: number;

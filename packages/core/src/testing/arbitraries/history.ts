@@ -23,7 +23,7 @@ export interface History {
   readonly records: readonly SignedRecord[];
 }
 
-/** Which histories are drawn. */
+/** Options for generating histories of ownership records. */
 export interface HistoryOptions {
   /**
    * Pools by name. Records overlap more often in smaller ones. Default: eight IPv4 addresses and four IPv6 addresses.

@@ -12,7 +12,7 @@ import type {
 } from '../contract/index.ts';
 import { allFaultEvents } from '../events/index.ts';
 
-/** Which actions are drawn. */
+/** Options for generating the scheduled events of a script. */
 export interface ActionOptions {
   /** The latest time of an action, in virtual milliseconds. Default: ten minutes. */
   readonly lastsMs?: number;
@@ -20,7 +20,7 @@ export interface ActionOptions {
   readonly faultEvents?: readonly FaultEvent[];
 }
 
-/** Which scripts are drawn. */
+/** Options for generating scripts. */
 export interface ScriptOptions extends ActionOptions {
   /** Most nodes at the start. Default 4. */
   readonly nodes?: number;

@@ -51,7 +51,7 @@ function reasonOf({ member, replica }: Machine, state: NodeState): string | unde
   if (replica?.registers.isGone(member)) return 'its replicated set records its removal';
   if (estateOf(state).sealed) return 'its register is sealed';
   if (!state.quarantined) return undefined;
-  // A node whose run directory was wiped keeps allocating from its remaining blocks.
+  // Ignore the alarm `strays`, because a node whose run directory was wiped keeps allocating from its remaining blocks.
   const stopped = [...state.alarms.values()].find(({ countsLive, code }) => {
     return countsLive && code !== 'strays';
   });

@@ -44,7 +44,10 @@ export function bounded(): Checker {
   };
 }
 
-/** A member that ended long ago is listed only while it is a founder, owns space, guards a register in use, or other entries depend on its signature. */
+/**
+ * Reports a member that a checkpoint still lists long after its departure. That is allowed only while the member is a
+ * founder, owns space, guards a register in use, or other entries depend on its signature.
+ */
 function keptTooLong(
   { genesis }: World,
   { generation, ended, records, entries, guardians }: Base,
@@ -153,7 +156,7 @@ function awaitsDeadVoters({ cluster, replica }: Machine): boolean {
   const isLiving = (member: string): boolean =>
     replica?.present.has(member) === true && replica.admissions.isAdmitted(member);
   return (replica?.proposals?.all() ?? []).some(({ id, votes }) => {
-    // A quarantined node does not compute proposed checkpoints, so it does not know their voters.
+    // Look up the proposal's voters on all nodes, because a quarantined node does not compute proposed checkpoints.
     const known = cluster.nodes.map(({ state }) => state?.checkpoints?.voters.get(id));
     const voters = known.find((each) => each !== undefined) ?? [];
     const living = voters.filter(isLiving);

@@ -8,7 +8,7 @@ import { hasNoQuorum } from '../truth/index.ts';
 /** The heartbeats that an owner gets to coalesce its space. It starts at the next one, and may need a second round. */
 const graceBeats = 3;
 
-/** Counts the pieces of each owner in its view, at the end. */
+/** Checks at the end of the run that no owner has more than twice as many pieces as its merged space has prefixes. */
 export function coalesced(): Checker {
   const changedAtMs = new Map<string, number>();
   return {
@@ -66,7 +66,7 @@ function isBound({ state, replica, cluster, member }: Machine): boolean {
 }
 
 function tooManyPieces({ replica, state, member, name }: Machine): string | undefined {
-  // The view still shows a grant in flight as the donor's.
+  // Skip an owner with a grant in flight, because the view still shows that space as the donor's.
   if (state?.register.value.estate.outbox.length !== 0) return undefined;
   const owned = [...(replica?.view.ownedBy(member) ?? [])];
   for (const pool of state.pools.keys()) {

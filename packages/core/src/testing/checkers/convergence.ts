@@ -1,4 +1,4 @@
-/** L1 and S7: all views are identical within a bounded number of rounds, and right. */
+/** Checks that all ownership views become identical and correct within a bounded number of rounds (L1 and S7). */
 import { covers, prefixOf } from '../../address/index.ts';
 import { equalBytes } from '../../crypto/index.ts';
 import { setText } from '../../register/quorum.ts';
@@ -14,7 +14,7 @@ import {
   isRetiredIn,
 } from '../truth/index.ts';
 
-/** Checks once, after the cluster has had time to settle. */
+/** Checks that the nodes' views have converged, once the cluster has had time to recover from the last fault. */
 export function convergence(): Checker {
   return {
     invariant: 'L1',
@@ -65,7 +65,10 @@ function undelivered(cluster: World): string | undefined {
   return undefined;
 }
 
-/** A quarantined node, such as one whose run directory was wiped, neither accepts nor completes grants. */
+/**
+ * True if a machine of this member is quarantined, as after a wipe of its run directory. It then neither accepts nor
+ * completes grants.
+ */
 function isQuarantined(cluster: World, member: string): boolean {
   return cluster.nodesOf(member).some(({ state }) => state?.quarantined === true);
 }
@@ -104,13 +107,13 @@ function isUntold(cluster: World, member: string, pool: string, prefix: string):
 }
 
 /**
- * S7: replicas with the same records have the same view, byte for byte, and the same pools, whatever the order of arrival.
- * Compares nodes with equal hashes: some on the way, all at the end.
+ * S7: replicas with the same records have the same view, byte for byte, and the same pools, whatever the order of
+ * arrival. The checker compares nodes with equal hashes: a sample during the run, and all at its end.
  */
 export function sameViews(): Checker {
   let steps = 0;
   const differs = (one: Replica, other: Replica): boolean =>
-    // Shared replicas have one view object, which `unionLaws` compares with a freshly built one.
+    // Skip replicas that share one view object. `unionLaws` compares that object with a freshly built view.
     one.view !== other.view &&
     one.checkpoint?.id === other.checkpoint?.id &&
     one.hash() === other.hash() &&

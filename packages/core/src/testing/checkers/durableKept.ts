@@ -39,7 +39,7 @@ export function noteRelease({ cluster, member }: Machine, binding: DurableBindin
   if (answersOf(cluster).get(address)?.node.member === member) answersOf(cluster).delete(address);
 }
 
-/** Records and checks a new answer to a caller, if the agent's `confirm` succeeds. */
+/** Records and checks a durable address that a caller has just received. Does nothing unless `confirm` returns true. */
 export function noteAnswer(node: Machine, binding: DurableBinding, confirm: () => boolean): void {
   const { cluster } = node;
   const address = numberOf(cluster, binding);
@@ -78,7 +78,10 @@ function isForceForgotten({ node, to = node.member }: Answer): boolean {
   return members.has(node.member) || members.has(to);
 }
 
-/** Describes a second use of an answered address, unless a limit in safety.md allows it. */
+/**
+ * Describes the violation if `user` allocates a durable address that a caller already has. Undefined if a limit in
+ * safety.md allows that.
+ */
 function conflict(given: Answer, user: Machine): string | undefined {
   const { node, pool, block } = given;
   const { cluster } = node;
@@ -88,7 +91,8 @@ function conflict(given: Answer, user: Machine): string | undefined {
   const wasRestored = [...cluster.wentBack.values()].some(({ store }) =>
     store.includes(user.member),
   );
-  // The disk may be from before the allocation, or from before the block passed to the node that now has the binding.
+  // Excuse an offline block on a rolled-back disk. The disk may be from before the allocation, or from before the block
+  // passed to the node that now has the binding.
   const isOffline = wasRestored && user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
   if (!isCloned && !isOffline && !isRemoved(user) && !cluster.isTainted(pool, block)) return what;
   cluster.excuse(invariant, what);
@@ -109,7 +113,10 @@ function find(
   return undefined;
 }
 
-/** Updates an answer after a change of this node's register. Returns what the change lost, if anything. */
+/**
+ * Updates where a durable allocation is stored after a change of this node's register. Returns a violation if the
+ * change lost its binding or its name.
+ */
 function follow(given: Answer, node: Machine, { holdings, outbox }: Estate): string | undefined {
   const held = find(
     holdings.filter(({ use }) => use !== 'reserve'),

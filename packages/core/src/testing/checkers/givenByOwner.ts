@@ -41,7 +41,7 @@ export function givenByOwner(): Checker {
       if (cluster.tainted.has(block)) continue;
       if (cluster.liars.has(from) && owner !== from) continue;
       if (owner !== from) return `${prefix}, which ${from} granted and ${owner ?? 'nobody'} owned`;
-      // A reclaim that guardians decided is in the owner's outbox, but signed by the heir.
+      // A reclaim needs no signature of the owner: its guardians decide it, and the heir signs it.
       const isTheirs = record.body.kind === 'reclaim' || record.writer === from;
       if (!isTheirs || !verifyRecord(record, cluster.verify)) {
         return `${prefix}, which ${from} did not sign`;
@@ -56,7 +56,8 @@ export function givenByOwner(): Checker {
     const { givenUp } = node.cluster;
     const isCensus = givenUp.isCensus(before, after);
     for (const [from, last] of Object.entries(after.in)) {
-      // A census transfers without a grant, so the counter that rises here may belong to a grant to another member.
+      // Skip a counter that a census raised. A census transfers without a grant, so that counter may belong to a grant
+      // to another member.
       if (isCensus && isNamedInCensus(node.cluster, from)) continue;
       for (let counter = (before.in[from] ?? 0) + 1; counter <= last; counter += 1) {
         const record = given.get(`${from} ${node.member} ${counter}`);
@@ -112,7 +113,7 @@ function begin(
   }
 }
 
-/** Space of a member that is off and force-forgotten belongs to the first register that gains it. */
+/** Records this member as the owner of the blocks that it gains from members that are off and force-forgotten. */
 function dropWrittenOff(
   owners: Map<number, string>,
   { cluster, member }: Machine,
@@ -124,7 +125,9 @@ function dropWrittenOff(
   }
 }
 
-/** The node that adds or grows a pool owns all new addresses, and none of them may have had an owner before. */
+/**
+ * Records the node that adds or grows a pool as the owner of the new blocks. Reports a block that had an owner before.
+ */
 function found(
   owners: Map<number, string>,
   { cluster, member, name }: Machine,
@@ -145,7 +148,7 @@ function found(
   return undefined;
 }
 
-/** Follows a census, which gives away what a member had without that member's signature. */
+/** Updates the blocks' owners after a census, which transfers a member's space without that member's signature. */
 function inherit(known: Known, node: Machine, before: Estate, after: Estate): void {
   forget(known, node, before, after);
   const { owners } = known;
@@ -164,13 +167,17 @@ function inherit(known: Known, node: Machine, before: Estate, after: Estate): vo
       if (owners.get(block) === donor) owners.set(block, to);
   }
   for (const block of givenUp.blocksOf(changedHoldings(before, after).come)) {
-    // A block without an owner is of a new pool: the census completes a write that only some guardians had accepted.
+    // The heir also gets a block without an owner. Such a block belongs to a new pool, whose addition only some
+    // guardians had accepted before the census.
     const owner = owners.get(block);
     if (owner === undefined || isNamedInCensus(cluster, owner)) owners.set(block, member);
   }
 }
 
-/** A register that a census restored may have lost accepted grants. Their donors own those again until redelivery. */
+/**
+ * Returns to their donors the accepted grants that a register lost when a census restored it. The donors own those
+ * blocks until they deliver the grants again.
+ */
 function forget(known: Known, { cluster, member }: Machine, before: Estate, after: Estate): void {
   for (const [from, last] of Object.entries(before.in)) {
     if (isCounterDropped(before, after, from)) continue;

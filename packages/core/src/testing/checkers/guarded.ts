@@ -11,8 +11,9 @@ const mostHeartbeats = 12;
 const slackMs = 120_000;
 
 /**
- * Checks once per heartbeat after faults have stopped. The time starts again when a delayed message of a dead owner or guardian arrives,
- * because its recipient must take the sender for alive.
+ * Checks that dead guardians are replaced in time, once per heartbeat after faults have stopped. The time limit
+ * restarts when a delayed message of a dead owner or guardian arrives, because its recipient must assume that the
+ * sender is alive.
  */
 export function guarded(): Checker {
   let since = new Map<string, number>();
@@ -60,7 +61,8 @@ function replaceable(cluster: World, owner: Machine, fit: readonly Machine[]): r
   const guardians = members.map((each) => each.member);
   const dead = guardians.filter((each) => isStopped(cluster, each));
   if (dead.length === 0) return [];
-  // A store that stopped voting in the next epoch can never join it. A clone and its original are one member.
+  // Collect the members that could be guardians in the next epoch. A store that stopped voting in that epoch cannot,
+  // and a clone and its original count once.
   const able = new Set(
     fit
       .filter(({ disk }) => disk.acceptors.get(`${member} ${epoch + 1}`)?.abstains === undefined)

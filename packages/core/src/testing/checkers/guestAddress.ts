@@ -7,7 +7,7 @@ import { isVm } from './handedOver.ts';
 
 /** An upper bound on the duration of an ADD, in milliseconds. */
 const addMs = 6_000;
-/** A connected member has at least this long to answer. Milliseconds. */
+/** How long a node that looks for a VM must wait for a connected member's answer, in milliseconds. */
 const patienceMs = 1_000;
 
 interface Pod {
@@ -18,7 +18,7 @@ interface Pod {
   readonly sinceMs: number;
 }
 
-/** What a node could know when it looked for a VM. */
+/** The conditions under which a node asked its peers where a VM runs. */
 interface Search {
   readonly node: Machine;
   readonly sinceMs: number;

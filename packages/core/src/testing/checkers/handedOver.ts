@@ -4,7 +4,8 @@ import type { Checker, Machine, World } from '../contract/index.ts';
 import { hasNoQuorum, wasGivenUp } from '../truth/index.ts';
 
 /**
- * True for the sticky name of a VM's pod. The general checkers of live addresses leave a VM's second pod to this one.
+ * True for the sticky name of a VM's pod. `handedOver` checks a VM's second pod, which the general checkers of live
+ * addresses skip.
  */
 export function isVm(name: string | undefined): boolean {
   return name?.startsWith('virt-launcher-') === true;
@@ -86,7 +87,7 @@ function isAccepted({ registers }: World, from: string, to: string, counter: num
 }
 
 /**
- * Reports a handover that should have ended. In a settled cluster, its block may stay closed only while its target has
+ * Reports a handover that should have ended. At the end of a run, its block may stay closed only while its target has
  * the pod or cannot answer.
  */
 function leftOver(

@@ -27,7 +27,7 @@ function problemOf({ cluster, member, state, replica }: Machine): string | undef
   return undefined;
 }
 
-/** Space that, as this node sees it, belongs to a member that is off or is on its way to one. */
+/** Describes space that, in this node's view, belongs or is being granted to a member that has stopped permanently. */
 function strandedSpace({ cluster, member, state, replica }: Machine): string | undefined {
   if (state === undefined || replica === undefined || replica.registers.isGone(member))
     return undefined;

@@ -32,7 +32,7 @@ function tableOf({ state }: Machine): string {
   return rows.sort().join();
 }
 
-/** The addresses of this node that count as in use must be those of its named containers. */
+/** Checks that this node's table of sticky names marks as used exactly the addresses of its named containers. */
 function mistakeOf(node: Machine): string | undefined {
   const { state, replica, containers, cluster, name, member } = node;
   if (state === undefined) return undefined;

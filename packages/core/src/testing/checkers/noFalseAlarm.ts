@@ -53,11 +53,14 @@ function concernsGivenUp({ cluster, member }: Machine, other: MemberId | undefin
   return wasGivenUp(cluster, member) || (other !== undefined && wasGivenUp(cluster, other));
 }
 
-/** An overdue or unconfirmed checkpoint accuses no member. One that contradicts a node needs a faulty member. */
+/**
+ * True if a checkpoint alarm is justified. An overdue or unconfirmed checkpoint accuses no member, but a checkpoint
+ * that contradicts a node needs a faulty member.
+ */
 function isCheckpointAlarmRight(node: Machine, cause: string | undefined): boolean {
   if (cause === 'overdue' || cause === 'unconfirmed') return true;
   if (cause === 'conflict' && node.cluster.checkpoints?.forged.size) return true;
-  // A stated limit: a clone can grant away the blocks that the original has open.
+  // Excuse a cloned member. It is a documented limit that a clone can grant away blocks that the original has open.
   if (cause === 'space-lost' && node.cluster.nodesOf(node.member).length > 1) return true;
   return node.cluster.liars.size > 0 || concernsGivenUp(node, undefined);
 }

@@ -12,8 +12,8 @@ import { changedHoldings, hasNoQuorum, isNamedInCensus } from '../truth/index.ts
 import { isOutside } from './outsideZone.ts';
 
 /**
- * S11: what a node may use without a confirmation is its own, and it does so for half the hold-down at most.
- * A block leaves a register's open blocks only if the owner's disk has no mark for it, or if the register is sealed.
+ * Checks that a node owns the offline blocks that it may use without a quorum (S11). A block leaves a register's open
+ * blocks only if the owner's disk does not list it as an offline block, or if the register is sealed.
  */
 export function offlineKept(): Checker {
   return {
@@ -84,7 +84,8 @@ export function offlineServed(): Checker {
       else if (input.type === 'start' || input.type === 'connected') ticks.delete(node);
       const count = ticks.get(node);
       if (count === undefined || input.type !== 'tick') return undefined;
-      // A stated limit: a node opens no block while it cannot write.
+      // Restart the count while the disk is full. It is a documented limit that a node opens no block while it cannot
+      // write.
       ticks.set(node, node.disk.isFull ? 0 : count + 1);
       if (count < mostTicks || !isEntitled(node, state) || phaseOf(state, 2) === 'isolated')
         return undefined;

@@ -62,11 +62,13 @@ class OwnerCounts {
 
   private changeGrant(node: Machine, { to, counter, record }: OutboxEntry, by: number): void {
     if ((this.inbox.get(to)?.get(node.member) ?? 0) >= counter) {
-      // The recipient accepted a forged grant under this counter, and will skip the real one. Only the donor loses.
+      // Exempt these blocks if the donor is Byzantine. The recipient accepted a forged grant under this counter and
+      // will skip the real one, which harms only the donor.
       if (by > 0 && node.cluster.liars.has(node.member)) taint(node.cluster, record.body);
       return;
     }
-    // A census has already removed this grant from the count. If the donor takes it back, the space has two owners.
+    // Do not subtract a grant that a census has already removed from the count. If the donor takes it back, the space
+    // then shows two owners.
     if (by < 0 && node.cluster.givenUp.hasAll(to, record.body)) return;
     this.change(node, record.body.pool, record.body.prefix, by);
     // A Byzantine member granted the same addresses twice. When one recipient grants them back, it treats both grants
@@ -89,7 +91,8 @@ class OwnerCounts {
         for (const entry of giver.outbox) {
           const [least, most] = counter > last ? [last, counter] : [counter, last];
           if (entry.to !== node.member || entry.counter <= least || entry.counter > most) continue;
-          // A forged grant may have used this counter, and then the real one is never accepted.
+          // Exempt the blocks of a Byzantine donor. A forged grant may have used this counter, and then the real one is
+          // never accepted.
           if (node.cluster.liars.has(from)) taint(node.cluster, entry.record.body);
           const { pool, prefix } = entry.record.body;
           // A register that a census restored may have lost accepted grants, which become deliverable again.
@@ -115,7 +118,7 @@ class OwnerCounts {
     if (givenUp.members.size === 0) return;
     const taken = new Set(givenUp.blocksOf(come).filter((block) => (this.counts[block] ?? 0) > 1));
     for (const member of taken.size > 0 ? givenUp.members : []) {
-      // The heir was itself named in an earlier census, which failed.
+      // Skip the heir, which is in this list if an earlier, failed census named it.
       if (member === heir) continue;
       if (!isCensus && !isWrittenOff(cluster, member)) continue;
       for (const { holdings, outbox } of registers.of(member)) {

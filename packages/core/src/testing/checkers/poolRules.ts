@@ -8,8 +8,8 @@ import type { Checker, Machine } from '../contract/index.ts';
 import { isSecondPod } from './handedOver.ts';
 
 /**
- * S9: no node allocates an address that its pool excludes.
- * Looks at each address when a container gets it. While the agent is down plugins know what it knew.
+ * Checks that no container gets an address that its pool excludes (S9). While the agent is down, plugins use the
+ * exclusions that it last knew.
  */
 export function notExcluded(): Checker {
   return {
@@ -58,7 +58,10 @@ export function withinRanges(): Checker {
   };
 }
 
-/** The pool of an address as one node knows it. `Space.poolOf` knows only the first pools, and calls what they grow into `spare`. */
+/**
+ * Finds the pool of an address among the pools that this node knows. `Space.poolOf` is not enough, because it
+ * attributes all addresses that were added during the run to `spare`.
+ */
 export function knownPool(
   { replica, cluster: { space } }: Machine,
   address: number,

@@ -32,15 +32,15 @@ export function reclaimed(): Checker {
 }
 
 function leftWith(cluster: World, { member, name }: Machine): string | undefined {
-  // A quarantined node accepts no space, and reclaims none for others.
+  // Leave out quarantined nodes, which accept no space and reclaim none for others.
   const living = cluster.nodes.filter(({ state }) => state !== undefined && !state.quarantined);
   const guardians = new Set(
     cluster.registers.setsOf(member).flatMap((set) => set.members.map((each) => each.member)),
   );
   if (!living.some((node) => guardians.has(node.member))) return undefined;
   const isEnded = living.some((node) => isForgottenBy(node, member));
-  // Any member can inherit from a forgotten one. Before that only its guardians can, since only they notice its
-  // silence.
+  // Any member can be the heir of a forgotten member. Until the member is forgotten, only its guardians can reclaim its
+  // space, since only they notice its silence.
   const heirs = living.filter((node) => isEnded || guardians.has(node.member));
   if (heirs.every((node) => takesNothing(cluster, node.member))) return undefined;
   const mostMs = Math.max(...living.map(({ state }) => delays * (state?.tuning.reclaimMs ?? 0)));
@@ -62,10 +62,11 @@ function leftWith(cluster: World, { member, name }: Machine): string | undefined
     if (entry !== undefined && isDue && !takesNothing(cluster, entry.to)) {
       return `${name} is gone, and its grant of ${entry.record.body.prefix} to ${entry.to} is still pending`;
     }
-    // A recipient that is not forgotten may return and accept the grant. Once it is forgotten, the grant must be
-    // settled.
+    // A grant to a forgotten recipient must not stay pending. Any other recipient may still return and accept its
+    // grant.
     const lost = onItsWay.find(({ to }) => living.some((node) => isForgottenBy(node, to)));
-    // Only a quorum of the recipient's guardians can tell whether it accepted the grant.
+    // Excuse the grant if the recipient's register has no quorum, because only a quorum can tell whether it was
+    // accepted.
     if (isEnded && isDue && lost !== undefined && !hasNoQuorum(cluster, lost.to)) {
       return `${name} is forgotten, and its grant of ${lost.record.body.prefix} to ${lost.to} is still pending`;
     }
@@ -73,7 +74,9 @@ function leftWith(cluster: World, { member, name }: Machine): string | undefined
   return undefined;
 }
 
-/** True for an accepted grant of a retired donor. Its register is deleted, so nothing removes the entry. */
+/**
+ * True for an accepted grant of a retired donor. The donor's register is deleted, so the grant never leaves its outbox.
+ */
 function isLeftBehind(cluster: World, donor: string, { to, counter }: OutboxEntry): boolean {
   const isAccepted = cluster.registers.of(to).some((each) => (each.in[donor] ?? 0) >= counter);
   return isAccepted && isRetiredIn(cluster, donor);

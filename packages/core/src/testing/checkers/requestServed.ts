@@ -60,7 +60,7 @@ function whereFree(node: Machine, pool: Pool, block: Cidr): string | undefined {
   for (const owner of cluster.nodes) {
     const { name, member, state } = owner;
     if (state === undefined) {
-      // A force-forgotten member's register still lists the space that a census took.
+      // Skip a block that a census took, although the force-forgotten member's register still lists it.
       if (cluster.givenUp.hasAll(member, { pool: pool.name, prefix: block })) continue;
       const [estate] = cluster.registers.of(member);
       if (estate && useIn(estate) === 'reserve' && hasGuardiansUp(owner))

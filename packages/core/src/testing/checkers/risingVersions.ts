@@ -27,7 +27,8 @@ export function risingVersions(): Checker {
         for (let block = from; block < to; block += 1) {
           const last = highest.get(block);
           if (last?.record === record || cluster.tainted.has(block)) continue;
-          // A census builds on what survivors know, which may exclude grants between force-forgotten members.
+          // Ignore an earlier grant that the members in a census could not know, such as one between force-forgotten
+          // members.
           const isVoid = isCensus && last !== undefined && isUnknown(node, last.by, block);
           if (last !== undefined && last.version >= version && !isVoid) {
             return `${node.name} accepted ${prefix} at version ${version}, after another grant of it at version ${last.version}`;

@@ -78,7 +78,7 @@ function reserveSomewhere(cluster: World, pool: string, asker: string): string |
   for (const { name, member, state } of cluster.nodes) {
     if (state === undefined || state.quarantined || cluster.liars.has(member)) continue;
     if (state.isLeaving) continue;
-    // A kept address is not free space: it moves only for a container that goes on waiting.
+    // Do not count kept addresses as reserve, because they move only for a container that goes on waiting.
     const reserve = cluster.registers
       .of(member)
       .flatMap((estate) => ofUse(allowedFor('automatic', state, estate).holdings, pool, 'reserve'))

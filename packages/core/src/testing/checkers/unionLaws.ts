@@ -1,4 +1,6 @@
-/** S6: joining sets is a union: in any order, any number of times, nothing lost and nothing added. */
+/**
+ * Checks that merging replicated sets yields exactly their union, in any order and however often it is repeated (S6).
+ */
 import { equalBytes } from '../../crypto/index.ts';
 import type { Replica, Update, Vector } from '../../replica/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
@@ -41,7 +43,7 @@ export function unionLaws(): Checker {
 function brokenLaw(node: Machine, other: Machine): string | undefined {
   const { cluster } = node;
   if (node.replica === undefined || other.replica === undefined) return undefined;
-  // The logs of sets with different checkpoints begin at different positions, so their union is not defined.
+  // Skip replicas with different checkpoints. Their logs begin at different positions, so their union is not defined.
   if (node.replica.checkpoint?.id !== other.replica.checkpoint?.id) return undefined;
   const one = updatesOf(cluster, node.replica);
   const two = updatesOf(cluster, other.replica);
@@ -54,10 +56,11 @@ function brokenLaw(node: Machine, other: Machine): string | undefined {
   return unlikeUnion(one, two, `${node.name} and ${other.name}`);
 }
 
-/** What is wrong with the two ways to join two sets, if anything. Changes both copies. */
+/** Merges two copies of the replicated set into each other, and reports a result that is not their union. */
 function unlikeUnion(one: Poured, two: Poured, whose: string): string | undefined {
   const union = new Set([...one.copy.ids(), ...two.copy.ids()]);
-  // A restored disk may reuse a log position. The first entry keeps it, and the other is synchronized by id instead.
+  // Skip the check if a rolled-back disk reused a log position. The first entry keeps that position, and the other is
+  // synchronized by id instead.
   const isTaken = pour(two.updates, one.copy) || pour(one.updates, two.copy);
   if (isTaken) return undefined;
   if (differs(one.copy, two.copy)) return `the sets of ${whose} differ by the order of joining`;

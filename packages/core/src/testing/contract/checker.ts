@@ -28,6 +28,6 @@ export interface Checker {
   alarm?(node: Machine, alarm: Alarm): string | undefined;
   /** A node switched to a checkpoint. `stepped` has been called for that step. */
   checkpoint?(node: Machine, taken: TakenCheckpoint): string | undefined;
-  /** Faults have stopped and the cluster had time to settle. */
+  /** Called at the end of the run, when faults have stopped and the cluster has had time to recover. */
   settled?(cluster: World): string | undefined;
 }

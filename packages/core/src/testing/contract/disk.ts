@@ -72,7 +72,9 @@ export interface Disk {
   storeLater(update: Update, nowMs: number): void;
   /** Simulates a power loss. Returns the updates from `storeLater` that were lost. */
   crash(losesUnflushed: boolean, nowMs: number): readonly Update[];
-  /** Writes since this node's register has had guardians. The protocol does not survive a rollback to before that. */
+  /**
+   * The number of writes since this node's register got guardians. The protocol does not survive a rollback by more.
+   */
   readonly guardedWrites: number;
   /** Writes since this node first wrote a boot nonce. No agent has run on an earlier state. */
   readonly bootedWrites: number;

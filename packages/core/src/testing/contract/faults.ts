@@ -1,4 +1,4 @@
-/** Names and shapes of what can go wrong, in a cluster and with single messages. */
+/** Defines the names and types of faults, both of a cluster and of single messages. */
 
 /** Name of a fault. */
 export type FaultName =

@@ -28,7 +28,7 @@ export interface Incidents {
   readonly wronglyForgotten: Set<string>;
   /** Members whose machines were switched on again after they were presumed dead. */
   readonly returned: Set<string>;
-  /** @internal What a census took from members that are gone. */
+  /** @internal The space that censuses took from force-forgotten members. */
   readonly givenUp: GivenUp;
   /** @internal Rolled-back guardian databases, keyed by the owner and epoch of each register that they store. */
   readonly wentBack: Map<string, WentBack>;
@@ -67,7 +67,8 @@ export interface GivenUp {
   isCensus(before: Estate | undefined, after: Estate): boolean;
   /**
    * The grants that leave the outbox in this change and count as received. That happens if this change bars the
-   * recipient for a census, or if a census took all the recipient's space before the dead donor's register was settled.
+   * recipient for a census, or if a census took all the recipient's space while the grant was still in the dead donor's
+   * outbox.
    */
   leftTo(before: Estate | undefined, after: Estate): readonly OutboxEntry[];
   /** Blocks of these pieces. */

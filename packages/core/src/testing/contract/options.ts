@@ -85,7 +85,10 @@ export interface ClusterOptions {
   readonly isTraced?: boolean;
   /** Invariants whose violation does not end the run, for scenarios that show a known limit. */
   readonly tolerated?: readonly string[];
-  /** Ends the faults after this many steps, even before the end of `lastsMs`. The cluster then settles, which takes more steps. */
+  /**
+   * Ends the faults after this many steps, even before the end of `lastsMs`. The cluster's recovery then takes more
+   * steps.
+   */
   readonly maxSteps?: number;
   /** Stops at this virtual time, if it is before the end of `lastsMs`. */
   readonly untilMs?: number;

@@ -31,7 +31,7 @@ export type RunEvent =
       readonly prefix: Cidr;
       /** The number of the request that this event answers, or 0 if there is none. */
       readonly request?: number;
-      /** What was lost: the block, entries in it, or the number that ties it to the block journal. */
+      /** Says which files were deleted: the block's directory, claims in it, or the counter of the block journal. */
       readonly lost: 'block' | 'entries' | 'notes';
     }
   | {

@@ -37,7 +37,7 @@ export interface Script {
     | {
         /** The scheduled events, in order of time. */
         readonly actions: readonly Action[];
-        /** What goes wrong with single messages. */
+        /** The network faults of single messages. */
         readonly net: readonly NetFault[];
         /** The probability that a write fails, from 0 to 1. Each node draws from its own random stream. */
         readonly writeErrors: number;
@@ -58,7 +58,7 @@ export interface Quiet {
 export interface Violation {
   /** Number of the invariant, as in docs/explanation/safety.md. */
   readonly invariant: string;
-  /** What is wrong, with the history of what broke it. */
+  /** Describes the violation, with the events that led to it. */
   readonly message: string;
   /** Virtual time, milliseconds. */
   readonly atMs: number;

@@ -31,7 +31,9 @@ interface PoolSpace {
   readonly blocks: number;
 }
 
-/** True for a pool that is made of blocks of `spare`. */
+/**
+ * True if the pool lies within `spare`, the addresses set aside for new and growing pools, and has the same block size.
+ */
 export function liesIn(spare: Pool | undefined, { prefix, blockLength }: Pool): boolean {
   return spare?.blockLength === blockLength && covers(prefixOf(spare.prefix), prefixOf(prefix));
 }

@@ -217,7 +217,7 @@ export interface Links {
   flood(pick: number, copies: number): string;
 }
 
-/** What machines report to the simulation. `Node` is the type of its machines. */
+/** The callbacks through which machines report events to the simulation. `Node` is the type of the machines. */
 export interface News<Node> {
   /** Adds a line to the history of a traced run. `text` is called only if the run is traced. */
   say(text: () => string): void;
@@ -237,7 +237,7 @@ export interface News<Node> {
   claimed(node: Node, address: number, name?: string): void;
   /** @internal An address is on no container of this node any more. */
   freed(node: Node, address: number): void;
-  /** @internal A plugin answered, or looked again at what a container has. */
+  /** @internal A plugin returned addresses for a container, or checked again which ones it has. */
   answered(node: Node, container: string, addresses: readonly number[]): void;
   /** @internal The true estate of a node's member changed. */
   registered(node: Node, before: Estate | undefined, after: Estate): void;
@@ -257,7 +257,7 @@ export interface Registers<Node> {
   accepted(record: AcceptorRecord<Estate>, accepted: Accepted<Estate>): void;
   /** The estates of all members. A cloned member without guardians has one per machine. */
   all(): readonly Estate[];
-  /** What one member owns. */
+  /** The estates of one member. A cloned member without guardians has one per machine. */
   of(member: string): readonly Estate[];
   /**
    * The guardian sets that need a quorum: two while the set changes, and none while the owner alone stores the
@@ -296,7 +296,7 @@ export interface Replicas {
 export interface TakenCheckpoint {
   /** 1 for the cluster's first checkpoint. */
   readonly generation: number;
-  /** The hash of its content, without the votes. */
+  /** The hash of the checkpoint's content, without the votes. */
   readonly id: string;
   /** True if the node recomputed the checkpoint from its own logs. False if it downloaded it. */
   readonly isChecked: boolean;

@@ -1,4 +1,4 @@
-/** Everything that can be done to a cluster. */
+/** Lists all events that a run can apply to a cluster. */
 import type { FaultEvent } from '../contract/index.ts';
 import { churn, flap } from './churn.ts';
 import { add, addAgain, del, delAgain, retry, seek, surge } from './containers.ts';

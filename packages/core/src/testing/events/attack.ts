@@ -92,7 +92,7 @@ function isOld(
   return inFlight.applied.every(({ intent }) => isOwn(intent)) && inFlight.decided === decided;
 }
 
-/** Grants that this node got and could not accept yet. It looks at them again whenever anything enters the set. */
+/** The grants that this node has received and cannot accept yet. It retries them whenever the replicated set grows. */
 function grantsIn({ partners }: NodeState): ReadonlySet<SignedRecord> {
   const all = [...partners.values()].flatMap(({ waitingGrants }) => [...waitingGrants.values()]);
   return new Set(all.map(({ record }) => record));

@@ -1,4 +1,4 @@
-/** What container runtimes do: start, stop, repeat, give up. */
+/** The events in which container runtimes start and stop containers, repeat calls and abandon them. */
 import { bitsOf, formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
@@ -12,7 +12,10 @@ import { nodeAt } from './pick.ts';
 const waitMs = 5_000;
 const againMs = 200;
 
-/** Repeats the request until the address's block is open on the node, or the wait is over. It claims nothing. */
+/**
+ * Requests an address from the agent repeatedly, until its block is open on the node or the plugin's wait is over. The
+ * address is not allocated.
+ */
 export function waitForAddress(node: Machine, name: string, requested: Cidr): void {
   const { cluster } = node;
   const untilMs = cluster.nowMs + waitMs;

@@ -5,7 +5,9 @@ import { canLose } from '../truth/index.ts';
 import { type EventFault, fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
-/** Messages and inputs that seldom lead to a write: one kill in four waits for a write of one of these. */
+/**
+ * The messages and inputs that seldom cause a write. One in four scheduled crashes waits for a write that they cause.
+ */
 const rare: readonly string[] = ['syncUpdate', 'published', 'wanted', 'gossip'];
 
 /** Builds a scheduled crash during a write from an action's arguments, which `killedInWrite` defines. */
@@ -54,8 +56,8 @@ export const crashAfterPersist: FaultEvent = armed('crashAfterPersist', 'afterPe
 export const crashAfterSend: FaultEvent = armed('crashAfterSend', 'afterSend');
 
 /**
- * Power fails while a write is under way, and part of it is in the file. One in eight damages the database;
- * at most a third of the nodes are lost like that.
+ * Power fails during a write, so that only a part of it is stored. One such failure in eight damages the database,
+ * unless more than a third of the nodes would then be permanently stopped.
  */
 export const tornWrite: FaultEvent = fault('tornWrite', (cluster, args) => {
   const node = nodeAt(cluster, args[0]);

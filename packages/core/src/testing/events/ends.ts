@@ -25,7 +25,7 @@ export const die: FaultEvent = fault('die', (cluster, [pick]) => {
   return `${node.name} is gone for good`;
 });
 
-/** An operator tells a machine to leave. It is switched off when it says that it has. */
+/** Builds an event in which an operator tells a node to leave. The machine is switched off once the node has left. */
 function leaving(name: 'leave' | 'leaveLive', prepare: (node: Machine) => void): FaultEvent {
   return fault(name, (cluster, [pick]) => {
     const node = nodeAt(cluster, pick);

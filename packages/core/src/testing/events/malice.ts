@@ -161,7 +161,8 @@ export const replayRecord: FaultEvent = fault(
     if (writer.member === target.member) return undefined;
     const sender = kind % 4 === 0 ? liar : writer;
     const input = nextGrant(sender, target, record);
-    // A real grant whose counter a forged one had used may still be accepted. That harms no other member.
+    // Skip the check for a Byzantine sender. The target may still accept a real grant whose counter a forged one had
+    // used, which harms no other member.
     if (cluster.liars.has(sender.member)) target.take(input);
     else attack(target, input);
     return `${record.body.prefix} @${record.body.version} is given to ${target.name} once more`;

@@ -41,7 +41,9 @@ const deeds: readonly (readonly [string, (scene: Scene) => void])[] = [
   ['has an operator end the migration', end],
 ];
 
-/** One thing that happens in a migration. The first action of a run also decides which kind of allocator there was. */
+/**
+ * Takes one step of a migration on one node. The first such event of a run also selects the kind of the old allocator.
+ */
 export const migrate: FaultEvent = fault('migrate', (cluster, [which, deed = 0, pick = 0]) => {
   const old = OldAllocator.of(cluster) ?? appear(cluster, pick % 2 === 1);
   const node = nodeAt(cluster, which);

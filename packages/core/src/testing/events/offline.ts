@@ -1,4 +1,4 @@
-/** What happens at an edge site: machines reboot while they are cut off, and operators change `--offline-blocks`. */
+/** The events of an edge site: machines reboot while they are cut off, and operators change `--offline-blocks`. */
 import type { FaultEvent } from '../contract/index.ts';
 import { fault } from './define.ts';
 import { nodeAt } from './pick.ts';

@@ -1,4 +1,4 @@
-/** What people and host software do to nodes. */
+/** The events that operators and other software on a host cause. */
 
 import type { MemberId } from '../../crypto/types.ts';
 import { networkIdOf } from '../../membership/genesis.ts';

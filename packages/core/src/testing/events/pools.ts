@@ -1,4 +1,4 @@
-/** What an authority does to pools while containers come and go. */
+/** The events in which an authority adds and changes pools while containers run. */
 import {
   bitsOf,
   enclosingPrefix,

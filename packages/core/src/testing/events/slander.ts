@@ -23,7 +23,7 @@ import { nodeAt } from './pick.ts';
 const zeros = '0'.repeat(64);
 
 interface Slander {
-  /** A function for messages that need a signature, so that only the one that is sent gets signed. */
+  /** The forged message. One that needs a signature is given as a function, so that it is signed only if it is sent. */
   readonly message: Message | (() => Message);
   /** The target may legitimately act on the message, as on an honest one, so its state is allowed to change. */
   readonly works?: true;
@@ -54,7 +54,8 @@ function said({ liar, target, about }: Parties): readonly Slander[] {
   const order = { by: liar.member, signature: new Uint8Array(64) };
   return [
     { message: hello, works: true },
-    // Inflated counters would stall a starting node without guardians. A node that has started must be unaffected.
+    // Send inflated counters only to a booted node, which must be unaffected. They would stall a starting node without
+    // guardians.
     ...(target.state?.booted ? [{ message: { ...hello, about: past }, works: true } as const] : []),
     {
       message: { type: 'errand', owner: about.member, errand: { want: 'read', accepted: 0 } },
@@ -93,7 +94,7 @@ function asked({ liar, target, about }: Parties): readonly Slander[] {
     { message: { type: 'register', ask: prepare } },
     { message: { type: 'register', ask: accept } },
     { message: { type: 'register', ask: { ...prepare, epoch, ballot: end } } },
-    // A member may seal its own register, so that would be no attack.
+    // Forge no seal for the attacker's own register, because a member may seal that.
     ...(owner === liar.member
       ? []
       : [{ message: () => ({ type: 'register', ask: sealed(liar, about) }) as const }]),

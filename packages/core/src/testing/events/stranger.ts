@@ -126,7 +126,7 @@ export const stranger: FaultEvent = fault('stranger', (cluster, [pick]) => {
   return `a stranger says everything to ${target.name}`;
 });
 
-/** All that a node knows, as text: its state, its set and its disk. */
+/** Serializes a node's reducer state, replicated set and disk, for comparison. */
 function traceOf({ state, replica, disk, cluster }: Machine): string {
   const { rules: _, genesis: __, ...rest } = state as NodeState;
   const written = [disk.updates.length, disk.register, cluster.links.sent];

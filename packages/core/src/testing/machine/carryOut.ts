@@ -1,4 +1,4 @@
-/** What a simulated node does: each effect of a step, on its disk, its links and its run directory. */
+/** Performs the reducer's effects on a simulated node's disk, connections and run directory. */
 import type { Effect } from '../../cluster/index.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Random } from '../chance/index.ts';

@@ -9,7 +9,7 @@ import type { Machine } from '../contract/index.ts';
 /** The wall clock at the start of a run: far enough from the epoch for a clock to be unset. */
 export const firstWallMs = 1e12;
 
-/** What the wall clock of a machine shows. */
+/** Reads a machine's wall clock, in milliseconds. */
 export function wallMsOf({ cluster, wallErrorMs = 0 }: Machine): number {
   return firstWallMs + cluster.nowMs + wallErrorMs;
 }

@@ -19,7 +19,7 @@ export class SimContainers implements Containers {
   private readonly byId = new Map<string, Container>();
   /** The containers that wait for any address, if the agent counts them. */
   private readonly waiting: Set<string> | undefined;
-  /** The requested address, while the checkers judge its claim. */
+  /** The address that a container requested. It is set only while the checkers examine that allocation. */
   private requested: number | undefined;
   private count = 0;
 

@@ -196,7 +196,7 @@ export class SimDisk implements Disk {
     copy.offline = this.offline;
     copy.checkpoint = this.checkpoint;
     copy.isCompacted = this.isCompacted;
-    // The copy's first state has the compacted updates, which make no sense without their checkpoint.
+    // Add the checkpoint to the copy's first snapshot, because its compacted updates are unusable without it.
     copy.history[0] = { ...(copy.history[0] as Snapshot), checkpoint: this.checkpoint };
     return copy;
   }

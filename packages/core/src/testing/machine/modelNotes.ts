@@ -4,7 +4,7 @@
 import type { Disk } from '../contract/index.ts';
 import { notesNumber } from './disk.ts';
 
-/** What was done last with a block on this boot. */
+/** A block's latest phase on this boot, as the block journal records it. */
 export type Note = 'open' | 'closed' | 'draining' | 'removed';
 
 /** The block journal of one machine, across reboots and restarts of its agent. */

@@ -286,8 +286,8 @@ export class ModelRunDir implements RunDir {
 }
 
 /**
- * Numbers of the spare addresses that lie in none of these pools, or that the subnet of one reserves.
- * Where pools grow, which addresses a plugin may allocate changes during the run, and `Space` cannot say it.
+ * Returns the numbers of the addresses in `space.spare` that lie in no pool, or that a pool's subnet reserves. `Space`
+ * cannot provide them, because they change as pools grow during the run.
  */
 function keptBySubnets(space: Space, pools: PoolsByName): readonly BlockRange[] {
   const { spare } = space;

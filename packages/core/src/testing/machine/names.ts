@@ -1,9 +1,9 @@
-/** What a simulated agent does for sticky names, as the real one does in `agent/tasks/names.ts`. */
+/** Simulates the agent's task for sticky names, `agent/tasks/names.ts`. */
 import { bindingsOf, nameListsOf, vmReportsOf } from '../../cluster/names/index.ts';
 import type { Machine } from '../contract/index.ts';
 import { wallMsOf } from './confirmation.ts';
 
-/** Tells the reducer what changed in the run directory, then tells plugins what is kept. */
+/** Reports the sticky names in the run directory to the reducer, and then writes the kept addresses for plugins. */
 export function lookAtNames(node: Machine): void {
   const names = node.state?.names;
   if (names === undefined) return;

@@ -233,8 +233,8 @@ export class SimNode implements Machine {
   }
 
   pollSoon(withinMs: number): void {
-    // Blocks usually open and close at the next poll, which leaves time for crashes. In a small pool a container is
-    // waiting for that, so poll sooner.
+    // Poll sooner in a small pool, where a container is waiting for the block. Other blocks open and close at the next
+    // regular poll, which leaves time for crashes.
     if (this.isPolling && withinMs < 100 && this.state?.small?.size)
       this.cluster.after(withinMs, () => this.look?.());
     if (this.isPolling || !this.isUp) return;

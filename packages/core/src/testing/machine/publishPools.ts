@@ -1,4 +1,4 @@
-/** What a simulated agent writes into `pool.json`. */
+/** Computes the pools that a simulated agent writes to `pool.json`. */
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import { poolInZone } from '../../claims/layout/poolFile.ts';
 import { type NodeState, stateOf } from '../../cluster/state/index.ts';
@@ -6,7 +6,7 @@ import { ofUse } from '../../estate/index.ts';
 import { withFence } from '../../fence/index.ts';
 import type { Machine } from '../contract/index.ts';
 
-/** Gives the plugins of a running node the pools as they are now, with what the node withholds and with their fences. */
+/** Gives the plugins of a running node the current pools, with their withheld addresses and fences. */
 export function publishPools({ replica, member, state, run }: Machine): void {
   if (replica === undefined || state === undefined) return;
   const current = withWithheld(

@@ -78,7 +78,7 @@ export class ReplicaMemory implements Handover {
 
   open(disk: Disk): Replica {
     const replica = this.kept ?? this.load(disk);
-    // A process that was killed just after a write never applied it to its replica.
+    // Apply the stored updates that the replica lacks, as when the agent was killed just after a write.
     for (const update of disk.updates.slice(this.known)) replica.receive(update);
     this.kept = undefined;
     this.known = disk.updates.length;

@@ -111,7 +111,10 @@ const plainMix: Preset = (seed) => ({
   options: {},
 });
 
-/** A given event replaces the preset's event of the same name. The preset's spare addresses fit only its own pools. */
+/**
+ * Merges the caller's options into a preset's. A given event replaces the preset's event of the same name. Given pools
+ * drop the preset's `spare` and `fillsPools`, which fit only its own pools.
+ */
 function withDefaults(given: ClusterOptions, drawn: ClusterOptions): ClusterOptions {
   const { spare: _, fillsPools: __, ...withoutPools } = drawn;
   const options = { ...(given.pools === undefined ? drawn : withoutPools), ...given };

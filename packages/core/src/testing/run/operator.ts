@@ -38,7 +38,8 @@ export function followAdvice(cluster: World<SimNode>, maxSteps?: number): void {
   let plans = cluster.nodes.length + sparePlans;
   let actedMs = cluster.nowMs;
   let refusal = '';
-  // The runbook for a damaged database begins by stopping that machine's containers.
+  // Switch off the machines whose agent can no longer start. The runbook for a damaged database likewise begins by
+  // stopping the containers.
   for (const node of cluster.nodes)
     if (node.isGone && !node.isDead && !node.isUp) bury(node, 'advice');
   while (wait(lookMs)) {
@@ -87,7 +88,10 @@ function followPlan(node: SimNode, wait: Wait): void {
   }
 }
 
-/** False where the condition of the step is not met. Every machine that can be started is already running. */
+/**
+ * True if the operator can take this recovery step. Steps that bring members back never apply, because every machine
+ * that can be started is already running.
+ */
 function canTake({ cluster }: SimNode, { action, members }: Remedy): boolean {
   if (action === 'forget') return members.some((member) => isOff(cluster, member));
   if (action === 'force-forget') return members.every((member) => isOff(cluster, member));

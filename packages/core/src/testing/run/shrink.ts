@@ -183,7 +183,7 @@ function simpler(script: Listed, fails: Fails): Listed {
   return best;
 }
 
-/** Leaves out ever smaller parts for as long as the rest still fails. */
+/** Removes ever smaller parts of a list, for as long as `fails` is true for the remainder. */
 function reduce<T>(all: readonly T[], fails: (rest: readonly T[]) => boolean): void {
   let left = all;
   if (left.length === 0 || fails([])) return;

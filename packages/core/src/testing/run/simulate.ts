@@ -1,4 +1,4 @@
-/** Runs a script: injects faults, heals the cluster, and then checks the invariants of a settled cluster. */
+/** Runs a script: injects faults, ends them, lets the cluster recover, and then checks the remaining invariants. */
 
 import { bitsOf, formatPrefix, prefixOf } from '../../address/index.ts';
 import { isFault, listedFates, mixTuning, Random, randomFates } from '../chance/index.ts';
@@ -35,7 +35,9 @@ export interface Outcome {
   readonly cluster: Cluster;
 }
 
-/** How long a healed cluster gets to settle, in milliseconds. Block requests and the quiet period follow. */
+/**
+ * How long a cluster gets to recover after the last fault, in milliseconds. Block requests and the quiet period follow.
+ */
 const settleMs = 1_200_000;
 
 /** The number of steps that no faults can explain: a run that reaches it has an endless message loop. */
@@ -141,7 +143,9 @@ function withdrawalMs({ nodes }: Cluster): number {
   return Math.max(0, ...nodes.map(({ state }) => state?.tuning.withdrawAfterMs ?? 0));
 }
 
-/** Ends a run: heals, lets the cluster settle, requests a block on each node, and observes a quiet period. */
+/**
+ * Ends a run: stops the faults, lets the cluster recover, requests a block on each node, and observes a quiet period.
+ */
 function finish(cluster: Cluster, most: number, { operator, fillsPools }: ClusterOptions): void {
   cluster.heal();
   if (operator === 'early') followAdvice(cluster, most);
@@ -155,7 +159,7 @@ function finish(cluster: Cluster, most: number, { operator, fillsPools }: Cluste
   if (!cluster.runUntil(cluster.nowMs + settleMs / 2, most)) return;
   cluster.settled();
   if (operator !== 'late' && fillsPools !== true) return;
-  // The operator's commands and new containers cause writes, which the quiet period forbids.
+  // End the quiet period, because it forbids the writes that the operator's commands and new containers cause.
   cluster.quiet = undefined;
   if (operator === 'late') followAdvice(cluster, most);
   if (fillsPools === true) fillPools(cluster, most);

@@ -4,7 +4,7 @@ import type { Action, FaultEvent, Script } from '../contract/index.ts';
 /** The binary search stops within one sixteenth of the smallest failing value. */
 const closeness = 16;
 
-/** The same script with each number as small as it may be. */
+/** Returns the script with its numbers reduced as far as it still fails. */
 export function withSmallNumbers(
   script: Listed,
   faultEvents: readonly FaultEvent[],

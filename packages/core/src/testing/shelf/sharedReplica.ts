@@ -10,7 +10,7 @@ import type { EntrySet } from '../../replica/set.ts';
 import type { Place } from '../../replica/types.ts';
 import type { Copy, Shelf } from './shelf.ts';
 
-/** Shared replicas do not compute the changes to the view, because no simulated node uses them. */
+/** An empty change of the view. Shared replicas do not compute the real one, because no simulated node uses it. */
 const unknown: Taken['change'] = { changed: [], disputes: [] };
 
 /** One node's entries, as a reference to a copy that other nodes may share. */

@@ -29,7 +29,7 @@ const mostFree = 500_000;
 const keep = (place: Place): Place => place;
 const ignore = (): void => {};
 
-/** All copies of one cluster. */
+/** The cache of all copies of the replicated set that the nodes of one cluster share. */
 export class Shelf {
   /** The peak number of copies in use. */
   most = 0;
@@ -44,7 +44,7 @@ export class Shelf {
     this.make = make;
   }
 
-  /** A copy without entries, for one more reader. */
+  /** Returns the empty copy of the replicated set, and counts one more node as its reader. */
   first(): Copy {
     const empty: Sums = [0, 0];
     return this.read(this.copies.get(keyOf(empty)) ?? this.put(this.blank()));

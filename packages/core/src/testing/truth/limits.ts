@@ -13,7 +13,7 @@ import { isFenced } from './standing.ts';
 
 /**
  * True if the member's register has permanently lost its quorum: too many guardians are dead, have stopped voting, or
- * lost it in a rollback and cannot get it again. It needs `forget --unsafe`.
+ * lost their copy of the register in a rollback and cannot get it again. Recovery needs `forget --unsafe`.
  */
 export function hasNoQuorum(cluster: World, member: string): boolean {
   const struck = new Set([...cluster.wentBack.values()].map(({ store }) => store));

@@ -54,7 +54,8 @@ export class SimRegisters implements Registers<Machine> {
       this.alone.add(alone);
       return this.change(node, estate);
     }
-    // A wiped machine starts with an empty register under its old key: harmless as long as it owns nothing.
+    // Allow the new register with which a member starts after it lost its database, as long as that register owns
+    // nothing.
     const isNew = register.born !== undefined && register.born !== node.disk.storeId;
     if (isNew && estate.guardians.epoch <= 1 && estate.holdings.length === 0) return;
     // An owner may read back, and store again, a value that it wrote before it had guardians.

@@ -1,6 +1,6 @@
 /**
- * Tells whether a member is lost, off, forgotten or retired. All checkers use these functions, so that they agree. A
- * checker reads a node's replica only to judge what that node can know.
+ * Tells whether a member is permanently stopped, off, forgotten or retired. All checkers use these functions, so that
+ * they agree. A checker reads a node's replica only to judge what that node can know.
  */
 
 import { isGivenUp } from '../../cluster/guarding/index.ts';
@@ -14,7 +14,7 @@ export function isLost(world: World, member: string): boolean {
   return machines.length > 0 && machines.every(({ isGone }) => isGone);
 }
 
-/** True if the member is lost and none of its agents still runs, as that of a revoked member does for a while. */
+/** True if no agent of the member runs or may start again. A revoked member's agent still runs for a while. */
 export function isStopped(world: World, member: string): boolean {
   return isLost(world, member) && !world.nodesOf(member).some(({ isUp }) => isUp);
 }

@@ -1,4 +1,4 @@
-/** Which losses guardians are documented to survive. */
+/** Decides whether a failure, rollback or clone of a node is one that registers are documented to survive. */
 import type { Estate } from '../../estate/types.ts';
 import { compareBallots } from '../../register/ballot.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
@@ -87,14 +87,14 @@ export function allowGoBack(cluster: World, victim: Machine, writes: number): bo
 }
 
 /**
- * False if the agent could not detect the loss. A wiped run directory, with a database from before this boot's first
- * block journal entry, looks like a fresh boot.
+ * False if this rollback would keep the agent from detecting that its run directory was wiped. With a database from
+ * before this boot's first block journal entry, a wipe looks like a fresh boot.
  */
 function seesLoss({ containers, disk }: Machine, writes: number): boolean {
   return !containers.isWiped || disk.keepsNotes(writes);
 }
 
-/** True if the rollback would bring back the mark of an offline block that the node has given up since. */
+/** True if, after the rollback, the disk would list an offline block that the node has since given up. */
 function revivesMark({ history, offline }: Disk, writes: number): boolean {
   const before = history[Math.max(0, history.length - 1 - writes)]?.offline?.blocks ?? [];
   return before.some(

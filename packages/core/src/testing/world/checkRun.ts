@@ -85,7 +85,7 @@ export function checkClusterOptions(
   mustKnow('operator', options.operator === undefined ? [] : [options.operator], ['early', 'late']);
   const { pools, spare, tuning = {}, tolerated = [] } = options;
   must(checkPools(pools));
-  // A pool inside the spare addresses can grow.
+  // Exempt pools inside `spare` from the overlap check. They lie there so that they can grow.
   const apart = pools.filter((pool) => pool.prefix === spare?.prefix || !liesIn(spare, pool));
   if (spare !== undefined) must(checkPools([...apart, spare]));
   const tracksBlocks = checkers.some(({ invariant }) => invariant === 'S3');
@@ -110,7 +110,9 @@ function checkCheckpoints({ checkpoints, areReplicasShared }: ClusterOptions): v
     throw new Error('shared replicas make no checkpoints: omit checkpoints or areReplicasShared');
 }
 
-/** A checker may have any data fields, but each of its functions must be a known hook, or it would never be called. */
+/**
+ * Throws unless the checker has a hook and all its functions are known hooks. Any other function would never be called.
+ */
 function checkHooks(checker: Checker): void {
   const isFunction = (name: string): boolean =>
     typeof checker[name as keyof Checker] === 'function';

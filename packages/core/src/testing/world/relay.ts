@@ -70,7 +70,10 @@ export class Relay {
     this.carrier = carrier;
   }
 
-  /** Two nodes have connected. As in gossipsub's `graftOnSubscribe`, a node whose mesh is too small does not wait for its next second. */
+  /**
+   * Adds two newly connected nodes to each other's gossip mesh if either mesh is too small. As with gossipsub's
+   * `graftOnSubscribe`, that does not wait for the periodic maintenance.
+   */
   connected(one: Machine, other: Machine): void {
     const sizes = [one, other].map((node) => this.pruned(node).size);
     if (Math.min(...sizes) >= mesh.fewest || Math.max(...sizes) >= mesh.most) return;

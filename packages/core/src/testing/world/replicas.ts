@@ -1,4 +1,4 @@
-/** Makes the replicas of one cluster. All share one check, so that each entry is checked once. */
+/** Creates the replicas of one cluster. They share one validator, so that each entry is validated only once. */
 
 import { readCheckpoint } from '../../checkpoint/index.ts';
 import { fakeDigest, fakeSigner, fakeVerify } from '../../crypto/index.ts';
@@ -67,7 +67,8 @@ class SimAdmissions {
   }
 
   /**
-   * Admits the node with this index, through `sponsor` or else its default one. The founder replaces one that `isOut`.
+   * Admits the node with this index, through `sponsor` or else its default sponsor. The founder replaces a default
+   * sponsor for which `isOut` is true.
    */
   admit(
     index: number,
