@@ -5,7 +5,7 @@
 import { add, type Disk, directory, type Entry, find, list, remove, rename } from './memoryDisk.ts';
 import type { FileStat, Files } from './types.ts';
 
-/** One operation, as the hook sees it. */
+/** One file operation, as it is passed to the hook `MemoryFilesOptions.before`. */
 export interface FileOperation {
   readonly name: keyof Files;
   readonly path: string;

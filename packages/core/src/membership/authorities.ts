@@ -12,7 +12,10 @@ interface Proposal {
   readonly name: string;
   readonly authorities: readonly MemberId[];
   readonly votes: Map<MemberId, SignedAuthorities>;
-  /** True once this list has the votes of a majority of a preceding list that is itself proven. */
+  /**
+   * True once a majority of a preceding list of authorities has voted for this list. The preceding list must be that of
+   * the genesis, or have been elected in the same way.
+   */
   isProven: boolean;
 }
 
@@ -94,7 +97,10 @@ export class Authorities {
     return proposal;
   }
 
-  /** Marks a list as proven if it has a majority, then any later lists that depend on it. Avoids recursion. */
+  /**
+   * Sets `isProven` on a proposed list of authorities if it has a majority, and then on the later lists that depend on
+   * it. Avoids recursion.
+   */
   #prove(first: Proposal): void {
     const work = [first];
     for (let next = work.pop(); next !== undefined; next = work.pop()) {
@@ -109,7 +115,7 @@ export class Authorities {
     }
   }
 
-  /** The proven lists whose authorities may elect the list with this sequence. */
+  /** The valid lists of authorities that may elect the list with this sequence number. */
   #before(sequence: number): readonly (readonly MemberId[])[] {
     if (sequence === 2) return [this.#first.authorities];
     return (this.#proven.get(sequence - 1) ?? []).map(({ authorities }) => authorities);
@@ -125,7 +131,10 @@ export class Authorities {
     }
   }
 
-  /** The list that `voters` elected. If double votes gave two a majority, every node picks the one that sorts first. */
+  /**
+   * The list of authorities that `voters` elected. If double votes gave two lists a majority, every node picks the one
+   * that sorts first.
+   */
   #elected(voters: readonly MemberId[], sequence: number): Term | undefined {
     const elected = (this.#proven.get(sequence) ?? [])
       .filter(({ votes }) => isElected(voters, votes))

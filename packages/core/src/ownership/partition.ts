@@ -9,7 +9,7 @@ import type { RecordId, RecordKind } from '../entries/types.ts';
 import { appended } from '../shortLists.ts';
 import type { ClaimList } from './claimList.ts';
 
-/** A node of the tree. A leaf has no children; `top` is the record that owns it, if any does. */
+/** A node of a pool's ownership tree. A leaf has no children; `top` is the record that owns it, if any does. */
 export interface PieceNode {
   zero: PieceNode | undefined;
   one: PieceNode | undefined;
@@ -125,7 +125,7 @@ export interface Owner {
   readonly live: Set<RecordState>;
 }
 
-/** Shared by all empty lists: most records have no followers. */
+/** All empty lists share this array, because most records have no successors. */
 export const none: readonly never[] = [];
 
 export class RecordState {

@@ -40,7 +40,7 @@ export class Partitions {
     yield* this.#others.values();
   }
 
-  /** The tree for a prefix of this pool. Creates one if the pool is unknown. */
+  /** The ownership tree for a prefix of this pool. Creates one if the pool is unknown. */
   of(pool: string, { family }: Prefix): Partition {
     const known = this.#born.get(pool) ?? this.#others.get(`${family} ${pool}`);
     if (known !== undefined) return known;

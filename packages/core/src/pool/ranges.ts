@@ -56,7 +56,7 @@ function withItem(items: readonly string[], item: string): readonly string[] {
   return [...items.slice(0, at), written, ...items.slice(at).filter((each) => !touches(each))];
 }
 
-/** The list after `+=` or `-=`; null when nothing is left. */
+/** Applies `+=` or `-=` to a list of ranges. Returns null if no range is left. */
 export function editRanges(
   current: readonly string[] = [],
   sign: '+' | '-',

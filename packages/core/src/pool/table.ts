@@ -211,7 +211,7 @@ const table: Table = {
   },
 };
 
-/** A row of the table with the name of its field. */
+/** The definition of a pool property, with the name of its field. */
 export interface PoolProperty extends Property<unknown> {
   readonly field: PropertyName;
 }

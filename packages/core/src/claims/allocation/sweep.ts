@@ -114,7 +114,10 @@ function* sweepAttachments(
   return removed;
 }
 
-/** Removes prepared directories that have no record, then the attachment if it is empty. Returns the number removed. */
+/**
+ * Removes the temporary directories of claims without a record, and then the attachment if it is empty. Returns the
+ * number removed.
+ */
 function sweepAttachment(files: Files, place: RunPlace, attachment: Attachment): number {
   const path = attachmentPath(place, attachment);
   let removed = 0;

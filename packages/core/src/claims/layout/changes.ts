@@ -18,7 +18,7 @@ export function changesPath(place: RunPlace): string {
   return `${place.boot}/changes`;
 }
 
-/** The line of an allocation, without its time. */
+/** Formats an allocation for the queue of changes that the agent logs, without its time. */
 export function allocationLine(held: Claimed, attachment: Attachment, name: string = ''): string {
   return `${addressName(held.address)} ${held.claim} ${held.pool} ${ownerText(attachment)} ${JSON.stringify(name)}`;
 }

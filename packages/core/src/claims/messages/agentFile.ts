@@ -72,7 +72,7 @@ interface PoolNote {
 
 /** Why no block is available, as the agent learned by asking the members that own space in the pool. */
 interface PoolShortage {
-  /** `full`, `stranded`, `cooldown` or `unreachable`. */
+  /** The kind of shortage: `full`, `stranded`, `cooldown` or `unreachable`. */
   readonly kind: string;
   /** When the agent began to ask, in wall-clock milliseconds. */
   readonly checkedMs: number;
@@ -83,8 +83,8 @@ interface PoolShortage {
 /** The size limit for reading `agent.json`. The writer shortens the reasons to stay far below it. */
 const maxAgentFileBytes = 65_536;
 /**
- * The most reasons that the file lists. A few show what is wrong, while hundreds of unreachable members would produce
- * hundreds.
+ * The most reasons that `agent.json` lists. A few show what is wrong, while hundreds of unreachable members would
+ * produce hundreds.
  */
 const maxReasons = 8;
 const maxReasonChars = 300;

@@ -33,7 +33,7 @@ export function parseTicketName(name: string): TicketName | undefined {
 
 /** An open ticket. How to sleep on it depends on the runtime. */
 export interface Ticket {
-  /** Releases the descriptor or watch. The file stays. */
+  /** Releases the ticket's descriptor or watch. The ticket's file stays. */
   close(): void;
 }
 

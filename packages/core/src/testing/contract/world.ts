@@ -189,7 +189,7 @@ export interface Links {
   ended(node: Machine): void;
   /** @internal Sets the members that a node stays connected to. Undefined means all. */
   stayConnected(node: Machine, to: readonly string[] | undefined): void;
-  /** @internal A node has learned of members. It dials them, unless it uses a partial mesh. */
+  /** @internal A node has learned of members. It dials them, unless it is in a large cluster. */
   learned(node: Machine, members: readonly string[]): void;
   /** @internal Keeps the current node from forwarding the gossip that it is processing. */
   refuse(): void;
@@ -207,11 +207,11 @@ export interface Links {
   /** Undoes all cuts and dial refusals. */
   mendAll(): void;
   /**
-   * Sends a direct message. It is lost if the nodes are not connected, unless `from` uses a partial mesh, in which case it connects
+   * Sends a direct message. It is lost if the nodes are not connected, except in a large cluster, where `from` connects
    * on demand.
    */
   send(from: Machine, member: string, message: Message): void;
-  /** Sends an update to all connected nodes. In a partial mesh, they forward it to all others. */
+  /** Sends an update to all connected nodes. In a large cluster, they forward it to all others. */
   gossip(from: Machine, update: Update): void;
   /** Redelivers a recent message `copies` times. `pick`, any non-negative integer, selects it. Returns its type for the trace. */
   flood(pick: number, copies: number): string;

@@ -21,7 +21,7 @@ export interface Copy {
 
 type Sums = readonly [number, number];
 
-/** Up to this many new entries are added in place, if no other node shares the copy. */
+/** Up to this many new entries are added in place to a copy of the replicated set, if no other node shares it. */
 const few = 64;
 /** The most log entries kept in unused copies: about 100 copies for 1,000 nodes, or 20 for 5,000. */
 const mostFree = 500_000;
@@ -50,7 +50,10 @@ export class Shelf {
     return this.read(this.copies.get(keyOf(empty)) ?? this.put(this.blank()));
   }
 
-  /** Moves a reader to the copy that has the entries of `from` plus `places`, which must be new and leave no gap. */
+  /**
+   * Moves a node to the shared copy of the replicated set that has the entries of `from` plus `places`. Those positions
+   * must be new and leave no gap.
+   */
   goOn(from: Copy, places: readonly Place[]): Copy {
     const sums = withPlaces(from.sums, places);
     this.leave(from);

@@ -3,7 +3,7 @@
 /** Two faults belong together when they strike within this time of each other, milliseconds. */
 const nearMs = 60_000;
 
-/** Counts of one or many runs. */
+/** Counts the faults and crashes of one or many runs. */
 export class Coverage {
   /** How often each fault was injected. */
   readonly faults: Map<string, number> = new Map();

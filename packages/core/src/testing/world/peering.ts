@@ -25,7 +25,7 @@ interface Wires {
 export class Peering {
   private readonly wires: Wires;
   private readonly places: number;
-  /** The permanent peers of each node that uses a partial mesh. */
+  /** The permanent peers of each node that stays connected to only some members. */
   private readonly chosen = new Map<Machine, ReadonlySet<string>>();
   /**
    * Caches the connections that covered a set of permanent peers. While neither changes, there is nothing to redial.
@@ -74,7 +74,10 @@ export class Peering {
     this.redial(node, node.life, isFirst);
   }
 
-  /** A node that joined through a few members dials each one that it learns of, until it switches to a partial mesh. */
+  /**
+   * A node that joined through a few members dials each one that it learns of, until it finds that it is in a large
+   * cluster.
+   */
   learned(node: Machine, members: readonly string[]): void {
     if (this.places === Number.POSITIVE_INFINITY || this.chosen.has(node)) return;
     for (const member of members) {

@@ -20,14 +20,20 @@ type Carried = Extract<Parcel, { update: Update }>;
 /** The assumed size of a compressed entry, because simulated updates are never encoded. */
 const entryBytes = 400;
 
-/** Mesh sizes. A mesh below `fewest` is refilled to `wanted`, and one at `most` accepts no more peers. */
+/**
+ * The sizes of a node's gossip mesh, the peers to which it forwards updates. A mesh below `fewest` is refilled to
+ * `wanted`, and one at `most` accepts no more peers.
+ */
 const mesh = { fewest: 2, wanted: 3, most: 8 } as const;
-/** How many peers outside the mesh get advertisements: this share of them, and at least `fewest`. */
+/**
+ * How many peers outside a node's gossip mesh are told the ids of its recent updates: this share of them, and at least
+ * `fewest`.
+ */
 const told = { fewest: 3, share: 0.25 } as const;
 /** How many times an update's id is advertised, each time to newly drawn peers. */
 const rounds = 2;
 const beatMs = 1_000;
-/** The shortest interval between scans for meshes whose maintenance is due. */
+/** The shortest interval between scans for gossip meshes whose maintenance is due. */
 const lookMs = 100;
 
 /** The network that carries the gossip. */
@@ -57,7 +63,7 @@ interface Gossiper {
   outgoing?: { readonly life: number; readonly batches: GossipBatches<Machine, Update> };
 }
 
-/** Spreads updates through the meshes of all nodes. */
+/** Spreads updates through the gossip meshes of all nodes. */
 export class Relay {
   private readonly carrier: Carrier;
   /** For each update, when each node accepted it, by node index. */
@@ -81,7 +87,7 @@ export class Relay {
     this.gossiperOf(other).mesh.add(one);
   }
 
-  /** Sends a new update from its author to the author's mesh. */
+  /** Sends a new update from its author to the peers in its gossip mesh. */
   publish(author: Machine, update: Update): void {
     this.takes(author, update);
     const own = this.meshOf(author);
@@ -174,7 +180,10 @@ export class Relay {
     return gossiper;
   }
 
-  /** A node's mesh, after the due maintenance of all nodes, since others may add it to theirs. */
+  /**
+   * Returns the peers to which a node forwards gossip. It first runs the due mesh maintenance of all nodes, because
+   * others may add this node to their meshes.
+   */
   private meshOf(node: Machine): readonly Machine[] {
     const { cluster } = this.carrier;
     const look = Math.floor(cluster.nowMs / lookMs);
@@ -187,7 +196,7 @@ export class Relay {
     return [...this.gossiperOf(node).mesh].filter((each) => peers.includes(each));
   }
 
-  /** A node's mesh, after removing the peers that are no longer connected. */
+  /** A node's gossip mesh, after removing the peers that are no longer connected. */
   private pruned(node: Machine): ReadonlySet<Machine> {
     const peers = this.carrier.peersOf(node);
     const own = this.gossiperOf(node).mesh;
@@ -195,7 +204,7 @@ export class Relay {
     return own;
   }
 
-  /** Fills up a mesh, once a second. */
+  /** Adds peers to a node's gossip mesh if it has too few, at most once a second. */
   private fill(node: Machine): void {
     const gossiper = this.gossiperOf(node);
     const beats = Math.floor((this.carrier.cluster.nowMs + gossiper.phaseMs) / beatMs);
@@ -211,7 +220,9 @@ export class Relay {
     }
   }
 
-  /** Advertises recent ids to some peers outside the mesh, and sends the updates that they lack. */
+  /**
+   * Advertises the ids of recent updates to some peers outside the gossip mesh, and sends the updates that they lack.
+   */
   private tell(node: Machine, gossiper: Gossiper): void {
     const { carrier } = this;
     gossiper.taken.unshift(gossiper.latest);
