@@ -71,7 +71,10 @@ function hasPlugin(binDir: string, name: string): boolean {
   return lstatSync(join(binDir, name), { throwIfNoEntry: false }) !== undefined;
 }
 
-/** The warning about a link whose target the host lacks. A relative link cannot be checked: its directory has another path there. */
+/**
+ * Returns a warning if `path` is a link whose target the host lacks. A relative link is not checked, because its
+ * directory has another path on the host than in this container.
+ */
 function brokenLink(path: string, root: string | undefined): string | undefined {
   const target = linkAt(path);
   if (root === undefined || !target?.startsWith('/') || existsSync(hostPath(root, target)))
@@ -141,7 +144,7 @@ interface Network extends Plugin {
   readonly plugins?: readonly (Plugin | null)[];
 }
 
-/** The file to install, and the warnings about it. */
+/** The CNI network file to install, and warnings about its CNI versions. */
 interface Agreed {
   readonly contents: Uint8Array;
   readonly warnings: readonly string[];

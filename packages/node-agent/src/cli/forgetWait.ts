@@ -8,8 +8,8 @@ import type { CommandContext } from './commands/types.ts';
 import { readRoster } from './roster.ts';
 
 /**
- * Returns the member's report after the wait, which any new contact ends. A script waits only with `--wait`, because
- * the refusal is its only sign that the member may merely be cut off.
+ * Waits until the member no longer counts as running, or is in contact again, and returns its latest report. A script
+ * waits only with `--wait`, because a refused `forget` is its only sign that the member may merely be cut off.
  */
 export async function waitOutContact(
   { config, command, io }: CommandContext,
@@ -32,12 +32,14 @@ export async function waitOutContact(
 }
 
 function contactLeftMs({ preview, isConnected }: ForgetReport): number {
-  // A force-forget asks no guardian, so only the connection must time out.
+  // Do not wait for a force-forget once the member's connection has timed out, because it asks no guardian.
   if (preview?.forceWith.length && !isConnected && !preview.forceObstacle) return 0;
   return preview?.contactLeftMs ?? 0;
 }
 
-/** Asks the member itself, because its connection outlasts a power cut for a while. */
+/**
+ * True if the member answers a request now. An open connection does not prove that, because it outlasts a power cut.
+ */
 async function isAnswering(
   runDir: string,
   { member, isConnected }: ForgetReport,

@@ -69,7 +69,8 @@ export function checkLeave(roster: Roster, command: Command): Result<void> {
     return refusal('cannot-leave', 'not-ready', { state });
   if (others.length === 0) return ok(undefined);
   const dependants = unreachable.filter((each) => dependsOn(each, status));
-  // With enough members, `leave` hands over its space at once and ends by itself later. `down` cannot wait that long.
+  // Refuse if unreachable members depend on this node. `leave` may go ahead if enough members stay, because it hands
+  // over the space at once and finishes by itself later. `down` cannot wait that long.
   if (dependants.length > 0 && (command === 'down' || staying.length < leastGuardians))
     return blockedBy('needed', dependants);
   const addresses = heldByMigration(status, status.member);
@@ -83,7 +84,7 @@ export function checkLeaveOf(
   member: string,
 ): Result<void> {
   const leaver = members.find((each) => each.member === member);
-  // The agent itself refuses an order that it cannot deliver.
+  // Skip the check for an unknown or unreachable member, because the agent refuses an order that it cannot deliver.
   if (leaver === undefined || unreachable.includes(leaver)) return ok(undefined);
   const node = nameOrId(leaver);
   const { members: guardians = [], quorum = 0 } = leaver.guardians ?? {};

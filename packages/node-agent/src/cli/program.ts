@@ -23,7 +23,7 @@ const groups: Readonly<Record<string, string>> = {
   kubernetes: 'set up and maintain the cluster from a Kubernetes pod',
 };
 
-/** What a program needs of the process to show help. */
+/** The output streams and terminal width with which the parser prints help. */
 type Screen = Pick<Io, 'out' | 'err' | 'width'>;
 
 /**

@@ -74,7 +74,10 @@ async function serveMap(
 const lookMs = 20_000;
 /** Collect only if the heap has grown by this factor since the last collection. */
 const growth = 1.2;
-/** Replaces `growth` for ten minutes after a collection, unless the agent gets busy. Otherwise idle garbage would cause one every minute or two. */
+/**
+ * Replaces `growth` for ten minutes after a garbage collection, unless the agent gets busy. Otherwise an idle agent
+ * would collect every minute or two.
+ */
 const idleGrowth = 2;
 /** An agent that used more than this share of a CPU is busy. A collection would only make it compile and grow again. */
 const busyShare = 0.01;

@@ -51,7 +51,7 @@ function mayAdmit({ role, by }: MemberReport, admitted: Role): boolean {
   return admitted === 'member' ? role !== 'member' : by === undefined;
 }
 
-/** What the cluster can no longer do once this member has left, and how to restore it; undefined if it loses nothing. */
+/** Returns a warning, with a remedy, if no other member could admit or forget nodes once this member has left. */
 export function leaveWarning(
   members: readonly MemberReport[],
   leaving: MemberId,

@@ -16,8 +16,9 @@ const proofMs = 5_000;
 const briefMs = 2_000;
 
 /**
- * Peers that are not members here, and may stay connected to exchange a checkpoint: a retired member, which needs it to learn that it
- * has ended, and a member that joined after this node's checkpoint, whose admission is in a later one.
+ * Tracks guests: peers that this node does not know as members, and that may stay connected to exchange a checkpoint. A
+ * retired member needs the checkpoint to learn that its membership has ended. A new member may have its admission in a
+ * later checkpoint than this node's.
  */
 export class Guests {
   readonly #env: Pick<Env, 'replica' | 'nowMs'>;

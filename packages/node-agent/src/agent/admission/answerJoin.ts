@@ -59,7 +59,7 @@ export function answerJoin(
   const known = admissions.proofOf(peer);
   const { invitation: signed, proof, level = 0, voucher } = question;
   const able = checkJoinerLevel(entrance.env, level);
-  // The authority key needs a valid token, even if the peer is already a member.
+  // A known member needs no token, unless it asks for the authority key with a voucher.
   if (known !== undefined && voucher === undefined) {
     return able.ok || signed === undefined ? welcome(entrance, known) : refused(able.error);
   }

@@ -42,7 +42,8 @@ export function outdatedMembers({ env, shell }: Known, level: number): Outdated 
  */
 export function checkLevel(known: Known, level: number, change: string): Result<void> {
   const { members, levels } = known.env.replica;
-  // The replicated set already needs this level, so every member that can read it has the level, announced or not.
+  // Skip the check if the replicated set already needs this level. Every member that can read the set then has the
+  // level, whether or not it has announced that.
   if (level <= (levels?.needed ?? 0)) return ok(undefined);
   const { old, unknown } = outdatedMembers(known, level);
   if (old.length + unknown.length === 0) return ok(undefined);
@@ -65,7 +66,7 @@ export function checkLevel(known: Known, level: number, change: string): Result<
   );
 }
 
-/** Refuses a joining agent that could not read the genesis or the set. Code: `too-old`. */
+/** Refuses a joining agent that could not read the genesis or the replicated set. Code: `too-old`. */
 export function checkJoinerLevel({ replica }: Pick<Env, 'replica'>, level: number): Result<void> {
   const lacksCheckpoints = replica.checkpoint !== undefined && level < checkpointLevel;
   if (!lacksCheckpoints && level >= (replica.levels?.needed ?? 0)) return ok(undefined);

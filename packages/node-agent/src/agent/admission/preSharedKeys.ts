@@ -235,7 +235,10 @@ export const calledEachSecond = 16;
 /** Dials these members in turn. Does nothing while an earlier call is still running. */
 export type RollCall = (members: readonly MemberId[]) => Promise<void>;
 
-/** Dials by sending `syncHash`. Any message opens a connection, and this one only starts a comparison of sets. */
+/**
+ * Returns a function that dials members by sending them `syncHash`. Any message opens a connection, and this one only
+ * starts anti-entropy.
+ */
 export function createRollCall(
   transport: Pick<Transport, 'send'>,
   replica: Pick<Replica, 'mark'>,

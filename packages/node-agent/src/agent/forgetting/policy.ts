@@ -42,7 +42,7 @@ export interface Observation {
 interface Verdict {
   readonly memory: Memory;
   readonly forget: readonly PeerStatus[];
-  /** Why some members are left alone. */
+  /** Messages that explain why the policy does not forget some members. */
   readonly problems: readonly string[];
 }
 

@@ -33,7 +33,7 @@ export interface Contacts {
   /** The time since the last observation, or 0 at the first. */
   readonly passedMs: number;
   readonly afterMs: number;
-  /** Members whose `forget` was refused since the last observation. Their time starts again. */
+  /** Members whose `forget` was refused since the last observation. Their time as unreachable restarts from zero. */
   readonly refused?: readonly MemberId[];
 }
 
@@ -105,7 +105,8 @@ export function unattendedOrders(before: Watch, seen: Contacts): Orders {
 }
 
 /**
- * The least time until a member is due, `passedMs` after the last observation; 0 once it is. Undefined if no time counts against it.
+ * Returns the least time until the member is due to be forgotten, counted from `passedMs` after the last observation.
+ * It is 0 if the member is due, and undefined if no countdown is running.
  */
 export function forgetInMs(
   watch: Watch,

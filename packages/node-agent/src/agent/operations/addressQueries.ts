@@ -96,7 +96,10 @@ const replies: { [Type in keyof Replies]: z.ZodType<Replies[Type]> } = {
   totals: boundedList(z.object({ pool: text, inUse: count, disallowed: count, ...unused })),
 };
 
-/** Checks the length first, because validating a long list of malformed items would stall the agent. */
+/**
+ * Returns the schema of a list with at most `most` items. The schema checks the length first, because validating a long
+ * list of malformed items would stall the agent.
+ */
 export function boundedList<T>(item: z.ZodType<T>, most: number = pageRows): z.ZodType<T[]> {
   return z.custom((list) => Array.isArray(list) && list.length <= most).pipe(z.array(item));
 }

@@ -28,7 +28,7 @@ import { locate, ownerIn, showAddress, showBlock } from './addressViews.ts';
 import { type Binding, flagsOf, stopped } from './guard.ts';
 import { poolCounts } from './localTotals.ts';
 
-/** What a release asks of the tasks that watch the host. */
+/** The methods of background tasks that the release of an address calls. */
 interface Watchers {
   readonly kernel: Pick<Tasks['kernel'], 'look' | 'release'>;
   readonly lan: Pick<Tasks['lan'], 'forget'>;
@@ -131,7 +131,10 @@ function heldOf(
   return heldInForce(env, findings.held).find(({ text }) => text === formatAddress(address));
 }
 
-/** Releases an address that is live without a claim, if the operator confirms that it is gone or unrelated. */
+/**
+ * Releases a held address. With `isForced`, the operator must confirm that the container which has the address is gone,
+ * or is on an unrelated network.
+ */
 function releaseUnclaimed(
   watchers: Watchers,
   { pool, text, where }: Held,

@@ -21,7 +21,7 @@ const forbidden: Partial<Record<Cause, string>> = {
   'hold-down': 'is in hold-down',
 };
 
-/** What to do about an address that only an adoption can allocate. */
+/** The advice in the refusal of an address that only an adoption can allocate. */
 export const adoptAdvice: string = 'If the named device already uses the address, add `adopt`';
 
 /** Explains why a durable name cannot request an unallocated address. Undefined if it can. */

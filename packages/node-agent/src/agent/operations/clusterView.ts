@@ -23,7 +23,10 @@ import { sharedPage, showConfirmed } from './sharedViews.ts';
 /** `maxPages` ends the listing of a member that never sends a last page. */
 const [membersPerPage, maxPages] = [16, 500];
 
-/** Replies that arrive together are decrypted in one turn, so each question waits up to this long for the earlier replies. */
+/**
+ * How long each query of a member waits for the replies to earlier queries. This spreads the replies, which would
+ * otherwise all be decrypted in one turn of the event loop.
+ */
 const staggerMs = 50;
 
 /**

@@ -149,7 +149,7 @@ export function forget(
   return ok(forgetReport(parts, member));
 }
 
-/** What is needed to verify an order's signature, and its signer's right to give it. */
+/** Returns the dependencies with which `isOrdered` verifies an order's signature and its signer's role. */
 function trustOf({ env }: DepartureNeeds): Parameters<typeof isOrdered>[1] {
   return { admissions: env.replica.admissions, verify: env.verify };
 }
@@ -218,7 +218,7 @@ export function leave(
   const own = [...new Set([...bound.keys(), ...pending.keys()])].filter(
     (id) => pending.get(id)?.kind !== 'unbindDurable',
   ).length;
-  // The names of `durable=only` pools end with the last member.
+  // The last member also counts the names of `durable=only` pools, because they are lost when it leaves.
   const count = own + (isAlone(parts) ? sharedCount(parts) : 0);
   const releases = count > 0 && (Boolean(options.releaseDurable) || !hasHeir(parts));
   if (releases && !isReleaseConfirmed(count, options.releaseDurable))

@@ -126,7 +126,7 @@ export function durableMethods({ parts, ending }: Binding, tasks: Callees): Dura
     async findDurable(query = {}) {
       const all = await run((call) => list(call, query.name), query);
       if (!all.ok) return all;
-      // An heir may know a name only by its key.
+      // Also match by the key of the binding, because an heir may have inherited that key without the name.
       const key = query.name === undefined ? '' : durableKey(query.name);
       const hasKey = (pool: string, address: string): boolean =>
         parts.durable.boundTo({ key, pool }).map(addressOf).includes(address);
@@ -268,7 +268,10 @@ function checkHeld({ durable }: Needs, { id, pool, requested }: Slot, name: stri
   );
 }
 
-/** Claims an address for each slot that has none. After a refusal, `settle` drops those claims. */
+/**
+ * Claims an address in each requested pool in which the name has none. Call it inside `exclusively`, whose final
+ * recheck drops those claims after a refusal.
+ */
 async function claimMissing(
   { parts, signal, until }: Call,
   slots: readonly Slot[],

@@ -64,7 +64,8 @@ async function choose(parts: Needs, methods: DurableMethods, request: DurableReq
   });
   if (!found.ok) return found;
   const own = new Set(found.value.allocations.map(({ pool }) => pool));
-  // An unconfirmed allocation may still take effect, and a restored disk may know an allocation only by its key.
+  // Also count the pools with a binding that the lookup missed. An unconfirmed allocation may still take effect, and a
+  // restored disk may know an allocation only by its key.
   for (const pool of named.value.flat()) {
     const id = durableId({ key: durableKey(name), pool });
     if (parts.durable.bound.has(id) || parts.durable.pending.has(id)) own.add(pool);

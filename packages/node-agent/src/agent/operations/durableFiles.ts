@@ -69,7 +69,10 @@ async function importFile(
   return isRestore ? restoring(parts, { rows: rows.value, pools }, options, work) : work();
 }
 
-/** True if the import leaves out no `durable=only` pool. Allocation resumes in all of them at once, so the backup of one is not enough. */
+/**
+ * True if the imported file covers every `durable=only` pool. An unverified name log resumes allocation in all of those
+ * pools at once, so the backup of one pool is not enough.
+ */
 function coversSharedNames(parts: Parts, { rows, pools }: Content): boolean {
   return durablePools(parts).every((pool) => {
     if (!pools.some(({ name }) => name === pool.name)) return false;
@@ -94,7 +97,8 @@ async function restoring(
   const { sharedNames } = parts;
   const recovered = await sharedNames.call({ type: 'recover' }, { signal });
   if (!recovered.ok) return recovered;
-  // Read this first, because the import does not make up for a loss that happens while it runs.
+  // Check before the import whether the name log is unverified, because the import does not make up for changes that
+  // are lost while it runs.
   const wasSuspended = sharedNames.status()?.isUnverified;
   const report = await work();
   if (!report.ok || !wasSuspended || !coversSharedNames(parts, content)) return report;

@@ -35,7 +35,8 @@ export function withSharedNames({ parts }: Binding, local: DurableMethods): Dura
       const found = await find(parts, local, { allowStale: true });
       if (!found.ok) return found;
       const { allocations, stale } = found.value;
-      // Only allocations have the field `stale`, so a stale list without such an allocation would look current.
+      // Refuse a stale list in which no allocation is marked `stale`. The list itself has no such field, so it would
+      // look current.
       if (stale && !allocations.some((each) => each.stale))
         return refuse(
           'not-ready',

@@ -7,7 +7,7 @@ import { shortId } from '../../support/text.ts';
 /** Longest list of members in a refusal. */
 const maxListed = 8;
 
-/** What is known of members. */
+/** The parts of an agent that the lookup of a member reads. */
 interface Known {
   readonly state: { readonly key: { readonly member: MemberId } };
   readonly env: {

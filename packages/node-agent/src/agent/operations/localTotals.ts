@@ -133,7 +133,9 @@ function* inventoryOf(parts: Sources, pool: Pool, claimed: readonly string[]): S
   return { pool, owned, inUse, kept, cooldown };
 }
 
-/** Takes each category's prefixes out of this node's space in turn, and counts what that removes. */
+/**
+ * Counts this node's addresses in a pool by category. An address counts only under its first category in `precedence`.
+ */
 function* countOwned(
   pool: Pool,
   space: Record<Supply, readonly Prefix[]>,

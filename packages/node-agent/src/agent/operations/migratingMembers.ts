@@ -143,7 +143,7 @@ type Answer = z.infer<typeof shape>;
 const mostNamed = 5;
 const noAnswer = 'it does not answer, or its agent is too old to check';
 
-/** What this node answers an operator that is about to end a migration. */
+/** Looks for stray addresses on this host, and encodes the reply to the operator that is about to end a migration. */
 export async function answerLook(parts: Parts): Promise<Uint8Array> {
   return encode(await look(parts));
 }
@@ -188,7 +188,7 @@ export async function checkEnd(
     );
   }
   const blind = members.flatMap((member, at) => {
-    // With `force`, the operator has confirmed that a member which never imported has no old containers.
+    // With `force`, the operator has confirmed that a member which never ran `hedgerow import` has no old containers.
     const unseen = answers[at]?.[0] ?? (stageOf(fence, member) === 'none' ? '' : noAnswer);
     return unseen === '' ? [] : [`${member} (${unseen})`];
   });

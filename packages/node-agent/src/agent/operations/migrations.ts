@@ -143,7 +143,7 @@ function positionIn({ shell, env }: Parts, pool: string): Position {
   return positionOf(shell.state, env, pool);
 }
 
-/** Takes the step, and waits until its statement is stored and plugins have the result. */
+/** Takes a migration step, and waits until its fence statement is stored and plugins have the new fence. */
 async function state(
   parts: Parts,
   pool: string,

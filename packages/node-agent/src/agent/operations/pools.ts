@@ -195,7 +195,7 @@ function reportOf(parts: Needs, pool: Pool): PoolReport {
     quota: pool.quota ?? Math.round(state.tuning.quota * 100),
     ...watermarksOf(state, pool),
   };
-  // A pool's capacity is cached by object, so only a disabled pool is replaced with this copy.
+  // Use this copy only for a disabled pool. A pool's capacity is cached by object identity, so a copy misses the cache.
   const { disabled, ...enabled } = pool;
   const properties = poolProperties
     .map(({ field, unset }) => [field, local[field] ?? pool[field] ?? unset])

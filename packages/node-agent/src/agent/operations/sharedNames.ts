@@ -48,7 +48,8 @@ export function allocationFor(
   const pool = env.replica.pools.current.get(binding.pool);
   const address = must(parseAddress(binding.address));
   if (pool !== undefined) return { name: binding.name, ...allocationOf(bookOf(pool), address) };
-  // The name log can report a name before the replicated set has brought its new pool.
+  // Return the address without a subnet or gateway if its pool is unknown. The name log can report a name before its
+  // new pool has arrived in the replicated set.
   return { ...binding, cidr: `${binding.address}/${bitsOf(address.family)}`, gateway: undefined };
 }
 

@@ -22,12 +22,12 @@ import { findShared } from './sharedNames.ts';
 
 type Needs = Pick<Parts, 'env' | 'sharedNames'>;
 
-/** Marks a report as stale. */
+/** Returns the entry that marks a report as stale, because no quorum of the name log has confirmed it. */
 function noQuorum({ env }: Needs): MissingMember {
   return { ...namedIn(env, env.signer.member), reason: 'unconfirmed', stale: true };
 }
 
-/** What this replica knows about an address. It asks no quorum. */
+/** Describes an address from this node's replica of the name log, without asking a quorum. */
 export function showShared({ sharedNames }: Needs, pool: Pool, address: Address): AddressDetail {
   const [book, text] = [bookPool(pool), formatAddress(address)];
   const block = blockOf(book, address);

@@ -1,7 +1,7 @@
 /**
- * Finds stray addresses: those that a container of an imported node has in the old allocator's range, without an allocation and
- * without being held. They show that the old allocator still runs there, as when the runtime never loaded the rewritten file.
- * The node holds them and takes back its import, so that `end` refuses.
+ * Finds stray addresses, which show that the old allocator still runs on this node after `hedgerow import`. That
+ * happens if the runtime never loaded the rewritten network file. The node holds these addresses and marks its import
+ * as unfinished again, so that `hedgerow migration end` refuses.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { contains, type Prefix, prefixOf } from '@hedgerow/core/address';
@@ -17,15 +17,21 @@ type Needs = Pick<Parts, 'pools' | 'runDirectory' | 'shell'>;
 export const tickMs = 200;
 /** A container that is being removed loses its allocation a moment before its interface. Milliseconds. */
 const lookAgainMs = 1_500;
-/** A step that cannot be taken within this time is left to the next look. Milliseconds. */
+/**
+ * How long a migration step waits for an earlier fence statement to be stored, in milliseconds. A step that still
+ * cannot be taken is left to the next look.
+ */
 const patienceMs = 2_000;
 
 const lastLooks = new WeakMap<Needs, Promise<unknown>>();
 
-/** Finds and holds stray addresses, if this node has imported in the pool's open migration. True if it found any. */
+/**
+ * Finds and holds stray addresses, and returns true if there were any. It searches only if the pool's migration is open
+ * and `hedgerow import` has finished on this node.
+ */
 export function holdStrays(parts: Needs, pool: string): Promise<boolean> {
   // Run one search at a time. A concurrent search would skip the addresses that the first has just held, and report
-  // none while the node still counts as imported.
+  // none while this node's import still counts as finished.
   const next = (): Promise<boolean> => lookForStrays(parts, pool);
   const look = lastLooks.get(parts)?.then(next, next) ?? next();
   lastLooks.set(parts, look);
@@ -60,7 +66,10 @@ export async function holdLastStrays(
   if (held.length > 0) await take(parts, pool, () => ({ step: 'hold', held }));
 }
 
-/** Where this node's old allocator allocated. Empty unless the node has imported in an open migration. */
+/**
+ * Returns the range from which the old allocator allocated on this node. It is empty unless the pool's migration is
+ * open and `hedgerow import` has finished here.
+ */
 export function oldRangeOf({ shell: { state } }: Needs, pool: string): readonly Prefix[] {
   const fence = state.fences?.get(pool);
   if (fence?.state !== 'open' || stageOf(fence, state.member) !== 'imported') return [];
@@ -68,7 +77,7 @@ export function oldRangeOf({ shell: { state } }: Needs, pool: string): readonly 
   return own.length > 0 ? own : minus(fence.range, fence.othersOwn);
 }
 
-/** True while this node's import is unfinished, or after it was taken back. */
+/** True while this node's `hedgerow import` is unfinished, or counts as unfinished again because of stray addresses. */
 export function isImporting({ shell: { state } }: Needs, pool: string): boolean {
   const fence = state.fences?.get(pool);
   return fence?.state === 'open' && stageOf(fence, state.member) === 'importing';

@@ -231,7 +231,10 @@ function reportOf(
   ];
 }
 
-/** A token is kept this long after it expired, so that a clock that runs ahead does not give its uses back. Milliseconds. */
+/**
+ * How long the record of an expired token is kept, in milliseconds. Without this delay, a clock that runs ahead would
+ * erase the use count of a token that is still valid.
+ */
 const keptMs = 30 * 86_400_000;
 
 /**

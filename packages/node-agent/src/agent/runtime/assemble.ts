@@ -142,7 +142,7 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   });
 }
 
-/** The name that the node had in the cluster from which it was imported. */
+/** Returns the name that this node had in release 0.1.0, if `hedgerow import 623671a` converted it. */
 function importedName({ store }: State): string | undefined {
   const note = store.note(importedNameNote);
   return note.ok ? note.value : undefined;

@@ -38,7 +38,9 @@ interface HostFindings {
   readonly held: readonly Held[];
 }
 
-/** Owns the findings. The task that looks reports each result here, and everything else reads it here. */
+/**
+ * Holds the findings about this host. The tasks that inspect the host write them, and all other code only reads them.
+ */
 export interface FindingsStore extends HostFindings {
   /** Reads the addresses of this host's interfaces, without starting a program. */
   readAddresses(): void;
@@ -115,7 +117,10 @@ export function storeHeld({ store }: State, log: Log, bootId: string, all: reado
   if (!stored.ok) log.warn({}, `cannot store the held addresses: ${stored.error.message}`);
 }
 
-/** Returns the held addresses, except those that an import must still be able to claim. The fence protects those. */
+/**
+ * Returns the held addresses, except those that `hedgerow import` must still be able to claim for their containers. The
+ * fence protects the omitted addresses.
+ */
 export function heldInForce({ replica, signer }: Env, held: readonly Held[]): readonly Held[] {
   const fences = held.length === 0 ? undefined : replica.fences?.of(signer.member);
   return held.filter(

@@ -39,8 +39,8 @@ function isCreatorGone(node: ViewSources, pool: string): boolean {
     prefixes.some((each) => each.pool === pool),
   );
   if (founders.length > 0) return founders.some(({ member }) => hasDeparted(member));
-  // No member requests space of a `durable=only` pool. A pool that was added after the genesis therefore keeps its
-  // first records until their owner departs.
+  // A record above version 1 also shows that an owner has departed. No member requests space of a `durable=only` pool,
+  // so a pool that was added after the genesis keeps its first records until then.
   return [...node.env.replica.view.pieces(pool)].some(
     ({ owner, version }) => version > 1 || hasDeparted(owner),
   );

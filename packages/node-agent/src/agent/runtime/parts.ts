@@ -71,19 +71,28 @@ export interface Parts extends StoredNode {
   readonly sharedNames: SharedNames;
   readonly findings: FindingsStore;
   readonly poolFiles: PoolFiles;
-  /** Why some prefixes got no route in the last round. */
+  /** Returns the reasons why some prefixes got no route when the agent last updated the kernel. */
   readonly routeProblems: () => readonly RouteProblem[];
-  /** Excluded addresses in hold-down that an operator has confirmed as other machines'. The probe skips them. */
+  /**
+   * The addresses that the hold-down probe skips. Each is excluded from its pool, and an operator has confirmed that
+   * the machine which answers there is not a container of the forgotten member.
+   */
   readonly probeExempt: Map<string, Address>;
   /** The safety checks that could not run, by name. */
   readonly blind: Map<string, Waiting>;
 }
 
-/** Publishes the pools, as this host may use them, to plugins and to the reducer. */
+/**
+ * Writes the pool files, which tell plugins what they may allocate on this host. It also reports the withheld addresses
+ * to the reducer.
+ */
 export interface PoolFiles {
   /** Writes the pool files. Returns false if that fails. */
   write(): boolean;
-  /** False if the files list only some withheld addresses. Which ones plugins need then depends on the open blocks. */
+  /**
+   * False if the withheld addresses did not all fit into the pool files. The files then favour those in open blocks, so
+   * they must be written again when another block opens.
+   */
   isComplete(): boolean;
   /** False while the run directory lacks a fence that this node knows of, because a write failed. */
   isFencePublished(): boolean;
@@ -105,7 +114,7 @@ interface Departures {
 export interface Routes {
   /** Call it when ownership, pools or a node address have changed. */
   update(): void;
-  /** Resolves when a round that began after this call has ended. */
+  /** Resolves when the agent has compared and repaired the kernel in a round that began after this call. */
   settled(): Promise<void>;
   /** Replaces the routes of the hold-down probe. Resolves like `settled`. */
   setTemporary(routes: readonly Route[]): Promise<void>;
@@ -119,7 +128,10 @@ export interface Routes {
 
 /** The tunnel of a running agent. */
 export interface Tunnel {
-  /** The family of the outer packets: IPv4, unless this node has only IPv6 node addresses. Throws before the first round. */
+  /**
+   * Returns the family of the tunnel's outer packets: IPv4, unless this node has only IPv6 node addresses. Throws if
+   * the agent has not yet applied its desired state for the first time.
+   */
   family(): 4 | 6;
   route(prefix: string, member: string, host: string): Route;
   /** The host address at which the member was last known to be reachable. */

@@ -1,4 +1,4 @@
-/** Publishes the unavailable addresses: to plugins in each pool's file, and to the reducer. */
+/** Reports the unavailable addresses to the reducer, and writes them to each pool's file for plugins. */
 import {
   bitsOf,
   type Cidr,
@@ -25,7 +25,10 @@ const maxMachines = 512;
 /** One pool as plugins and the reducer get it. */
 export interface Publication {
   readonly file: FencedPool;
-  /** What the file excludes because of host findings. The reducer knows the other causes itself. */
+  /**
+   * The prefixes that the pool file excludes because of findings on this host. The reducer knows the other causes
+   * itself.
+   */
   readonly withheld: readonly Cidr[];
   /** The held addresses, whose blocks must stay on this node. */
   readonly held: readonly Cidr[];
@@ -36,7 +39,7 @@ export function createPoolFiles(
   sources: () => PoolSources & Pick<Parts, 'runDirectory'>,
 ): PoolFiles {
   let [isComplete, isFencePublished] = [false, true];
-  /** The reducer's last input, by pool. */
+  /** The withheld and held addresses that were last reported to the reducer, by pool name. */
   const lastInputs = new Map<string, string>();
   const adopting = new Set<Prefix>();
   function tellReducer({ file: { name }, withheld, held }: Publication): void {

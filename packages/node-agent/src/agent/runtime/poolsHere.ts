@@ -23,7 +23,8 @@ export function unavailableHere(sources: PoolSources, pool: Pool): readonly Unav
       use: holding.use,
       isClosed: quarantined || isBlockClosed(shell.state, holding),
     }));
-  // Departed members count, because their hosts may still be on the LAN. Revoked members are not trusted.
+  // Withhold the host addresses of departed members too, because their hosts may still be on the LAN. Ignore those of
+  // revoked members, which are not trusted.
   const memberHosts = hostsInPools(sources)
     .filter(([member]) => env.replica.admissions.isAdmitted(member))
     .flatMap(([, , prefixes]) => prefixes);
@@ -71,7 +72,10 @@ type Hosts = readonly (readonly [MemberId, MemberBody, readonly Prefix[]])[];
 /** The last result for each replica, and what it was computed from. */
 const last = new WeakMap<object, { readonly from: string; readonly hosts: Hosts }>();
 
-/** Includes departed and revoked members until they are retired. Walks all members only after an announcement, a pool's prefix or the checkpoint has changed. */
+/**
+ * Lists the members whose hosts have addresses inside a pool, including departed and revoked members until they are
+ * retired. The result is cached until an announcement, a pool's prefix or the checkpoint changes.
+ */
 export function hostsInPools({ pools, env: { replica } }: Pick<Parts, 'pools' | 'env'>): Hosts {
   const { members, memberChanges, checkpoint } = replica;
   const from = [checkpoint?.id, memberChanges, ...pools.map(({ prefix }) => prefix)].join(' ');

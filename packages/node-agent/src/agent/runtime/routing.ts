@@ -1,4 +1,7 @@
-/** Connects the kernel loop to a running node. The kernel's state follows ownership, and never decides it. */
+/**
+ * Connects a running node to the loop that keeps the kernel in the desired state. Routes follow from ownership, and
+ * never affect it.
+ */
 
 import { existsSync } from 'node:fs';
 import { defaultRunDir } from '@hedgerow/core/claims';
@@ -42,11 +45,14 @@ interface Needs extends Pick<StoredNode, 'options' | 'log' | 'env' | 'shell' | '
   readonly network: string;
   readonly transport: Pick<Transport, 'remoteAddresses'>;
   pools(): readonly Pool[];
-  /** Receives the host's networks in each round, but never during `openRoutes`. */
+  /** Receives the host's networks each time that the desired state is computed, but never during `openRoutes`. */
   onNetworks(networks: readonly HostNetwork[]): void;
 }
 
-/** Starts the kernel loop, if anything asks this agent to manage the kernel. */
+/**
+ * Starts the loop that keeps the kernel in the desired state, unless this agent manages neither routes nor firewall
+ * rules.
+ */
 export function openRoutes(needs: Needs): {
   readonly routes: Routes | undefined;
   readonly routeProblems: () => readonly RouteProblem[];
@@ -61,7 +67,8 @@ export function openRoutes(needs: Needs): {
     scriptState(options.stateDir) !== 'absent';
   if (!isManaging || needs.bootId === noBootId)
     return { routes: undefined, routeProblems: () => [] };
-  // Remove the previous agent's state, or `up` would confirm its settings before this agent has applied the new ones.
+  // Remove the desired state that the previous agent left in the run directory. Otherwise `up` would confirm the old
+  // settings before this agent has applied the new ones.
   publishState(options.runDir ?? defaultRunDir, undefined);
   const routes = new Routing(needs);
   const { tunnel } = routes;
@@ -197,7 +204,10 @@ class Routing implements Routes {
   }
 }
 
-/** Returns a function to call after the reducer has run. It updates the routes if this node's space or standing has changed. */
+/**
+ * Returns a function to call after the reducer has run. That function updates the routes if this node's space or fences
+ * have changed, or whether the node is booted, leaving or quarantined.
+ */
 export function followOwnSpace({
   routes,
   shell,

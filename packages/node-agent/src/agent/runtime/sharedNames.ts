@@ -126,7 +126,9 @@ export class SharedNames {
     return this.#timer && this.#log.status(this.#node.env.nowMs);
   }
 
-  /** True while the replica takes part. A clone, a restored copy or a forgotten member must not vote. */
+  /**
+   * True while this replica takes part in the name log. A clone, a restored copy or a forgotten member must not vote.
+   */
   get #isRunning(): boolean {
     return (
       this.#ports !== undefined && this.#timer !== undefined && !this.#node.shell.state.isInDoubt
@@ -154,7 +156,7 @@ export class SharedNames {
     this.#flushSoon();
   }
 
-  /** Takes a frame from a member. The log validates it. */
+  /** Passes a member's message to the name log, which validates it. */
   receive(from: MemberId, frame: Uint8Array): void {
     if (!this.#isRunning) return;
     this.#guarded(() => this.#log.receive(from, frame, this.#node.env.nowMs));

@@ -23,7 +23,7 @@ import type { Verdict } from '../../transport/index.ts';
 
 /** The database operations that effects need. */
 export interface StoragePorts {
-  /** One durable transaction, now. A refusal changed nothing. */
+  /** Stores the register and the update in one durable transaction before it returns. A refusal changes nothing. */
   persist(write: { readonly register?: Versioned; readonly update?: Update }): Result<void>;
   /** Stores this guardian's record of a register, durably. A refusal changed nothing. */
   persistAcceptor(record: AcceptorRecord<Estate>): Result<void>;
@@ -41,7 +41,7 @@ export interface StoragePorts {
 export interface ShellPorts extends StoragePorts {
   send(to: MemberId, message: Message): void;
   gossip(update: Update, since: number): void;
-  /** Stay connected to these members; undefined: to all. */
+  /** Sets the members to stay connected to. Undefined means all members. */
   peers(stayConnectedTo: readonly MemberId[] | undefined): void;
   /** Opens, withdraws or closes a block in the run directory. */
   block(effect: Extract<Effect, { pool: string }>): void;
@@ -52,7 +52,7 @@ export interface ShellPorts extends StoragePorts {
   fail(error: Error): void;
 }
 
-/** The reducer of one live node, and the queue in front of it. Does nothing before it is connected. */
+/** Runs the reducer of a live node, and queues its inputs. It processes none until `connect` is called. */
 export class Shell {
   readonly state: NodeState;
   readonly #env: Env;
@@ -151,7 +151,7 @@ export class Shell {
         return ports.peers(effect.stayConnectedTo);
       case 'reject':
       case 'ignore':
-        // `offer` returns these verdicts to its caller.
+        // These two effects need no action here, because `offer` returns them to the transport as its verdict.
         return;
       case 'wake':
         return this.#wake(effect.atMs);

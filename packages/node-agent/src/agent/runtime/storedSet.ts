@@ -65,7 +65,7 @@ export function openSet(
   return ok({ replica, shelve, compact: () => compact(store, replica, log) });
 }
 
-/** Starts the empty set from the stored checkpoint, if there is one. */
+/** Initializes the empty replicated set from the stored checkpoint, if there is one. */
 function loadCheckpoint(
   store: Store,
   replica: YjsReplica,
@@ -100,7 +100,8 @@ function load(store: Store, replica: YjsReplica, log: Log): Result<unknown> {
 }
 
 /**
- * Replaces the stored updates with a snapshot of the set. After a failure, the next start or checkpoint tries again.
+ * Replaces the stored updates with a snapshot of the replicated set. After a failure, the next start or checkpoint
+ * tries again.
  */
 function compact(store: Store, replica: YjsReplica, log: Log): void {
   let whole: readonly Uint8Array[];

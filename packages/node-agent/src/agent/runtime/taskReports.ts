@@ -16,7 +16,7 @@ export interface TaskReports {
   migrationProblem?: string | undefined;
   /** Why `forgetAfterMs` has no effect at present. */
   forgetPaused?: Condition | undefined;
-  /** The countdown of `forgetAfterMs` for a member, if one runs. */
+  /** Returns the time until `forgetAfterMs` lets this node forget the peer, or undefined if no countdown is running. */
   forgetInMs?: (peer: PeerStatus) => number | undefined;
   /** With `forgetAfterMs`: how long this node may allocate if it gets no further quorum. Undefined if there is no limit. */
   allocationLeftMs?: () => number | undefined;

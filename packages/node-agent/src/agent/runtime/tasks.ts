@@ -11,7 +11,9 @@ export interface Task {
 /** The tasks that other code reads or calls. */
 export interface Tasks {
   readonly kernel: Task & {
-    /** Looks for live addresses without a claim. `mayReuse`: a very recent reading is enough. */
+    /**
+     * Looks for live addresses without a claim. With `mayReuse`, it may use a very recent reading of the namespaces.
+     */
     look(mayReuse?: boolean): Promise<void>;
     /** Releases a held address on an operator's confirmation. */
     release(address: string): void;
@@ -54,7 +56,7 @@ export interface Tasks {
   };
   readonly effects: Task;
   readonly host: Task & {
-    /** Looks at the networks now, if the task is running. */
+    /** Inspects this host's networks now, if the task is running. */
     look(): void;
   };
   readonly migrationHolds: Task;
@@ -72,6 +74,6 @@ export interface RequestHandlers {
   query(question: Uint8Array, from: MemberId): Promise<Uint8Array | undefined>;
   /** Looks at this host's containers again. */
   look(): Promise<Uint8Array>;
-  /** Takes a revocation or an order to leave. */
+  /** Handles this node's revocation, or an order that it must leave. */
   obey(order: Uint8Array): void;
 }

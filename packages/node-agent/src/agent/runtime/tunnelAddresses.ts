@@ -35,7 +35,8 @@ function claimed(node: RunDirNeeds): readonly Held[] {
  * when this node leaves.
  */
 function usablePools({ pools, options, shell: { state } }: Needs): readonly Pool[] {
-  // A hold-down ends only after a probe from the device's address, and a leaving node waits for that end.
+  // A leaving node keeps the tunnel's addresses while it has space in hold-down. It must wait for the hold-down to end,
+  // which takes a hold-down probe from one of those addresses.
   const mustProbe = state.register.value.estate.holdings.some(({ use }) => use === 'resting');
   if ((state.isLeaving && !mustProbe) || state.quarantined) return [];
   return pools.filter(
@@ -70,7 +71,7 @@ export async function tunnelAddresses(
   return { addresses, isComplete: pools.every(isServed) };
 }
 
-/** Releases all but `kept`. Call it only when the device no longer has the others. */
+/** Releases the tunnel device's pool addresses, except `kept`. Call it only after they were removed from the device. */
 export function releaseTunnelAddresses(node: RunDirNeeds, kept: readonly string[] = []): void {
   const { host, root, network } = groundOf(node);
   const place = runPlace(root, node.bootId);

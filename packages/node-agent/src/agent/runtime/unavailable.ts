@@ -49,7 +49,10 @@ type PlainCause = Exclude<Cause, Detailed['cause']>;
 /** A prefix from which this node allocates nothing automatically, and why. */
 export type Unavailable = { readonly prefix: Prefix } & (Detailed | { readonly cause: PlainCause });
 
-/** What decides about a pool's addresses on one node, besides its settings. Findings outside the pool are ignored. */
+/**
+ * The facts, besides a pool's settings, that decide which of its addresses are unavailable on one node. Addresses
+ * outside the pool are ignored.
+ */
 export interface PoolFacts {
   readonly self: MemberId;
   readonly zone: string;
@@ -57,7 +60,7 @@ export interface PoolFacts {
   readonly holdings: readonly (Pick<Holding, 'prefix' | 'use'> & { readonly isClosed: boolean })[];
   /** The addresses of this host and of its routers. */
   readonly hostAndRouters: readonly Address[];
-  /** What members have announced of their hosts. */
+  /** The addresses of members' hosts, from their announcements. No container may get one of them. */
   readonly memberHosts: readonly Prefix[];
   readonly foreign: readonly { address: Address; mac: string; device: string }[];
   /** The addresses that are live on this host without a claim. */
@@ -138,12 +141,18 @@ export function prefixesWith(
   return unavailable.filter(({ cause }) => causes.includes(cause)).map(({ prefix }) => prefix);
 }
 
-/** True where containers of the old allocator are expected. They are not foreign: an import must be able to claim their addresses. */
+/**
+ * True if a container of the old allocator may have this address. Such a container is not a foreign machine, because
+ * `hedgerow import` must be able to claim its address.
+ */
 export function isInMigration(fence: Fence | undefined, address: Address): boolean {
   return fence !== undefined && (isIn(fence.range, address) || isIn(fence.fenced, address));
 }
 
-/** True if an import on this node may still claim the address. Until then the fence protects it, and it is not held. */
+/**
+ * True if `hedgerow import` on this node may still claim the address. Until then, the address is protected by the fence
+ * instead of being held.
+ */
 export function awaitsImport(fence: Fence | undefined, self: MemberId, address: Address): boolean {
   if (fence === undefined) return false;
   return stageOf(fence, self) === 'imported'

@@ -43,7 +43,10 @@ const noteShape = z.object({
     .default([]),
 });
 
-/** Each round of the kernel loop calls `inputs`, computes the desired state, and then calls `store`. */
+/**
+ * Chooses and remembers the host address at which each member gets container traffic. Call `inputs` before computing
+ * the desired state, and `store` afterwards.
+ */
 export class Underlay {
   readonly #needs: Needs;
   readonly #kernel: KernelAccess;
@@ -91,7 +94,7 @@ export class Underlay {
     };
   }
 
-  /** Writes the choices if they have changed, and returns whether they have. */
+  /** Stores the chosen next hops and VPN interfaces if they have changed, and returns whether they have. */
   store(): boolean {
     const text = JSON.stringify({ hops: this.#hops.remembered(), vpn: this.#vpn });
     if (text === this.#stored) return false;
@@ -106,7 +109,7 @@ export class Underlay {
     return this.#hops.last(member, family);
   }
 
-  /** Where the tunnel sends, as of the last round. */
+  /** Returns the members' tunnel endpoints and the VPN interfaces, as of the latest desired state. */
   status(): Pick<TunnelStatus, 'endpoints' | 'vpn'> {
     const connected = this.#needs.transport.remoteAddresses();
     return {

@@ -28,7 +28,7 @@ export interface Born {
   readonly network: NetworkId;
 }
 
-/** What a member knows of its cluster from the start. */
+/** The data about its cluster with which a new member is created. */
 interface Birthright {
   readonly genesis: Genesis;
   readonly psk: Uint8Array;

@@ -136,7 +136,10 @@ function questionOf(
   return { network, invitation, proof: signBearing(signerOf(keyFromSeed(bearer)), member) };
 }
 
-/** Returns a function that removes the prepared key and the state directory, unless they exist already. */
+/**
+ * Returns a function that cleans up after a failed join. That function removes the prepared key and the state
+ * directory, except where they existed before this call.
+ */
 function remember(stateDir: string): () => void {
   const [wasThere, hadKey] = [existsSync(stateDir), hasPreparedKey(stateDir)];
   return () => {

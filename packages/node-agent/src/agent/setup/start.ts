@@ -20,8 +20,8 @@ export type Start = Extract<Input, { type: 'start' }>;
 export function startOf(parts: Parts): Result<Start> {
   const { options, register, state } = parts;
   const { alone = false, machine = readMachine() } = options;
-  // A replica that serves no containers may move to another machine with its volume. It still stores the machine's
-  // ids, because it may gain a pool for containers while it runs.
+  // Accept changed machine ids on a node that serves no containers, because it may move to another machine with its
+  // volume. The node still stores the ids, because it may gain a pool for containers while it runs.
   const adopt = options.adopt === true || parts.pools.length === 0;
   const acceptors = state.store.loadAcceptors();
   if (!acceptors.ok) return acceptors;

@@ -6,7 +6,7 @@ import type { OwnershipView } from '@hedgerow/core/ownership';
 import type { Pool } from '@hedgerow/core/pool';
 import type { MapReport, MapShare, PoolMap } from '../../contract/status.ts';
 
-/** What a map is made of. */
+/** The data from which the report of `hedgerow map` is built. */
 interface MapSources {
   readonly network: NetworkId;
   readonly member: MemberId;
@@ -47,7 +47,7 @@ function shareOf(pool: Prefix, member: MemberId, name: string, addresses: bigint
     member,
     name,
     addresses: Math.min(Number(addresses), Number.MAX_SAFE_INTEGER),
-    // Six digits are enough for people, and bigint division keeps them exact for /8 and /64 alike.
+    // Round the share down to six decimal places. Bigint division keeps those exact for pools of any size.
     share: addresses === whole ? 1 : Number((addresses * 1_000_000n) / whole) / 1_000_000,
   };
 }

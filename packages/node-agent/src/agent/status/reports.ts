@@ -117,7 +117,10 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
   };
 }
 
-/** The reducer does not know when an earlier start last confirmed the blocks; the run directory does. */
+/**
+ * Corrects the waiting entry `quorum` if plugins have already stopped allocating. Only the run directory knows when an
+ * earlier start last confirmed the blocks, so the reducer cannot tell.
+ */
 function withExpiry({ runDirectory }: StatusSources, entry: Waiting): Waiting {
   if (entry.code !== 'quorum') return entry;
   const args = entry.args as WaitingArguments['quorum']['unreachable'];

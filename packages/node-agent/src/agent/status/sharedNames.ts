@@ -29,10 +29,11 @@ export function withReplica(
   return { state: hasJoined ? phase : 'joining', sharedNames };
 }
 
-/** Why the replica does not serve all calls, or why it delays a `leave`. */
+/** Returns the reasons why this replica of the name log does not serve all calls, or delays a `leave`. */
 export function waitingForNames({ sharedNames, shell }: Needs): readonly Waiting[] {
   const status = sharedNames.status();
-  // A quarantined or departed node takes no part, so starting other members would not help it.
+  // Report nothing on a quarantined or departed node. It takes no part in the name log, so advice to start other
+  // members would not help.
   if (status === undefined || shell.state.isInDoubt || shell.state.hasLeft) return [];
   const { storageProblem: detail, isHandingOver } = sharedNames;
   const all: Waiting[] = [];

@@ -31,7 +31,7 @@ export function dialsOf(dials: Dials, isLast: boolean = false): Status['waiting'
   return [...(haveMoved ? [waiting('connection', 'all-moved', {})] : []), ...distinct.values()];
 }
 
-/** Missing guardians are no fault while the first attempt to connect to each of them is under way. */
+/** Reports unreachable guardians as `connecting`, which is no fault, while the first dial of each is under way. */
 export function whileDialling(dials: Dials, entry: Waiting): Waiting {
   if (entry.code !== 'guardians') return entry;
   const { members } = entry.args as WaitingArguments['guardians']['unreachable'];
@@ -42,7 +42,7 @@ export function whileDialling(dials: Dials, entry: Waiting): Waiting {
   return members.every(isNew) ? waiting('guardians', 'connecting', { members }) : entry;
 }
 
-/** Faults that only a running agent causes. */
+/** The dial failures which prove that an agent runs at the dialled address. */
 const fromAgent: ReadonlySet<string> = new Set([
   'wrong-key',
   'other-version',

@@ -40,7 +40,10 @@ export function membershipWarnings({
 
 type ArpProxy = Pick<ForeignStatus, 'pool' | 'device' | 'mac'>;
 
-/** One warning for each pool and proxy. An address that a container has too is an alarm instead. */
+/**
+ * Returns one warning for each pool with foreign machines, and one for each ARP proxy. It omits a machine that shares
+ * its address with a container, because that raises an alarm.
+ */
 export function foreignWarnings(
   all: readonly ForeignStatus[],
   proxies: readonly ArpProxy[],

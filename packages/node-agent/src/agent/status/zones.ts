@@ -9,7 +9,7 @@ import type { Parts } from '../runtime/parts.ts';
 /** A warning names at most this many members. */
 const maxNamed = 8;
 
-/** The field that marks a pool which does not serve this node. */
+/** Returns the field `outsideZone` of a pool's report, if the pool does not serve this node's zone. */
 export function outsideZoneOf(
   { options }: Pick<Parts, 'options'>,
   pool: Pool,
@@ -18,7 +18,7 @@ export function outsideZoneOf(
   return { outsideZone: { node: options.zone ?? '', pool: pool.zone } };
 }
 
-/** The field that lists the pool's zones without a member. */
+/** Returns the field `emptyZones` of a pool's report, if some of the pool's zones have no member. */
 export function emptyZonesOf(
   { env }: Pick<Parts, 'env'>,
   { zone = [] }: Pool,

@@ -90,7 +90,8 @@ class NameService {
   stop(): void {
     this.#isRunning = false;
     for (const part of [this.#refresh, this.#exchange, ...this.#watches]) part.stop();
-    // `leave` removes the rules that keep other machines from querying dnsmasq, so no name may remain.
+    // Clear all DNS names if this node has departed, because `leave` removes the rules that keep other machines from
+    // querying dnsmasq.
     const { env, state } = this.#parts;
     if (env.replica.registers.isGone(state.key.member)) this.#clear();
   }

@@ -81,18 +81,18 @@ export class NameExchange {
     }
   }
 
-  /** Sets this node's list, and tells the other members if it has changed. */
+  /** Sets this node's list of DNS names, and tells the other members if it has changed. */
   publish(list: NameList): void {
     if (!this.#store(this.#cluster.self, list)) return;
     for (const member of this.#others()) void this.#query(member, 'changed');
   }
 
-  /** Asks a member for its list. Without a valid reply, its last list stays. */
+  /** Asks a member for its list of DNS names. Without a valid reply, this node keeps that member's previous list. */
   async ask(member: MemberId): Promise<void> {
     if (member !== this.#cluster.self) await this.#sources.get(member)?.ask(false);
   }
 
-  /** Asks the next member in turn, which makes up for a lost announcement. */
+  /** Asks the next member in turn for its DNS names, in case its notice of a change was lost. */
   askNext(): void {
     const others = this.#others();
     const member = others[this.#turn++ % others.length];
@@ -135,7 +135,9 @@ export class NameExchange {
     this.#isStopped = true;
   }
 
-  /** Sends a question. If the member does not reply, both lists are exchanged again later. */
+  /**
+   * Sends a question about DNS names. If the member does not reply, it and this node exchange their lists again later.
+   */
   async #query(member: MemberId, type: 'names' | 'changed'): Promise<Uint8Array | undefined> {
     const source = this.#sources.get(member);
     if (source === undefined || this.#isStopped) return undefined;
@@ -151,7 +153,8 @@ export class NameExchange {
       void this.#query(member, 'changed');
       void this.ask(member);
     }, delayMs).unref();
-    // A failed dial may be the first sign that the member is unreachable.
+    // Report a possible change of the DNS records, because a failed dial may be the first sign that the member is
+    // unreachable.
     this.#cluster.onChange();
     return undefined;
   }

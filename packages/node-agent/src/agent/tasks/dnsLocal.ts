@@ -26,7 +26,7 @@ export function servedMembers(all: readonly MemberId[]): {
   return { members: all.slice(0, limit), warnings };
 }
 
-/** Returns the list to publish for these allocations, and warnings about the names that it omits. */
+/** Returns the DNS names of these allocations for other members, and warnings about the names that it omits. */
 export function localNames(
   place: RunPlace,
   rows: readonly AddressReport[],

@@ -104,7 +104,7 @@ function portsOf(parts: Needs, tasks: Callees, onRegisterWrite: () => void): She
     send: (to, message) => transport.send(to, message),
     gossip: (update, since) => {
       transport.gossip(bytesOf(parts.env.replica.sent(update, since)));
-      // The update is stored and in the set by now, so its bytes can leave memory.
+      // The update is in the database and in the replicated set by now, so its bytes can leave memory.
       parts.shelve(bytesOf(update));
     },
     peers: () => learnPeers(parts),
@@ -126,7 +126,8 @@ function portsOf(parts: Needs, tasks: Callees, onRegisterWrite: () => void): She
       onEvent(parts, tasks, event);
     },
     idle: (isRoutine) => {
-      // While inputs are left, an update may be stored and not yet in the set, and compaction would lose it.
+      // Prune only now that no input is queued. Before that, an update may be stored but not yet in the replicated set,
+      // and compaction would lose it.
       if (isPruningDue) prune(parts);
       isPruningDue = false;
       if (isRoutine) telling.later();

@@ -32,7 +32,7 @@ const notOperator =
 interface Run {
   readonly parts: DepartureNeeds;
   readonly afterMs: number;
-  /** Members whose `forget` this watch ordered and that has not ended. */
+  /** The members for which this task has ordered a `forget` that is still running. */
   readonly ordered: Set<MemberId>;
   readonly refused: MemberId[];
   watch: Watch;

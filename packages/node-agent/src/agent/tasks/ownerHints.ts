@@ -83,7 +83,8 @@ export function ownerHints(
     }));
 }
 
-// Tells plugins why the blocks of requested addresses have not arrived, as the reducer has it. It decides nothing.
+// The code below tells plugins the reducer's reasons why the blocks of requested addresses have not arrived. Plugins
+// use them only in messages.
 
 /** The delay before an obstacle is written. Most blocks arrive sooner, and so cost no write. Milliseconds. */
 const lookMs = 100;

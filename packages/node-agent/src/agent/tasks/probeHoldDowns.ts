@@ -61,16 +61,22 @@ type Needs = Pick<
   | 'probeExempt'
 >;
 
-/** Addresses in one round, which then takes about a minute. A larger prefix has a round to itself. */
+/**
+ * The most addresses in one round of the hold-down probe, which then takes about a minute. A larger prefix has a round
+ * to itself.
+ */
 const mostAddresses = 4_096;
 
-/** One holding, with the addresses that containers may have, and what the probe found. */
+/** One holding in hold-down, with the addresses that containers may have, and what the hold-down probe found. */
 interface Subject {
   readonly holding: Holding;
   readonly targets: readonly ProbeTarget[];
   /** True if the prefix is too large to probe completely. */
   readonly isSample: boolean;
-  /** The targets that the pool excludes. They may belong to another network, so another route to them is no failure. */
+  /**
+   * The targets that the pool excludes. They may belong to another network, so the hold-down probe does not fail if the
+   * kernel routes them elsewhere.
+   */
   readonly excluded: ReadonlySet<string>;
   readonly answered: Set<string>;
   /** How the targets were reached: `on DEVICE` or `via HOST`. */
@@ -154,7 +160,7 @@ function subjectsOf(parts: Needs, pool: Pool, due: readonly Holding[]): readonly
     const { addresses, isSample } = addressesToProbe(pool, versions, hosts, prefix);
     total += addresses.length;
     if (total > mostAddresses && subjects.length > 0) break;
-    // The holders of inherited durable addresses keep running, and no container can get those addresses.
+    // Skip inherited durable addresses. Their devices keep running, and no container can get those addresses.
     const durable = new Set(bindingsOf(holding).map(addressOf));
     const targets = addresses
       .map((address) => targetOf(address, ''))
@@ -290,7 +296,10 @@ async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void
   }
 }
 
-/** Throws if the tunnel cannot carry the probe or its answer. */
+/**
+ * Returns the route for a hold-down probe of `prefix` through the former owner's host, or undefined if none of that
+ * host's addresses is usable. Throws if the tunnel cannot carry the probe or its answer.
+ */
 function routeTo(
   { tunnel }: Needs,
   told: readonly string[],
@@ -345,7 +354,7 @@ const mostOwners = 4;
  */
 type FormerHosts = Readonly<Record<RecordId, readonly (readonly string[])[]>>;
 
-/** Returns a function that brings the stored list up to date, and returns it. */
+/** Returns a function that updates and returns the stored host addresses of the former owners of space in hold-down. */
 function trackFormerHosts({ state, shell, env, log, tunnel }: Needs): () => FormerHosts {
   const stored = state.store.note(note);
   let known: FormerHosts = shape.parse(JSON.parse((stored.ok && stored.value) || '{}'));
@@ -354,7 +363,7 @@ function trackFormerHosts({ state, shell, env, log, tunnel }: Needs): () => Form
     const next: Record<RecordId, FormerHosts[RecordId]> = {};
     const { holdings } = shell.state.register.value.estate;
     const held = holdings.filter(({ use, promisedTo }) => use === 'resting' || promisedTo);
-    // A search reads the whole set, so it is repeated only when something has changed.
+    // Search for former owners only if something has changed, because the search reads the whole replicated set.
     const inputs = `${env.replica.size} ${JSON.stringify(held)}`;
     if (inputs === searched) return known;
     searched = inputs;
@@ -392,7 +401,10 @@ function transfersIn(replica: Replica): Transfers {
   return transfers;
 }
 
-/** The probe uses the first address that fits, so the one that worked for the tunnel comes first. */
+/**
+ * Lists a member's host addresses, followed by its id. The tunnel's last working endpoint comes first, because the
+ * hold-down probe uses the first suitable address.
+ */
 function hostOf(
   member: string,
   announced: readonly string[],

@@ -8,7 +8,9 @@ import { every, unlessRunning } from './schedule.ts';
 
 const intervalMs = 5_000;
 
-/** Creates the task that releases the addresses of killed probes. Each round reads one directory, usually empty. */
+/**
+ * Creates the task that releases the addresses of killed packet probes. Each round reads one directory, usually empty.
+ */
 export function sweepProbes({ options, bootId }: Pick<Parts, 'options' | 'bootId'>): Task {
   const place = runPlace(options.runDir ?? defaultRunDir, bootId);
   if (place === undefined || bootId === noBootId) return {};

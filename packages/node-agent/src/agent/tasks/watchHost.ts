@@ -55,7 +55,7 @@ type Needs = Pick<
   | 'state'
 >;
 
-/** What the task triggers elsewhere. */
+/** The callbacks through which `watchHost` reaches the rest of the agent. */
 interface Hooks {
   /** Called when the networks of this host may have changed. */
   onLook(): void;

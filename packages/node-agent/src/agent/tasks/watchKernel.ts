@@ -132,8 +132,8 @@ async function check(parts: Needs, watch: Watch, read: Read, isFresh: boolean): 
 }
 
 /**
- * Replaces the held addresses, and tells plugins and the reducer before it stores them. That also publishes new
- * addresses of the host itself. True if an address is newly held.
+ * Replaces the held addresses, and tells plugins and the reducer before it stores them. Both also learn of any new
+ * address of the host itself. Returns true if an address is newly held.
  */
 function publish(parts: Needs, held: readonly Held[]): boolean {
   const { log } = parts;
@@ -188,12 +188,13 @@ function needsHold(parts: Needs, pool: Pool, address: Address): boolean {
   const holding = containing(parts.shell.state.register.value.estate.holdings, pool.name, block);
   // An address in a handover needs no hold, because its VM is meant to run on both nodes.
   if (holding === undefined || holding.promisedTo !== undefined) return false;
-  // A claim in the reserve is left from an earlier member of this machine, and does not keep the block here.
+  // Hold an address in a lost block of the reserve even if it has a claim. That claim is left from an earlier member of
+  // this machine, and does not prevent a grant of the block.
   const { phase } = parts.shell.state.blocks.get(`${pool.name} ${formatPrefix(block)}`) ?? {};
   if (holding.use === 'reserve' && phase === 'lost') return true;
   const place = placeOf(parts);
   const holder = holderAt(nodeFiles, place, { pool: pool.name, block, address });
   if (holder === undefined) return true;
-  // An allocation without a record does not protect the address, because the next sweep releases it.
+  // Hold the address if the claim's record file is missing, because the next sweep releases such an allocation.
   return typeof nodeFiles.lstat(recordPath(place, holder.attachment, holder.claim)) === 'string';
 }

@@ -29,7 +29,9 @@ import { foreignWarnings } from '../status/warnings.ts';
 import { every, inSequence } from './schedule.ts';
 
 const lookEveryMs = 1_000;
-/** The longest that a block waits for the survey. The reducer stops counting on a block that is not open after 2 s. */
+/**
+ * The longest that a block waits for the LAN survey. The reducer stops counting on a block that is not open after 2 s.
+ */
 const maxDelayMs = 1_000;
 
 type Needs = PoolSources &
@@ -157,7 +159,7 @@ function holderOf(parts: Needs, name: string, address: Address): AddressHolder |
   return pool && parts.runDirectory.holder(placeIn(pool, address));
 }
 
-/** Publishes a change of the foreign machines: first to plugins, then to the database and the log. */
+/** Reports a change of the foreign machines: first to plugins, then to the database and the log. */
 function publish(parts: Needs, before: Foreign, now: Foreign, proxies: Findings['proxies']): void {
   const { log } = parts;
   const { machines, reports } = now;

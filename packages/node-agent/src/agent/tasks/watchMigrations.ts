@@ -63,7 +63,10 @@ function heldIn({ shell: { state } }: Needs, pool: string): readonly Prefix[] {
   return state.fences?.get(pool)?.held.get(state.member) ?? [];
 }
 
-/** Looks for stray addresses while this node has imported and the migration is open, and once more when it ends. */
+/**
+ * Creates the task that looks for stray addresses. It looks periodically after `hedgerow import` has finished on this
+ * node, and once more when the migration ends.
+ */
 export function watchStrays(parts: Needs): Tasks['strays'] {
   const watched = new Map<string, readonly Prefix[]>();
   let lookedMs = performance.now();

@@ -77,7 +77,7 @@ const addrLs: CommandSpec = {
 /** The names of the `durable=only` pools, which every node has. */
 async function listShared(run: string): Promise<Result<DurableList>> {
   const all = await callAgent(run, 'GET /v1/pools');
-  // The agent of the first release lacks this route, and has no such pools.
+  // Tolerate an agent of release 0.1.0, which lacks this API route and has no `durable=only` pools.
   if (!all.ok && !['not-found', 'agent-version'].includes(all.error.code)) return all;
   const pools = (all.ok ? all.value : []).filter((pool) => pool.durable).map((pool) => pool.name);
   if (pools.length === 0) return ok({ allocations: [], stale: false });

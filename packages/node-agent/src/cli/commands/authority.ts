@@ -26,7 +26,7 @@ export function authoritiesText({ authorities }: AuthoritiesReport): string {
   );
 }
 
-/** What `authority set` says once this voter has voted. */
+/** The message that `authority set` prints after the authority `voter` has voted. */
 export function votedText({ vote, voted, needed }: AuthoritiesPlan, voter: string): string {
   const missing = needed - new Set([...voted, voter]).size;
   const { authorities } = vote;

@@ -454,7 +454,10 @@ async function leaveThere(context: CommandContext, text: string): Promise<Result
   });
 }
 
-/** Refuses to order a leave that could not finish. The order itself reports any failure of the agent. */
+/**
+ * Refuses to order a leave that could not finish. If the local agent fails, the check passes, because sending the order
+ * then reports that failure.
+ */
 async function checkOrder(
   { config, command }: CommandContext,
   member: string,

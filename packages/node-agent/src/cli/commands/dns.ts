@@ -16,7 +16,7 @@ export const dns: CommandSpec = {
     const obstacle = await dnsmasqObstacle(hostToDiagnose({ config, io }));
     if (obstacle !== undefined)
       return refuse('install', `Cannot serve names, because ${obstacle}.`);
-    // dnsmasq watches only a directory that exists when it starts.
+    // Wait for the agent to create the directory, because dnsmasq watches only a directory that exists when it starts.
     const directory = dnsHostsPath(config.run);
     if (!existsSync(directory))
       io.err(`Waiting for an agent with "dns: on" to create ${directory}.`);

@@ -12,7 +12,10 @@ import type { CommandSpec } from './types.ts';
 export const binDirs: readonly string[] = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni'];
 export const confDirs: readonly string[] = ['/etc/cni/net.d', '/opt/cni/config'];
 
-/** Those of the host's directories that a container sees, in place or under /host. /usr/lib/cni is the image's own. */
+/**
+ * Returns the paths at which this container sees the host's `dirs`: in place, or under /host. It omits /usr/lib/cni,
+ * which belongs to the container's image.
+ */
 function mounted(dirs: readonly string[]): readonly string[] {
   const places = dirs.flatMap((dir) => [dir, `/host${dir}`]);
   return places.filter((dir) => dir !== '/usr/lib/cni' && existsSync(dir));

@@ -137,7 +137,7 @@ export const poolGrow: CommandSpec = {
   },
 };
 
-/** The addresses that the pool gains, each prefix as if it were a pool: for the checks of a new pool. */
+/** Returns each prefix that a growing pool gains as a pool of its own, so that the checks for new pools apply to it. */
 export function newParts({ addition, after }: GrowthPlan): readonly Pool[] {
   const routes = after.routes === 'none' ? ({ routes: 'none' } as const) : {};
   return addedPrefixes(addition).map((prefix) => ({

@@ -25,7 +25,7 @@ import { defaultListen } from '../../transport/agentAddress.ts';
 import { defaultStateDir } from './places.ts';
 import * as types from './values.ts';
 
-/** The options of the agent that have the same name in `Config`, with and without a default. */
+/** The agent's options that have the same name in `Config`, and have a default. `Optional` lists those without one. */
 type Defaulted = 'listen' | 'advertise' | 'name' | 'zone' | 'routes' | 'leakCollection' | 'tuning';
 type Optional =
   | 'preserveSource'
@@ -73,7 +73,7 @@ type Target<Group, Path extends string = ''> = {
 export type OptionSpec = {
   readonly key: string;
   readonly help: string;
-  /** For help texts, a default that is applied elsewhere: `the host name`. */
+  /** The help text's description of a default that other code applies, such as `the host name`. */
   readonly otherwise?: string;
   /** The key of the option of which this one is a second name. */
   readonly sameAs?: string;

@@ -33,7 +33,7 @@ const agentChecks: Readonly<Record<string, Check>> = {
   clocks: checkClocks,
 };
 
-/** The checks by name. Later ones depend on what earlier ones check. */
+/** The checks by name, ordered so that the prerequisites of a feature are checked before the feature. */
 export const checks: Readonly<Record<string, Check>> = {
   ...agentChecks,
   pools: checkOverlaps,

@@ -3,7 +3,7 @@ import type { Facts } from './facts.ts';
 import { type Finding, fault, fine } from './findings.ts';
 import type { Lookup } from './packets/types.ts';
 
-/** Reports the host's lookup and, if that succeeded, the lookup from each network. */
+/** Reports the result of the test DNS lookup from the host and, if that succeeded, from each container network. */
 export function checkNames({
   lookup,
   packets = [],

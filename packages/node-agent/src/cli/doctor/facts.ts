@@ -34,7 +34,7 @@ export interface Facts {
   readonly firewall: readonly ForwardChain[] | undefined;
   /** The number of routes to other nodes, or why they cannot be listed. */
   readonly routes: { readonly count: number; readonly problem?: string };
-  /** What a few members reported, and which of their addresses answered. */
+  /** For a sample of members: the route mode and pool addresses that each reported, and the addresses that answered. */
   readonly probes: readonly (NodeRoutes & { name: string; answered: readonly string[] })[];
   readonly ports: readonly PortFacts[];
   /** Attempts to reach members that are not connected. */
@@ -44,7 +44,7 @@ export interface Facts {
   readonly runtimes?: readonly RuntimeFacts[] | undefined;
   /** The kernel modules that this host needs and lacks. */
   readonly modules?: readonly MissingModule[];
-  /** This is the lookup from the host itself. It is undefined while names are off. */
+  /** The result of the test DNS lookup from the host itself. It is undefined while the option `dns` is off. */
   readonly lookup?: Lookup | undefined;
   readonly packets?: readonly PacketFacts[];
   /** How to install the standard CNI plugins on this host. */

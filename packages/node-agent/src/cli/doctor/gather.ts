@@ -164,8 +164,9 @@ function tryPeers(
 }
 
 /**
- * Connects to pool addresses of up to eight members. A refusal proves the path as well as a connection does, and needs no raw socket.
- * The port is the agent's, which most firewalls admit. If that fails, the member's tunnel device may still answer ARP.
+ * Opens TCP connections to pool addresses of up to eight members, which needs no raw socket. A refused connection also
+ * proves that the path works. It uses the agent's port, which most firewalls admit. If that gets no answer, the
+ * member's tunnel device may still answer ARP.
  */
 async function probeMembers(run: string, { status, nodes }: AgentFacts): Promise<Facts['probes']> {
   if (nodes === undefined || (status && !routeModeOf(status).writesRoutes)) return [];

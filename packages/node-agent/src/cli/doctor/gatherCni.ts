@@ -32,7 +32,7 @@ type Plugin = z.infer<typeof plugin>;
 /** The directories to search. */
 export type CniPlaces = Pick<CniFacts, 'binDirs' | 'confDirs'>;
 
-/** Runs each copy of the plugin, and calls STATUS on the first for each network. */
+/** Runs each copy of the plugin, and then calls STATUS for each network with the first copy that works. */
 export async function gatherCni({ binDirs, confDirs }: CniPlaces): Promise<CniFacts> {
   const paths = binDirs
     .map((directory) => join(directory, ours))

@@ -1,4 +1,4 @@
-/** Compares the kernel with the state that the agent has published. */
+/** Compares the kernel with the desired state that the agent has written to the run directory. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Difference, kernelDifferences, type PartName } from '../../host/routes/index.ts';
 import type { Facts } from './facts.ts';

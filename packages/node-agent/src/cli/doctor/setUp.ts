@@ -5,7 +5,7 @@ import type { Diagnosed } from './findings.ts';
 
 /**
  * Returns the problems and warnings that `up` reports. A full pool is only a warning, since the host is set up
- * correctly. So is a failed lookup, because containers run without names.
+ * correctly. So is a failed DNS lookup, because containers also run without DNS names.
  */
 export function diagnoseSetUp(facts: Facts): Diagnosis {
   const all = diagnose(facts);

@@ -102,13 +102,15 @@ function networkText(pools: readonly PoolReport[], cniVersion: string, hasDns: b
   const plugins = [
     hasDns ? { ...main, ...naming } : main,
     { type: 'portmap', capabilities: { portMappings: true } },
-    // Nomad does not bring up a container's loopback interface itself.
+    // Add the loopback plugin, because Nomad does not bring up a container's loopback interface itself.
     { type: 'loopback' },
   ];
   return `${JSON.stringify({ cniVersion, name: networkName, plugins }, undefined, 2)}\n`;
 }
 
-/** The link to Hedgerow's plugin, unless the host has the plugin. */
+/**
+ * Describes the symbolic link that installs `hedgerow-ipam` in `binDir`. It is empty if the plugin is already there.
+ */
 export function pluginLink(host: Host): Record<string, Content> {
   return link(host, join(binDir, 'hedgerow-ipam'), host.programPath('hedgerow-ipam'));
 }

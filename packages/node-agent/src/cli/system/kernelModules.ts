@@ -47,7 +47,7 @@ function remedyFor(host: Host, module: string): string {
   return `run "modprobe ${module}". If the module is not found, ${installAdvice(host, ['kernel-modules'])}`;
 }
 
-/** Those of the modules that an agent with these options needs. */
+/** Selects the missing kernel modules that an agent with these options needs. */
 export function neededModules(
   modules: readonly MissingModule[],
   { routes, forwarding }: Readonly<Record<string, unknown>>,

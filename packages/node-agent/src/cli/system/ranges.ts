@@ -18,7 +18,7 @@ export interface UsedRange {
   readonly prefix: Prefix;
   /** What uses the range, for messages, such as `the Docker network web`. */
   readonly user: string;
-  /** The subcommand of `hedgerow import` that takes it over. */
+  /** The subcommand of `hedgerow import` that migrates this range to Hedgerow. */
   readonly importer?: string | undefined;
   /**
    * True for a route through a router, such as one for all of 10.0.0.0/8. A pool that the user chose may lie inside it.

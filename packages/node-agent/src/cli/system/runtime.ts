@@ -19,7 +19,7 @@ export type NetworkLink =
 /** A Hedgerow network that the runtime already stores. */
 interface StoredNetwork {
   uses(pool: Pick<PoolReport, 'name' | 'prefix'>): boolean;
-  /** The command that removes it. */
+  /** The command that removes this network. */
   readonly removal: string;
   /** How the network connects containers to the host. Undefined if the packet probe of `doctor` cannot imitate that. */
   readonly link?: NetworkLink | undefined;

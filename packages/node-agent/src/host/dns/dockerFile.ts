@@ -4,7 +4,7 @@ import { textOrEmpty } from '../../support/files.ts';
 /** This maps each `endpointKey` to the container's name, followed by its aliases. */
 export type DockerNames = Readonly<Record<string, readonly string[]>>;
 
-/** Returns the path of the file in a run directory. */
+/** Returns the path of the file in which the Docker driver lists the names of containers. */
 export function dockerNamesPath(runDir: string): string {
   return `${runDir}/dns/docker.json`;
 }
@@ -14,7 +14,7 @@ export function endpointKey(mac: string, address: string): string {
   return `${mac.replaceAll(':', '-')} ${address}`;
 }
 
-/** Reads the file. A missing or malformed one has no names. */
+/** Reads the container names that the Docker driver wrote. A missing or malformed file yields no names. */
 export function readDockerNames(runDir: string): DockerNames {
   try {
     return { ...JSON.parse(textOrEmpty(dockerNamesPath(runDir))) };

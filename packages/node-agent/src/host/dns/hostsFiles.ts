@@ -31,7 +31,7 @@ export function writeHosts(
   const directory = dnsHostsPath(runDir);
   for (const path of [dirname(directory), directory]) {
     ensureDirectory(path);
-    // dnsmasq runs as an unprivileged user, who must read these whatever the agent's umask is.
+    // Set the mode whatever the agent's umask is, because dnsmasq reads these directories as an unprivileged user.
     if ((statSync(path).mode & 0o777) !== 0o755) chmodSync(path, 0o755);
   }
   const files = new Map(byMember).set(basename(dnsProbePath(runDir)), [probeRecord]);
@@ -53,7 +53,7 @@ export function readHosts(runDir: string, member: string): NameList {
   );
 }
 
-/** Removes all names. The directory stays, because a running dnsmasq would not watch a new one. */
+/** Removes all hosts files. Their directory stays, because a running dnsmasq would not watch a new one. */
 export function clearHosts(runDir: string): void {
   const directory = dnsHostsPath(runDir);
   for (const file of namesIn(directory)) rmSync(join(directory, file));

@@ -1,4 +1,4 @@
-/** Decides which names a member publishes, and which names a host serves. It is pure. */
+/** Decides which DNS names a member sends to the others, and which a host serves. It is pure. */
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import { familyOf } from '../../support/addresses.ts';
 
@@ -9,12 +9,15 @@ export type NameList = ReadonlyMap<string, readonly string[]>;
 export type NameRecord = readonly [name: string, address: string];
 
 export const dnsLimits = {
-  /** A node opens at most this many connections on demand. */
+  /** The most members whose DNS names a node serves, because it opens at most this many on-demand connections. */
   members: 64,
   names: 2000,
-  /** A member's list must fit in one reply of the query protocol. */
+  /** The largest size of one member's list of DNS names, which must fit in one reply to another member. */
   listBytes: 250_000,
-  /** This many addresses of one family fit in a UDP answer. Queries over TCP are not diverted. */
+  /**
+   * The most addresses of one family for a name. They must fit in a UDP answer, because queries over TCP do not reach
+   * dnsmasq.
+   */
   addresses: 12,
 } as const;
 
@@ -59,7 +62,7 @@ export function recordsOf(list: NameList): readonly NameRecord[] {
   );
 }
 
-/** Returns as many of the first names as a member may publish. */
+/** Truncates a member's list of DNS names to the count and size in `dnsLimits`. */
 export function withinLimits(list: NameList): NameList {
   let bytes = 0;
   const fitting = [...list].slice(0, dnsLimits.names).filter((entry) => {

@@ -44,7 +44,7 @@ export function answered(
   return isConfirmed ? seen : { ...seen, confirmFromMs };
 }
 
-/** True if the address is usable again, now that the machine has not answered. */
+/** True if a foreign machine that has not answered counts as gone, so that its address can be allocated again. */
 export function isGone({ confirmFromMs, seenAtMs }: Machine, nowMs: number): boolean {
   return confirmFromMs !== undefined || nowMs - seenAtMs >= rememberMs;
 }

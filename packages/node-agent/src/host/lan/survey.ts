@@ -67,7 +67,10 @@ interface Question extends Target {
 
 interface Asked extends Question {
   readonly atMs: number;
-  /** False if the kernel could not be made to ask again, so that a cached entry must pass for an answer. */
+  /**
+   * False if the agent could not make the kernel repeat its ARP or NDP request. A cached neighbour entry then counts as
+   * an answer.
+   */
   readonly isFresh: boolean;
 }
 

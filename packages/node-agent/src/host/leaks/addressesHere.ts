@@ -114,13 +114,13 @@ async function pathsOf({ members, closed }: Seen, found: Found): Promise<Map<str
     const mounts = await mountedNamespaces(pid);
     const isKnown = (inode: string): boolean =>
       paths.has(inode) || (root !== '' && members.has(inode));
-    // Process 1 rarely has further mounts, and `hasOwnRoot` reads both mount tables again.
+    // Skip the call of `hasOwnRoot`, which reads both mount tables again, in the usual case that all mounts are known.
     if (mounts.every(({ inode }) => isKnown(inode))) continue;
     const ignoresRun = root !== '' && !(await hasOwnRoot());
     await eachInTurns(mounts, ({ inode, path }) => {
       if (isKnown(inode)) return;
-      // The systemd unit shares /run with process 1, so those mounts are known already. Any other agent with the same
-      // root and its own /run acts as a separate host, and must ignore them.
+      // Skip the mounts of process 1 under /run, unless this agent is in a container. Under systemd the agent shares
+      // /run with process 1, and knows them already. An agent with a /run of its own acts as a separate host.
       if (ignoresRun && path.startsWith('/run/')) return;
       // A mount that a later mount hides belongs to an enclosing host, and is skipped.
       const there = inodeOrProblem(`${root}${path}`);

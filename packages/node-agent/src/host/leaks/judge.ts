@@ -9,7 +9,7 @@ import { posix } from 'node:path';
 import type { Sight } from './sights.ts';
 import type { Blind, NamespaceDirectory, Namespaces } from './types.ts';
 
-/** What the path of a namespace shows. */
+/** The state of a claim's network namespace, as judged from its path. */
 export type Verdict =
   | { readonly kind: 'present'; readonly sight: Sight }
   | { readonly kind: 'gone' }

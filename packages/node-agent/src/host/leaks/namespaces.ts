@@ -42,7 +42,7 @@ export const machineNamespaces: Namespaces = {
   },
 };
 
-/** All namespaces are on this device. Comparing it saves a system call for each. */
+/** The number of the device that holds all namespace files. Caching it saves a system call for each namespace. */
 let nsfsDevice: number | undefined;
 
 /** The inode of the namespace that is mounted at a path; undefined if none is. */

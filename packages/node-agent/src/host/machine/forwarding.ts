@@ -16,7 +16,7 @@ export function readSwitch(name: string, read: (path: string) => string = textOr
   return read(`/proc/sys/${name.replaceAll('.', '/')}`).trim();
 }
 
-/** One sentence for each address family of the pools that is not forwarded. */
+/** Returns a waiting entry for each address family of the pools that this host does not forward. */
 export function forwardingProblems(
   pools: readonly Pick<Pool, 'prefix'>[],
   read: (path: string) => string = textOrEmpty,

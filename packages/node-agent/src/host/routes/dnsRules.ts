@@ -13,13 +13,19 @@ const encodedDomain = [...dnsDomain.split('.'), '']
   .join('');
 const match = `-p udp --dport 53 -m string --algo kmp --icase --hex-string ${encodedDomain}`;
 
-/** These two rules divert a query. Without its own conntrack zone, other queries from the same socket would follow it. */
+/**
+ * These two rules divert a DNS query to dnsmasq. The first gives the query its own conntrack zone, or later queries
+ * from the same socket would be diverted too.
+ */
 export const diversion: readonly Pick<FirewallRule, 'table' | 'text'>[] = [
   { table: 'raw', text: `${match} -j CT --zone-orig 4710` },
   { table: 'nat', text: `${match} -j REDIRECT --to-ports ${dnsPort}` },
 ];
 
-/** Only diverted queries reach dnsmasq. firewalld needs no rule, because it accepts redirected packets itself. */
+/**
+ * These rules let only diverted DNS queries reach dnsmasq. firewalld needs no rule, because it accepts redirected
+ * packets itself.
+ */
 const inputRules = [
   `-p udp --dport ${dnsPort} -m conntrack --ctstate DNAT -j ACCEPT`,
   `-p udp --dport ${dnsPort} -m conntrack ! --ctstate ESTABLISHED -j DROP`,
@@ -36,7 +42,8 @@ export function withDns(
   const routed = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
   const families: readonly (4 | 6)[] = lacksIpv6 ? [4] : [4, 6];
   const own = options.dns === 'on' ? families.flatMap((family) => rulesOf(family, routed)) : [];
-  // These rules come first, because the raw table accepts traffic between pools, where a name server may run.
+  // Put the DNS rules first. The other rules of the raw table accept traffic between pools, which includes queries to a
+  // name server in a container.
   const rules = [...own, ...firewall.rules];
   return { ...state, firewall: { ...firewall, rules, coversBothFamilies: true } };
 }
@@ -44,7 +51,7 @@ export function withDns(
 function rulesOf(family: 4 | 6, pools: readonly string[]): readonly FirewallRule[] {
   const common = { family, place: 'first' } as const;
   const sources = pools.filter((pool) => familyOf(pool) === family).map((pool) => `-s ${pool}`);
-  // A Docker container with a second network may send its queries through that network's bridge.
+  // Also divert queries from Docker's other bridges, because a container with a second network may send them there.
   const origins = [...sources, '-i br-+'];
   const diverting = diversion.flatMap(({ table, text }) => [
     { table, chain: 'OUTPUT', text },

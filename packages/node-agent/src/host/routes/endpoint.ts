@@ -24,8 +24,9 @@ export function configuredEndpoints({
 }
 
 /**
- * The node addresses to announce for a tunnel without `nodeAddresses`. A host that has its advertised addresses announces no others,
- * so that agents of 0.2.1 cannot choose them. Behind NAT it adds its own, because its neighbours receive its packets from those.
+ * Returns the tunnel endpoints to announce if `nodeAddresses` is unset. If the advertised addresses are on this host,
+ * it returns only those, so that agents of 0.2.1 cannot choose another. Behind NAT it adds the host's own addresses,
+ * which are the source that hosts on the same network see.
  */
 export function announcedEndpoints(
   advertise: readonly string[],

@@ -28,7 +28,7 @@ export interface FirewallRule {
   readonly text: string;
   /** If set, the rule is skipped on a host that lacks its chain. */
   readonly isOptional?: true;
-  /** If the kernel refuses a table, the other rules are written without those that have this flag. */
+  /** If set, and the kernel refuses the firewall rules, the agent writes them again without this rule. */
   readonly isDispensable?: true;
 }
 
@@ -66,7 +66,8 @@ export async function planFirewall(
   if (repairs.length === 0 || rules.length === firewall.rules.length) return repairs;
   const apply = async (): Promise<undefined> => {
     try {
-      // The raw table comes before nat here, so that no query is redirected without its conntrack zone.
+      // Reverse the order to write the raw table before nat, so that no DNS query is redirected without its conntrack
+      // zone.
       for (const repair of repairs.toReversed()) await repair.apply();
     } catch (error) {
       const essential = await planTransactions(kernel, cluster, { ...firewall, rules }, family);

@@ -36,7 +36,7 @@ export interface Part {
   readonly scope?: ChangeScope;
   /** An idle agent reads the part once in this many periodic rounds. 0 means in every round of any kind, for reads that start no program. */
   readonly idleRounds: number;
-  /** What `plan` uses of the state, apart from the cluster id and the pools. */
+  /** Returns the fields of the desired state that `plan` reads, apart from the cluster id and the pools. */
   inputs(state: KernelState): unknown;
   plan(kernel: KernelAccess, state: KernelState): Promise<readonly Repair[]>;
 }

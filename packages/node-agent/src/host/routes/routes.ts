@@ -12,7 +12,10 @@ import {
 } from './kernel.ts';
 import type { Repair, RouteProblem } from './repair.ts';
 
-/** Plans the repair of Hedgerow's routes into these pools. A route stays while its owner has not announced itself. */
+/**
+ * Plans the repair of Hedgerow's routes into these pools. It deletes no route to a prefix whose owner has not announced
+ * itself yet.
+ */
 export async function planRoutes(
   kernel: KernelAccess,
   pools: readonly string[],

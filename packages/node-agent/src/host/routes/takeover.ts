@@ -50,8 +50,8 @@ function carriedByOldNetwork(
 }
 
 /**
- * Returns the subnets that `owner` had under the old allocator, once both it and this node have imported. Only then do
- * replies take the same path as requests.
+ * Returns the subnets that `owner` had under the old allocator, once `hedgerow import` has finished both there and on
+ * this node. Only then do replies take the same path as requests.
  */
 function importedRange(fence: Fence, self: MemberId, owner: MemberId): readonly Prefix[] {
   const haveImported = [self, owner].every((member) => stageOf(fence, member) === 'imported');

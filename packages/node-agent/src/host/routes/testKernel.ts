@@ -46,7 +46,7 @@ export class FakeKernel implements KernelAccess {
   /** Fixed output for the commands that begin with a key. */
   readonly outputs: Map<string, string> = new Map([['systemctl', '']]);
   readonly missing: Set<string> = new Set();
-  /** The programs that were started, without cached reads. */
+  /** The programs that were started. Reads through `readIp` are not listed, because a real host caches them. */
   readonly started: string[] = [];
   readonly writes: string[] = [];
   readonly readIp: RunIp = async (args) => this.#answer('ip', args.join(' '), '');

@@ -19,7 +19,9 @@ export interface TunnelSettings {
   readonly hosts: readonly string[];
   /** The source of the outer packets, if this host has that address. Otherwise the kernel chooses. */
   readonly source?: string | undefined;
-  /** Keeps `source` while the host lacks it, because it belongs to a VPN that may be down. */
+  /**
+   * If true, the tunnel keeps `source` even while the host lacks that address, which belongs to a VPN that may be down.
+   */
   readonly keepsSource?: boolean;
   /** The pool addresses of the VXLAN device. */
   readonly addresses: readonly string[];
@@ -58,9 +60,9 @@ function macOf(member: string): string {
 }
 
 /**
- * Builds routes through the tunnel. Their next hop only selects a neighbour entry, and appears in no packet. It is not
- * the host's address, which a replacement machine shares with the old one. It also differs from the next hops that
- * `others` use for other members.
+ * Returns a function that builds routes through the tunnel. A route's next hop only selects a neighbour entry, and
+ * appears in no packet. The next hop is derived from the member id, because a replacement machine may reuse the host's
+ * address. It differs from the next hops that `others` use for other members.
  */
 export function throughTunnel(
   network: string,

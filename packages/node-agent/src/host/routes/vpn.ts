@@ -93,7 +93,10 @@ export function preferVpn(
     .map(formatAddress);
 }
 
-/** The chain that drops tunnel packets outside the VPN: all of them if the source is configured, and otherwise those to its networks. */
+/**
+ * Returns the nftables chain that drops tunnel packets which would leave outside the VPN. Without a configured
+ * `source`, it drops only packets for the VPN's networks.
+ */
 export function vpnGuard(
   network: string,
   { port, source }: { readonly port: number; readonly source?: string | undefined },

@@ -27,8 +27,8 @@ interface Settled {
 }
 
 /**
- * Creates a cluster unless the Secret or its backup has a token. Undefined if both were lost, but this node is still a
- * member, so the caller stores a token of that cluster.
+ * Creates a cluster unless the join Secret or its backup has a token. Returns undefined if neither has one, but this
+ * node is already a member. The caller then stores a new token of that member's cluster.
  */
 export async function ensureCluster(
   context: CommandContext,
@@ -59,7 +59,8 @@ export async function ensureCluster(
 }
 
 /**
- * Refuses to create a cluster while agent pods run: theirs exists, although its token is lost. Code: `cluster-exists`.
+ * Refuses to create a cluster while agent pods run, because they already have a cluster whose token was lost. Code:
+ * `cluster-exists`.
  */
 async function checkNoAgents({ client, joinSecret }: Setting): Promise<Result<void>> {
   const nodes = await readAgentNodes(client);

@@ -17,8 +17,8 @@ const hourMs = 3_600_000;
 const mostNamed = 3;
 
 /**
- * True once the token is an hour old or half spent, or when a new one would name more reachable sponsors. So nodes can join while
- * the founder, or any other single node, is off. `others` are all members but this node.
+ * True if the token is an hour old or past half its lifetime, or if a new token would name more reachable sponsors.
+ * Renewal thus lets nodes join while any single node is off. `others` are all members but this node.
  */
 export function isRenewalDue(
   { dial, invitation }: Token,

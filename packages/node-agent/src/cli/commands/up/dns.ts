@@ -31,7 +31,10 @@ const startStep: Step = {
 
 const stopStep: Step = { title: 'Stop the service hedgerow-dns', run: stopDns };
 
-/** Plans the names. They are on by default only for a new host whose firewall the agent manages. */
+/**
+ * Decides whether `up` turns on DNS names for containers. They are on by default only for a new host whose firewall the
+ * agent manages.
+ */
 export function planDns(settings: Settings, facts: DnsFacts): DnsPlan {
   const { users, isNewHost } = facts.settings;
   const { dns, forwarding } = { ...settings, ...users };
@@ -60,7 +63,7 @@ export function isDnsEnabled(host: Host): boolean {
   return host.exists(`/etc/systemd/system/multi-user.target.wants/${unit}`);
 }
 
-/** Stops and disables the service, if it is enabled. */
+/** Stops and disables the service that runs dnsmasq, if it is enabled. */
 export async function stopDns(host: Host): Promise<Result<unknown>> {
   if (!isDnsEnabled(host)) return ok(undefined);
   return systemctl(host, 'disable', '--now', unit);

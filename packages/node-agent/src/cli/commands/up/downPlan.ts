@@ -47,7 +47,8 @@ export function planDown(request: DownRequest, facts: DownFacts): Result<Plan> {
       ? `warning: a ${name} network may remain: ${obstacle}, and repeat "hedgerow down"`
       : [],
   );
-  // Podman comes first, because it refuses to remove the network of a stopped container.
+  // Reverse the order to remove Podman's network first. Podman refuses that while a stopped container uses the network,
+  // and `down` should then fail before it removes the others.
   const steps: Step[] = runtimes
     .toReversed()
     .flatMap(({ name, remove }) =>
@@ -135,7 +136,10 @@ function leaveStep(
   };
 }
 
-/** Returns true without systemd, once the user has stopped the agent of the last node. */
+/**
+ * True if an earlier `down` found this member to be the last, and its agent has stopped since. That happens only
+ * without systemd, where the user stops the agent.
+ */
 async function hasEnded(host: Host, member: Member): Promise<boolean> {
   return host.exists(lastMarker(member)) && !(await host.node.isRunning());
 }

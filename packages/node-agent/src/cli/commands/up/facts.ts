@@ -101,7 +101,7 @@ export async function gatherDownFacts(
   });
 }
 
-/** A member with a damaged database cannot leave, so only `force` removes it. */
+/** Returns the member that `down` removes. A member with a damaged database cannot leave, so it needs `force`. */
 async function memberToRemove({ node }: Host, force: boolean): Promise<Result<Member | undefined>> {
   const member = await node.lastMember();
   if (member.ok) return member;

@@ -126,7 +126,10 @@ async function upText(runDir: string, { pools }: Status): Promise<string> {
   return `This host is up. Pools: ${pools.map(({ name, prefix }) => `${name}=${prefix}`).join(', ')}. The networks that "up" creates here use ${used}.`;
 }
 
-/** A node is ready even without a free address, and `doctor` does not report that for a small pool. */
+/**
+ * Returns a warning for each pool in which this node has no free address. Such a node still counts as ready, and for a
+ * small pool `doctor` does not report the shortage.
+ */
 function emptyPoolLines({ pools }: Status): readonly string[] {
   return pools
     .filter(

@@ -56,7 +56,10 @@ function byUdp(origin: Origin, address: string): Echo {
   };
 }
 
-/** A REJECT rule on the way also sends "port unreachable". This makes the namespace accept that message only from the target itself. */
+/**
+ * Makes the packet probe's namespace accept "port unreachable" only from the target itself, because a REJECT rule on
+ * the way sends the same message.
+ */
 export function ignoreRejections(
   namespace: Origin,
   targets: readonly string[],

@@ -17,9 +17,9 @@ export interface Origin {
   isRefused(datagram: Datagram): Promise<boolean>;
 }
 
-/** The namespace of one probe. */
+/** The temporary network namespace of one packet probe. */
 export interface Namespace extends Origin {
-  /** The container id under which its addresses are allocated. */
+  /** The container id under which the namespace's addresses are allocated. */
   readonly id: string;
   readonly pid: number;
   close(): void;

@@ -7,7 +7,9 @@ export interface MainPlugin {
   readonly [key: string]: unknown;
 }
 
-/** A network to which the probe attaches: through `plugin` if it has one, and otherwise as a port of `bridge`. */
+/**
+ * A network to which the packet probe attaches: through `plugin` if it has one, and otherwise as a port of `bridge`.
+ */
 export interface ProbedNetwork {
   /** The network's name in messages, such as "the Docker network". */
   readonly label: string;
@@ -44,7 +46,7 @@ export type WayOut =
       readonly device: string;
     };
 
-/** The paths from one of the probe's addresses. */
+/** The results of the packet probe from one of its source addresses. */
 export interface Paths {
   readonly source: string;
   readonly hasDefaultRoute: boolean;
@@ -58,7 +60,7 @@ export interface Lookup {
   readonly failure?: string;
 }
 
-/** The probe of one network. */
+/** The result of the packet probe for one network. */
 export interface PacketFacts extends Pick<ProbedNetwork, 'label' | 'repair'> {
   /** Why the packet probe could not run, if that is no fault of the network. */
   readonly skipped?: string;

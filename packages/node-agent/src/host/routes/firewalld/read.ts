@@ -29,8 +29,8 @@ export async function runningFirewalld(
   const rules = await listRules(kernel);
   if (rules === undefined) return undefined;
   return {
-    // firewalld 2 and later need a zone. They are recognized by the lack of this chain, since their own chain names
-    // vary.
+    // firewalld 2 and later need a zone for the pools. Those versions are recognized by the lack of the chain
+    // INPUT_ZONES, since the names of their own chains vary.
     needsZone: !rules.includes('INPUT_ZONES'),
     zoned: captures(rules, /(?:saddr|-s) (\S+) (?:jump|goto|-j|-g) /g),
   };

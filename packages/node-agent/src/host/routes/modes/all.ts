@@ -8,7 +8,7 @@ import { vxlan } from './vxlan.ts';
 /** The mode that `up` chooses, because it works on any network between the hosts. */
 export const modeOfUp: RouteMode = vxlan;
 
-/** The mode that options, a configuration or a status name. */
+/** Returns the route mode that `routes` names, or `none` if the name is absent or unknown. */
 export function routeModeOf({ routes }: { readonly routes?: string | undefined }): RouteMode {
   return [hostGw, vxlan, exportMode].find(({ name }) => name === routes) ?? none;
 }

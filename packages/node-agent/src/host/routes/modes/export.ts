@@ -35,8 +35,8 @@ export const exportMode: RouteMode = {
 };
 
 /**
- * A container bridge has a route for the whole pool, which hides the default route. These routes lead the space of
- * other members to the default router again. A route that the routing daemon learns takes precedence.
+ * Returns routes that send traffic for other members' space to the default router. Without them, a container bridge's
+ * route for the whole pool would hide the default route. A route that the routing daemon learns takes precedence.
  */
 function routesPastBridges(inputs: KernelInputs): readonly Route[] {
   const { self, pools, networks, defaultHops } = inputs;

@@ -4,9 +4,12 @@ import type { KernelInputs, KernelOptions, RoutingState } from '../state.ts';
 /** One way to reach the containers of other nodes. */
 export interface RouteMode {
   readonly name: NonNullable<KernelOptions['routes']>;
-  /** The agent writes routes of some kind, so the host must forward packets. */
+  /** True if the agent writes any routes in this mode, so that the host must forward packets. */
   readonly writesRoutes: boolean;
-  /** The agent writes the routes to other members, so it can also route a probe to a former one. */
+  /**
+   * True if the agent writes the routes to other members. It can then also route a hold-down probe to a forgotten
+   * member.
+   */
   readonly routesToPeers: boolean;
   readonly hasTunnel: boolean;
   /**
