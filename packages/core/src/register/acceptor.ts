@@ -45,7 +45,7 @@ export interface AcceptorState<V, C> {
   readonly heard?: { readonly bootNonce: string; readonly silent: number };
 }
 
-/** What happens to an acceptor. */
+/** An input to an acceptor's state machine. */
 export type AcceptorInput<V, C> =
   | { readonly type: 'ask'; readonly from: MemberId; readonly ask: Ask<V, C> }
   | { readonly type: 'persisted' }
@@ -59,7 +59,10 @@ export type AcceptorInput<V, C> =
   /** This guardian must stop voting: it suspects a rollback, or a census is replacing the register's quorum. */
   | { readonly type: 'suspect'; readonly reason: string };
 
-/** What an acceptor does, in order. A `persist` is answered by `persisted` or `persistFailed`. */
+/**
+ * An action that an acceptor requests. The caller performs the actions in order, and answers each `persist` with
+ * `persisted` or `persistFailed`.
+ */
 export type AcceptorEffect<V, C> =
   | { readonly type: 'persist'; readonly record: AcceptorRecord<V, C> }
   | { readonly type: 'send'; readonly to: MemberId; readonly message: Answer<V, C> };

@@ -5,7 +5,7 @@
 import type { MemberId } from '../crypto/types.ts';
 import type { Ballot } from './types.ts';
 
-/** Below every proposal: the ballot under which a seeded guardian holds its first value. */
+/** The ballot under which a seeded guardian holds its first value. It is lower than the ballot of any proposal. */
 export const seedBallot: Ballot = { counter: 0, proposer: '', bootNonce: '' };
 
 /** Exclusive limit of ballot counters. It is well within the safe integers, and too high to reach in small steps. */

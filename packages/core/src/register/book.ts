@@ -225,8 +225,8 @@ class Book implements RegisterBook {
   }
 
   /**
-   * Applies the certificates that a proven set backs, then any that waited for the sets which these prove. True if a
-   * new set or seal was learned. A work list keeps long chains off the call stack.
+   * Applies the certificates that a proven set of guardians backs, then any that waited for the sets which these prove.
+   * True if a new set or seal was learned. A work list keeps long chains off the call stack.
    */
   private learn(first: readonly Told[]): boolean {
     let isNew = false;
@@ -255,7 +255,9 @@ class Book implements RegisterBook {
     return isNew;
   }
 
-  /** The set whose quorum decided what the certificate shows. */
+  /**
+   * Returns the set of guardians of which a quorum signed the certificate's votes, or undefined if no known set fits.
+   */
   private backing(certificate: Certificate): GuardianSet | undefined {
     const { owner, epoch } = certificate;
     const sets = epoch === 1 ? ownSets(certificate) : this.sets.of(owner, epoch);

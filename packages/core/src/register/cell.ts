@@ -1,6 +1,6 @@
 /**
- * What a register holds, and what the register code must know about it. The code is the same for an estate
- * and for the toy values of a model checker: it sees values through `Rules` alone.
+ * Defines a register's cells and the operations on their values. The register code accesses values only through
+ * `Rules`, so it works both for estates and for the simple values of a model checker.
  */
 
 import type { MemberId } from '../crypto/types.ts';

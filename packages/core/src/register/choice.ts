@@ -185,7 +185,7 @@ export function isShownLater<S extends Shown>(
   return isLater(shown, top) && distinct(readings).length < set.members.length;
 }
 
-/** What a guardian signs with a promise. */
+/** Builds the statement that a guardian signs when it promises a ballot. */
 export function promised(
   owner: MemberId,
   epoch: number,

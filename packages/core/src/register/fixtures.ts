@@ -8,7 +8,7 @@ import { type Certificate, encodeCertificate } from './certificate.ts';
 import { digestOfHead, type Head, statementBytes } from './estateRules.ts';
 import { merklePath, merkleRoot } from './merkle.ts';
 
-/** What a certificate shall show. */
+/** The content of a test certificate. */
 export interface Shown {
   readonly network: NetworkId;
   readonly owner: MemberId;

@@ -20,15 +20,18 @@ export interface Candidate extends Guardian {
 export const manyZones = 3;
 
 /**
- * The smallest set that survives a rolled-back disk or a Byzantine guardian: any two of its quorums share two
- * guardians.
+ * The size of the smallest set of guardians that survives a rolled-back disk or a Byzantine guardian: any two of its
+ * quorums share two guardians.
  */
 export const smallSet = 4;
 
-/** The size of a set that also survives two deaths at once. */
+/**
+ * The size of a set of guardians that survives two simultaneous failures, as well as a rolled-back or Byzantine
+ * guardian.
+ */
 export const largeSet = 6;
 
-/** The cluster size from which every register has a large set. */
+/** The cluster size from which every register has six guardians (`largeSet`). */
 export const largeSetFrom = 9;
 
 /**

@@ -165,7 +165,7 @@ function madeOf<V, C>(
   return made && { ...made, grounds };
 }
 
-/** True if the request names the same previous set as the record, and the record's epoch directly follows it. */
+/** True if the request names the same previous guardians as the record, and the record's epoch directly follows it. */
 function isSuccession<V, C>(
   { previous, set }: AcceptorRecord<V, C>,
   ask: AskOf<V, C, 'enlist'>,

@@ -13,7 +13,7 @@ export interface AcceptorRecord<V, C = Change> {
   readonly owner: MemberId;
   readonly guardian: Guardian;
   readonly set: GuardianSet;
-  /** The set whose Stop seeds this epoch. */
+  /** The guardians of the previous epoch, whose Stop seeds this epoch. */
   readonly previous: GuardianSet;
   /** True once the guardian has enlisted. It answers `ready` only after this is durable. */
   readonly ready: boolean;
@@ -32,7 +32,7 @@ export interface Judgement<V, C> {
   readonly answer: Answer<V, C> | undefined;
 }
 
-/** What the proposer of a ballot signs. */
+/** Builds the statement that a proposer signs to propose a cell under a ballot. */
 export function proposalOf<V, C>(
   record: AcceptorRecord<V, C>,
   ballot: Ballot,

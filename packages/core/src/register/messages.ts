@@ -1,4 +1,4 @@
-/** What proposers and acceptors of one register say to each other. Plain data. */
+/** The messages between the proposers and acceptors of one register. They are plain data. */
 
 import type { MemberId } from '../crypto/types.ts';
 import type { Change } from '../estate/changes.ts';

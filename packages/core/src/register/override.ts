@@ -20,7 +20,7 @@ import { guardianKey } from './quorum.ts';
 
 const signingTag = utf8('hedgerow/override-signature/2\n');
 
-/** What the heir signs. */
+/** The fields of an override that the heir signs. */
 export interface OverrideBody {
   readonly owner: MemberId;
   /** The last epoch of the owner's register that was known. */

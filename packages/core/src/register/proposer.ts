@@ -158,7 +158,7 @@ function onSeeded<V, C>(
   const next = { ...state, phase: { ...phase, seeded } };
   if (seeded.length < quorumOf(set)) return still(next);
   if (mayPropose(state.owner, [set], state.member)) return prepare(rules, next);
-  // This member may not propose to the new guardians, so it cannot learn what they have decided since.
+  // End the goal, because this member may not propose to the new guardians, and so cannot learn what they have decided.
   return finish(next, { kind: 'unreachable', reason: 'the register has moved to other guardians' });
 }
 

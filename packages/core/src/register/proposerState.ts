@@ -66,7 +66,7 @@ export type Phase<V, C> =
       readonly ballot: Ballot;
       readonly promises: Readonly<Record<string, Promised<V>>>;
       readonly outbid: readonly string[];
-      /** The promised counters that the guardians in `outbid` reported, highest first. */
+      /** The ballot counters that the refusing guardians (`outbid`) said they had promised, highest first. */
       readonly named?: readonly number[];
     }
   | {
@@ -77,7 +77,7 @@ export type Phase<V, C> =
       readonly parent?: Cell<V>;
       readonly votes: Readonly<Record<string, Vote>>;
       readonly outbid: readonly string[];
-      /** The promised counters that the guardians in `outbid` reported, highest first. */
+      /** The ballot counters that the refusing guardians (`outbid`) said they had promised, highest first. */
       readonly named?: readonly number[];
       readonly verdict: Verdict;
     }
@@ -131,7 +131,7 @@ export type ProposerOutcome<V> =
   | { readonly kind: 'unreachable'; readonly reason: string }
   | { readonly kind: 'frozen'; readonly proof: Equivocation };
 
-/** What a proposer does: messages, to be sent in any order. */
+/** A message that a proposer wants sent. The caller may send such messages in any order. */
 export interface ProposerEffect<V, C> {
   readonly type: 'send';
   readonly to: MemberId;
@@ -145,7 +145,7 @@ export interface ProposerStep<V, C> {
   readonly outcome?: ProposerOutcome<V>;
 }
 
-/** What happens to a proposer. `from` is the authenticated sender. */
+/** An input to a proposer's state machine. `from` is the authenticated sender. */
 export type ProposerInput<V, C> =
   | { readonly type: 'answer'; readonly from: MemberId; readonly answer: Answer<V, C> }
   | { readonly type: 'timeout' };

@@ -51,8 +51,8 @@ export function onRefused<V, C>(
 }
 
 /**
- * Notes that a guardian was sent the seed, or the request again. This prevents an endless exchange with a clone of it
- * that stays unseeded.
+ * Notes that a guardian was sent the seed, or the request again. This prevents an endless exchange with a clone of the
+ * guardian that stays unseeded.
  */
 export function helping<V, C>(
   state: ProposerState<V, C>,

@@ -18,7 +18,7 @@ import type { Ballot } from './types.ts';
 
 type Accepting<V, C> = Extract<Phase<V, C>, { kind: 'accepting' }>;
 
-/** What one guardian is asked in this phase; undefined when there is nothing to ask. */
+/** Builds the request to a guardian for the proposer's current phase. Returns undefined if the phase has no request. */
 function askFor<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Ask<V, C> | undefined {
   const { owner, set, phase, seed } = state;
   const about = { owner, epoch: set.epoch };
@@ -153,7 +153,10 @@ function accept<V, C>(
   return askAll(rules, { ...state, phase: parent === undefined ? bare : { ...bare, parent } });
 }
 
-/** A quorum accepted: the cell is decided. A Stop leads to the next set, anything else ends the goal. */
+/**
+ * Handles a cell that a quorum has accepted. After a Stop, the proposer continues with the next guardians. Any other
+ * cell ends the goal.
+ */
 export function decided<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,

@@ -27,13 +27,13 @@ export function proposeSelf({ value, proposed }: SelfState, estate: Estate): Pro
 /** The state of a register that its owner stores alone, while a write is in flight. */
 export type ProposedSelf = SelfState & { readonly proposed: Versioned };
 
-/** The write was stored: it is decided. */
+/** Makes the proposed value the decided one, after the database has stored it. */
 export function decideSelf({ proposed }: SelfState): SelfState {
   if (proposed === undefined) throw new Error('register: stored without a write in flight');
   return { value: proposed, proposed: undefined };
 }
 
-/** The database refused the write: it did not happen. */
+/** Discards the proposed value, after the database has failed to store it. */
 export function dropSelf({ value, proposed }: SelfState): SelfState {
   if (proposed === undefined) throw new Error('register: refused without a write in flight');
   return { value, proposed: undefined };

@@ -70,7 +70,10 @@ export interface RegisterBook {
   readonly overridden: ReadonlyMap<MemberId, GiveUpOrder>;
   /** True if the member was force-forgotten, so its register no longer counts. */
   isOverridden(member: MemberId): boolean;
-  /** The latest set by which a census made a living owner its own only guardian, after it had lost its quorum. */
+  /**
+   * The latest set of guardians by which a census made a living owner its own only guardian, after it had lost its
+   * quorum.
+   */
   givenBack(owner: MemberId): GuardianSet | undefined;
   /**
    * The owner of the register whose certificate or override proves this record, if any. The caller must check that this

@@ -44,9 +44,9 @@ export function cutAt(before: Held, checkpoint: Checkpoint): AfterCut {
 }
 
 /**
- * Entries that the new set lacks and still needs, to be published again. There are such entries where a restored member
- * has used one position twice, a retired member published after the cut, or the new base does not follow from the old
- * one.
+ * Returns the entries that adopting a checkpoint would drop although they are still needed, so that this node can
+ * publish them again. Such entries exist if a rolled-back member used one position twice, a retired member published
+ * after the cut, or the new base does not follow from the old one.
  */
 export function lostEntries(before: Held, { content, dropped }: AfterCut): readonly SignedEntry[] {
   const { view, checkpoint } = before.set.ledger;

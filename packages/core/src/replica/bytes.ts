@@ -42,7 +42,7 @@ export class ByteReader {
     }
   }
 
-  /** A length and that many bytes, at most `max`; a view into what is read. */
+  /** Reads a length of at most `max`, and then that many bytes. The result shares its memory with the input. */
   bytes(max: number): Uint8Array {
     const length = this.uint(max);
     const end = this.#at + length;
@@ -53,7 +53,7 @@ export class ByteReader {
     return bytes;
   }
 
-  /** A length and that many printable ASCII characters, at most `max`. */
+  /** Reads a length of at most `max`, and then that many printable ASCII characters. */
   ascii(max: number): string {
     const bytes = this.bytes(max);
     const text: string = Reflect.apply(String.fromCharCode, undefined, bytes);
@@ -91,7 +91,7 @@ export class ByteWriter {
     this.#parts.push(value);
   }
 
-  /** Printable ASCII only. */
+  /** Writes a string, which must contain only printable ASCII characters. */
   ascii(value: string): void {
     this.uint(value.length);
     for (let i = 0; i < value.length; i += 1) this.#small.push(value.charCodeAt(i));

@@ -161,7 +161,8 @@ export abstract class CoreReplica implements Replica {
   protected before(first: Pick<Place, 'client' | 'clock'> | undefined, since: number): Place[] {
     const { client, log } = this.core;
     if (first?.client !== client || first.clock - since > mostBefore) return [];
-    // A checkpoint that retires this node removes its whole log.
+    // Return nothing if the log ends before `first`. That happens once a checkpoint has retired this node and removed
+    // its log.
     if (log.next(client) < first.clock) return [];
     const places: Place[] = [];
     for (let clock = Math.max(since, Log.floorOf(log, client)); clock < first.clock; clock += 1)
@@ -209,8 +210,8 @@ export abstract class CoreReplica implements Replica {
   }
 
   /**
-   * The reason to reject a sender's whole update, if any. Only its introduction and its own logs are checked. Relayed
-   * entries must always be accepted, or replicas would never converge.
+   * The reason to reject a sender's whole update, if any. Only the sender's proof of admission and its own logs are
+   * checked. Relayed entries must always be accepted, or replicas would never converge.
    */
   protected faultOf(
     sender: Sender | undefined,

@@ -23,15 +23,18 @@ import { Log } from './log.ts';
 import { EntrySet } from './set.ts';
 
 /**
- * A member that has ended stays listed for this many generations, so that grants to it can still be settled against its
- * register.
+ * A member that has departed stays listed for this many generations, so that donors can still read from its register
+ * which grants it accepted.
  */
 export const retentionGenerations = 4;
 
-/** Guardian sets kept per register. A record that is published late needs the set that voted for it. */
+/**
+ * How many sets of guardians a checkpoint keeps per register. Verifying a record that is published late needs the
+ * guardians that voted for it.
+ */
 const keptSets = 8;
 
-/** Reconfiguration proofs kept per register, to seed guardians that were missed. */
+/** How many proofs of Stops a checkpoint keeps per register, to seed guardians that missed a reconfiguration. */
 const keptProofs = 2;
 
 /** The boundary of a checkpoint: for each log's client id, the first clock that the checkpoint does not cover. */

@@ -47,7 +47,7 @@ export function isHalfFull({ entries, bytes }: Volume): boolean {
   return isFull({ entries: 2 * entries, bytes: 2 * bytes });
 }
 
-/** Bytes of one vector: at most 8 for a client id, 5 for a clock. */
+/** The size limit of an encoded vector. Each log takes at most 8 bytes for its client id and 5 for its clock. */
 export const maxVectorBytes: number = 13 * maxVectorClients + 8;
 
 /** The default size limit of an update from `diff`. It is small enough for one message of a stream. */

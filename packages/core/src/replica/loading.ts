@@ -48,7 +48,8 @@ export class Loading {
       if (clock < this.#log.next(client)) this.#waiting.get(client)?.delete(clock);
       if (this.#waiting.get(client)?.size === 0) this.#waiting.delete(client);
     }
-    // Values are views into their updates, which may be released now.
+    // Copy the values of the structs that still wait. They share memory with their updates, whose buffers may be
+    // released now.
     for (const struct of structs) {
       const ofClient = this.#waiting.get(struct.client);
       if (ofClient?.get(struct.clock) === struct)

@@ -7,7 +7,7 @@ import { ContentBinary, decodeUpdate, Item } from 'yjs';
 import * as z from 'zod';
 import { ok, type Result, refuse } from '../result.ts';
 
-/** What the set says about members. */
+/** The members according to a replicated set that release 0.1.0 stored. */
 export interface Members623671a {
   /** Names by member id; '' for an owner that never announced itself. */
   readonly names: ReadonlyMap<string, string>;
@@ -36,7 +36,10 @@ const proof = z.union([
     .transform(({ next }) => next === undefined),
 ]);
 
-/** Refuses with the code `malformed-entry` where any update is not understood. */
+/**
+ * Reads the members from the updates that release 0.1.0 stored. Refuses with `malformed-entry` if it cannot decode an
+ * update.
+ */
 export function membersOf623671a(updates: readonly Uint8Array[]): Result<Members623671a> {
   const announced = new Map<string, { readonly sequence: number; readonly name: string }>();
   const gone = new Set<string>();
@@ -55,7 +58,7 @@ export function membersOf623671a(updates: readonly Uint8Array[]): Result<Members
 
 function entriesIn(update: Uint8Array): readonly z.infer<typeof entry>[] {
   return decodeUpdate(update).structs.flatMap((struct) => {
-    // Yjs writes a gap in the clocks of a publisher as a struct without content.
+    // Skip structs without content, which Yjs writes for gaps in a publisher's clocks.
     if (!(struct instanceof Item)) return [];
     if (!(struct.content instanceof ContentBinary)) throw new Error('it holds no entry');
     const [, , , payload] = envelope.parse(decode(struct.content.content));

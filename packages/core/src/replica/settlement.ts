@@ -21,7 +21,10 @@ export interface Settling {
   readonly network: NetworkId;
   /** The members that must yield where another member holds the same addresses. */
   readonly against: ReadonlySet<MemberId>;
-  /** True for a reachable member. If its record loses, it must confirm yielding even with no sign that it accepted it. */
+  /**
+   * True for a reachable member. If such a member's record loses, the member must confirm that it yields, even if
+   * nothing shows that it accepted the record.
+   */
   readonly isInReach: (member: MemberId) => boolean;
 }
 

@@ -48,7 +48,10 @@ export interface PlainVector {
  */
 export type Update = Uint8Array | PlainUpdate;
 
-/** What a peer has, in the replica's own encoding: bytes (a Yjs state vector), or a plain object. */
+/**
+ * The first missing clock of each log of a peer, in the replica's own encoding: bytes (a Yjs state vector), or a plain
+ * object.
+ */
 export type Vector = Uint8Array | PlainVector;
 
 /** The peer that sent an update, which need not be its publisher. */
@@ -81,7 +84,7 @@ export interface Received {
   readonly refused?: Refusal<'gap' | 'taken' | 'stranger' | 'invalid'>;
 }
 
-/** What a peer lacks, or as much of it as goes into one update. */
+/** The entries that a peer lacks, or as many of them as fit into one update. */
 export interface Portion {
   readonly update: Update;
   readonly more: boolean;
@@ -106,7 +109,7 @@ export interface Replica {
   readonly memberChanges?: number;
   /** The number of `present` members in each named zone. */
   readonly zones: ReadonlyMap<string, number>;
-  /** What the proofs in the set say about registers. */
+  /** Each register's guardians and whether it has ended, according to the proofs in the replicated set. */
   readonly registers: RegisterBook;
   /** The admitted members, their roles and the authorities. */
   readonly admissions: Admissions;
@@ -170,8 +173,8 @@ export interface Replica {
    */
   sent(update: Update, since?: number): Update;
   /**
-   * What counts against a member's publishing limit: the entries that it wrote, regardless of publisher, plus those
-   * that it republished or published for non-members.
+   * Returns the volume that counts against a member's publishing limit: the entries that it wrote, regardless of
+   * publisher, plus those that it republished or published for non-members.
    */
   published(member: MemberId): Volume;
   /** The records that their new owners published, which shows that they accepted the space. Reads the whole set. */
@@ -193,8 +196,8 @@ export interface Replica {
   mark(): string;
   vector(): Vector;
   /**
-   * What a peer with this vector lacks, at most `maxBytes` at once; undefined when nothing or when the vector is
-   * malformed.
+   * Builds an update of at most `maxBytes` with the entries that a peer with this vector lacks. Returns undefined if it
+   * lacks none, or if the vector is malformed.
    */
   diff(vector: Vector, maxBytes?: number): Update | undefined;
   /** Like `diff`, but also tells whether the peer will still lack entries after this update. */

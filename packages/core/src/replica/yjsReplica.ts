@@ -96,7 +96,7 @@ export interface YjsReplicaOptions {
   readonly readAgain?: ReadAgain;
 }
 
-/** What `load` found. */
+/** The result of loading a replica's stored updates. */
 export interface Loaded {
   /** The number of log positions loaded. */
   readonly places: number;
@@ -139,7 +139,8 @@ export class YjsReplica extends CoreReplica {
     }
     const structs = decodeUpdate(update);
     if (!structs.ok) return refusedWhole(structs.error);
-    // The omitted keys are added before storing. If that exceeded the limit, the update could not be loaded again.
+    // Count the omitted keys towards the size limit, because they are added before storing. A stored update above the
+    // limit could not be loaded again.
     const keyless = structs.value.filter(({ key }) => key === '');
     if (update.length + maxKeyBytes * keyless.length > maxUpdateBytes) {
       return refusedWhole(refuse('invalid', 'an update is too long; nothing was changed').error);
@@ -165,7 +166,8 @@ export class YjsReplica extends CoreReplica {
       [],
     );
     const whole = encodeUpdate([...before, ...keyless]);
-    // Gossip does not send updates above `defaultDiffBytes`.
+    // Leave out the earlier positions if they make the update larger than `defaultDiffBytes`, which gossip would not
+    // send.
     return whole.length <= defaultDiffBytes ? whole : encodeUpdate(keyless);
   }
 
@@ -220,7 +222,10 @@ export class YjsReplica extends CoreReplica {
     return readOr(() => super.portion(vector, maxBytes), undefined);
   }
 
-  /** Cached, because every `hello` message contains the proof, and only a checkpoint changes it. */
+  /**
+   * Returns the entries that prove this node's admission. The result is cached, because every `hello` message contains
+   * it, and only a checkpoint changes it.
+   */
   override proof(): Update | undefined {
     this.#proof ??= readOr(() => super.proof(), undefined);
     return this.#proof;

@@ -30,7 +30,8 @@ export function recount(turn: Turn): void {
   const { state } = turn;
   for (const block of sliceOf(state, 'blocks').blocks.values()) {
     const pool = state.pools.get(block.pool);
-    // A block found at startup counts as having no addresses until it is checked against the register.
+    // Skip a block that was found at startup. It counts as having no addresses until it is checked against the
+    // register.
     if (block.phase === 'found') continue;
     if (pool === undefined) {
       shut(turn, 'doubt', block.pool, block.prefix);

@@ -133,7 +133,8 @@ export function openAll(turn: Turn, durable: Durable): void {
 export function openMissing(turn: Turn, durable: Durable): void {
   const { state } = turn;
   if (!state.booted || state.quarantined) return;
-  // A leaving node may have inherited a block with durable addresses, which it passes on only after withdrawing it.
+  // A leaving node opens blocks only if it has had durable addresses. It may have inherited a block with such
+  // addresses, which it can pass on only after opening and withdrawing the block.
   if (state.isLeaving && estateOf(state).durableSerial === undefined) return;
   for (const pool of state.pools.values()) {
     for (const { prefix } of ofUse(estateOf(state).holdings, pool.name, 'committed')) {

@@ -17,7 +17,10 @@ export function requestBlock({ state, effects }: Turn, effect: BlockEffect): voi
   effects.push({ ...effect, request });
 }
 
-/** Sends a request under the number of the latest one, whose answer still counts. */
+/**
+ * Sends the run directory a request under the number of the block's latest request, whose answer therefore still
+ * counts.
+ */
 export function amendRequest({ state, effects }: Turn, effect: BlockEffect): void {
   effects.push({ ...effect, request: latestRequest(state, effect) ?? 0 });
 }

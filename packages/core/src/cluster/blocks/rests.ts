@@ -34,8 +34,8 @@ export function startHoldDowns({ state }: Turn, probes: boolean | undefined): vo
 }
 
 /**
- * True if the hold-down ends only after a probe. An address promised to a current member needs none: the VM there would
- * answer, and no other workload can get the address.
+ * True if the holding's hold-down ends only after a hold-down probe. An address that a handover promises to a current
+ * member needs no probe: the VM there would answer, and no other workload can get the address.
  */
 function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): boolean {
   const { probesHoldDowns, handovers } = stateOf(state);
@@ -44,7 +44,7 @@ function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): bo
   return handovers?.promises.get(blockKey(pool, prefix))?.goneSinceMs !== undefined;
 }
 
-/** Ends the hold-downs that have expired, unless they wait for a probe (see `onProbed`). */
+/** Ends the hold-downs that have expired, unless they wait for a hold-down probe (see `onProbed`). */
 export function restsDue(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
@@ -181,8 +181,8 @@ function continuesExtended(state: NodeState, pool: string, prefix: Cidr): boolea
 // a restart.
 
 /**
- * If a probe would release a prefix in more parts than this, all of it stays in hold-down, so that the register stays
- * small.
+ * If a hold-down probe would split a prefix into more parts than this, the whole prefix stays in hold-down, so that the
+ * register stays small.
  */
 const mostParts = 64;
 
@@ -203,7 +203,7 @@ export function onProbed(turn: Turn, result: Extract<Input, { type: 'probed' }>)
   const { pool, prefix, answered, failure } = result;
   const key = blockKey(pool, prefix);
   const blockLength = state.pools.get(pool)?.blockLength;
-  // The hold-down may have been extended during the probe.
+  // Check the deadline again, because the hold-down may have been extended while its addresses were probed.
   const isOver = (state.rests.get(key) ?? Number.POSITIVE_INFINITY) <= env.nowMs;
   if (!isOver || blockLength === undefined || state.quarantined) return;
   const own = sliceOf(state, 'blocks');

@@ -43,8 +43,8 @@ function giveWay(turn: Turn, body: RulingBody): void {
   const { state, env } = turn;
   const { holdings, outbox } = estateOf(state);
   const { view } = env.replica;
-  // The winning records, or those of this node's holdings, may not have arrived yet. Until then it cannot tell what to
-  // yield.
+  // Wait until the upheld records, and those of this node's holdings, have arrived. Until then this node cannot tell
+  // which addresses to yield.
   const statuses = body.stands.map((id) => view.status(id));
   let isClear = !statuses.includes(undefined) && !statuses.includes('pending');
   const lost = (pool: string, held: Parameters<typeof view.lostTo>[1]): readonly Piece[] => {
@@ -61,7 +61,7 @@ function giveWay(turn: Turn, body: RulingBody): void {
   });
   if (held.length > 0) return giveUp(turn, held);
   if (!isClear) return;
-  // Wait for pending acceptances too: they may bring space that this node must yield.
+  // Wait for the grants that this node is still accepting too, because they may bring space that this node must yield.
   if (given.length > 0 || isChangeOnItsWay(state, 'accept')) return;
   const isSigning = isEntryOnItsWay(
     state,

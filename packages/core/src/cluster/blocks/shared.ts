@@ -42,7 +42,7 @@ export function lend(turn: Turn, { pool, prefix }: Piece, vm?: string): void {
   else if (vm !== undefined) amendRequest(turn, effect);
 }
 
-/** Opens a lent or borrowed block of this node again, with the address that it has. */
+/** Reopens a block of this node that was closed for a handover. The block keeps its allocated address. */
 export function reopenShared(turn: Turn, { pool, prefix }: Piece): void {
   const { state, env } = turn;
   const block = sliceOf(state, 'blocks').blocks.get(blockKey(pool, prefix));

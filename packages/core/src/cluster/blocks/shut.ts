@@ -30,7 +30,7 @@ import { requestBlock } from './requests.ts';
 export type Cause = 'doubt' | 'foreign' | 'leaving' | 'spare' | 'moved';
 
 interface Way {
-  /** The phases in which the cause applies. Blocks in other phases are left alone. */
+  /** The block phases in which this cause for stopping allocation applies. Blocks in other phases are left alone. */
   readonly from: readonly BlockPhase[];
   readonly to: BlockPhase;
   readonly effects: readonly ('closeBlock' | 'withdrawBlock')[];
@@ -77,8 +77,8 @@ export function shutEmptiest(turn: Turn, pool: string, openMs: number): void {
 }
 
 /**
- * Withdraws this block, under the conditions of `shutEmptiest`. `isReplaced`: the node has reserve, so even its last
- * open block may go.
+ * Withdraws this block if it is empty. A block that was opened for a waiting container must have been open for
+ * `openMs`. The last open block stays, unless `isReplaced` says that the reserve can replace it.
  */
 export function shutEmpty(
   turn: Turn,

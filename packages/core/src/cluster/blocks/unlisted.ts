@@ -17,7 +17,8 @@ const closing: ReadonlySet<BlockPhase | undefined> = new Set(['closed', 'lost', 
 /** Closes each open block that the register does not list. Its alarm stands until the block is withdrawn. */
 export function closeUnlisted(turn: Turn, usages: readonly BlockUsage[]): void {
   const { state } = turn;
-  // Before the boot, the stored estate may be out of date. `letGo` compares when the register has been read.
+  // Skip the check until this start has booted, because the stored estate may be out of date. `letGo` checks the blocks
+  // once the register has been read.
   if (!state.booted) return;
   const committed = committedKeys(estateOf(state));
   for (const usage of usages) {

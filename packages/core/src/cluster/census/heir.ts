@@ -69,8 +69,8 @@ export function onGiveUp(turn: Turn, { orders, now, releaseDurable }: GiveUp): v
     return;
   }
   if (isLast(turn, named)) trustAlone(turn);
-  // A member that has departed already has an heir, and the census takes only what has not reached that heir. Naming it
-  // still helps the members that it guarded, which get their registers back.
+  // Leave out departed members whose space has all reached their heirs, unless they were force-forgotten. Naming such a
+  // member is still useful: the census returns their registers to the members that it guarded.
   const { registers } = turn.env.replica;
   const owners = named.filter(
     (each) => !registers.isGone(each) || registers.isOverridden(each) || hasLeftovers(turn, each),
@@ -131,7 +131,10 @@ function isAbout(answer: CensusOf, { owners, stuck }: Census): boolean {
   return keys(answer) === keys({ owners, stuck });
 }
 
-/** Repeats the poll, continues once all members have answered, and fails at the deadline. Called in every step. */
+/**
+ * Repeats the poll of this node's census, continues once all members have answered, and fails at the deadline. Called
+ * in every step.
+ */
 export function censusDue(turn: Turn): void {
   const { state, env } = turn;
   const census = sliceOf(state, 'census').censuses.taken;

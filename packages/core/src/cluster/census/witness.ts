@@ -109,7 +109,7 @@ export function countDue(turn: Turn): CensusAnswer | undefined {
 /**
  * Publishes the records of grants that this node accepted from `donor`, from its copy of the donor's register. A node
  * that crashes while it accepts a grant may own the space but lack the record. The donor normally resends the record,
- * which a lost donor cannot do.
+ * which a dead donor cannot do.
  */
 function publishAccepted(turn: Turn, donor: MemberId): void {
   const outbox = latestKept(turn.state, donor)?.record.accepted?.cell.value.outbox ?? [];

@@ -10,15 +10,15 @@ import type { NodeState } from '../state/index.ts';
 
 /** What `status` shows of checkpoints. */
 export interface CheckpointStatus {
-  /** 0 before the first checkpoint. */
+  /** The generation of this node's checkpoint, or 0 before the first checkpoint. */
   readonly generation: number;
-  /** Empty before the first checkpoint. */
+  /** The id of this node's checkpoint, or an empty string before the first checkpoint. */
   readonly id: string;
   /** Entries since the last checkpoint, and how many make the next one due. */
   readonly entries: number;
   readonly dueAt: number;
   readonly isOverdue: boolean;
-  /** Members whose agents cannot take a checkpoint. The first one waits for them. */
+  /** The members whose agents do not support checkpoints. The first checkpoint waits until they are upgraded. */
   readonly waitsFor: readonly MemberId[];
   /** A checkpoint that this node has downloaded and not taken, with the members that voted for it or report it. */
   readonly offered?: {

@@ -14,7 +14,10 @@ import { checkpointsOf } from './state.ts';
 /** A retired member that keeps publishing delays a checkpoint by at most this many writes. */
 const maxRescues = 4;
 
-/** Stores a checkpoint, unless another is being taken. `isChecked`: this node has computed its base. */
+/**
+ * Starts storing and adopting a checkpoint, unless that is under way for another one. `isChecked` means that this node
+ * has computed the base itself.
+ */
 export function take(turn: Turn, checkpoint: Checkpoint, isChecked: boolean): void {
   const slice = checkpointsOf(turn);
   if (slice.taking !== undefined || turn.env.nowMs < slice.retryAtMs) return;

@@ -42,8 +42,8 @@ const leastWitnesses = 2;
 type Verdict = 'confirmed' | 'witnessed' | 'unconfirmed';
 
 /**
- * Verifies a downloaded checkpoint. Takes it if this node computes the same base, and otherwise keeps it until it has
- * witnesses.
+ * Verifies a downloaded checkpoint, and adopts it if this node computes the same base. Otherwise keeps it until other
+ * members confirm it.
  */
 export function consider(turn: Turn, checkpoint: Checkpoint): void {
   const { replica, verify, nowMs } = turn.env;
@@ -130,7 +130,10 @@ function hasAnother(turn: Turn, peer: MemberId, { checkpoint }: Offered): boolea
   );
 }
 
-/** Takes the offered checkpoint once it is confirmed, or asks an operator. Returns the time of the next check. */
+/**
+ * Adopts the downloaded checkpoint once other members have confirmed it, or asks an operator. Returns the time of the
+ * next check.
+ */
 export function offeredDue(turn: Turn): number {
   const { state, env } = turn;
   dropWithdrawn(turn);
@@ -172,7 +175,7 @@ function raiseOnly(turn: Turn, id: string, raised: Alarm): void {
   raise(turn, 'offered', raised);
 }
 
-/** Takes the offered checkpoint on an operator's confirmation. Does nothing if the operator names another id. */
+/** Adopts the downloaded checkpoint on an operator's confirmation. Does nothing if the operator names another id. */
 export function onTakeCheckpoint(
   turn: Turn,
   { id }: Extract<Input, { type: 'takeCheckpoint' }>,

@@ -46,7 +46,7 @@ import { isDue, lackingLevel } from './status.ts';
 import { take } from './take.ts';
 import { isBehind } from './trust.ts';
 
-/** Each member's turn to propose comes this long after the previous member's. Milliseconds. */
+/** The delay between two consecutive members' turns to propose a checkpoint, in milliseconds. */
 const turnMs = 5_000;
 
 /** How long a voting round may take before members propose the next one, counted in turns to propose. */
@@ -199,8 +199,8 @@ function stepMsOf({ state }: Turn): number {
 }
 
 /**
- * Publishes this node's support. The wait before it supports another round doubles each time, so a faulty member cannot
- * make the others fill their logs.
+ * Publishes this node's support for a checkpoint proposal. The wait before it supports another round doubles each time,
+ * so a faulty member cannot make the others fill their logs.
  */
 function support(turn: Turn, choice: Choice, cut: readonly SignedEntry[]): number {
   const { state, env } = turn;
@@ -229,8 +229,8 @@ function proposeDue(
   if (!isDue(turn) || !canTake(state)) return giveUpTurn(turn);
   if (!isQuorum(turn, voters, (member) => seemsAlive(turn, member))) return giveUpTurn(turn);
   const generation = (env.replica.checkpoint?.generation ?? 0) + 1;
-  // Only the first round that this node cannot support postpones its turn, or a faulty member could postpone it
-  // forever.
+  // Postpone this node's turn to propose only for the first round that it cannot support. A faulty member could
+  // otherwise postpone that turn forever.
   const after = Math.min(round, proposals.roundOf(state.member) + 1);
   if (slice.turn?.round !== after) {
     const rank = (voters.indexOf(state.member) + generation + after) % voters.length;

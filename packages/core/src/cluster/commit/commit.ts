@@ -257,7 +257,7 @@ export function durable(): Durable {
   return {} as Durable;
 }
 
-// The consequences of a write. None of them happens before it is durable.
+// This section carries out the consequences of a write. None of them happens before the write is durable.
 
 /** Carries out the consequences of one stored change, such as sending a grant or opening a block. */
 export function carryOut(

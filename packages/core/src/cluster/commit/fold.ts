@@ -52,8 +52,9 @@ export function fold(turn: Turn, intents: readonly Intent[]): Folded {
   const changes: Change[] = [];
   const shut = new Set(intents.map(whomItShuts));
   for (const intent of intents) {
-    // This node may have learned of a reclaim after it queued the fencing of the heir. The census publishes that record
-    // first, and then queues the change again.
+    // Drop a change that bars a member while that member's reclaim from this estate is unpublished. This node may have
+    // learned of the reclaim after it queued the change. The census publishes the reclaim's record first, and then
+    // queues the change again.
     const fenced = whomItShuts(intent);
     if (fenced !== undefined && unprovenReclaims(turn, estate, fenced).length > 0) continue;
     // Refuse a grant to a member that this same write bars for a force-forget: the census would have to take the grant
@@ -74,7 +75,10 @@ export function fold(turn: Turn, intents: readonly Intent[]): Folded {
   return { estate, applied, changes };
 }
 
-/** The changes that a batch's grants may overtake. At worst, a commit then finds its block granted and is dropped. */
+/**
+ * The kinds of queued changes that batched grants may be moved ahead of. At worst, a commit then finds its block
+ * granted and is dropped.
+ */
 const overtakable: readonly Change['kind'][] = ['release', 'commit', 'accept', 'acknowledged'];
 
 /** Replaces a batch's grants of adjacent blocks with one grant, which follows the releases of those blocks. */
@@ -191,11 +195,11 @@ function problemOf(state: NodeState, estate: Estate): Refusal | undefined {
     previous = holding;
   }
   for (const [key, { phase }] of state.blocks) {
-    // Closed and lost blocks may belong to another member, and nothing is allocated from them. A block found at startup
-    // has not been checked against the register yet.
+    // Skip closed and lost blocks, which may belong to another member and serve no allocations. Also skip a block found
+    // at startup, which has not been checked against the register yet.
     if (phase === 'closed' || phase === 'lost' || phase === 'found') continue;
-    // A withdrawn block has left the run directory, and is about to be released. A borrowed one still belongs to the
-    // node that hands it over.
+    // Withdrawn and borrowed blocks need not be committed. A withdrawn block has left the run directory, and is about
+    // to be released. A borrowed block still belongs to the node that hands it over.
     if (phase === 'withdrawn' || phase === 'borrowed' || committed.has(key)) continue;
     return { code: 'S4', message: `${key} is in use and not committed` };
   }

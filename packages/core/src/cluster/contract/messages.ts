@@ -122,7 +122,10 @@ export type Message =
       readonly isWaiting?: true;
       /** With `isWaiting`: the container requests an address of this block, so no other block would do. */
       readonly isRequested?: true;
-      /** With `isWaiting`: the request is part of a burst. After `more`, the donor waits briefly for the next one. */
+      /**
+       * With `isWaiting`, marks the request as part of a burst. After `more`, the donor waits briefly for the next
+       * request.
+       */
       readonly batch?: 'more' | 'last';
       /** The requester can accept no grant of an earlier generation from this donor. */
       readonly floor?: number;
@@ -236,7 +239,8 @@ export type Message =
   /** From an owner to its guardians, once per `heartbeatMs`. `isLast`: the agent is stopping cleanly. */
   | { readonly type: 'heartbeat'; readonly bootNonce: string; readonly isLast: boolean }
   /**
-   * From a guardian: a start of the receiver that it was recently in contact with. An unknown one indicates a clone.
+   * A guardian reports the boot nonce of a start of the receiver that it was recently in contact with. A nonce that the
+   * receiver does not know indicates a clone.
    */
   | { readonly type: 'heartbeatReply'; readonly bootNonce: string }
   /**
@@ -366,7 +370,7 @@ export type ErrandResult =
   /** This guardian cannot carry out the request, so the requester should ask another guardian. */
   | { readonly outcome: 'failed'; readonly message: string };
 
-/** Whom a census is about. */
+/** The members that a census concerns. */
 export interface CensusOf {
   /**
    * The members being force-forgotten. From now on their grants are refused, and no guardian votes on their registers.

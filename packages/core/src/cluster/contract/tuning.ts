@@ -4,7 +4,7 @@ import { defaultWatermarks } from '../../pool/watermarks.ts';
 
 /** Tunables of the reducer, all with defaults in `defaultTuning`. */
 export interface Tuning {
-  /** Commit or ask for more when fewer free committed addresses than this are left in a pool. */
+  /** A node opens a block or requests space when its open blocks of a pool have fewer free addresses than this. */
   readonly lowFree: number;
   /** Withdraw empty blocks while more free committed addresses than this remain without them. */
   readonly highFree: number;
@@ -20,11 +20,11 @@ export interface Tuning {
   /** Send an unacknowledged grant again after this long. Doubles up to `resendMaxMs`. */
   readonly resendMs: number;
   readonly resendMaxMs: number;
-  /** Compare hashes with a random peer this often. */
+  /** How often a node compares the hash of its replicated set with that of a random peer. */
   readonly syncMs: number;
-  /** Wait this long after a failed persist. */
+  /** How long a node waits before it retries a failed disk write. */
   readonly persistRetryMs: number;
-  /** Token bucket a donor keeps per peer. */
+  /** The refill rate of the token bucket with which a donor limits its grants to each peer. */
   readonly grantsPerMinute: number;
   readonly grantBurst: number;
   /**
@@ -73,7 +73,7 @@ export function checkpointTuning({
 /** The limit on offline blocks per pool. Each takes one holding of the register. */
 export const maxOfflineBlocks = 256;
 
-/** What a node uses unless it is told otherwise. */
+/** The default value of each tunable. */
 export const defaultTuning: Tuning = {
   ...defaultWatermarks,
   withdrawAfterMs: 600_000,

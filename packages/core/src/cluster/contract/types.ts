@@ -93,11 +93,14 @@ export type Input =
        * Makes `offlineBlocks` an upper limit: the node keeps as many as its containers need, and none of a small pool.
        */
       readonly fitsOfflineBlocks?: boolean;
-      /** What the last `persistOffline` stored. It must be passed even if `offlineBlocks` is 0 now. */
+      /**
+       * The record of offline blocks that the last `persistOffline` effect stored. The shell must pass it even if
+       * `offlineBlocks` is 0 now.
+       */
       readonly offlineMarks?: OfflineMarks;
       /** The table of sticky names that the shell stored after the last `names` event. Default: empty. */
       readonly names?: readonly NameBinding[];
-      /** True if a hold-down ends only by an input `probed`. Not stable. */
+      /** True if the shell sends hold-down probes, so that only a `probed` input ends a hold-down. Not stable. */
       readonly probesHoldDowns?: boolean;
     }
   /** The addresses that answered a probe of a holding in hold-down. Not stable. */
@@ -109,8 +112,8 @@ export type Input =
   /** This node has had no quorum for `afterMs`, so the others may have forgotten it. Not stable. */
   | { readonly type: 'isolated'; readonly afterMs: number }
   /**
-   * The used and released addresses of all pools that follow names, at the wall-clock time `atMs`. Sent when they
-   * changed. Not stable.
+   * Reports the used and released addresses, at the wall-clock time `atMs`, of all pools whose addresses follow sticky
+   * names between nodes. The shell sends it when they change. Not stable.
    */
   | {
       readonly type: 'namesSeen';
@@ -269,7 +272,7 @@ export type Input =
 
 /** The events that the reducer reports to the shell. */
 export type ClusterEvent =
-  /** Records that are new in the set: look at the view for what they changed. */
+  /** These records are new in the replicated set. The ownership view shows their effect. */
   | { readonly type: 'ownership'; readonly records: readonly SignedRecord[] }
   /** Members that sent a new announcement, were admitted or revoked, or whose registers moved or were sealed. */
   | { readonly type: 'members'; readonly members: readonly MemberBody[] }
@@ -280,8 +283,8 @@ export type ClusterEvent =
   /** The addresses that are kept for names have changed. Tell plugins soon, and store the table when convenient. */
   | { readonly type: 'names' }
   /**
-   * The set continues from this stored checkpoint: stored updates may be replaced by a snapshot. `isChecked`: this node
-   * computed it.
+   * The replicated set now continues from this stored checkpoint, so the shell may replace its stored updates with a
+   * snapshot. `isChecked` means that this node computed the checkpoint itself.
    */
   | {
       readonly type: 'checkpoint';
@@ -310,7 +313,7 @@ export type ClusterEvent =
  * `persistFailed` and changes nothing.
  */
 export type Effect =
-  /** One durable transaction: the register's new value and/or entries of the set. */
+  /** Stores the register's new value, entries of the replicated set, or both, in one durable transaction. */
   | {
       readonly type: 'persist';
       readonly write: number;
@@ -417,7 +420,7 @@ export interface Waiting {
   readonly many?: string;
 }
 
-/** Something a human should look at. Stays until its cause is gone. */
+/** A condition that needs an operator. The alarm stays raised until its cause is gone. */
 export interface Alarm {
   readonly code:
     | 'dispute'

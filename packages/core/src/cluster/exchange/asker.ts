@@ -78,7 +78,10 @@ interface Need {
   readonly isChoosy: boolean;
 }
 
-/** Starts a round, unless one runs, the pause after the last one is not over, or this node could accept no grant. */
+/**
+ * Starts a round of requests for space. Does nothing while a round or the pause after it lasts, or if this node could
+ * accept no grant.
+ */
 export function askForSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need): void {
   const { state, env } = turn;
   if (env.nowMs < (firstLookEndsMs(state) ?? 0)) return;
@@ -86,7 +89,8 @@ export function askForSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need):
   if (demand.round !== undefined && (demand.round.needed || !needed)) return;
   if (env.nowMs < demand.pausedUntilMs && (demand.pausesAll || !needed)) return;
   if (deferIfUnable(turn)) return;
-  // A plugin's request for a block may be stale: an address may have been released here since.
+  // Count an ADD as waiting only if no address is free, because one may have been released since its plugin asked for a
+  // block.
   const isWaiting = state.wanted.has(pool.name) && freeCommitted(state, pool) === 0;
   const isHungry =
     needed && (isWaiting || isLeftOut(turn, pool, demand.pauseMs)) && foundNothing(demand);
@@ -140,7 +144,7 @@ function askNext(turn: Turn, pool: Pool, demand: Demand, round: Round): void {
   send(turn, donor, { type: 'request', pool: pool.name, length, needed, inCounter, ...floor });
 }
 
-/** Ends a round and backs off. Each pause is twice the previous one, up to a limit. */
+/** Ends a round of requests for space, and backs off. Each pause is twice the previous one, up to a limit. */
 function pause({ state, env }: Turn, demand: Demand, round: Round): void {
   const { roundPauseMs, roundPauseMaxMs } = state.tuning;
   demand.round = undefined;
@@ -181,7 +185,8 @@ function pickDonor(
   if (!isLargeCluster(state) || !round.needed || round.tried.size >= maxAskedInCrowd) {
     return drawByShare(turn, pool, state.peers.keys(), near);
   }
-  // In a large cluster, the biggest owners may not be among the few connected peers.
+  // Consider unconnected owners too, because in a large cluster the biggest owners may not be among the few connected
+  // peers.
   const { registers } = env.replica;
   const all = ownersOf(turn, pool.name);
   const far = (member: MemberId): boolean =>
@@ -281,8 +286,8 @@ export function forgetAnswers({ state }: Turn, pool: string): void {
 }
 
 /**
- * Lets the next round start at once, after a change that may help, such as a new connection. Without `pool`, applies to
- * all pools.
+ * Lets the next round of requests for space start at once, after a change that may help, such as a new connection.
+ * Without `pool`, applies to all pools.
  */
 export function endPause({ state, env }: Turn, pool?: string): void {
   for (const [name, demand] of sliceOf(state, 'exchange').demands) {
@@ -292,7 +297,7 @@ export function endPause({ state, env }: Turn, pool?: string): void {
   }
 }
 
-/** A container has begun to wait: the next round starts at once, and the pauses grow from the shortest again. */
+/** Resets the backoff of requests for space because a container has begun to wait. The next round starts at once. */
 export function resetPause(turn: Turn, pool: string): void {
   const demand = demandOf(turn.state, pool);
   demand.pauseMs = 0;

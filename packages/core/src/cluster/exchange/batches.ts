@@ -27,19 +27,22 @@ const grantWaitMs = 400;
 /** How long after its requests a requester waits for the slowest donor. Milliseconds. */
 const acceptWaitMs = 700;
 
-/** Adds a request to its sender's batch. Ignores a request without the mark. */
+/** Adds a request for a block to its sender's batch of requests. Ignores a request without the `batch` field. */
 export function noteBatch(turn: Turn, from: MemberId, { batch: mark, block }: Request): void {
   const { env } = turn;
   if (mark === undefined || block === undefined) return;
   const partner = partnerOf(turn, from);
   if (partner.batch === undefined || env.nowMs - partner.batch.atMs >= acceptWaitMs)
     partner.batch = { atMs: env.nowMs, blocks: [], isComplete: false };
-  // A donor offers up to `maxOffers` reserve blocks, and as many open ones.
+  // Limit the batch to the most that a donor offers: `maxOffers` reserve blocks, and as many open ones.
   if (partner.batch.blocks.length < 2 * maxOffers) partner.batch.blocks.push(block);
   partner.batch.isComplete = mark === 'last';
 }
 
-/** The time until which all queued writes may wait for others. It has passed if one of them may not wait. */
+/**
+ * Returns the time until which the queued writes may be postponed, so that more can join them. That time is in the past
+ * if any of the writes is urgent.
+ */
 export function postponedUntilMs(state: State, intents: readonly Intent[]): number {
   const limits = { grantsMs: grantsDueMs(state, intents), acceptsMs: acceptsDueMs(state, intents) };
   return intents.reduce((atMs, each) => Math.min(atMs, dueMs(state, each, limits)), Infinity);
@@ -56,7 +59,8 @@ function dueMs(
     case 'release':
       return grantsMs;
     case 'commit':
-      // A donor replaces the open blocks that it closes. That is urgent only if an ADD waits here.
+      // Postpone the commit unless an ADD waits on this node. A donor commits blocks to replace the open ones that it
+      // grants, which is not urgent otherwise.
       return state.wanted.has(change.pool) ? -Infinity : grantsMs;
     case 'accept':
       return isAwaited(state, change.from) ? acceptsMs : -Infinity;

@@ -79,7 +79,7 @@ const mostPruned = 64;
  */
 export const retiredKept = 16;
 
-/** Drops the counters that are due. */
+/** Drops from this node's register the grant counters of departed members that it no longer needs. */
 export function pruneDue(turn: Turn): void {
   if (!turn.state.booted || turn.state.quarantined) return;
   pruneRecipients(turn);

@@ -103,9 +103,11 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, seen?: B
   const problem = checkCounters(turn, from, message);
   if (problem !== undefined) return refuse(problem.why, problem.acknowledged);
   noteBatch(turn, from, message);
-  // The acknowledged grants of a batch stay in the outbox for a moment, and must not block this request.
+  // Do not count a batch's acknowledged grants as outstanding. They stay in the outbox for a moment, and must not block
+  // this request.
   const settled = turn.env.nowMs < acknowledgedDueMs(state, from) ? message.inCounter : 0;
-  // A request for a specific block continues, because the outstanding grant may not contain the address.
+  // Resend an outstanding grant instead of making another, unless the request names a block. The outstanding grant may
+  // not contain that block.
   if (message.block === undefined && isOutstanding(state, from, pool.name, settled)) {
     return resendTo(turn, from, message.inCounter);
   }
@@ -116,8 +118,8 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, seen?: B
   if (!mayTrade(estateOf(state), from)) {
     return refuse(grantRefusal('quota', 'partners', { limit: mostTraded }));
   }
-  // Grants count against the donor's publishing limit, beyond which members reject its entries. Requesters must not be
-  // able to use it up.
+  // Refuse once half of this node's publishing limit is used. Each grant counts against that limit, beyond which
+  // members reject this node's entries, so requesters must not be able to use it up.
   if (isHalfFull(turn.env.replica.published(state.member))) {
     return refuse(grantRefusal('quota', 'published', {}));
   }
@@ -197,7 +199,7 @@ function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): v
   intend(turn, { ...grant, minLeft: keptBack(turn, pool, message) });
 }
 
-/** Case 1: why this node can grant nothing of the pool to a member now, or undefined. */
+/** Returns why this node can grant nothing of the pool to a member now, or undefined if it can (case 1 above). */
 export function whyNotReady({ state, env }: Turn, to: MemberId, pool: string): Why | undefined {
   const isReady = state.booted && !state.quarantined && !state.isLeaving;
   if (!isReady || state.retryAtMs !== undefined) return grantRefusal('not-ready', 'donor', {});
@@ -208,7 +210,8 @@ export function whyNotReady({ state, env }: Turn, to: MemberId, pool: string): W
 }
 
 /**
- * A block that takes longer than this to close stays in the reserve: the container has stopped waiting. Milliseconds.
+ * If a block takes longer than this to close for another node's container, the donor keeps it in reserve, because the
+ * container has stopped waiting. Milliseconds.
  */
 const promiseMs = 5_000;
 

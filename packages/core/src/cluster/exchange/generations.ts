@@ -17,8 +17,9 @@ import { livingMembers } from '../members/index.ts';
 import { estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
 
 /**
- * The generation of a grant or reclaim that this node writes now. It is that of its checkpoint, unless the disk was
- * rolled back to below the register's floor: an heir must be able to accept what it reclaims.
+ * Returns the generation for a grant or reclaim that this node writes now. That is the generation of this node's
+ * checkpoint, or the register's floor if a rollback left the checkpoint below it. An heir must be able to accept what
+ * it reclaims.
  */
 export function ownStamp({ state, env }: Turn): Stamped {
   return stamp(Math.max(env.replica.checkpoint?.generation ?? 0, estateOf(state).floor ?? 0));

@@ -32,7 +32,10 @@ export function isHungry(pool: Pool, length: number): boolean {
   return length > pool.blockLength;
 }
 
-/** True if the last round urgently needed a block, and at least one donor answered that it has no reserve. */
+/**
+ * True if the last round of requests for space urgently needed a block, and at least one donor answered that it has no
+ * reserve.
+ */
 export function foundNothing({ pausesAll, answers }: ReadOnly<Demand>): boolean {
   return pausesAll && [...answers.values()].some(({ isDry }) => isDry);
 }

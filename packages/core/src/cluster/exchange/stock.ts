@@ -47,7 +47,8 @@ export function onSurvey(
 }
 
 /**
- * This node's free addresses outside `excluded`. Without `seen` it goes by the last count, which may be a second old.
+ * Counts this node's free addresses outside `excluded`. Without the run directory's current state (`seen`), it uses the
+ * last usage report, which may be a second old.
  */
 export function stockOf(
   turn: Turn,
@@ -140,7 +141,8 @@ function stockInBlocks(
       free: Math.min(block.usable, usableCount(book, prefixOf(prefix), excluded)) - count.used,
     });
     const counted = byPrefix.get(prefix) ?? withFree({ prefix, used, cooldownMs: 0 });
-    // Outside the pool's zones the run directory counts no address as free, but the pool is not full.
+    // Compute the free addresses here if this node is outside the pool's zones. Its run directory then counts none as
+    // free, although the pool is not full.
     const now = isOutsideZone(turn.state, pool.name) ? withFree(counted) : counted;
     if (now.free <= 0) continue;
     const place = mayGrant ? placeOf(turn, block, now) : 'held';

@@ -46,7 +46,7 @@ export function onGrant(turn: Turn, from: MemberId, message: Grant): void {
   if (message.counter <= stored) acknowledgeAgain(turn, from, message, stored);
   else if (message.counter > last + 1) askForMissing(turn, from, last);
   else if (message.counter === last + 1) judge(turn, from, message);
-  // Any other counter belongs to a grant whose acceptance is already being written.
+  // Ignore any other counter, because it belongs to a grant whose acceptance is already being written.
 }
 
 /**

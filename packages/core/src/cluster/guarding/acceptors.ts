@@ -103,7 +103,7 @@ export function onAsk(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): voi
 
 /**
  * True if the sender may propose: the owner, a guardian, or a next guardian according to a proven or locally accepted
- * reconfiguration, which may need to fetch the final value. No other member gets a promise or a vote.
+ * reconfiguration. A next guardian may need to fetch the Stop. No other member gets a promise or a vote.
  */
 function isProposer(turn: Turn, from: MemberId, ask: Ask<Estate, Change>, kept: Kept): boolean {
   if (!('ballot' in ask)) return true;
@@ -288,7 +288,7 @@ export function refundAllowance({ state }: Pick<Turn, 'state'>, owner: MemberId)
   if (count !== undefined) begun.set(owner, { ...count, left: count.left + refund });
 }
 
-/** Drops the counts of owners that have their whole allowance again. */
+/** Stops tracking the owners whose allowance of new epochs on this node has refilled completely. */
 export function dropRefilled({ state, env }: Pick<Turn, 'state' | 'env'>): void {
   for (const [owner, { left, atMs }] of state.begun) {
     const isWhole = env.nowMs - atMs >= (mostBegun - left) * state.tuning.reclaimMs;

@@ -25,7 +25,7 @@ import { isSigned } from '../replication/index.ts';
 import type { Turn } from '../state/index.ts';
 import { changesOf } from './endsHeard.ts';
 
-/** The most blocks that one partial reclaim takes. */
+/** The most reserve blocks that a guardian may reclaim in one write without waiting for the reclaim delay. */
 export const maxPartialReclaim = 32;
 
 /** True if a member other than the owner proposes a change that this node sees no justification for. */
@@ -59,7 +59,10 @@ export function readsPartialReclaims({ env }: Turn, owner: MemberId, set: Guardi
   );
 }
 
-/** Single blocks may be reclaimed at once from an owner that does not answer this node either. */
+/**
+ * True if these records may reclaim single blocks without the reclaim delay. That requires an owner that does not
+ * answer this node either.
+ */
 function mayTakeBlocks(
   turn: Turn,
   { owner, set }: Guarded,

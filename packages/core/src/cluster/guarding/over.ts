@@ -13,11 +13,14 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
 import { dropRefilled, keptNow, refundAllowance } from './acceptors.ts';
 
-/** The limit on deletions per pass, because each is a separate write. */
+/** The most acceptors that one call of `dropOver` deletes, because each deletion is a separate write. */
 const atOnce = 16;
 /** The registers of this many most recently departed members are kept regardless of age, until they are retired. */
 export const mostEnded = 16;
-/** Other departed members' registers are kept for this many reclaim delays: a day by default. */
+/**
+ * A guardian keeps a departed member's register for this many reclaim delays (a day by default), or longer if the
+ * member is among the `mostEnded` latest to depart.
+ */
 export const endedDelays = 24;
 
 /** Deletes up to `atOnce` acceptors that are no longer needed. */

@@ -70,14 +70,14 @@ export function seedsDue(turn: Turn): void {
   }
 }
 
-/** Puts a proof about a register into the set. */
+/** Publishes a proof about a register in the replicated set. */
 export function publishProof(turn: Turn, owner: MemberId, certificate: Uint8Array): void {
   const { state, env } = turn;
   const body = { network: state.network, owner, certificate };
   intend(turn, { kind: 'publish', entries: [signRegister(env.signer, body)] });
 }
 
-/** True while a proof about this owner's register is on its way into the set. */
+/** True while a proof about this owner's register is waiting to be published in the replicated set. */
 export function isPublishing(state: NodeState, owner: MemberId): boolean {
   return isEntryOnItsWay(state, (entry) => entry.type === 'register' && entry.body.owner === owner);
 }

@@ -23,7 +23,8 @@ export function tellStillHeard(turn: Turn): void {
   const gone = [...connected, ...turnedAway(turn)].filter((member) => registers.isGone(member));
   if (gone.length > 0) postpone(turn);
   for (const owner of gone) {
-    // Go by the proofs, because this node may have deleted its copy of that register long ago.
+    // Use the published proofs to tell whether this node guarded the owner, because this node may have deleted its copy
+    // of that register long ago.
     if (!registers.hasKept(state.member, owner)) continue;
     for (const to of connected) {
       if (!registers.isGone(to)) send(turn, to, { type: 'stillHeard', owner });

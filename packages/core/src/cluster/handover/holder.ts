@@ -95,7 +95,7 @@ function whyNot(turn: Turn, at: Piece, target: HandoverTarget): HandoverRefusal 
   if (!mayReceive(state.fences.get(at.pool), target.member)) return 'not-ready';
   if (isMarkedOffline(state, at.pool, at.prefix)) return 'offline';
   const { promisedTo: other = target } = holding;
-  // A VM whose last migration ended with the loss of its target may migrate again.
+  // Ignore an earlier promise whose target has departed, so that the VM can migrate again.
   return isSameTarget(other, target) || isGone(turn, other.member) ? undefined : 'busy';
 }
 

@@ -27,7 +27,7 @@ export function passOnDurable(
   const due = estateFor(turn, 'transfer').holdings.filter((each) => isWithdrawn(state, each));
   for (const { pool, prefix, durableKeys } of due.slice(0, Math.max(0, room))) {
     if (durableKeys === undefined) {
-      // The block's last name was released after the withdrawal.
+      // Return the block to the reserve, because its last durable name was released after the block was withdrawn.
       intend(turn, { kind: 'change', change: { kind: 'release', pool, block: prefix } });
       continue;
     }

@@ -21,13 +21,13 @@ import { intend, isOnItsWay } from '../writes/index.ts';
 import { passOnDurable } from './durable.ts';
 
 /**
- * How long a leaving node waits for its open blocks to return to the reserve before it grants that. Example: it owns
- * 10.0.0.0/16, and the containers in its one open /26 have just ended. After a short wait it grants the whole /16 in
- * one record, instead of ten fragments around that block. Milliseconds.
+ * How long a leaving node waits for its open blocks to return to the reserve before it grants the reserve. Example: it
+ * owns 10.0.0.0/16, and the containers in its one open /26 have just ended. After a short wait it grants the whole /16
+ * in one record, instead of ten fragments around that block. Milliseconds.
  */
 const gatherMs = 60_000;
 
-/** An operator wants this node to leave, now or before this start. */
+/** Starts leaving the cluster, or resumes a leave that an operator ordered before this start. */
 export function beginLeaving({ state, env }: Turn): void {
   const slice = sliceOf(state, 'leaving');
   if (!slice.isLeaving) slice.gathersUntilMs = env.nowMs + gatherMs;
@@ -220,7 +220,7 @@ function endLeaving({ state, effects }: Turn): void {
 
 /**
  * The members whose registers this node guards in their latest epoch. A departed member counts while its outbox is not
- * empty, because settling those grants needs its guardians' votes.
+ * empty, because completing or taking back those grants needs its guardians' votes.
  */
 function guardedHere(turn: Turn): readonly MemberId[] {
   const { state } = turn;

@@ -15,7 +15,7 @@ import {
   type Turn,
 } from '../state/index.ts';
 
-/** A node and what it knows of the others. */
+/** A node's state together with its replica, from which it knows the other members. */
 export interface Knowledge {
   readonly state: NodeState;
   readonly env: Pick<Env, 'replica'>;
@@ -119,7 +119,7 @@ export function contactLeftMs(turn: Turn, member: MemberId): number {
   return Math.max(0, Math.ceil(limitMs - silentMs(turn, member)));
 }
 
-/** The longest pause before a member that lost another one dials it again. Milliseconds. */
+/** The longest pause before a member redials a peer after their connection has ended. Milliseconds. */
 export const redialMs = 30_000;
 
 /**
@@ -202,17 +202,18 @@ export function isReachable(state: NodeState, member: MemberId): boolean {
   return member === state.member || state.peers.get(member)?.connected === true;
 }
 
-// Probes show whether a member answers right now. A connection does not show that, because a machine that lost power
-// stays connected for many seconds. Nor does silence, because an idle member may send nothing for a minute.
+// This section sends a member a test message, to see whether it answers right now. A connection does not show that,
+// because a machine that lost power stays connected for many seconds. Nor does silence, because an idle member may send
+// nothing for a minute.
 
-/** A member that has sent a message this recently is not probed. Milliseconds. */
+/** A member that has sent a message this recently counts as responding, without a test message. Milliseconds. */
 const recentMs = 1_000;
-/** A member that does not answer a probe within this time is absent. Milliseconds. */
+/** A member that does not answer a test message within this time is absent. Milliseconds. */
 const probeMs = 2_000;
 
 /**
- * Tells whether a member responds right now, and probes it if necessary. The caller asks again while the result is
- * `probing`.
+ * Tells whether a member responds right now, and sends it a test message if necessary. The caller asks again while the
+ * result is `probing`.
  */
 export function contactWith(turn: Turn, member: MemberId): 'present' | 'probing' | 'absent' {
   const { nowMs } = turn.env;
@@ -223,7 +224,7 @@ export function contactWith(turn: Turn, member: MemberId): 'present' | 'probing'
   if (probedAtMs !== undefined && probedAtMs > lastHeardMs)
     return nowMs - probedAtMs < probeMs ? 'probing' : 'absent';
   peer.probedAtMs = nowMs;
-  // This read serves as the probe: agents of every release answer it at once from memory, and it changes nothing.
+  // Use a read as the test message: agents of every release answer it at once from memory, and it changes nothing.
   send(turn, member, { type: 'errand', owner: member, errand: { want: 'read', accepted: 0 } });
   return 'probing';
 }

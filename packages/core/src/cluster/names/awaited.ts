@@ -17,8 +17,8 @@ import { hasOnlyKept, isOfferPending, seek } from '../supply/index.ts';
 import { isFollowing, keyOf, refresh } from './table.ts';
 
 /**
- * How long an address stays awaited after the last request for it. A waiting ADD repeats its request at least once a
- * second.
+ * How long this node keeps fetching a sticky address after an ADD last requested it. A waiting ADD repeats its request
+ * at least once a second.
  */
 const awaitedMs = 1_500;
 const askAgainMs = 200;

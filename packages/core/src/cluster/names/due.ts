@@ -76,7 +76,10 @@ function onNamesSeen(turn: Turn, input: Extract<Input, { type: 'namesSeen' }>): 
   names.dueAtMs = turn.env.nowMs;
 }
 
-/** An operator frees an address of its name. If a container still uses it, its node binds it again. */
+/**
+ * Removes an address's binding to its sticky name, on an operator's request. If a container still uses the address,
+ * that container's node restores the binding.
+ */
 function onDropName(turn: Turn, input: Extract<Input, { type: 'dropName' }>): void {
   const { names } = sliceOf(turn.state, 'names');
   if (!names?.bindings.has(keyOf(input))) return;
@@ -95,7 +98,7 @@ export function namesDue(turn: Turn, input: Input): void {
   if (input.type === 'dropName') onDropName(turn, input);
   if (input.type === 'wanted') onNameWanted(turn, input);
   if (input.type === 'published') onSpaceArrived(turn, input);
-  // After a write, this node may have gained addresses, or learned what it owns.
+  // Check the bindings after each write, because this node may have gained addresses, or learned what it owns.
   const isOwnedChanged = input.type === 'persisted';
   const isCompared = env.nowMs >= names.compareAtMs;
   if (isOwnedChanged || isCompared || env.nowMs >= names.dueAtMs) correct(turn, names);
@@ -211,6 +214,7 @@ function correction(
   // its entry only if it is at least as new as the binding.
   const isLatest = seen !== undefined && seen.sinceMs >= (known?.sinceMs ?? 0);
   if (isLatest && (seen.releasedAtMs ?? 0) > (known?.releasedAtMs ?? -1)) return seen;
-  // The container left no trace here: the machine rebooted, or this node inherited the address.
+  // If the binding shows the address as in use, mark it as released now. The run directory has no trace of the
+  // container, because the machine rebooted or this node inherited the address.
   return isInUse ? { ...known, releasedAtMs: wallOf(turn) } : undefined;
 }

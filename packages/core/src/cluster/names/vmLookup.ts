@@ -110,8 +110,8 @@ function ask(turn: Turn, lookup: VmLookup, members: readonly MemberId[]): void {
   for (const member of members.filter((each) => seemsAlive(turn, each))) {
     send(turn, member, { type: 'findVm', ...lookup.question });
     if (lookup.rounds === 1) continue;
-    // An agent of 0.2.0 does not support `findVm`. Compare name tables with the silent member and probe it, since that
-    // release answers both.
+    // An agent of 0.2.0 does not support `findVm`. Compare name tables with the silent member and send it a test
+    // message, since that release answers both.
     compareNames(turn, member);
     contactWith(turn, member);
   }

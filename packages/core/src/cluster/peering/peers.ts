@@ -19,7 +19,7 @@ import { keptNow } from '../guarding/index.ts';
 import { livingMembers, missedMs } from '../members/index.ts';
 import { estateOf, isLargeCluster, sliceOf, type Turn } from '../state/index.ts';
 
-/** A neighbour that was not reached within this time makes way for another one. Milliseconds. */
+/** A randomly chosen peer ("neighbour") is replaced if this node cannot reach it within this time. Milliseconds. */
 const patienceMs = 30_000;
 /** The oldest neighbour is replaced by a new random one after about this many heartbeats. */
 const renewal = 10;

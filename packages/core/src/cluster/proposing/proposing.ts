@@ -130,7 +130,7 @@ export function goBack(turn: Turn, proposing: Proposing): void {
   const stops = turn.env.replica.registers.stopsOf(owner, previous.epoch);
   const seed = ownStop(turn, previous, owner, stops);
   if (seed !== undefined) {
-    // The proposer sends the seed to each guardian that answers `unseeded`.
+    // Give the seed to the proposer, which sends it to each guardian that answers `unseeded`.
     proposing.proposer = { ...proposing.proposer, seed };
     return;
   }
@@ -173,7 +173,10 @@ export function goToLatest(turn: Turn, proposing: Proposing): void {
   if (latest !== undefined) goTo(turn, proposing, latest);
 }
 
-/** The latest guardians by the proofs in the set; for this node's own register, its own disk may know of later ones. */
+/**
+ * Returns the latest guardians that the replicated set proves. For this node's own register, returns those on its disk
+ * if they are later.
+ */
 function latestOf({ state, env }: Turn, owner: MemberId): GuardianSet | undefined {
   const proven = env.replica.registers.latest(owner);
   const { guardians } = estateOf(state);

@@ -44,8 +44,8 @@ export function startRecovery(
     known.order ??= options.order;
     known.releaseDurable = options.releaseDurable ?? known.releaseDurable;
   }
-  // Upgrade a `settle` case to a reclaim. It may have been opened to replace a guardian, and still be waiting when the
-  // reclaim delay ends.
+  // Turn a case that only finishes grants and replaces guardians (`settle`) into a reclaim. The case may still be
+  // waiting to replace a guardian when the reclaim delay ends.
   if (kind === 'reclaim' && known?.kind === 'settle') known.kind = kind;
   if (known !== undefined && (kind !== 'forget' || known.kind === 'forget')) return true;
   const set =
@@ -106,7 +106,10 @@ export function isKeptHere({ member, store }: NodeState, set: GuardianSet): bool
   return isGuardian(set, { member, store });
 }
 
-/** Forwards the work to a guardian of the register. False for `reclaim` and `settle`, which only guardians start. */
+/**
+ * Asks a guardian of the owner's register to run a recovery case for this node. Returns false for the kinds that
+ * guardians only start themselves: reclaiming the reserve (`reclaim`), and finishing the owner's grants (`settle`).
+ */
 function startErrand(
   turn: Turn,
   owner: MemberId,

@@ -27,7 +27,9 @@ import { ensureInSet } from './takeIn.ts';
 /** Attaches to a record the guardians' votes that prove it. */
 type WithVotes = (record: SignedRecord) => SignedRecord;
 
-/** The next step that ends a grant of this estate; undefined when none can be ended. */
+/**
+ * Returns the next step that completes or takes back a grant in this estate's outbox, or undefined if there is none.
+ */
 export function endGrants(turn: Turn, estate: Estate, withVotes: WithVotes): NextStep | undefined {
   const entry = estate.outbox.find((each) => canEndGrant(turn, estate, each));
   if (entry === undefined) return undefined;
@@ -38,8 +40,9 @@ export function endGrants(turn: Turn, estate: Estate, withVotes: WithVotes): Nex
 }
 
 /**
- * True if this node can settle the grant: its recipient has departed, or is known to have accepted it. Space that a
- * sealed estate takes back passes to the settling node, so a node whose own register is sealed leaves that to others.
+ * True if this node can complete or take back the grant: its recipient has departed, or is known to have accepted it.
+ * Space that a sealed estate takes back passes to the proposing node, so a node whose own register is sealed leaves
+ * that to others.
  */
 export function canEndGrant(turn: Turn, estate: Estate, entry: OutboxEntry): boolean {
   const { member, sealed } = estate;
@@ -80,9 +83,9 @@ function isShownAccepted(turn: Turn, estate: Estate, { to, counter }: OutboxEntr
 }
 
 /**
- * True if the take-back record of this grant is in force: its writer stopped between publishing it and writing the
- * register. Any member can publish one, so it counts only after a checkpoint, which a contradicting record prevents,
- * has retired the recipient.
+ * True if the take-back record of this grant is in force, because its writer stopped between publishing the record and
+ * writing the register. Any member can publish such a record, so it counts only once a checkpoint has retired the
+ * recipient. A contradicting record would have prevented that checkpoint.
  */
 function isShownTakenBack(turn: Turn, estate: Estate, entry: OutboxEntry): boolean {
   if (!isRetired(turn.env.replica, entry.to)) return false;
@@ -114,8 +117,8 @@ function acceptedBy({ state }: Turn, recipient: MemberId, donor: MemberId): numb
 }
 
 /**
- * The change that settles one grant to a silent or departed member. Undefined while it is unknown whether that member
- * accepted it, or while a required record is not in the replicated set.
+ * The change that completes or takes back one grant to a silent or departed member. Undefined while it is unknown
+ * whether that member accepted it, or while a required record is not in the replicated set.
  */
 export function endGrantToGone(
   turn: Turn,

@@ -147,7 +147,10 @@ function believed(
   return { owner, epoch, decided };
 }
 
-/** Accepts what the register holds for this node, and asks again as long as transfers to it remain there. */
+/**
+ * Accepts the transfers to this node from the register's outbox, and asks the guardian again as long as any remain
+ * there.
+ */
 function goOn(turn: Turn, errand: ErrandCase, read: Read): void {
   const { env } = turn;
   if (read.decided.cell.value.sealed) noteEnd(turn, read);

@@ -34,7 +34,9 @@ const maxWanted = 256;
 
 type Why = Diagnostic<RefusalReason>;
 
-/** A member asks this node, as a guardian, for a block of an owner that does not answer it. */
+/**
+ * Handles a member's request that this node, as a guardian, reclaim a block whose owner does not answer that member.
+ */
 export function onHandOut(
   turn: Turn,
   from: MemberId,

@@ -59,13 +59,13 @@ export function nextStep(
     // Replace unreachable guardians first: the register could lose its quorum while a grant is waited for.
     const move = own === undefined ? substitute(turn, recovery, value) : undefined;
     if (move !== undefined) return move;
-    // Stop waiting for unsettled grants at the longest pause. This node may never learn whether their recipients
-    // accepted them, and must still replace guardians that want to leave.
+    // Stop waiting for unfinished grants once the backoff has reached its limit. This node may never learn whether
+    // their recipients accepted them, and must still replace guardians that want to leave.
     const isHopeless = ending?.kind === 'wait' && recovery.pauseMs >= longestPauseMs(turn);
     return ending !== undefined && !isHopeless ? ending : (replace(turn, recovery) ?? ending);
   };
   const next = isBack(turn, recovery.owner) ? undefined : others();
-  // Settle other grants and replace guardians (cases 5 and 6) before waiting for a transfer to this node. That transfer
+  // Finish other grants and replace guardians (cases 5 and 6) before waiting for a transfer to this node. That transfer
   // may depend on a record in the same outbox that is addressed to another member.
   if (own !== undefined && (next === undefined || next.kind === 'wait')) return own;
   return (
@@ -179,7 +179,10 @@ function replace(turn: Turn, { owner, proposing }: RecoveryCase): NextStep | und
   return members === undefined ? undefined : { kind: 'move', members };
 }
 
-/** Names this node as the heir of a forget if the register shows transfers to it; otherwise empty. */
+/**
+ * Returns this node as the heir of a `forget` if the register shows transfers to this node. Otherwise returns an empty
+ * object.
+ */
 export function heirOf(
   turn: Turn,
   { kind }: Pick<RecoveryCase, 'kind'>,

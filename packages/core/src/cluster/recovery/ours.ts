@@ -29,7 +29,7 @@ export interface Read {
 }
 
 /**
- * True for an owner that is in contact again, and so settles its own grants and replaces its own guardians. A
+ * True for an owner that is in contact again, and so finishes its own grants and replaces its own guardians. A
  * connection is not enough: an owner in quarantine is connected, but sends nothing and does neither.
  */
 export function isBack(turn: Turn, owner: MemberId): boolean {
@@ -56,7 +56,8 @@ export function noteAccepted(turn: Turn, { owner, decided }: Read): void {
 
 /**
  * Accepts the transfers to this node in the register's outbox. An owner that is back delivers its own grants, so only
- * reclaims need fetching. A sealed node accepts nothing: other guardians settle those grants by reading its register.
+ * reclaims need fetching. A sealed node accepts nothing: other guardians finish those grants by reading the sealed
+ * node's register.
  */
 export function fetchOurs(turn: Turn, read: Read): NextStep | undefined {
   const { owner, decided } = read;
@@ -85,7 +86,7 @@ export function certified({ owner, epoch, decided }: Read, record: SignedRecord)
     : { ...record, certificate: encodeCertificate(certificate) };
 }
 
-/** The register is sealed: remember how it ended, and publish the proof. */
+/** Records the final grant counters of a sealed register, and publishes the proof of its seal. */
 export function noteEnd(turn: Turn, { owner, epoch, decided }: Read): void {
   const { state, env } = turn;
   const { ballot, cell, votes = [] } = decided;

@@ -21,7 +21,10 @@ import { isInSet, isWhole } from '../replication/index.ts';
 import { estateOf, raise, type Turn } from '../state/index.ts';
 import { intend, isAccepting, isPublishingRecord } from '../writes/index.ts';
 
-/** True when a record is in the set. If not, it is published now, unless the votes that prove it are missing. */
+/**
+ * Returns true if the record is in the replicated set. Otherwise publishes the record, unless the votes that prove it
+ * are missing.
+ */
 export function ensureInSet(turn: Turn, record: SignedRecord): boolean {
   if (isInSet(turn, record)) return true;
   if (isWhole(record) && !isPublishingRecord(turn.state, record))
@@ -72,8 +75,8 @@ export function collect(
     const { counter, record: bare, rest, generation } = entry;
     const record = withVotes(bare);
     if (counter <= accepted) {
-      // The entry may leave the owner's outbox only once it is in the replicated set: until then it would be lost with
-      // this node's disk.
+      // Keep waiting until the record is in the replicated set. If it left the owner's outbox earlier, it would be lost
+      // with this node's disk.
       if (!ensureInSet(turn, record)) waiting = 'accepted grants must be published first';
       continue;
     }

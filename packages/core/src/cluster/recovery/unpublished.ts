@@ -1,6 +1,7 @@
 /**
- * Records that a register put in force and that may not be in the set yet. A node that reads the register publishes
- * them, and then drops them there: so a crash between the write and the publication loses none.
+ * Handles records that a register has decided, and that the replicated set may still lack. A node that reads the
+ * register publishes them before it drops them from the register, so a crash between the write and the publication
+ * loses none.
  */
 
 import { recordId } from '../../entries/names.ts';
@@ -20,8 +21,8 @@ export function unpublishedDue(turn: Turn): void {
 }
 
 /**
- * Publishes what is missing in the set. Once nothing is, returns the change that drops these records from the
- * register.
+ * Publishes the estate's `unpublished` records that the replicated set lacks. Once the set has them all, returns the
+ * change that drops them from the register.
  */
 export function publishUnpublished(turn: Turn, { unpublished = [] }: Estate): Change | undefined {
   const { state } = turn;

@@ -50,8 +50,9 @@ export function watchKept(turn: Turn): void {
 }
 
 /**
- * Settles a leaving node's grants to departed members between heartbeats. Members that leave together often grant to
- * each other, and a take-back has four steps. A register that cannot be read early in the leave waits for heartbeats.
+ * Completes or takes back a leaving node's grants to departed members between heartbeats. Members that leave together
+ * often grant to each other, and a take-back has four steps. A register that cannot be read early in the leave waits
+ * for heartbeats.
  */
 export function leavingGrantsDue(turn: Turn): void {
   const { state, env } = turn;
@@ -108,7 +109,7 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
 
 /**
  * Dials the owner's other guardians. In a large cluster they are not connected to each other, so only a dial shows
- * whether one is lost.
+ * whether a guardian is unreachable.
  */
 function callGuardians(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
@@ -147,14 +148,17 @@ function hasLostGuardian(turn: Turn, owner: MemberId): boolean {
   return set !== undefined && replacement(turn, owner, set) !== undefined;
 }
 
-/** The guardians of a register that this node stores, unless it has ended and has nothing left to deliver. */
+/**
+ * Returns the guardians of a register that this node guards. Returns undefined if the owner has departed and its outbox
+ * is empty.
+ */
 function setInUse(turn: Turn, owner: MemberId): GuardianSet | undefined {
   const kept = keptNow(turn, owner)?.record;
   const isGone = turn.env.replica.registers.isGone(owner);
   return isGone && kept?.accepted?.cell.value.outbox.length === 0 ? undefined : kept?.set;
 }
 
-/** Settles this node's own outstanding grants to silent or departed members. */
+/** Completes or takes back this node's own outstanding grants to silent or departed members. */
 function endOwnGrants(turn: Turn, entries: Estate['outbox']): void {
   const { state, env } = turn;
   const estate = estateOf(state);
@@ -212,14 +216,17 @@ function mayBeDead({ state }: Turn, silenceMs: number): boolean {
 
 /**
  * True once per reclaim delay for an owner that has been silent that long, even if this node reaches too few peers to
- * reclaim. Settling its grants and replacing its guardians is still safe: that takes no space from it, and needs a
- * quorum.
+ * reclaim. Finishing the owner's grants and replacing its guardians is still safe: that takes no space from the owner,
+ * and needs a quorum.
  */
 function isLongDead(turn: Turn, owner: MemberId): boolean {
   return mayBeDead(turn, silentMs(turn, owner)) && isDueAgain(turn, owner);
 }
 
-/** True once per reclaim delay of silence. A dead member accepts nothing more, so rare checks suffice. */
+/**
+ * True if a silent member's register is due for another check, which happens once per reclaim delay. A dead member
+ * accepts nothing more, so rare checks suffice.
+ */
 function isDueAgain(turn: Turn, member: MemberId): boolean {
   return isOnceMore(turn, silentMs(turn, member));
 }

@@ -40,8 +40,9 @@ export function askForGreetings(turn: Turn): void {
 }
 
 /**
- * Without guardians, any member can confirm this node. In a large cluster only a dialed member counts as unreachable,
- * so the node must dial all of them before it can advise an operator. Its neighbours get one heartbeat to answer first.
+ * Dials all members if this node is isolated and has no guardians, since any member can then confirm it. In a large
+ * cluster only a dialed member counts as unreachable, so the node must dial all of them before it can advise an
+ * operator. Its neighbours get one heartbeat to answer first.
  */
 function dialAllIfIsolated(turn: Turn): void {
   const { state, env } = turn;

@@ -3,7 +3,7 @@ import type { Estate } from '../../estate/index.ts';
 import { defaultTuning as defaults, type Tuning } from '../contract/index.ts';
 import { estateOf as decidedEstate, type NodeState } from '../state/index.ts';
 
-/** What a node uses unless it is told otherwise. `restMs` is the deprecated name of `forgetRestMs`. */
+/** The default value of each tunable. `restMs` is the deprecated name of `forgetRestMs`. */
 export const defaultTuning: Tuning & { readonly restMs: number } = {
   ...defaults,
   restMs: defaults.forgetRestMs,

@@ -73,7 +73,7 @@ export function hear(turn: Turn, happening: Happening): void {
     case 'checkpoint':
       return onCheckpoint(turn, happening.isChecked);
     case 'joined':
-      // A joining node requests no space before its first sync, so it does that now.
+      // Request space now, because a joining node requests none before its first sync.
       return turn.state.booted ? ensureAll(turn) : undefined;
     case 'guardians':
       // Retry deferred grants, because a node accepts none while it is about to get its first guardians.

@@ -46,8 +46,8 @@ export function remediesOf(state: NodeState, env: Node['env']): readonly Remedy[
 }
 
 /**
- * Milliseconds until the plan of a blocked node says how to remove its unreachable members. Undefined for any other
- * plan.
+ * Returns the milliseconds until a blocked node starts to advise the operator to remove its unreachable members.
+ * Returns undefined if the advised steps (`plan`) are not waiting for that.
  */
 export function removalInMs(node: Node, plan: readonly Remedy[]): number | undefined {
   const [first, last] = [plan[0], plan.at(-1)];
@@ -166,7 +166,7 @@ function isContradicted({ state, env }: Node): boolean {
   return isOverdue && awaitsConfirmation(state) && state.register.doubtedBy.size > 0;
 }
 
-/** Running members that an unfinished census has fenced off, or whose register it cannot return to them. */
+/** Running members that an unfinished census has barred, or whose register it cannot return to them. */
 function fencedMembers(node: Node): readonly MemberId[] {
   const { registers } = node.env.replica;
   const { shut = [] } = estateOf(node.state);
@@ -183,6 +183,7 @@ function strandedMembers(node: Node): readonly MemberId[] {
   const stranded = [...new Set([...owners, ...recipients])].filter((each) =>
     isStranded(node, each),
   );
-  // The register of an earlier heir may still hold the same space, so the census must shut that heir out too.
+  // Include the members' earlier heirs. An earlier heir's register may still hold the same space, so the census must
+  // bar that heir too.
   return [...stranded, ...stranded.flatMap((each) => registers.overridden.get(each)?.heir ?? [])];
 }

@@ -252,7 +252,8 @@ function waitingForSpace(
   demand: ReadOnly<Demand>,
 ): readonly Waiting[] {
   const pool = state.pools.get(name);
-  // A node that has not booted requests no space, and uses the blocks that it found at startup.
+  // Report no shortage before this start has booted. Until then the node requests no space, and uses the blocks that it
+  // found at startup.
   if (pool === undefined || state.isLeaving || !state.booted) return [];
   if (isOutsideZone(state, name)) return [];
   const { round } = demand;
@@ -308,7 +309,7 @@ function isHindered(state: NodeState, search: ReadOnly<Search> | undefined): boo
   );
 }
 
-/** Why donors granted nothing, in the last round or after an offer. */
+/** Returns the reasons why donors granted nothing, in the last round of requests or after they had offered a block. */
 function answersOf({ answers }: ReadOnly<Demand>, search: ReadOnly<Search> | undefined) {
   const refused = [...(search?.slow ?? [])].map(([member, detail]) => ({ member, detail }));
   const others = [...answers].filter(([member]) => !search?.slow.has(member));
@@ -382,7 +383,10 @@ export function freeOf(state: NodeState, name: string): { committed: number; res
 /** The most addresses that one waiting code about hold-downs lists. */
 const mostNamed = 16;
 
-/** The holdings to probe now. None without a quorum: silence may then mean that this node is cut off. */
+/**
+ * Returns the holdings that are due for a hold-down probe. Returns none without a quorum, because an unanswered probe
+ * may then mean that this node is cut off.
+ */
 export function dueForProbe(state: NodeState, nowMs: number): readonly Holding[] {
   return canTake(state) ? overdueHoldDowns(state, nowMs) : [];
 }

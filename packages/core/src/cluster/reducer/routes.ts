@@ -162,7 +162,8 @@ function onHostInput(turn: Turn, input: Input): void {
     case 'wiped':
       return onWiped(turn, input);
     case 'probed':
-      // Ignore a probe without a quorum: silence may then mean that this node is cut off.
+      // Ignore the result of a hold-down probe while this node has no quorum. An unanswered probe may then mean that
+      // this node is cut off.
       return canTake(turn.state) ? onProbed(turn, input) : undefined;
     case 'lossAccepted':
       return endWiped(turn);

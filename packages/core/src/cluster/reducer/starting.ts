@@ -23,7 +23,8 @@ export function waitingForStart(state: NodeState, others: readonly MemberId[] = 
     const voting = members.filter((each) => isReachable(state, each) && !lost.includes(each));
     if (voting.length < quorum)
       return waiting('start', isServingOffline(state) ? 'offline' : 'no-quorum', {});
-    // In a cluster that shrank below three, a node is its own only guardian.
+    // Report a wait for guardians only if they include another member. In a cluster that shrank below three members, a
+    // node is its own only guardian.
     if (!awaitsConfirmation(state) && members.some((each) => each !== state.member)) {
       const waitMs = silentHeartbeats * state.tuning.heartbeatMs;
       return isRefusedLong(state)

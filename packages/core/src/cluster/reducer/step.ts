@@ -207,7 +207,7 @@ function upkeep(turn: Turn): void {
   leaveDue(turn);
 }
 
-// Revocation of this node by an authority.
+// This section handles the revocation of this node by an authority.
 
 /**
  * Quarantines a revoked node: members ignore it, and its space goes to others once it is forgotten. Called in every

@@ -3,7 +3,7 @@ import type { Estate } from '../../estate/index.ts';
 import type { AcceptorRecord, Versioned } from '../../register/index.ts';
 import type { Effect, Input } from '../contract/index.ts';
 
-/** What a disk is asked to store. */
+/** An effect that writes to the disk. */
 export type Write = Extract<Effect, { type: 'persist' | 'persistAcceptor' | 'persistCheckpoint' }>;
 
 /** The register of this node, and those that it keeps for others. */

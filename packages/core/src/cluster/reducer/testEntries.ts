@@ -62,7 +62,7 @@ export const genesis: Genesis = {
 /** The test cluster's id. */
 export const network: NetworkId = networkIdOf(genesis);
 
-/** What the founder owns from the start. */
+/** The root record, which gives the founder the whole pool. */
 export const root: RecordBody = genesisRecords(genesis)[0] as RecordBody;
 
 /** Builds a record in which the owner of `before` grants `prefix` to `owner`. */

@@ -187,7 +187,7 @@ export class TestNode {
     return latestKept(this.#state, owner)?.record.accepted?.cell.value;
   }
 
-  /** What waits to be written. */
+  /** The node's queued writes. */
   get queue(): readonly Intent[] {
     return this.#state.queue;
   }
@@ -196,7 +196,7 @@ export class TestNode {
     return alarmsOf(this.#state).map(({ code }) => code);
   }
 
-  /** What `status` says that it waits for. */
+  /** The node's waiting codes, as `status` shows them. */
   get waiting(): readonly Waiting[] {
     return waitingOf(this.#state, this.#env());
   }

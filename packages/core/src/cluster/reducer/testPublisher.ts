@@ -1,4 +1,4 @@
-/** Updates of other members, for tests of what comes into the set. */
+/** Builds other members' updates, for tests of how a node receives entries of the replicated set. */
 import { fakeVerify } from '../../crypto/index.ts';
 import type { SignedEntry } from '../../entries/types.ts';
 import { genesisRecords } from '../../membership/genesis.ts';

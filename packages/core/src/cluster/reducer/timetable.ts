@@ -138,7 +138,10 @@ function startingWakeMs({ listensUntilMs, tuning }: State, { nowMs }: Env): numb
   return listensUntilMs > nowMs ? Math.min(listensUntilMs, retryMs) : retryMs;
 }
 
-/** The next tick of a leaving node. Only ticks settle its grants to departed members, so other inputs must not postpone those. */
+/**
+ * The next tick of a leaving node. It finishes its grants to departed members only on ticks, so other inputs must not
+ * postpone the tick.
+ */
 function leavingWakeMs(state: State, { nowMs, replica }: Env): number {
   const everyMs = state.tuning.persistRetryMs;
   const isSettling = estateOf(state).outbox.some(({ to }) => replica.registers.isGone(to));

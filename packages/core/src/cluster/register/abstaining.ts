@@ -46,8 +46,8 @@ export function noteUnready(
   const untilMs = env.nowMs + state.tuning.reclaimMs;
   for (const key of phase.next.members.map(guardianKey)) {
     if (!phase.ready.includes(key)) declined.set(key, Math.max(untilMs, declined.get(key) ?? 0));
-    // Stop excluding a member that has confirmed. It would otherwise be retried only together with members that never
-    // answer.
+    // Stop excluding a member that has confirmed that it is ready to be a guardian. It would otherwise be retried only
+    // together with members that never answer.
     else declined.delete(key);
   }
   return outcome;

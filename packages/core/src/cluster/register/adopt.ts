@@ -94,7 +94,7 @@ export function adoptRead(turn: Turn, decided: DecidedCell<Estate>): void {
   const isKnown = !isFirst && isSame(register.value, decided);
   register.mayHoldUnknownCommits ||= !isKnown;
   adopt(turn, decided);
-  // Store only news: a peer that triggers reads must not be able to trigger a disk write each time.
+  // Store the value only if it is new. A peer that triggers reads must not be able to trigger a disk write each time.
   if (!isKnown) register.decided.push({ applied: [], entries: [] });
 }
 

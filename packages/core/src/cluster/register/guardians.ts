@@ -72,7 +72,7 @@ function awaitsCheckpoint(turn: Turn): boolean {
   return [...(state.checkpoints?.reports.values() ?? [])].some(({ id }) => id !== '');
 }
 
-/** The set that should replace the `current` one, or undefined if that one stays. */
+/** Returns the guardians that should replace the `current` ones, or undefined if no change is needed. */
 function wantedChange(
   turn: Turn,
   current: GuardianSet,
@@ -114,8 +114,8 @@ function nextGuardians(
 }
 
 /**
- * True if the set is large enough and all its guardians are alive and voting. A large cluster then needs no new choice
- * of guardians.
+ * True if the set of guardians is large enough and all its guardians are alive and voting. A large cluster then needs
+ * no new choice of guardians.
  */
 function areInOffice(turn: Turn, set: GuardianSet): boolean {
   const { members } = turn.env.replica;
@@ -126,7 +126,8 @@ function areInOffice(turn: Turn, set: GuardianSet): boolean {
 }
 
 /**
- * True for a set that is smaller than the cluster allows, or that has more than two guardians in one of three zones.
+ * True for a set of guardians that is smaller than the cluster allows, or that has more than two guardians in one of
+ * three zones.
  */
 function mayImprove({ state, env }: Turn, { members }: GuardianSet): boolean {
   const { replica } = env;

@@ -25,8 +25,8 @@ function isConfirmed({ booted, register }: NodeState): boolean {
 }
 
 /**
- * Raises the alarm after `afterMs` without a quorum. Skips a node that is quarantined for uncertain ownership, which
- * has closed its blocks already.
+ * Raises the alarm `isolated` after `afterMs` without a quorum. Skips a node that is quarantined for uncertain
+ * ownership, which has closed its blocks already.
  */
 export function onIsolated(turn: Turn, afterMs: number): void {
   if (turn.state.isInDoubt || turn.state.hasLeft) return;
@@ -35,7 +35,7 @@ export function onIsolated(turn: Turn, afterMs: number): void {
   raise(turn, '', alarm('isolated', 'no-quorum', { afterMs }));
 }
 
-/** Reads the register as soon as no write is under way, and clears the alarm once that is done. */
+/** Reads the register as soon as no write is under way, and clears the alarm `isolated` once that is done. */
 export function isolationDue(turn: Turn): void {
   const { state } = turn;
   if (!isIsolated(state)) return;

@@ -22,8 +22,8 @@ export function isLongMissed(turn: Turn, member: MemberId): boolean {
 }
 
 /**
- * True for a member that has departed, is revoked, or was unreachable for the reclaim delay: it is replaced even by a
- * smaller set.
+ * True for a member that has departed, is revoked, or was unreachable for the reclaim delay. Such a guardian is removed
+ * even if that leaves fewer guardians.
  */
 export function isLongLost(turn: Turn, member: MemberId): boolean {
   const { registers, admissions } = turn.env.replica;
@@ -65,8 +65,8 @@ export function noteReplaced(
 }
 
 /**
- * Leaves out members that were replaced repeatedly, for one reclaim delay, unless fewer than `least` candidates would
- * remain.
+ * Filters out candidates that were repeatedly replaced as unreachable guardians, unless fewer than `least` would
+ * remain. The exclusion lasts for one reclaim delay.
  */
 export function notFlapping<G extends Guardian>(
   { state, env }: Turn,

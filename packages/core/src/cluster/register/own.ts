@@ -77,7 +77,7 @@ export function openOwn(turn: Turn): void {
   readOwn(turn);
 }
 
-/** Reads again what is decided. While a write is under way the read waits for its end: `wantsRead` remembers it. */
+/** Rereads this node's register. If a write is under way, sets `wantsRead` so that the read follows the write. */
 export function readOwn(turn: Turn): void {
   const { register } = sliceOf(turn.state, 'register');
   const { proposing, writing } = register;
@@ -171,7 +171,7 @@ export function ownDue(turn: Turn): void {
   catchUp(turn, proposing);
   const { phase } = proposing.proposer;
   onOutcome(turn, proposing, noteUnready(turn, phase, timeoutDue(turn, proposing)));
-  // A change of guardians that failed may have left the proposer without a value that it knows to be decided.
+  // Reread the register if the proposer knows no decided value, which can happen after a failed change of guardians.
   if (proposing.proposer.current === undefined) register.wantsRead = true;
   if (register.doubt !== undefined && !isBusy(proposing)) register.wantsRead = true;
   if (register.wantsRead && register.isRead) readOwn(turn);
@@ -184,8 +184,8 @@ export function ownDue(turn: Turn): void {
 const backTries = 6;
 
 /**
- * An heir or a guardian may have moved the register to other guardians while this node slept or was cut off. The proof
- * in the set says who they are.
+ * Switches to the latest guardians that the replicated set proves. An heir or a guardian may have moved the register to
+ * them while this node was suspended or cut off.
  */
 function catchUp(turn: Turn, proposing: Proposing): void {
   const { state, env } = turn;
@@ -298,7 +298,7 @@ export function stored(turn: Turn, { isSelf }: InFlight): void {
   valueChanged(turn);
 }
 
-/** The disk refused a write. What guardians decided stays decided, and is stored with the next one. */
+/** Handles a failed disk write. Values that the guardians decided stay decided, and the next disk write stores them. */
 export function notStored({ state }: Turn, { isSelf, decided }: InFlight): void {
   const { register } = sliceOf(state, 'register');
   if (isSelf) register.self = dropSelf(register.self as SelfState);

@@ -147,8 +147,8 @@ export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, ha
   register.doubtedBy.delete(from);
   if (register.doubtedBy.size > 0) return;
   own.needsConfirmation = false;
-  // End the doubt only if both replicated sets are equal. A `hello` alone proves nothing, because a peer sends it even
-  // after it has force-forgotten this node.
+  // Conclude that this node was not forgotten only if both replicated sets are equal. A `hello` alone proves nothing,
+  // because a peer sends it even after it has force-forgotten this node.
   if (isKeptAlone(state) && hash === env.replica.mark()) register.doubt = undefined;
 }
 

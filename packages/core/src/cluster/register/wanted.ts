@@ -248,7 +248,7 @@ function substitutes(
 
 /**
  * Chooses a new, possibly smaller set of guardians once a guardian has departed or was unreachable for the reclaim
- * delay. Returns undefined if no guardian is lost, or if too few other members are connected.
+ * delay. Returns undefined if there is no such guardian, or if too few other members are connected.
  */
 export function replacement(
   turn: Turn,

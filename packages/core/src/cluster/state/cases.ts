@@ -55,7 +55,7 @@ export interface RecoveryCase {
    * owner's transfers.
    */
   readonly askers: Map<MemberId, number>;
-  /** For a forget: the signed order, without which no guardian votes for the seal. */
+  /** The signed order of a `forget`, without which no guardian votes for the seal. */
   order: Order | undefined;
   /** The number of durable addresses that the operator agreed to release. */
   releaseDurable?: number | undefined;

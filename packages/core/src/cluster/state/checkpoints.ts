@@ -8,7 +8,7 @@ export interface Report {
   readonly id: string;
   /** Absent if the peer has only sent the id. */
   readonly generation?: number;
-  /** Before this time the checkpoint is not requested from this peer. */
+  /** The earliest time at which this node may request the checkpoint from this peer. */
   askAtMs: number;
 }
 
@@ -52,7 +52,10 @@ export interface Checkpoints {
   readonly reports: Map<MemberId, Report>;
   download?: Download | undefined;
   offered?: Offered | undefined;
-  /** A checkpoint on its way to the disk, or stored and waiting for the write in flight. */
+  /**
+   * The checkpoint that this node is adopting. It is being stored, or is stored and waits for another disk write to
+   * end.
+   */
   taking?:
     | {
         readonly checkpoint: Checkpoint;
@@ -82,7 +85,7 @@ export interface Checkpoints {
   supported?: { readonly rounds: number; readonly nextAtMs: number } | undefined;
   /** After a failed write, no checkpoint is stored before this time. */
   retryAtMs: number;
-  /** This node neither proposes nor votes before this time. */
+  /** This node neither proposes nor votes on a checkpoint before this time. */
   notBeforeMs: number;
   /** Since when a checkpoint has been due. */
   dueSinceMs?: number | undefined;

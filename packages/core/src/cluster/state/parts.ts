@@ -69,8 +69,8 @@ export interface OwnRegister {
   /** True once this start has read the decided value. */
   isRead: boolean;
   /**
-   * Set while this node cannot know whether it was forgotten: see `register/isolated.ts`. `read`: its register is being
-   * read because of that.
+   * Set while this node cannot know whether it was forgotten, as after a suspension. It changes from `new` to `read`
+   * when the node starts to read its register to find out.
    */
   doubt: 'new' | 'read' | undefined;
   /** The queued writes in the proposal that the guardians are voting on. */
@@ -220,7 +220,7 @@ export interface Demand {
   pausesAll: boolean;
   /** The number of consecutive grants that arrived for an ADD that excludes addresses. */
   inVain: number;
-  /** What each donor of the last round answered: what it has left, and why it refused. */
+  /** Each donor's answer in the last round of requests: its remaining reserve, and why it refused. */
   answers: Map<MemberId, DonorAnswer>;
 }
 
@@ -239,7 +239,7 @@ export interface Peer {
    * time.
    */
   lostAtMs?: number;
-  /** When this node last probed whether the peer responds. */
+  /** When this node last sent a test message to see whether the peer responds. */
   probedAtMs?: number;
   /** True if the peer's last connection timed out instead of closing. */
   isSilent?: boolean;

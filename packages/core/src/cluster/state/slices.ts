@@ -48,7 +48,7 @@ import type {
 export interface Slices extends PublicSlices {
   readonly fences: Always<'fences', 'fences'>;
   readonly blocks: PublicSlices['blocks'] & {
-    /** Why some hold-downs last longer than their time, by `blockKey`. */
+    /** The causes of extended hold-downs, by `blockKey`. */
     readonly extended: Map<
       string,
       | { readonly cause: 'contact' }
@@ -140,7 +140,7 @@ export interface PublicSlices {
     quarantined: boolean;
     /**
      * The node is quarantined because its space is uncertain or belongs to others, not just for a wiped run directory.
-     * Accepting a loss does not end that.
+     * This quarantine continues even if an operator accepts the loss of wiped blocks.
      */
     isInDoubt: boolean;
   };

@@ -17,7 +17,7 @@ import { noCensuses } from './cases.ts';
 import type { Demand, OwnRegister } from './parts.ts';
 import type { Joined, PublicSlices, ReadOnly, Slices } from './slices.ts';
 
-/** What never changes while a node runs. */
+/** The fields of a node's state that never change while it runs. */
 interface Fixed {
   readonly member: MemberId;
   readonly network: NetworkId;
@@ -278,8 +278,8 @@ export function isLargeCluster({ stayConnectedTo }: Pick<NodeState, 'stayConnect
 }
 
 /**
- * True while it is certain what this node owns. Then it may open blocks of its reserve, also where its run directory
- * was wiped: no container has an address of those.
+ * True while this node is certain what it owns, and so may open blocks of its reserve. That holds even after a wipe,
+ * because no container has an address of a reserve block.
  */
 export function mayOpen({ booted, isInDoubt }: NodeState): boolean {
   return booted && !isInDoubt;

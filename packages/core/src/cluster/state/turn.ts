@@ -13,7 +13,7 @@ export type Local = Extract<Message, { type: 'register' | 'registerAnswer' }>;
  * handlers in order.
  */
 export type Happening =
-  /** A proof about a member's register came into the set. */
+  /** A proof about a member's register arrived in the replicated set. */
   | { readonly type: 'proof'; readonly owner: MemberId }
   /** Announcements, admissions, revocations or register proofs arrived. */
   | { readonly type: 'members' }
@@ -21,11 +21,14 @@ export type Happening =
   | { readonly type: 'pools' }
   /** Migration fences may have changed. */
   | { readonly type: 'fences' }
-  /** Records that are new in the set. */
+  /** These records are new in the replicated set. */
   | { readonly type: 'records'; readonly records: readonly SignedRecord[] }
   /** This node's register has moved to other guardians. */
   | { readonly type: 'guardians' }
-  /** The set continues from a new checkpoint. Unless this node computed it, anything in the set may have changed. */
+  /**
+   * The replicated set continues from a new checkpoint. Unless this node computed the checkpoint itself, anything in
+   * the set may have changed.
+   */
   | { readonly type: 'checkpoint'; readonly isChecked: boolean }
   /** A joining node has finished its first sync, and now acts on its replicated set. */
   | { readonly type: 'joined' };
@@ -112,12 +115,12 @@ export function alarmOf({ state }: Turn, code: Alarm['code'], subject: string): 
   return state.alarms.get(alarmKey(code, subject));
 }
 
-/** Takes back an alarm whose cause is gone. */
+/** Clears an alarm whose cause is gone. */
 export function lower({ state }: Turn, code: Alarm['code'], subject: string): void {
   sliceOf(state, 'state').alarms.delete(alarmKey(code, subject));
 }
 
-/** Takes back all alarms of one code. */
+/** Clears all alarms of one code. */
 export function lowerAll({ state }: Turn, code: Alarm['code']): void {
   const { alarms } = sliceOf(state, 'state');
   for (const [key, alarm] of alarms) if (alarm.code === code) alarms.delete(key);

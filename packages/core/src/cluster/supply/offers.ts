@@ -19,7 +19,8 @@ export function sortOffers(offers: Offer[], slow: Search['slow'], count: number)
   if (count < leastBatch) return;
   const reserve = offers.filter((each) => cost(each) < 1);
   const preferred = reserve.length >= count ? reserve : offers.filter((each) => cost(each) < 2);
-  // The random fraction of the ranks makes nodes that search at the same time choose different donors.
+  // Weigh the donors by their offers. The ranks of offers have a random fraction, so nodes that search at the same time
+  // choose different donors.
   const weights = new Map<MemberId, number>();
   for (const { donor, rank } of preferred)
     weights.set(donor, (weights.get(donor) ?? 0) + 1 + (rank % 1));

@@ -35,7 +35,8 @@ export function offlineCount(state: NodeState, name: string): number {
   let room = 0;
   for (const { prefix } of marked) {
     const block = state.blocks.get(blockKey(name, prefix));
-    // After a reboot, the usage is unknown until the marked blocks are open again.
+    // Keep the current number of offline blocks until all are open again after a reboot, because their usage is unknown
+    // until then.
     if (block === undefined) return marked.length;
     room += block.usable;
   }

@@ -90,8 +90,8 @@ export function release(turn: Turn, block: Piece): void {
 }
 
 /**
- * An offline block leaves the run directory after an accepted loss, or if an earlier start had closed it. It opens
- * again, empty.
+ * Reopens or releases the offline blocks that have left the run directory. A block leaves after an operator has
+ * accepted its loss in a wipe, or if an earlier start had closed it. A reopened block is empty.
  */
 function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piece[]): void {
   const { state } = turn;

@@ -19,8 +19,8 @@ import {
 import { isOpenIn } from './offlineMarks.ts';
 
 /**
- * A start first tries its guardians for this long: a forgotten node or a clone that can reach them allocates nothing.
- * Milliseconds.
+ * A start tries to reach its guardians for this long before it uses offline blocks. A forgotten node or a clone that
+ * can reach them therefore allocates nothing. Milliseconds.
  */
 const patienceMs = 5_000;
 

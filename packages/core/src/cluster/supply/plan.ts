@@ -108,10 +108,10 @@ function needOf({ state, pool, nowMs }: Supply): Need {
 function nextBlock({ state, pool, spare, excluded }: Supply, need: Need): Cidr | undefined {
   const fenced = fencedIn(state, pool.name);
   let block = need.isDue ? pickFor(spare, pool, [...excluded, ...fenced]) : undefined;
-  // A block that the waiting ADD cannot use still serves other containers.
+  // If few addresses are free, open even a block that the waiting ADD cannot use, because it serves other containers.
   if (excluded.length > 0 && need.hasFewFree) block ??= pickFor(spare, pool, fenced);
   if (block !== undefined || fenced.length === 0 || hasOpen(state, pool)) return block;
-  // A node without any block is not ready, so it opens a fenced one: if possible, one that no other node needs.
+  // Open a fenced block, because a node without any block is not ready. Prefer a block that no other node needs.
   const { othersOwn = [] } = state.fences.get(pool.name) ?? {};
   return pickFor(spare, pool, othersOwn) ?? pickCommit(spare, pool);
 }

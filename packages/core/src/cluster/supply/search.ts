@@ -105,7 +105,8 @@ export function hasOnlyKept(
 }
 
 /**
- * True while this node has requested an offered block of the pool from a donor that has not failed it in this search.
+ * True while this node has requested an offered block of the pool from a donor that has not refused or ignored such a
+ * request in this search.
  */
 export function isOfferPending({ searches, sought }: State, name: string): boolean {
   const own = [...searches.values()].filter(({ pool }) => pool === name);
@@ -236,7 +237,10 @@ function askMore(turn: Turn, { name: pool }: Pool, survey: Survey, most: number)
   return next.length > 0;
 }
 
-/** Requests offered blocks until enough are on their way. True while any is. */
+/**
+ * Requests the blocks that owners offered, until enough requests are pending. Returns true while any request is
+ * pending.
+ */
 function request(
   turn: Turn,
   pool: Pool,
@@ -370,7 +374,9 @@ function shortageOf(
   return fencedIn(state, pool.name).length > 0 ? undefined : { ...facts, kind: 'full', members };
 }
 
-/** A waiting ADD repeats its request at least once a second. Milliseconds. */
+/**
+ * An ADD counts as waiting for this long after its last request, which it repeats at least once a second. Milliseconds.
+ */
 const waitingMs = 2_000;
 
 /**

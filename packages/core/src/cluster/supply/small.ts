@@ -32,7 +32,7 @@ export function smallPoolsDue({ state, env }: Turn): void {
 /**
  * Decides whether this node is ready without a block of the pool. It is if the pool is small or has no reserve left,
  * because a block then comes only for a waiting container, and Kubernetes starts none on a node that is not ready. A
- * joining node first asks once.
+ * joining node first makes one round of requests for space.
  */
 export function onDemandDue({ state, env }: Turn, pool: Pool): void {
   const { onDemand } = sliceOf(state, 'supply');

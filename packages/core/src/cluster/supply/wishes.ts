@@ -93,7 +93,8 @@ export function freeFor(
   sinceMs: number = Number.NEGATIVE_INFINITY,
 ): number {
   const book = bookPool(pool);
-  // `usable` leaves out fenced and withheld addresses, but a network may exclude others in the same block.
+  // Count the usable addresses again if the network excludes some. A block's `usable` leaves out fenced and withheld
+  // addresses, but not the network's exclusions.
   const unusable = excluded.length > 0 ? [...excluded, ...unusableIn(state, pool.name)] : [];
   let free = 0;
   for (const { pool: name, prefix, phase, usable, used, openedAtMs } of state.blocks.values()) {

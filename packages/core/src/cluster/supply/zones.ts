@@ -29,7 +29,8 @@ import {
 import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
 
 /**
- * The pause after a probe or a batch of grants. It also slows two nodes that disagree about the zones. Milliseconds.
+ * The pause after this node has tested whether a recipient responds, or has granted it a batch of prefixes. The pause
+ * also slows two nodes that disagree about the zones. Milliseconds.
  */
 const pauseMs = 500;
 /** The most grants to one recipient in one register write. */
@@ -37,7 +38,7 @@ const maxBatch = 16;
 /** Once this many changes are queued, the grants of further pools wait. This bounds the duration of a reducer step. */
 const maxQueued = 64;
 
-/** Takes the next step for all pools that do not serve this node. */
+/** Closes the empty blocks and grants the reserve of each pool whose zones do not include this node. */
 export function zonesDue(turn: Turn): void {
   const { state, env } = turn;
   if (!mayOpen(state) || state.quarantined || state.isLeaving) return;

@@ -107,7 +107,7 @@ export function isYielding(state: NodeState, pool: string, prefix: Cidr): boolea
   );
 }
 
-/** True while this very record is on its way into the set. */
+/** True while exactly this record is waiting to be published in the replicated set. */
 export function isPublishingRecord(state: NodeState, record: SignedRecord): boolean {
   const id = entryId(record);
   return isEntryOnItsWay(state, (entry) => entryId(entry) === id);
