@@ -35,7 +35,9 @@ export interface OverrideBody {
 /** A signed override. When attached to a record, it includes that record's Merkle path. */
 export interface Override extends OverrideBody {
   readonly kind: 'override';
-  /** The order to force-forget the owner or, if owner and heir are the same, one of the lost members. */
+  /**
+   * The order to force-forget the owner or, if owner and heir are the same, one of the members that the census removes.
+   */
   readonly order: GiveUpOrder;
   readonly signature: Uint8Array;
   readonly path?: MerklePath;

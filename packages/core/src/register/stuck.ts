@@ -51,7 +51,9 @@ export function signConsent(network: NetworkId, signer: Signer, stuck: Stuck): U
   return signer.sign(overrideBytes(network, givenBack(stuck)));
 }
 
-/** Builds an override from the owner's consent (`signature`) and an authority's order to force-forget a lost member. */
+/**
+ * Builds an override from the owner's consent (`signature`) and an authority's order to force-forget another member.
+ */
 export function consented(stuck: Stuck, signature: Uint8Array, order: GiveUpOrder): Override {
   return { kind: 'override', ...givenBack(stuck), order, signature };
 }

@@ -88,7 +88,7 @@ export function fold(content: Pick<Content, 'set' | 'log'>, cut: Cut): Base | un
   };
 }
 
-/** Members that are admitted and announced, and have not ended. Sorted. */
+/** Members that are admitted and announced, and have not departed. Sorted. */
 export function livingIn({ roster, ledger }: EntrySet): readonly MemberId[] {
   return [...roster.lists.present.keys()]
     .filter((each) => ledger.admissions.isAdmitted(each))
@@ -115,8 +115,8 @@ function endedIn(
 }
 
 /**
- * Members that ended long enough ago, and on which nothing depends: no address, no register, no other member's
- * admission and no migration fence.
+ * Returns the members to retire: those that departed long enough ago, and on which nothing depends: no address, no
+ * register, no other member's admission and no migration fence.
  */
 function toRetire(
   { view, admissions, fences, registers }: Ledger,

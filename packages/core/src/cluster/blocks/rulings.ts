@@ -18,8 +18,8 @@ import { requestBlock } from './requests.ts';
 import { shut } from './shut.ts';
 
 /**
- * Yields the space that resolutions assign to others, and reopens what this node keeps. Called in every step; returns
- * at once if there is no resolution.
+ * Yields the space that dispute resolutions assign to others, and reopens what this node keeps. Called in every step;
+ * returns at once if there is no resolution.
  */
 export function rulingsDue(turn: Turn): void {
   const { state, env } = turn;
@@ -32,7 +32,7 @@ export function rulingsDue(turn: Turn): void {
   if (standing.length > 0 && !state.isLeaving) reopen(turn);
 }
 
-/** The holdings whose records were overruled by a resolution that did not need this node's signature. */
+/** The holdings whose records were overruled by a dispute resolution that did not need this node's signature. */
 function fallen({ state, env }: Turn): readonly Piece[] {
   return estateOf(state).holdings.filter(
     ({ record }) => env.replica.view.status(record) === 'fallen',

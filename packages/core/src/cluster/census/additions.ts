@@ -1,6 +1,6 @@
 /**
- * Pool additions that a lost member wrote to its register but never published, so only its guardians know of them. The
- * heir publishes them; otherwise the same addresses could be added again as another pool.
+ * Pool additions that a force-forgotten member wrote to its register but never published, so only its guardians know of
+ * them. The heir publishes them; otherwise the same addresses could be added again as another pool.
  */
 import { entryId } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
@@ -22,8 +22,8 @@ export function keptAdditions(state: NodeState, { owners }: CensusOf): readonly 
 }
 
 /**
- * Publishes the pool additions from the answers that the replicated set lacks. Returns true if there were any: the lost
- * members then own more than the answers assumed, and the poll must be repeated.
+ * Publishes the pool additions that census answers report and the replicated set lacks. Returns true if there were any:
+ * the members being force-forgotten then own more than the answers assumed, and the poll must be repeated.
  *
  * It may be unknowable whether a quorum decided an addition, but publishing an undecided one is harmless. Its owner can
  * decide nothing else any more. If it granted the keystone to a surviving member instead, that grant is in the set, and
@@ -31,8 +31,8 @@ export function keptAdditions(state: NodeState, { owners }: CensusOf): readonly 
  */
 export function publishAdditions(turn: Turn, { answers, owners, added }: Census): boolean {
   const kept = [...answers.values()].flatMap(({ additions }) => additions);
-  // Take one pool addition per owner, which is all that a register holds at a time. An attacker with a lost member's
-  // key could otherwise prolong the census forever.
+  // Take one pool addition per owner, which is all that a register holds at a time. An attacker with a force-forgotten
+  // member's key could otherwise prolong the census forever.
   const records = owners
     .filter((owner) => !added.has(owner))
     .flatMap((owner) => {

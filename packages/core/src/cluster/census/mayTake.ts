@@ -106,7 +106,7 @@ export function isStranded(turn: Knowledge & Moment, member: MemberId): boolean 
   const { state, env } = turn;
   const { registers } = env.replica;
   // The heir of a force-forgotten member reclaims leftover space automatically, so that space is stranded only if the
-  // heir is lost too.
+  // heir has departed or is unreachable too.
   const heir = registers.overridden.get(member)?.heir;
   if (heir !== undefined) return registers.isGone(heir) || !seemsAlive(turn, heir);
   if (owesRetired(turn, member)) return true;
@@ -128,7 +128,7 @@ function owesRetired({ state, env }: Knowledge, donor: MemberId): boolean {
   );
 }
 
-/** True once recovery through the member's guardians has failed here, or a census has ended it. */
+/** True once recovery through the member's guardians has failed here, or a census has ended that recovery. */
 function isTried(state: NodeState, member: MemberId): boolean {
   // Treat the longest retry pause as a failure: the guardians were asked many times, and did not answer.
   const pauseMs = state.recoveries.get(member)?.proposing.pauseMs ?? 0;

@@ -8,7 +8,7 @@ import { checkpointTuning, type Env } from '../contract/index.ts';
 import { type Knowledge, livingMembers } from '../members/index.ts';
 import type { NodeState } from '../state/index.ts';
 
-/** What `status` shows of checkpoints. */
+/** The state of this node's checkpoints, as `status` shows it. */
 export interface CheckpointStatus {
   /** The generation of this node's checkpoint, or 0 before the first checkpoint. */
   readonly generation: number;

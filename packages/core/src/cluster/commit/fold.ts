@@ -163,7 +163,10 @@ export function checkChange(state: NodeState, next: Estate): void {
   if (after !== undefined) broken({ ...after, message: `after a change: ${after.message}` });
 }
 
-/** What is wrong with an estate, given the blocks in the run directory; undefined when nothing is. */
+/**
+ * Returns the invariant that an estate violates, given the blocks in the run directory, or undefined if it violates
+ * none.
+ */
 function problemOf(state: NodeState, estate: Estate): Refusal | undefined {
   if (estate.member !== state.member)
     return { code: 'S3', message: 'the estate of another member' };

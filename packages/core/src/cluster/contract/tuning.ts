@@ -14,7 +14,7 @@ export interface Tuning {
   readonly reserveBlocks: number;
   /** Wait this long for a donor's answer before trying the next. */
   readonly requestTimeoutMs: number;
-  /** Pause after a round in which no donor had anything. Doubles up to `roundPauseMaxMs`. */
+  /** The pause after a round of requests in which no donor had space. Doubles up to `roundPauseMaxMs`. */
   readonly roundPauseMs: number;
   readonly roundPauseMaxMs: number;
   /** Send an unacknowledged grant again after this long. Doubles up to `resendMaxMs`. */
@@ -56,9 +56,7 @@ export interface Tuning {
   readonly neighbours: number;
   /** A checkpoint is due after this many new entries, plus one entry per member. Default: 1,024. */
   readonly checkpointEntries?: number;
-  /**
-   * The least time between two checkpoints. A member that has ended stays listed for four of them. Default: 6 hours.
-   */
+  /** The least time between two checkpoints. A departed member stays listed for four of them. Default: 6 hours. */
   readonly checkpointMs?: number;
 }
 

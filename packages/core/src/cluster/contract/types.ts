@@ -416,7 +416,7 @@ export interface Waiting {
   /** The member that the waiting code concerns. */
   readonly member?: MemberId;
   readonly message: string;
-  /** The text that follows the count when several entries of this kind are summarized in one line. */
+  /** The text that follows the count when several waiting codes of this kind are summarized in one line. */
   readonly many?: string;
 }
 

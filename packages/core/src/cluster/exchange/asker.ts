@@ -42,8 +42,8 @@ type Refusal = Extract<Message, { type: 'refusal' }>;
 const maxAskedInStock = 3;
 
 /**
- * The limit on donors that a round dials in a large cluster when a block is needed. Each costs a connection, and their
- * refusals point to larger owners. The next round asks others.
+ * The limit on donors that a round of requests for space dials in a large cluster when a block is needed. Each costs a
+ * connection, and their refusals point to larger owners. The next round asks others.
  */
 const maxAskedInCrowd = 32;
 

@@ -69,7 +69,7 @@ function isShown({ env }: Turn, { pool, prefix, record }: Holding): boolean {
 // to a member goes when that member is gone. One of grants from it stays until a checkpoint has retired the member,
 // because until then a grant may still be in flight.
 
-/** Counters are dropped in batches of this size, because each batch costs a register write. */
+/** Departed members' grant counters are dropped in batches of this size, because each batch costs a register write. */
 const mostPruned = 64;
 
 /**

@@ -65,7 +65,7 @@ function mayState(state: NodeState): boolean {
   return state.booted && !state.isInDoubt && !isStating(state);
 }
 
-/** What this node knows about the migration of a pool. */
+/** Returns the state of a pool's migration, as far as this node knows it. */
 export function positionOf(
   state: NodeState,
   { replica }: Pick<Env, 'replica'>,

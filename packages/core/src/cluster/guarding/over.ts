@@ -50,8 +50,8 @@ export function dropOver(turn: Turn): void {
 }
 
 /**
- * True once the following epoch has ended too. Until then, a guardian of that epoch may still need its initial value
- * from here, even if the register was sealed there.
+ * True once the epoch after `epoch` has ended too. Until then, a guardian of that later epoch may still need its seed
+ * from this node, even if the register was sealed in it.
  */
 function isOver(registers: RegisterBook, owner: MemberId, epoch: number): boolean {
   return (registers.latest(owner)?.epoch ?? 0) > epoch + 1;

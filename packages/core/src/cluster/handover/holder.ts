@@ -189,7 +189,10 @@ export function holderDue(turn: Turn): void {
   }
 }
 
-/** Keeps a promised block closed, withdraws it when the first pod has ended, and then passes it on. */
+/**
+ * Advances a handover on the holder: keeps the block closed, withdraws it when the VM's old pod has ended, and then
+ * grants it to the target.
+ */
 function advance(turn: Turn, standing: Standing): void {
   const { state } = turn;
   const { pool, prefix, promisedTo } = standing;

@@ -34,8 +34,8 @@ const fetchMs = 1_200;
  */
 const lostMs = 500;
 /**
- * If more addresses than this are awaited, this node repeats its requests half as often, and a refusal does not bring
- * the next request forward.
+ * If containers wait for more sticky addresses than this, this node repeats its requests half as often, and a refusal
+ * does not bring the next request forward.
  */
 const fewAwaited = 4;
 /** For this many milliseconds after a refusal with a lasting cause, all other sticky addresses are tried first. */
@@ -189,7 +189,7 @@ export function onSpaceArrived({ state, env }: Turn, block: Piece): void {
     names?.shortages.set(block.pool, { sinceMs: env.nowMs, lastMs: shortage.lastMs });
 }
 
-/** Requests the awaited blocks again, and forgets those that no container waits for any more. */
+/** Requests the blocks of sticky addresses again, and forgets those that no container waits for any more. */
 export function awaitedDue(turn: Turn, names: Names): void {
   const { state, env } = turn;
   for (const [key, awaited] of names.awaited) {

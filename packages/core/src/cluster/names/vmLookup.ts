@@ -26,13 +26,16 @@ import {
 import { compareNames, onNames } from './spread.ts';
 
 /**
- * How many times a lookup asks a silent peer. It counts rounds instead of time, because a time limit could pass while
- * this agent is too busy to read the answers.
+ * How many times the search for a VM's pods asks a silent peer. It counts rounds instead of time, because a time limit
+ * could pass while this agent is too busy to read the answers.
  */
 const maxRounds = 8;
-/** The pause before a lookup repeats its question to the peers that have not answered. */
+/** The pause before the search for a VM's pods repeats its question to the peers that have not answered. */
 const askAgainMs = 250;
-/** For this long after its start, an agent also waits for members that are not connected yet. */
+/**
+ * For this long after its start, an agent that searches for a VM's pods also waits for members that are not connected
+ * yet.
+ */
 const connectingMs = 10_000;
 /** In a large cluster, the search for a VM's pods connects to at most this many further nodes. */
 const maxDialled = 32;

@@ -34,7 +34,10 @@ import { serve, tellAskers, tellOperators } from './serving.ts';
 /** How many rounds may fail before a recovery case is closed. The guardian's next periodic check opens a new case. */
 const maxFailures = 5;
 
-/** The limit on failed rounds of a `lookUp` case. It is lower because many members may look up the same register. */
+/**
+ * The limit on failed rounds of a recovery case that only reads which grants a member accepted. It is lower because
+ * many members may look up the same register.
+ */
 const maxFailedLooks = 1;
 
 /**

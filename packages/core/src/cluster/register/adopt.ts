@@ -33,7 +33,7 @@ function adopt(turn: Turn, decided: DecidedCell<Estate>): void {
 
 /**
  * True if the decided value is just the one that this node moved into its own acceptor. An acceptor starts at
- * `seedBallot`, below the ballot under which that value is already stored here, so the caller keeps the higher one.
+ * `seedBallot`, below the ballot under which that value is already stored here, so the caller keeps the higher ballot.
  */
 function isBornFrom(
   { state }: Turn,

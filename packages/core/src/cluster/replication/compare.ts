@@ -43,7 +43,7 @@ export function compareBack(turn: Turn, peer: MemberId, hash: string): void {
 
 /**
  * A peer answered a sync request; `isWhole` if this was the last part. In a large cluster the next peer waits a moment,
- * because gossip brings the entries that this peer would send, and during a mass join no two sets are ever equal.
+ * because gossip brings the entries that the next peer would send, and during a mass join no two sets are ever equal.
  */
 export function answeredDiff(turn: Turn, peer: MemberId, isWhole: boolean): void {
   if (isWhole) endNew(turn);

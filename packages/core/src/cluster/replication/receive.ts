@@ -35,8 +35,8 @@ export function absorb(turn: Turn, update: Update, sender?: Sender): Received {
   if (received.added.length === 0) return received;
   const records: SignedRecord[] = [];
   const members: MemberBody[] = [];
-  // Pool changes need no event, because every step checks for them. Dispute resolutions change ownership, and so do
-  // changes of the authorities that sign them.
+  // Treat dispute resolutions as changes of ownership, and likewise changes of the authorities that sign them. Pool
+  // changes need no event, because every step checks for them.
   const isRuled = received.added.some(({ type }) => type === 'ruling' || type === 'authorities');
   const added = received.added.filter((entry) => !isWordOnSpace(entry));
   for (const entry of added) {

@@ -36,7 +36,7 @@ import { isCrumbled, seek } from '../supply/index.ts';
  * Milliseconds.
  */
 const liveMs = 2_000;
-/** The least time between two messages about one block. */
+/** The least time between two requests for the block of a requested address. */
 const askAgainMs = 190;
 /** The guardians are asked once a connected owner has left a request unanswered for this long. */
 const unansweredMs = 350;
@@ -142,7 +142,7 @@ const answerMs = 1_200;
 
 const disputed = 'its ownership is disputed: see `hedgerow dispute ls`';
 
-/** What keeps this node from opening any block of the pool for a requested address. */
+/** Returns why this node can open no block of the pool for a requested address, or undefined if it can. */
 function whyNotHere({ state }: Turn, pool: Pool): string | undefined {
   if (pool.disabled === true) return 'the pool is disabled';
   if (isOutsideZone(state, pool.name)) return "the pool does not serve this node's zone";

@@ -36,11 +36,11 @@ export interface RecoveryCase {
   proposing: Proposing;
   /** `forget --now`: skip the hold-down. */
   now: boolean;
-  /** When the next round starts; undefined during a round. */
+  /** When the recovery's next round starts; undefined during a round. */
   nextAtMs: number | undefined;
   /** The pause before a waiting case reads the register again. It doubles each time. */
   pauseMs: number;
-  /** Rounds in a row that failed. */
+  /** How many consecutive rounds of this recovery have failed. */
   failures: number;
   /** Each guardian's last report of whether it is in contact with the owner, and when it arrived. */
   readonly hearing: Map<MemberId, { readonly isHeard: boolean; readonly atMs: number }>;

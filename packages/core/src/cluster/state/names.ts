@@ -27,7 +27,7 @@ export interface VmLookup {
   /** How many times this node has asked its peers about the VM. */
   rounds: number;
   answers: ReadonlyMap<MemberId, readonly VmAddress[]>;
-  /** The result of the lookup, once it has ended. */
+  /** The result of the search for the VM's pods, once it has ended. */
   report?: VmReport;
 }
 

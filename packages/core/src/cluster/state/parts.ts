@@ -216,7 +216,9 @@ export interface Demand {
   round: Round | undefined;
   pausedUntilMs: number;
   pauseMs: number;
-  /** The pause follows an urgent round, so it delays urgent rounds as well as refills. */
+  /**
+   * True if the pause follows an urgent round of requests for space. It then delays urgent rounds as well as refills.
+   */
   pausesAll: boolean;
   /** The number of consecutive grants that arrived for an ADD that excludes addresses. */
   inVain: number;
