@@ -20,7 +20,10 @@ export type FileError = FileErrorCode | undefined;
 /** The result of `lstat`. */
 export interface FileStat {
   readonly kind: 'directory' | 'symlink' | 'file' | 'other';
-  /** Hard links. Of a directory on most file systems: subdirectories + 2; 1 where the file system does not count. */
+  /**
+   * The number of hard links. For a directory, most file systems report the number of subdirectories plus 2, and the
+   * others report 1.
+   */
   readonly nlink: number;
   /** Milliseconds since the epoch, by the wall clock. */
   readonly mtimeMs: number;

@@ -95,8 +95,9 @@ export function weightOf({ holdings, durableSerial }: Estate): number {
 export const mostWeightWithNames = 2048;
 
 /**
- * Adds, names or removes one binding. Codes: `nothing` if that is already done, `not-committed`, and `overlap` if
- * another name has the address, or the name has inherited another address.
+ * Adds or removes one durable binding, or stores the readable name beside its key. Codes: `nothing` if there is nothing
+ * to change, `not-committed` if the address is not in an open block, and `overlap` if another name has the address, or
+ * the name already has an address in a block with `durableNames`.
  */
 export function applyDurable(estate: Estate, change: DurableChange): Changed {
   const { kind, pool, block, offset } = change;

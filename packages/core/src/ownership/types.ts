@@ -127,7 +127,11 @@ export interface OwnershipView {
    * changes nothing. Any other array makes the next query rebuild the view from all records.
    */
   uphold(stands: readonly RecordId[]): void;
-  /** The candidates for a dispute resolution: all records by which members may hold space from a dispute's signer. */
+  /**
+   * Lists the records that a dispute resolution could uphold: those whose space came, directly or through other
+   * members, from a member that granted addresses twice. Each result counts the transfers by `distrusted` members on
+   * the way.
+   */
   contenders(distrusted: ReadonlySet<MemberId>): readonly Contender[];
   /** Selects the records that can be upheld in addition to the current ones. In a conflict, the earlier one wins. */
   compatible(records: readonly RecordId[]): readonly RecordId[];

@@ -110,7 +110,7 @@ export interface Store {
   noteToken(token: Pick<KnownToken, 'id' | 'invitation'>, member?: MemberId): Stored<void>;
   /** Marks the token as revoked on this node. Returns whether it is known. */
   revokeToken(id: MemberId): Stored<boolean>;
-  /** Removes tokens with all their uses, and single uses, in one transaction. */
+  /** Removes the tokens in `ids` with all their recorded uses, and also the records in `uses`, in one transaction. */
   dropTokens(ids: readonly MemberId[], uses: readonly TokenUse[]): Stored<void>;
   /** Closes the database and releases its lock. No method may be called afterwards. */
   close(): void;

@@ -234,8 +234,8 @@ function giveBack(turn: Turn, census: Census): void {
 }
 
 /**
- * The override (a proof that replaces a quorum's votes) that returns a register, if its owner confirmed in this round
- * that it is still stuck in that epoch.
+ * Builds the override that makes `stuck`, a running member that has lost its quorum, its own only guardian. Returns
+ * undefined unless its answer in this round of the census has a valid consent for the same epoch.
  */
 function consentOf({ state, env }: Turn, census: Census, stuck: Stuck): Override | undefined {
   const { own, consent } = census.answers.get(stuck.member) ?? {};

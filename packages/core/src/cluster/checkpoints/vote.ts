@@ -229,8 +229,8 @@ function proposeDue(
   if (!isDue(turn) || !canTake(state)) return giveUpTurn(turn);
   if (!isQuorum(turn, voters, (member) => seemsAlive(turn, member))) return giveUpTurn(turn);
   const generation = (env.replica.checkpoint?.generation ?? 0) + 1;
-  // Postpone this node's turn to propose only for the first round that it cannot support. A faulty member could
-  // otherwise postpone that turn forever.
+  // Each new round restarts this node's wait before it proposes, but only up to one round past the last that it
+  // supported. A faulty member could otherwise keep it waiting forever by proposing unacceptable rounds.
   const after = Math.min(round, proposals.roundOf(state.member) + 1);
   if (slice.turn?.round !== after) {
     const rank = (voters.indexOf(state.member) + generation + after) % voters.length;

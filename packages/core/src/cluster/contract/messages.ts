@@ -81,7 +81,7 @@ export type Message =
          */
         readonly taken: number;
         readonly given: number;
-        /** The `serial` of durable addresses in the receiver's last announcement. */
+        /** How many times the receiver's durable addresses have changed, according to its last announcement. */
         readonly durableSerial?: number;
       };
       /** The first entries of the sender's log, which prove its membership. Founders need none. */

@@ -85,7 +85,10 @@ function untilTaken(turn: Turn, { kind }: RecoveryCase, { outbox }: Estate): Nex
   return { kind: 'wait', reason: `${heir} has not yet taken over its space` };
 }
 
-/** Case 2: seals the register of an owner that an operator forgets, or reclaims the reserve of a silent one. */
+/**
+ * Seals the register of an owner that an operator forgets, or reclaims the reserve of a silent one. This is case 2 in
+ * the list at the top of this file.
+ */
 function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
   const { state, env } = turn;
   if (estate.sealed) return undefined;

@@ -40,7 +40,10 @@ const liveMs = 2_000;
 const askAgainMs = 190;
 /** The guardians are asked once a connected owner has left a request unanswered for this long. */
 const unansweredMs = 350;
-/** Replaces `unansweredMs` for a sticky address, whose request is repeated less often. */
+/**
+ * The wait before the guardians are asked for a sticky address. It exceeds `unansweredMs` because such a request is
+ * repeated less often.
+ */
 const keptUnansweredMs = 2_000;
 
 /** A plugin or program waits for this address. */

@@ -103,7 +103,7 @@ export interface Census {
   readonly deadlineMs: number;
   /** When members that have not answered are asked again. */
   nextAtMs: number;
-  /** Running members that have lost their quorum, and whose registers this round returns to them. */
+  /** Running members that have lost their quorum. This round of the census makes each its own only guardian. */
   stuck: readonly Stuck[];
   answers: Map<MemberId, CensusAnswer>;
   /** The owners for which this census has published a pool addition that only their guardians knew of. */

@@ -176,8 +176,9 @@ export interface Offline {
   /** The offline blocks that have left the run directory, by `pool prefix`. */
   readonly withdrawn: Map<string, Piece>;
   /**
-   * Set if, at startup, the wall clock was earlier than the stored record of offline blocks. The node trusts the clock
-   * again once it has been corrected so that the startup falls at or after this time.
+   * The earliest plausible wall-clock time of this start, derived from the timestamp in `stored`. It is set only if the
+   * clock showed an earlier time at startup. The node trusts the clock again once the current time minus the agent's
+   * uptime reaches this value.
    */
   readonly earliestStartMs?: number;
   /** Since when this start has reached no member that could confirm it. */

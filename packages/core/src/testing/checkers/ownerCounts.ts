@@ -71,8 +71,9 @@ class OwnerCounts {
     // then shows two owners.
     if (by < 0 && node.cluster.givenUp.hasAll(to, record.body)) return;
     this.change(node, record.body.pool, record.body.prefix, by);
-    // A Byzantine member granted the same addresses twice. When one recipient grants them back, it treats both grants
-    // as received, and drops the other, unaccepted one. That loss is its own.
+    // A Byzantine donor can lose space by granting the same addresses twice. If one recipient grants them back, the
+    // donor drops both grants from its outbox, although the other was never accepted. Record the dropped grant, so that
+    // its ownerless blocks are not reported as a violation.
     if (by < 0 && node.cluster.liars.has(node.member)) this.dropped.push(record);
   }
 

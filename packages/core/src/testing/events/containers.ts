@@ -8,7 +8,7 @@ import type { FaultEvent, Machine } from '../contract/index.ts';
 import { fault, named } from './define.ts';
 import { nodeAt } from './pick.ts';
 
-/** The plugin's wait, and the time between two of its requests. Milliseconds. */
+/** The simulated plugin waits up to `waitMs` for an address, and repeats its request every `againMs`. */
 const waitMs = 5_000;
 const againMs = 200;
 

@@ -12,7 +12,7 @@ export interface OldMachine {
   /** The prefix from which the old allocator allocates on this machine. */
   readonly range: Prefix;
   isRunning: boolean;
-  /** Numbers of the addresses of its containers. */
+  /** The addresses of the old allocator's containers on this machine, in the simulator's numbering. */
   readonly containers: Set<number>;
 }
 

@@ -81,7 +81,10 @@ function coversSharedNames(parts: Parts, { rows, pools }: Content): boolean {
   });
 }
 
-/** True if a row is in a `durable=only` pool. An empty file counts too: it confirms that no name is missing. */
+/**
+ * True if the import restores the name log, because a row of the file is in a `durable=only` pool. An empty file counts
+ * too if such a pool exists: by importing it, the operator declares that there are no names to restore.
+ */
 function concernsSharedNames(rows: readonly NumberedRow[], pools: readonly Pool[]): boolean {
   const shared = pools.filter(({ durable }) => durable);
   return shared.length > 0 && (rows.length === 0 || rows.some((row) => locate(row, shared).ok));
@@ -97,8 +100,8 @@ async function restoring(
   const { sharedNames } = parts;
   const recovered = await sharedNames.call({ type: 'recover' }, { signal });
   if (!recovered.ok) return recovered;
-  // Check before the import whether the name log is unverified, because the import does not make up for changes that
-  // are lost while it runs.
+  // Read this flag before the import. If the name log becomes unverified during the import, it may have lost imported
+  // names, and must not resume allocation.
   const wasSuspended = sharedNames.status()?.isUnverified;
   const report = await work();
   if (!report.ok || !wasSuspended || !coversSharedNames(parts, content)) return report;

@@ -30,7 +30,7 @@ async function existingMember(
   return ok(members.value.find(({ member, isGone }) => member === id && !isGone));
 }
 
-/** One line on the member's role, as the agent reports it after the command. Only an authority changes a role. */
+/** Returns a line that tells the operator whether the member now has `role`. Only an authority can change a role. */
 async function roleOutcome(
   config: Config,
   before: MemberReport,

@@ -64,8 +64,8 @@ export interface ArpProxy {
 }
 
 /**
- * Finds the link's ARP proxies in `entries`, the neighbour table indexed by `keyOf`. There are none if any address in
- * `link.controls` is silent.
+ * Finds the link's ARP proxies in `entries`, the neighbour table indexed by `keyOf`. A proxy answers for every address,
+ * so there is none if one of the sample addresses in `link.controls` got no answer.
  */
 export function proxiesOn(link: Link, entries: ReadonlyMap<string, Entry>): readonly ArpProxy[] {
   const macs = link.controls.flatMap((control) => entries.get(keyOf(control))?.mac ?? []);
