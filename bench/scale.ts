@@ -43,6 +43,7 @@ function record({ size, figures }: Subject, label: string, value: number): void 
 async function measureStep(
   subject: Subject,
   name: string,
+  changedMembers: number,
   step: () => Promise<void>,
 ): Promise<void> {
   const { fleet, size } = subject;
@@ -51,7 +52,9 @@ async function measureStep(
   await step();
   await fleet.allocateEverywhere();
   record(subject, `${name}: until all allocate, s`, (performance.now() - beganMs) / 1000);
-  record(subject, `${name}: CPU per agent, ms`, (fleet.cpuMs() - cpuMs) / size);
+  const perAgentMs = (fleet.cpuMs() - cpuMs) / size;
+  record(subject, `${name}: CPU per agent, ms`, perAgentMs);
+  record(subject, `${name}: CPU per agent and changed member, ms`, perAgentMs / changedMembers);
   record(subject, `${name}: resident MB`, fleet.medianResidentMb());
   const retries = fleet.retried.slice(retried);
   const joins = retries.filter((operation) => operation === 'join').length;
@@ -95,10 +98,11 @@ for (const signal of ['SIGINT', 'SIGTERM'])
   process.on(signal, () => void finish().finally(() => process.exit(1)));
 try {
   for (const subject of subjects) {
-    const { fleet } = subject;
-    await measureStep(subject, 'forming', () => fleet.form());
-    await measureStep(subject, 'a third replaced', () => fleet.replaceThird());
-    await measureStep(subject, 'a third restarted', () => fleet.restartThird());
+    const { fleet, size } = subject;
+    const third = Math.round(size / 3);
+    await measureStep(subject, 'forming', size, () => fleet.form());
+    await measureStep(subject, 'a third replaced', third, () => fleet.replaceThird());
+    await measureStep(subject, 'a third restarted', third, () => fleet.restartThird());
   }
   await Promise.all(subjects.map(measureIdle));
 } finally {
@@ -117,11 +121,12 @@ const rows = [...(subjects[0]?.figures.keys() ?? [])].map((label) => {
 const section = createSection('Replacements and restarts by cluster size');
 section.print(`\`npm run bench -- --only scale\` runs real agents on loopback, with a cooldown of 1 s and otherwise default timers.
 Each has its own PID namespace, so it scans no other processes. Their files are in memory, so the figures leave out the cost of disk syncs. One in ${membersPerSponsor} is a sponsor, and runs throughout.
-The others start in waves of up to ${largestWave}, at a lower priority. Then a third are replaced: one in twenty
+The others start in waves of up to ${largestWave}, at a lower priority. Then a third are replaced, in waves that first depart and then join: one in twenty
 of those is killed and removed with \`forget --now\`, and the others leave. Then another third are killed and started again at once.
 A step ends when every agent is ready and has allocated ${addressesPerRound} more addresses, which is one block. A duplicate address fails the run.
 An operation is retried for ${patienceMs / 1000} s. Then it counts as failed, and the step ends without it. Memory is the median at the end of a step.
 All agents share the machine's CPUs, so elapsed times grow with their number. CPU is the mean over the agents, and includes their idle work during the step.
+Every agent verifies and stores every member's entries, and a step of a larger cluster changes more members, so one row divides by their number.
 The idle figures of both clusters are taken together, after the last step.
 
 Machine: ${machine(filesRoot)};

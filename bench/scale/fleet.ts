@@ -80,19 +80,17 @@ export class Fleet {
     await this.#joinInWaves(this.#size - sponsors, 'member', this.#tokens);
   }
 
-  /** Kills members one at a time, because several deaths at once could cost a register its quorum. */
+  /** A rolling replacement. A wave kills at most one member, because several deaths could cost a register its quorum. */
   async replaceThird(): Promise<void> {
-    const replaced = this.#oldestThird();
-    const killed = replaced.filter((_, at) => at % 20 === 0);
-    const leaving = replaced.filter((member) => !killed.includes(member));
-    const forgetKilled = async (): Promise<void> => {
-      for (const member of killed) await this.#forget(member);
-    };
-    await Promise.all([
-      forgetKilled(),
-      inParallel(leaving, (member) => this.#leave(member)),
-      this.#joinInWaves(replaced.length, 'member', this.#tokens),
-    ]);
+    const remaining = [...this.#oldestThird()];
+    const killed = remaining.filter((_, at) => at % 20 === 0);
+    while (remaining.length > 0) {
+      const wave = remaining.splice(0, largestWave);
+      await inParallel(wave, (member) =>
+        killed.includes(member) ? this.#forget(member) : this.#leave(member),
+      );
+      await this.#joinInWaves(wave.length, 'member', this.#tokens);
+    }
   }
 
   async restartThird(): Promise<void> {
