@@ -73,7 +73,7 @@ const deciding: readonly Mutant[] = [
     'checkpointFewerVoters',
     'a cut may leave out living members',
     vote,
-    '!livingMembers(turn).every((member) => voters.has(member))',
+    '!livingMembers(turn).every(has)',
     'false',
   ),
   one(

@@ -119,4 +119,40 @@ export const checkpoints: readonly Regression[] = [
     ],
     situation: 'joinTogether',
   },
+  {
+    name: 'rejectedBasesRecomputed',
+    says: 'a node computes the bases that it has rejected again at every heartbeat',
+    patches: [
+      {
+        file: 'cluster/checkpoints/vote.ts',
+        search: 'slice.rejected?.has(proposal.id) || ',
+        replace: '',
+      },
+    ],
+    test: ['cluster/checkpoints/checkpoints.test.ts', 'are computed once each'],
+  },
+  {
+    name: 'outdatedBasesComputed',
+    says: 'a node computes every proposal from before the latest join',
+    patches: [
+      {
+        file: 'cluster/checkpoints/vote.ts',
+        search: ' || predatesMember(turn, proposal)',
+        replace: '',
+      },
+    ],
+    test: ['cluster/checkpoints/checkpoints.test.ts', 'are not computed if they predate'],
+  },
+  {
+    name: 'hopelessBasesComputed',
+    says: 'a node computes a base to count supporters that cannot be a quorum',
+    patches: [
+      {
+        file: 'cluster/checkpoints/vote.ts',
+        search: '!areFewPreviousVoters(turn, silent)',
+        replace: 'false',
+      },
+    ],
+    test: ['cluster/checkpoints/checkpoints.test.ts', 'are not computed if they predate'],
+  },
 ];

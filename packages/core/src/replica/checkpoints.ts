@@ -35,6 +35,12 @@ export function cutOf({ logs }: Base): Cut {
   return new Map(logs.map(({ client, next }) => [client, next]));
 }
 
+/** The publishers of the logs that a cut names, as far as the replica has those logs. */
+export function publishersAt(replica: Replica, cut: Cut): ReadonlySet<MemberId> {
+  const { log } = CoreReplica.coreOf(replica);
+  return new Set([...cut.keys()].flatMap((client) => Log.publisherOf(log, client) ?? []));
+}
+
 /** How many entries the logs would still hold after this base's cut. */
 export function entriesLeftBy(replica: Replica, base: Base): number {
   return CoreReplica.coreOf(replica).log.countMissing(cutOf(base));

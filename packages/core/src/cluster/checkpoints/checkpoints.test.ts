@@ -1,15 +1,23 @@
 // Small clusters of real reducers decide checkpoints, and nodes that missed them catch up.
 
-import { describe, expect, it } from 'vitest';
-import { checkpointQuorum } from '../../checkpoint/index.ts';
+import { describe, expect, it, vi } from 'vitest';
+import {
+  type Base,
+  baseId,
+  checkpointQuorum,
+  signCut,
+  signSupport,
+} from '../../checkpoint/index.ts';
 import { fakeSigner } from '../../crypto/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
-import { entriesAfterCut } from '../../replica/checkpoints.ts';
+import { baseAt, entriesAfterCut, wholeCut } from '../../replica/checkpoints.ts';
+import { encodeVector } from '../../replica/wire.ts';
 import { quarantine } from '../blocks/index.ts';
 import { alarmsOf, remediesOf, waitingOf } from '../reducer/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { network } from '../reducer/testEntries.ts';
+import { checkpointsOf } from './state.ts';
 import { checkpointStatus } from './status.ts';
 
 const tuning = { checkpointEntries: 8, checkpointMs: 60_000 };
@@ -182,5 +190,55 @@ describe('a checkpoint', () => {
     node.isDiskSlow = false;
     cluster.pass(70_000);
     expect(statusOf(cluster, 'e').generation).toBe(1);
+  });
+});
+
+describe('outdated proposals', () => {
+  /** Signs six different proposals, which is more than a node caches, and delivers none. No checkpoint is due afterwards. */
+  function proposals(cluster: TestCluster, supporters: readonly string[]) {
+    for (const member of five)
+      Object.assign(cluster.of(member).turn().state.tuning, { checkpointEntries: 10_000 });
+    const { replica } = cluster.of('a');
+    return [1, 2, 3, 4, 5, 6].flatMap((round) => {
+      announce(cluster, 'a');
+      cluster.pass(1_000);
+      const cut = wholeCut(replica);
+      const base = baseAt(replica, cut) as Base;
+      const choice = { generation: base.generation, round, id: baseId(base) };
+      return [
+        ...signCut(fakeSigner('abcd'.charAt(round % 4)), network, choice, encodeVector(cut)),
+        ...supporters.map((member) => signSupport(fakeSigner(member), network, choice)),
+      ];
+    });
+  }
+
+  /** Delivers the proposals to the node `e`, and counts the bases that it computes in ten minutes. */
+  function computations(cluster: TestCluster, entries: ReturnType<typeof proposals>) {
+    const node = cluster.of('e');
+    const cached = vi.spyOn(checkpointsOf(node.turn()).computed, 'set');
+    cluster.down('a', 'b', 'c', 'd');
+    node.learns(...entries);
+    expect(node.replica.proposals.all()).toHaveLength(6);
+    cluster.pass(600_000);
+    return cached.mock.calls.length;
+  }
+
+  it('are computed once each, although the cache cannot hold them all', () => {
+    const cluster = upgraded(five);
+    const entries = proposals(cluster, ['a']);
+    for (let count = 0; count < 100; count += 1) announce(cluster, 'a');
+    cluster.pass(1_000);
+    expect(computations(cluster, entries)).toBe(6);
+  });
+
+  it('are not computed if they predate a member and have few supporters', () => {
+    const cluster = upgraded(five);
+    age(cluster);
+    const entries = proposals(cluster, ['a', 'b']);
+    cluster.join('f');
+    announce(cluster, 'f');
+    cluster.pass(10_000);
+    cluster.down('f');
+    expect(computations(cluster, entries)).toBe(0);
   });
 });

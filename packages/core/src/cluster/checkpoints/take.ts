@@ -78,7 +78,7 @@ export function switchDue(turn: Turn): void {
   const lost = adoptCheckpoint(env.replica, checkpoint);
   if (lost.length > 0) intend(turn, { kind: 'publish', entries: lost });
   slice.taking = slice.offered = slice.download = slice.turn = slice.dueSinceMs = undefined;
-  slice.supported = undefined;
+  slice.supported = slice.rejected = undefined;
   slice.computeAtMs.clear();
   slice.computed.clear();
   slice.voters.clear();

@@ -32,6 +32,7 @@ import {
   entriesLeftBy,
   hasCut,
   isHarmless,
+  publishersAt,
   wholeCut,
 } from '../../replica/checkpoints.ts';
 import { decodeVector, encodeVector } from '../../replica/wire.ts';
@@ -142,12 +143,17 @@ function knowsHistory({ env }: Turn): boolean {
  * voters are among those that fail it: otherwise each side of a partition could admit members until it has a quorum.
  */
 function isQuorum(
-  { env }: Turn,
+  turn: Turn,
   voters: readonly MemberId[],
   passes: (member: MemberId) => boolean,
 ): boolean {
   const others = new Set(voters.filter((member) => !passes(member)));
   if (voters.length - others.size < checkpointQuorum(voters.length)) return false;
+  return areFewPreviousVoters(turn, others);
+}
+
+/** True if `others` contains fewer than half of the previous checkpoint's voters. */
+function areFewPreviousVoters({ env }: Turn, others: ReadonlySet<MemberId>): boolean {
   const previous = env.replica.checkpoint?.base.voters;
   if (previous === undefined) return true;
   return 2 * previous.filter((member) => others.has(member)).length < previous.length;
@@ -155,6 +161,10 @@ function isQuorum(
 
 function isSupported(turn: Turn, proposal: Proposal): boolean {
   const { supporters } = proposal;
+  // Test this part of `isQuorum` first, because it needs no base: a previous voter that is still a member is a voter
+  // of every proposal.
+  const silent = new Set(livingMembers(turn).filter((member) => !supporters.has(member)));
+  if (!areFewPreviousVoters(turn, silent)) return false;
   const voters = votersIfSigned(turn, proposal, supporters);
   if (voters === undefined || !canStillWin(turn, proposal)) return false;
   return isQuorum(turn, voters, (member) => supporters.has(member));
@@ -177,8 +187,32 @@ function isVoter(turn: Turn, proposal: Proposal): boolean {
  */
 function isAcceptable(turn: Turn, proposal: Proposal, locked: Proposal | undefined): boolean {
   if (locked !== undefined) return proposal.id === locked.id && isVoter(turn, proposal);
+  const slice = checkpointsOf(turn);
+  if (slice.rejected?.has(proposal.id) || predatesMember(turn, proposal)) return false;
   const computed = computedFor(turn, proposal);
-  return computed !== undefined && isSound(turn, computed);
+  if (computed === undefined) return false;
+  if (isSound(turn, computed)) return true;
+  slice.rejected = new Set(slice.rejected).add(proposal.id);
+  return false;
+}
+
+/**
+ * True if every cut of the proposal precedes all entries that some current member has published. Such proposals
+ * accumulate while members join, and this test rejects them without computing their bases, which is slow.
+ */
+function predatesMember(turn: Turn, { cuts }: Proposal): boolean {
+  const { replica } = turn.env;
+  const publishers = publishersAt(replica, wholeCut(replica));
+  return [...cuts.values()].every((bytes) => {
+    const cut = decodeVector(bytes);
+    if (!cut.ok) return true;
+    const covered = publishersAt(replica, cut.value);
+    return lacksMember(turn, (member) => covered.has(member) || !publishers.has(member));
+  });
+}
+
+function lacksMember(turn: Turn, has: (member: MemberId) => boolean): boolean {
+  return !livingMembers(turn).every(has);
 }
 
 function isSound(turn: Turn, computed: Computed): boolean {
@@ -186,7 +220,7 @@ function isSound(turn: Turn, computed: Computed): boolean {
   // Every current member must be a voter. An earlier cut could list fewer members, and their quorum might not overlap
   // with the quorum of another proposal.
   const voters = new Set(computed.base.voters);
-  if (!livingMembers(turn).every((member) => voters.has(member))) return false;
+  if (lacksMember(turn, (member) => voters.has(member))) return false;
   // The cut must remove at least half of the entries. A faulty member could otherwise waste every generation on a cut
   // that removes nothing.
   if (2 * entriesLeftBy(replica, computed.base) > entriesAfterCut(replica)) return false;

@@ -44,7 +44,7 @@ describe('a start on a register of its own store', () => {
     const endMs = node.clock.nowMs + defaultTuning.listenMs;
     node.start();
     node.waits(defaultTuning.listenMs - 300);
-    expect(node.state.wakeAtMs).toBe(endMs);
+    expect(node.turn().state.wakeAtMs).toBe(endMs);
   });
 
   it('of a node that knows others waits for the word of one of them, however long that takes', () => {

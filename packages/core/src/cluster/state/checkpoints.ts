@@ -74,6 +74,8 @@ export interface Checkpoints {
   readonly computed: Map<string, Computed>;
   /** The voters of every base that was computed in this generation, by its id. */
   readonly voters: Map<string, readonly MemberId[]>;
+  /** The ids of the proposed bases that this node has refused to support, so that it does not compute them again. */
+  rejected?: ReadonlySet<string> | undefined;
   /** Proposed cuts for which this node computed a different id than their proposal has. */
   readonly wrongCuts: Set<Uint8Array>;
   /**
