@@ -18,7 +18,7 @@ import type { CommandContext } from './commands/types.ts';
 /** An address that a container or a pod has now. */
 export interface LiveAddress {
   readonly address: Address;
-  /** The pod's name, or the attachment. */
+  /** The name of the pod that has the address, or else the name of the attachment. */
   readonly holder: string;
 }
 

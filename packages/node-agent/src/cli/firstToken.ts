@@ -7,7 +7,7 @@ import type { TokenWish } from '../identity/token/index.ts';
 import { openState } from '../store/index.ts';
 import type { Config } from './config/index.ts';
 
-/** Opens the new state, makes a token, and closes it again. */
+/** Creates the join token that `init` prints. It opens the new state directory, and closes it afterwards. */
 export function firstToken(
   { state: stateDir, advertise, listen, nodeAddress }: Config,
   pools: readonly Pool[],

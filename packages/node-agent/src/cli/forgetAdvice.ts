@@ -1,4 +1,7 @@
-/** Says which command removes a dead member, and refuses any other before the operator confirms it. */
+/**
+ * Checks whether a dead member needs `forget` or a force-forget, and refuses a command that would fail before the
+ * operator is asked to confirm it.
+ */
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { notForgotten } from '@hedgerow/core/internal/diagnostics';
@@ -27,7 +30,10 @@ export function forceCommand(members: readonly string[], isKeyStored: boolean): 
   return `hedgerow forget ${members.join(' ')} --unsafe${isKeyStored ? '' : ' --authority-key FILE'}`;
 }
 
-/** Finds the member to forget. If a replacement has the same name, the name means the one that is not connected. */
+/**
+ * Finds the member to forget by its name or id. If several members share the name, as after a machine was replaced, the
+ * name selects the only current member that is not connected.
+ */
 export async function findLost(runDir: string, text: string): Promise<Result<ForgetReport>> {
   const found = await callAgent(runDir, 'GET /v1/forget', { member: text });
   if (found.ok || found.error.code !== 'ambiguous') return found;
@@ -40,7 +46,7 @@ export async function findLost(runDir: string, text: string): Promise<Result<For
   return callAgent(runDir, 'GET /v1/forget', { member: lost.member });
 }
 
-/** Refuses a plain `forget` that has no quorum, and names the force-forget. */
+/** Refuses a plain `forget` that has no quorum. The message gives the force-forget command to run instead. */
 export async function checkQuorum(
   context: CommandContext,
   report: ForgetReport,

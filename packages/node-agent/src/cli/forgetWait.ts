@@ -8,8 +8,9 @@ import type { CommandContext } from './commands/types.ts';
 import { readRoster } from './roster.ts';
 
 /**
- * Waits until the member no longer counts as running, or is in contact again, and returns its latest report. A script
- * waits only with `--wait`, because a refused `forget` is its only sign that the member may merely be cut off.
+ * Waits until the member to be forgotten no longer counts as running, or is in contact again, and returns its latest
+ * report. A non-interactive `forget` waits only with `--wait`, because the refusal is the only warning to a script that
+ * the member may merely be cut off.
  */
 export async function waitOutContact(
   { config, command, io }: CommandContext,

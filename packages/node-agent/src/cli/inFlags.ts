@@ -36,7 +36,10 @@ export function inFlags(text: string): string {
   return text.replace(/`(\w+)`/g, (word, name: string) => flags[name] ?? word);
 }
 
-/** The options of `createAgent` for an agent whose messages name flags. */
+/**
+ * Converts the configuration to options of `createAgent`. The agent's messages will name command-line flags instead of
+ * library options.
+ */
 export function agentOptions(config: Config, log: Log): AgentOptions {
   return { ...toAgentOptions(config), log: flagged(log), reword: inFlags };
 }

@@ -14,7 +14,9 @@ export interface Io {
   readonly width?: number;
   out(line: string): void;
   err(line: string): void;
-  /** Prints data without rewording it. Present where `out` rewords its lines. */
+  /**
+   * Prints data without replacing the names of library options with flags. It is present only if `out` replaces them.
+   */
   readonly verbatim?: (text: string) => void;
   /** Replaces the text on the screen. Absent if standard output is not a terminal. */
   readonly redraw?: (text: string) => void;

@@ -20,7 +20,7 @@ const passing: ReadonlySet<string> = new Set([
   'token-file',
   'unreachable',
 ]);
-/** Refusals that clear when the token file gets a new token. */
+/** The codes of join failures that a new token can resolve. The join is retried if its token comes from a file. */
 const renewed: ReadonlySet<string> = new Set([
   'token-expired',
   'token-revoked',
@@ -164,8 +164,8 @@ const lookMs = 2_000;
 const waitMs = 600_000;
 
 /**
- * Runs before the agent starts. With `--rejoin`, joins if there is no member or a forgotten one. A forgotten member
- * whose containers still run is kept, so that its agent starts and raises the alarm.
+ * Joins the cluster before the agent starts, if `--rejoin` is set and the state directory has no member or a forgotten
+ * one. A forgotten member whose containers still run is not replaced, so that its agent starts and raises an alarm.
  */
 export async function joinAgain({ rejoin, state, run }: Config, io: Io): Promise<Result<unknown>> {
   const { finishReplacing, joinAnew, memberIn } = await import('../agent/index.ts');
@@ -204,7 +204,10 @@ export function untilFree(running: Agent, { rejoin, run }: Config): Promise<'for
   });
 }
 
-/** The agent's result after `untilFree`. It is a failure, so that the service manager restarts the agent. */
+/**
+ * The result of `agent --rejoin` once the node is forgotten and its last container has ended. It is a failure, so that
+ * the service manager restarts the agent.
+ */
 export const forgottenEnd: Result<never> = refuse(
   'forgotten',
   'The cluster has forgotten this node, and no container uses its addresses any more. The next start makes it a new member.',

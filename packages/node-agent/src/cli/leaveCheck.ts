@@ -14,7 +14,10 @@ type Command = 'leave' | 'down';
 /** An agent that has just started gets this many milliseconds to reach its peers. */
 const graceMs = 15_000;
 
-/** The register of an unreachable member moves to other guardians only if this many members stay. */
+/**
+ * At least this many members must remain after a leave, or the register of an unreachable member cannot move to other
+ * guardians.
+ */
 const leastGuardians = 3;
 
 const alternatives: Readonly<Record<Command, string>> = {

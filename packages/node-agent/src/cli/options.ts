@@ -33,7 +33,10 @@ function flagOf(spec: OptionSpec): Option {
   return option;
 }
 
-/** The options of a command line: those common to all commands may stand before the command too. */
+/**
+ * Returns the command's option values together with those of its parent commands, because common options may also
+ * precede the command's name.
+ */
 export function valuesOf(command: Command): Readonly<Record<string, unknown>> {
   const before = command.parent === null ? {} : valuesOf(command.parent);
   return { ...before, ...command.opts() };

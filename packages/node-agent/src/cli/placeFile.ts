@@ -41,7 +41,10 @@ export function placeFile(target: string, contents: Uint8Array, mode: number): R
   }
 }
 
-/** Refuses a missing directory instead of creating it, because no runtime reads a mistyped one. Code: `install`. */
+/**
+ * Refuses to install into a missing directory. Creating the directory could hide a mistyped path, which no container
+ * runtime would read. Code: `install`.
+ */
 export function checkDirectory(directory: string): Result<void> {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return ok(undefined);
   return refuse(

@@ -8,15 +8,18 @@ import type { Pool } from '@hedgerow/core/pool';
 import { smallPool } from './text/scattered.ts';
 
 /**
- * The number of addresses per node from which free addresses in other nodes' open blocks no longer matter. It is more
- * than most nodes use.
+ * A pool with at least this many addresses per node gets no warning about stranded addresses, because most nodes use
+ * fewer.
  */
 const plenty = 256;
 /** With this many blocks per node, few addresses are stranded in partly used blocks. */
 const fineBlocks = 32;
 const coarseBlocks = 16;
 
-/** What a pool allocates automatically once it is enabled: the addresses, the blocks that have some, and the size of a block. */
+/**
+ * Counts the addresses that the pool can allocate automatically, the blocks that contain them, and the addresses in one
+ * block. A disabled pool is measured as if it were enabled.
+ */
 function measure({ disabled: _, ...pool }: Pool): Record<'addresses' | 'blocks' | 'size', number> {
   const book = bookPool(pool);
   return {

@@ -41,7 +41,7 @@ export function createProgram(
     .description('IP address management for containers on many hosts, with no central store')
     .version(version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'show this help')
-    // `key` and `key rotate` take the same options, so each must apply to the command that it follows.
+    // Apply each option to the command that it follows, because `key` and `key rotate` take the same options.
     .enablePositionalOptions()
     .configureOutput({
       writeOut: (text) => io.out(text.trimEnd()),

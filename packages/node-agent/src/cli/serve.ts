@@ -12,7 +12,10 @@ interface Closable {
   close(): Promise<void>;
 }
 
-/** Starts the API, and what the configuration asks for beside it. A refusal leaves none of them running. */
+/**
+ * Starts the local API and, if configured, the servers for metrics and the live map. If one cannot start, the others
+ * are closed.
+ */
 export async function serve(
   config: Config,
   running: Agent,
@@ -79,12 +82,15 @@ const growth = 1.2;
  * would collect every minute or two.
  */
 const idleGrowth = 2;
-/** An agent that used more than this share of a CPU is busy. A collection would only make it compile and grow again. */
+/**
+ * An agent counts as busy if it used more than this share of a CPU since the last check. It then postpones garbage
+ * collection, after which V8 would only recompile code and grow the heap again.
+ */
 const busyShare = 0.01;
 /** An agent that stays busy may still collect garbage once in this many checks of the heap. */
 const mostLooks = 30;
 
-/** The kind of collection that also releases emptied pages, which an ordinary one keeps. */
+/** These options make V8's garbage collection also release empty memory pages, which it normally keeps. */
 const thoroughly = { type: 'major', execution: 'sync', flavor: 'last-resort' } as const;
 
 /** Checks the heap periodically, and collects garbage if due. `cpuMs` returns the process's CPU time so far. */

@@ -1,4 +1,4 @@
-/** What commands check about the members that may admit nodes, before they make a token or let one of them leave. */
+/** Checks that the cluster has a sponsor to admit nodes, before a command creates a token or lets a member leave. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';

@@ -26,7 +26,7 @@ export function surroundingsOf(
   return env['container'] === undefined ? 'host' : 'container';
 }
 
-/** True where the host's files are visible only if they are mounted. */
+/** True if the command runs in a pod or container, where it sees only those files of the host that are mounted. */
 export function isContained(surroundings: Surroundings): boolean {
   return surroundings === 'pod' || surroundings === 'container';
 }
@@ -34,7 +34,7 @@ export function isContained(surroundings: Surroundings): boolean {
 /** Where the packages put the unit of the agent. */
 const units = ['/usr/lib/systemd/system', '/lib/systemd/system'];
 
-/** How to start the agent here, and how to make it install routes. */
+/** Returns advice on how to start the agent on this kind of system, and how to make the agent install routes. */
 export function startAdvice(
   command: Command,
   surroundings: Surroundings,
@@ -73,7 +73,10 @@ function agentWords(command: Command): readonly string[] {
   return words;
 }
 
-/** Where `docs/` is, relative to the program's bundle: in the Debian package, archive and image, and in the npm package. */
+/**
+ * The directories that may contain `docs/`, relative to the program's bundle. The first applies to the Debian package,
+ * the archive and the image, and the second to the npm package.
+ */
 const places = ['../../share/doc/hedgerow', '..'];
 
 /**

@@ -156,7 +156,7 @@ export interface DroppedName {
 export interface BlockReport {
   readonly pool: string;
   readonly block: Cidr;
-  /** In address order. Free addresses are not listed. */
+  /** The block's addresses that are not free, in ascending order. */
   readonly addresses: readonly BlockAddress[];
 }
 
@@ -185,8 +185,11 @@ export interface LostBlock {
   readonly pool: string;
   readonly prefix: Cidr;
   /**
-   * What was lost: the whole block, entries in it, or the block journal that identifies the directory (`notes`). `record`: the
-   * holder of a single address.
+   * What was deleted from the run directory.
+   * - `block`: the block's whole directory.
+   * - `entries`: some files of the block.
+   * - `notes`: the part of the block journal that identifies the run directory.
+   * - `record`: the record of which container holds a single address.
    */
   readonly lost: 'block' | 'entries' | 'notes' | 'record';
 }

@@ -47,11 +47,11 @@ export interface AgentOptions {
    * through a tunnel. `export` lists this node's blocks in `exportTable`.
    */
   readonly routes?: 'none' | 'host-gw' | 'vxlan' | 'export';
-  /** The UDP port of `vxlan`, the same on all members. Default: 4710. */
+  /** The UDP port of the tunnel with `routes: vxlan`. It must be the same on all members. Default: 4710. */
   readonly tunnelPort?: number;
   /** The MTU of the tunnel device. Default: the uplink's, less the headers. */
   readonly tunnelMtu?: number;
-  /** The kernel routing table of `export`. Default: 104. */
+  /** The kernel routing table in which `routes: export` lists this node's blocks. Default: 104. */
   readonly exportTable?: number;
   /** `on`: exempt traffic between routed pools from masquerading, with nftables. `off`: remove those rules. Default: change nothing. */
   readonly preserveSource?: 'on' | 'off';
@@ -61,8 +61,9 @@ export interface AgentOptions {
    */
   readonly forwarding?: 'on' | 'off';
   /**
-   * `on`: exchange the names of containers with other members, and divert queries for `hedgerow.internal` to `hedgerow dns`, with iptables.
-   * `off`: remove those rules. Default: no names.
+   * With `on`, the agent exchanges the DNS names of containers with other members, and adds iptables rules that divert
+   * queries for `hedgerow.internal` to `hedgerow dns`. With `off`, it removes those rules. By default, containers have
+   * no DNS names.
    */
   readonly dns?: 'on' | 'off';
   readonly tuning?: Partial<Tuning>;
@@ -94,7 +95,7 @@ export interface AgentOptions {
   readonly forgetAfterMs?: number;
   /** Confirms that this machine is the legitimate owner of the state directory, although its machine ids have changed. */
   readonly adopt?: boolean;
-  /** Confirms that no other member is left to contact. */
+  /** Confirms that no other member is left to verify the state of this node. */
   readonly alone?: boolean;
   /** Boot id of the machine; for tests. */
   readonly bootId?: string;

@@ -34,7 +34,7 @@ export interface Wish extends AddressWish {
   readonly attachment: AttachmentId;
   /** The pools to allocate from: one address from each, all or none. */
   readonly pools: readonly string[];
-  /** For a pool of `pools`, the pools that supply its address, in turn, when it has no free one. */
+  /** Maps a pool in `pools` to the pools to try, in order, when that pool has no free address. */
   readonly fallbackPools?: Readonly<Record<string, readonly string[]>>;
   /**
    * In pools with a sticky time (`sticky=10m`), allocates the addresses that this name last had. In a pool of single-address blocks
@@ -86,7 +86,10 @@ export interface OpenPoolInfo {
   readonly gateway: string | undefined;
   /** The prefixes that the pool had before it grew. Absent if it never did. */
   readonly grownFrom?: readonly string[];
-  /** Present if the pool does not serve this node: the node's zone, or '', and those of the pool. */
+  /**
+   * Present if the pool does not serve this node's zone. `node` is that zone, or '' if the node has none, and `pool`
+   * lists the zones that the pool serves.
+   */
   readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };
 }
 

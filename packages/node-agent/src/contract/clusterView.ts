@@ -42,19 +42,20 @@ export interface PoolTotals {
   readonly pool: string;
   readonly size: string;
   readonly inUse: string;
-  /** The addresses that were released and are kept for a sticky name. */
+  /** The number of released addresses that are kept for a sticky name. */
   readonly kept: string;
   readonly cooldown: string;
   readonly heldDown: string;
   /**
-   * Addresses that are fenced, used by a host, in use without an allocation, in a closed block, or in a disabled pool.
+   * The number of addresses that are fenced, used by a host, in use without an allocation, in a closed block, or in a
+   * disabled pool.
    */
   readonly withheld: string;
-  /** The addresses that can be allocated, including those in the static area. */
+  /** The number of addresses that can be allocated, including those in the static area. */
   readonly free: string;
-  /** The addresses that are excluded, outside the ranges, or reserved by the subnet. */
+  /** The number of addresses that are excluded, outside the pool's ranges, or reserved by the subnet. */
   readonly neverAllocatable: string;
-  /** The addresses whose use is unknown, because their owners are listed in `missing`. */
+  /** The number of addresses whose use is unknown, because their owners are listed in `missing`. */
   readonly unknown: string;
   readonly missing: readonly MissingMember[];
 }

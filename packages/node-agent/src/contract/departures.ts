@@ -39,7 +39,10 @@ export interface ForgetReport {
     readonly obstacle?: string;
     /** This says why a force-forget of this member alone would be refused now. */
     readonly forceObstacle?: string;
-    /** A force-forget must list these names or ids. The list is empty if a plain `forget` has its quorums. */
+    /**
+     * The names or ids of the members that must be force-forgotten together. The list is empty if a plain `forget` has
+     * the quorums that it needs.
+     */
     readonly forceWith: readonly string[];
     /** This is false if only the member's own disk stores its register. */
     readonly hasGuardians: boolean;

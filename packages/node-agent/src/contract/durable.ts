@@ -9,9 +9,12 @@ import type { AddressWish, Allocation } from './allocator.ts';
 export interface DurableRequest extends AddressWish {
   /** Any string of 1 to 256 bytes of UTF-8. The names of a `durable=only` pool belong to the cluster; in other pools, each node has its own. */
   readonly name: string;
-  /** The name gets one address from each pool that serves this node's zone. If one of them has none, the name gets no new address. */
+  /**
+   * The pools to allocate from. The durable name gets one address from each that serves this node's zone. If any of
+   * those pools has no free address, the call allocates nothing.
+   */
   readonly pools: readonly string[];
-  /** For a pool of `pools`, the pools that supply its address, in turn, when it has no free one. */
+  /** Maps a pool in `pools` to the pools to try, in order, when that pool has no free address. */
   readonly fallbackPools?: Readonly<Record<string, readonly string[]>>;
   /** Records a device that already uses the `requested` addresses. Default: false. */
   readonly adopt?: boolean;

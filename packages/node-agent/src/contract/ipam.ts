@@ -116,11 +116,11 @@ export interface IpamScope {
 export interface IpamRequest extends IpamScope {
   /** Allocate exactly these addresses, at most one per pool. */
   readonly requested?: readonly string[];
-  /** For a pool of `pools`, the pools that supply its address, in turn, when it has no free one. It needs `pools`. */
+  /** Maps a pool in `pools` to the pools to try, in order, when that pool has no free address. Requires `pools`. */
   readonly fallbackPools?: Readonly<Record<string, readonly string[]>>;
   /** Records a device that already uses the `requested` addresses. Default: false. */
   readonly adopt?: boolean;
-  /** How long to wait for a quorum, in milliseconds. The default outlasts the failure of a replica. */
+  /** How long to wait for a quorum, in milliseconds. The default leaves time to recover from a replica's failure. */
   readonly waitMs?: number;
 }
 

@@ -24,9 +24,9 @@ export type EntryCode =
 
 /** One entry of the event log. */
 export interface JournalEntry {
-  /** Counts from 1 since the agent started. */
+  /** The entry's sequence number, which begins at 1 each time the agent starts. */
   readonly number: number;
-  /** ISO 8601, by the wall clock of this host. */
+  /** When the event occurred, in ISO 8601, by the wall clock of this host. */
   readonly time: string;
   readonly level: 'info' | 'warn' | 'error';
   readonly code: EntryCode;

@@ -74,7 +74,7 @@ export interface KeyChangeReport {
 /** A member with its display name. */
 export interface NamedMember {
   readonly member: MemberId;
-  /** '' if the member never announced a name. */
+  /** The member's node name, or '' if it never announced one. */
   readonly name: string;
 }
 

@@ -16,9 +16,12 @@ export type MigrationStep = { readonly pool: string } & (
        * whole pool, unless `range` is fenced already.
        */
       readonly isPartial?: boolean;
-      /** This node is about to import: `end` is refused until it has finished. */
+      /**
+       * Set this if this node is about to import the old allocator's addresses. The step `end` is then refused until
+       * the import has finished.
+       */
       readonly isImport?: boolean;
-      /** The pool is about to be added, and is to be fenced from the start. Needs `range` and an operator. */
+      /** Set this to fence a pool before it is added to the cluster. It requires `range` and the operator role. */
       readonly isNewPool?: boolean;
     }
   | {
@@ -30,7 +33,10 @@ export type MigrationStep = { readonly pool: string } & (
       readonly held?: readonly string[];
     }
   | {
-      /** Adds held addresses of this node, or releases them. The agent releases those that are on no interface by itself. */
+      /**
+       * Adds addresses to this node's held addresses, or releases them. The agent automatically releases a held address
+       * that is no longer on any interface.
+       */
       readonly step: 'hold' | 'release';
       readonly held: readonly string[];
     }
@@ -38,7 +44,7 @@ export type MigrationStep = { readonly pool: string } & (
       /** The old allocator is about to run on this node again. Returns once no node allocates in `range`. */
       readonly step: 'undo';
       readonly range: readonly Cidr[];
-      /** Go on although other nodes have allocations in `range`. */
+      /** Undo the import even if other nodes have allocations in `range`. */
       readonly force?: boolean;
     }
   | {
@@ -53,7 +59,7 @@ export type MigrationStep = { readonly pool: string } & (
       readonly force?: boolean;
       /** End the migration even if a member's import is unfinished or was undone. Implies `ignoreBlind`. */
       readonly abandon?: boolean;
-      /** Go on although some members cannot inspect all their containers, or do not answer. */
+      /** End the migration even if some members cannot inspect all their containers, or do not answer. */
       readonly ignoreBlind?: boolean;
     }
 );
@@ -91,7 +97,9 @@ export interface MigratingMember {
   readonly own: readonly Cidr[];
   /** The addresses of the member's old containers. Each stays fenced until its container ends. */
   readonly held: readonly string[];
-  /** Those of `held` that the member's host has, such as the gateway on a bridge. Absent if there are none. */
+  /**
+   * The held addresses that the member's host itself uses, such as the gateway on a bridge. Absent if there are none.
+   */
   readonly heldByHost?: readonly string[];
 }
 

@@ -29,7 +29,10 @@ export interface PoolReport {
   readonly zone?: readonly string[];
   /** The zones in `zone` that have no member. Absent if all have one. */
   readonly emptyZones?: readonly string[];
-  /** Present if the pool does not serve this node: the node's zone, or '', and those of the pool. */
+  /**
+   * Present if the pool does not serve this node's zone. `node` is that zone, or '' if the node has none, and `pool`
+   * lists the zones that the pool serves.
+   */
   readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };
   /** `none`: agents install no routes for this pool. */
   readonly routes: 'default' | 'none';

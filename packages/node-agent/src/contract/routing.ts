@@ -1,6 +1,6 @@
-/** The modes of `routes`, and the limits of their options. */
+/** Defines the values, defaults and limits of the agent's routing options. */
 
-/** The values of `routes`. */
+/** The values of the agent's option `routes`, which selects how container traffic reaches other nodes. */
 export const routeModes = ['none', 'host-gw', 'vxlan', 'export'] as const;
 
 /** The default of `tunnelPort`. */

@@ -5,7 +5,7 @@ import { labelOf } from '../support/holderNames.ts';
 import type { AddressReport } from './addresses.ts';
 import type { DurableAllocation } from './durable.ts';
 
-/** The fields that identify the holder of an address. */
+/** Returns the fields of an address report that show this durable name as the address's holder. */
 export function sharedHolder(name: string): Omit<AddressReport, 'address' | 'pool' | 'block'> {
   return {
     network: durableNetwork,

@@ -11,14 +11,14 @@ import type { CheckpointReport } from './checkpoints.ts';
 import type { JournalEntry } from './journal.ts';
 import type { MigrationReport } from './migrations.ts';
 
-/** `GET /v1/status`. `hedgerow status --json` adds `nodes`. */
+/** A node's status, as `GET /v1/status` returns it. `hedgerow status --json` adds the field `nodes`. */
 export interface Status {
   readonly member: MemberId;
   readonly name: string;
   /** The cluster's display name. `network`, the cluster id, distinguishes clusters with the same name. */
   readonly cluster: string;
   readonly network: NetworkId;
-  /** Failure domain, or ''. */
+  /** This node's zone, or '' if it has none. */
   readonly zone: string;
   /** The agent's version, which may differ from that of the command line. */
   readonly version: string;
@@ -32,7 +32,7 @@ export interface Status {
   readonly tunnel?: TunnelStatus;
   /** Present if the cluster has `durable=only` pools, which `pools` does not list. */
   readonly sharedNames?: SharedNamesStatus;
-  /** `stopped` is reported only by an embedded agent after it has stopped. */
+  /** The node's state. Only an agent that is embedded in another program can report `stopped`. */
   readonly state: Phase | 'stopped';
   readonly pools: readonly PoolStatus[];
   readonly guardians: GuardianStatus;
@@ -126,7 +126,10 @@ export interface PoolStatus {
   readonly durableAddresses?: number;
   /** Present if the pool allocates no new addresses. */
   readonly disabled?: true;
-  /** Present if the pool does not serve this node: the node's zone, or '', and those of the pool. */
+  /**
+   * Present if the pool does not serve this node's zone. `node` is that zone, or '' if the node has none, and `pool`
+   * lists the zones that the pool serves.
+   */
   readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };
   /** Milliseconds until the next hold-down ends in this node's part of the pool. Absent if nothing is in hold-down. */
   readonly holdDownLeftMs?: number;
@@ -179,8 +182,8 @@ export interface PeerStatus {
   /** How many durable addresses the member is known to have. A member that has any is never forgotten automatically. */
   readonly durable?: number;
   /**
-   * With `forgetAfterMs`, the minimum time until this node forgets the member. At 0, the `forget` is waiting for the
-   * hourly limit or for the guardians.
+   * The minimum time until this node automatically forgets the member, if `forgetAfterMs` is set. At 0, the node is
+   * waiting for the guardians, or has reached its limit of forgotten members per hour.
    */
   readonly forgetInMs?: number;
 }
@@ -270,7 +273,7 @@ export interface Counts {
 export interface NodeReport {
   readonly member: MemberId;
   readonly name: string;
-  /** Failure domain, or ''. */
+  /** The member's zone, or '' if it has none. */
   readonly zone: string;
   /**
    * - `here`: this node.
@@ -324,9 +327,9 @@ export interface TunnelStatus {
   /** The tunnel's destination for each other member that owns space. */
   readonly endpoints?: readonly {
     readonly member: MemberId;
-    /** The destination of the outer packets. */
+    /** The underlay address to which the tunnel sends packets for this member. */
     readonly address: string;
-    /** True if the agent confines the tunnel's packets to this member to a VPN. */
+    /** True if the agent lets tunnel packets for this member leave only through a VPN. */
     readonly inVpn: boolean;
     /** The remote addresses of the agent's connections to the member. */
     readonly connectedAt: readonly string[];
@@ -406,9 +409,9 @@ export interface StatusMethods {
 export interface SharedNamesStatus {
   /** The state of the name log. Calls succeed only in `serving`. Otherwise the waiting code `names` says what to do. */
   readonly state: 'serving' | 'no-quorum' | 'census' | 'lost';
-  /** The member that orders the changes. */
+  /** The leader of the name log, which orders all changes to the names. */
   readonly leader?: MemberId;
-  /** The members of which a majority must store each change. */
+  /** The voters of the name log. A majority of them must store each change. */
   readonly voters: readonly MemberId[];
   /** Each pool, with the number of its names that this replica knows. */
   readonly pools: readonly {

@@ -19,7 +19,7 @@ export interface TokenWish {
 export interface TokenReport {
   readonly id: MemberId;
   readonly role: Role;
-  /** ISO 8601, UTC. */
+  /** When the token expires, in ISO 8601 and UTC. */
   readonly expiresAt: string;
   /**
    * The token's state. `used` means that it has reached its use limit. `void` means that its signer may no longer admit

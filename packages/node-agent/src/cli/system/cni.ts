@@ -10,7 +10,10 @@ import { writeOwn } from './ownFiles.ts';
 import { nameTaken, networkName, type Runtime } from './runtime.ts';
 import { binDir, commonVersion, findPlugin, standardPlugins } from './standardPlugins.ts';
 
-/** The network file is valid in these versions of CNI. The standard plugins support the second from their release 0.8. */
+/**
+ * The CNI versions that `up` may put in its network file, in order of preference. The standard plugins have supported
+ * CNI 0.4.0 since their release 0.8.
+ */
 const cniVersions = ['1.0.0', '0.4.0'];
 
 /** The container image in the example commands that `up` prints. */
@@ -41,13 +44,13 @@ export async function findCni(
 
 function containerdExample(host: Host, hasOtherNetworks: boolean): string {
   if (host.isInstalled('nerdctl')) return `nerdctl run --rm -it --network ${networkName} busybox`;
-  // Suggest ctr only if there is no other network, because it can use only the default one.
+  // Suggest `ctr` only if the host has no other CNI network, because `ctr` can use only the default network.
   if (host.isInstalled('ctr') && !hasOtherNetworks)
     return `ctr image pull ${image} && ctr run --rm -t --cni ${image} test`;
   return `with containerd, use the CNI network ${networkName}`;
 }
 
-/** A runtime that reads its networks from files. */
+/** Describes a container runtime that reads its networks from CNI files, and how `up` creates a network for it. */
 export async function cniRuntime(
   host: Host,
   files: CniFiles,
@@ -124,7 +127,10 @@ export function link(
   return target === undefined || host.exists(path) ? {} : { [path]: { link: target } };
 }
 
-/** True for a plugin that a network of the user names, or that an unreadable file may name. */
+/**
+ * True if `path` is a CNI plugin that one of the user's networks calls. If any network file is unreadable, every plugin
+ * counts as needed.
+ */
 export function isNeeded({ networks, unreadable }: CniFiles, path: string): boolean {
   if (dirname(path) !== binDir) return false;
   return unreadable.length > 0 || networks.some(({ plugins }) => plugins.includes(basename(path)));

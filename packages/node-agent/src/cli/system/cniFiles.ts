@@ -21,11 +21,11 @@ interface CniNetwork {
   /** The plugins that the network calls, including allocators and delegates. */
   readonly plugins: readonly string[];
   readonly usesHedgerow: boolean;
-  /** The ranges of another allocator. */
+  /** The address ranges that the network assigns through an allocator other than Hedgerow. */
   readonly ranges: readonly UsedRange[];
 }
 
-/** All network files but that of `up`. */
+/** The CNI network files of this host, except the file that `up` writes. */
 export interface CniFiles {
   readonly networks: readonly CniNetwork[];
   readonly unreadable: readonly { readonly path: string; readonly why: string }[];

@@ -31,7 +31,10 @@ export async function dnsmasqObstacle(host: Host): Promise<string | undefined> {
   return `the version of dnsmasq is ${version}: install 2.90 or later`;
 }
 
-/** Says why this host cannot serve names, and what to do. It tries the firewall rules in an empty network namespace. */
+/**
+ * Says why this host cannot serve the DNS names of containers, and what to do. It tests the necessary firewall rules in
+ * an empty network namespace.
+ */
 export async function dnsObstacle(host: Host): Promise<string | undefined> {
   const obstacle = await dnsmasqObstacle(host);
   if (obstacle !== undefined) return obstacle;

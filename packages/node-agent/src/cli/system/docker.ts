@@ -1,4 +1,4 @@
-/** Docker's network: a bridge with the IPAM driver, as docs/how-to/docker.md describes it. */
+/** Detects Docker, and creates its bridge network with Hedgerow's IPAM driver. See docs/how-to/docker.md. */
 
 import { type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
@@ -41,7 +41,7 @@ function hasDaemon(host: Host): boolean {
   return host.isInstalled('docker') && typeof host.contentAt(defaultEngine) === 'string';
 }
 
-/** Docker, if its daemon is installed. */
+/** Describes this host's Docker and its networks. Returns an empty list if Docker's daemon is not installed. */
 export async function findDocker(host: Host): Promise<readonly Runtime[]> {
   if (!hasDaemon(host)) return [];
   const listed = await inspectNetworks(host);

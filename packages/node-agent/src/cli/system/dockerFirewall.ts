@@ -1,6 +1,7 @@
 /**
- * Docker's nftables backend drops packets for unpublished ports in a table of its own, even from a trusted interface, and no other table
- * can override that. So the network turns that filter off, and the agent's rules protect the bridge.
+ * Adapts Hedgerow's Docker network to Docker's nftables backend. That backend drops packets for unpublished ports, even
+ * from a trusted interface, and no other nftables table can override the drop. `up` therefore creates the network with
+ * that filter off, and the agent's rules protect the bridge.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Host } from './host.ts';
@@ -13,7 +14,10 @@ export async function backendOptions(host: Host): Promise<readonly string[]> {
   return (await usesNftables(host)) ? [`${gatewayMode}=${unfiltered}`] : [];
 }
 
-/** Refuses a network from before a switch to the nftables backend, because Docker cannot change its options. Code: `install`. */
+/**
+ * Refuses an existing Docker network that lacks the option which Docker's nftables backend needs, if that backend is in
+ * use. Docker cannot add the option to an existing network. Code: `install`.
+ */
 export async function checkBackend(
   host: Host,
   { Name, Options }: { readonly Name: string; readonly Options?: Readonly<Record<string, string>> },

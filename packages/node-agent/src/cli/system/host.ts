@@ -42,7 +42,7 @@ export interface Host {
 
 /** The node of this host: its agent, its state directory and its run directory. */
 export interface LocalNode {
-  /** The member, unless it has left. Needs no agent. Code: `revoked`. */
+  /** Returns this host's member, unless it has left the cluster. It needs no agent. Code: `revoked`. */
   currentMember(): Promise<Result<Born | undefined>>;
   /** Returns this host's member, even if it has left or was removed. Needs no agent. */
   lastMember(): Promise<Result<Member | undefined>>;

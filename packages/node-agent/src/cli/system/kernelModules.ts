@@ -5,7 +5,7 @@ import { truthOf } from '../config/values.ts';
 import type { Host } from './host.ts';
 import { installAdvice } from './packages.ts';
 
-/** What a module is needed for. */
+/** The feature that needs a kernel module. */
 type ModuleUse = 'containers' | 'tunnel' | 'forwarding';
 
 /** A module that the kernel cannot load. */
@@ -60,7 +60,7 @@ export function neededModules(
   return modules.filter(({ use }) => isUsed[use]);
 }
 
-/** Refuses if an agent with these options needs one of the modules. Code: `install`. */
+/** Refuses if an agent with these options needs one of the missing kernel modules in `modules`. Code: `install`. */
 export function checkModules(
   modules: readonly MissingModule[],
   options: Readonly<Record<string, unknown>>,

@@ -1,6 +1,7 @@
 /**
- * Writes and removes files without touching one that the user wrote or edited. A record lists what `up` put at each path. It is
- * written before the file, so that a kill between the two leaves nothing unaccounted for.
+ * Writes and removes the files of `up`, without touching any that the user wrote or edited. A list of checksums records
+ * what `up` put at each path. The list is updated before each file is written, so that an interrupted `up` leaves no
+ * unlisted file.
  */
 
 import { hash } from 'node:crypto';

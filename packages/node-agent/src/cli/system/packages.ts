@@ -37,7 +37,10 @@ const managers: readonly Manager[] = [
   { program: 'apk', install: 'apk add', names: { 'kernel-modules': 'linux-lts' } },
 ];
 
-/** A clause such as `run "dnf install iproute"`. Each need is a program, `cni-plugins` or `kernel-modules`. */
+/**
+ * Returns advice on installing packages, such as `run "dnf install iproute"`. Each item of `needs` is a program's name,
+ * `cni-plugins` or `kernel-modules`.
+ */
 export function installAdvice(host: Host, needs: readonly string[]): string {
   const manager = managers.find(({ program }) => host.isInstalled(program));
   const isUbuntu = /^ID(_LIKE)?=.*ubuntu/m.test(host.read('/etc/os-release'));

@@ -1,4 +1,4 @@
-/** Podman's network: with the netavark driver, or as a file on its CNI backend. */
+/** Detects Podman, and creates its network: with the netavark driver or, for Podman's CNI backend, as a file. */
 import { ok, type Result } from '@hedgerow/core';
 import type { PoolReport } from '../../contract/pools.ts';
 import { rowsOf } from '../../host/routes/runIp.ts';
@@ -27,7 +27,7 @@ const about = {
 const tooOld =
   'the driver needs Podman 4.5. Upgrade, or select the CNI backend (docs/how-to/cni-runtimes.md#podman)';
 
-/** Podman, if it is installed. */
+/** Describes this host's Podman and its networks. Returns an empty list if Podman is not installed. */
 export async function findPodman(host: Host, files: CniFiles): Promise<readonly Runtime[]> {
   if (!host.isInstalled('podman')) return [];
   const info = await host.exec(

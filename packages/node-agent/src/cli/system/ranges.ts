@@ -89,7 +89,10 @@ export function freePool(used: readonly UsedRange[]): Result<string> {
   );
 }
 
-/** Refuses routed pools that overlap a range. `outcome` ends the message. Code: `in-use`. */
+/**
+ * Refuses a pool that conflicts with an address range that this host already uses. `outcome` is the last sentence of
+ * the error message. Code: `in-use`.
+ */
 export function checkFree(
   pools: readonly { readonly name: string; readonly prefix: string; readonly routes?: string }[],
   used: readonly UsedRange[],

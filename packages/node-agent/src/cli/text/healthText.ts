@@ -92,7 +92,7 @@ function alarmLines(alarms: Status['alarms']): readonly string[] {
   });
 }
 
-/** At most `most` entries of each cause. The runbooks follow the list, each once. */
+/** Formats what the node is waiting for, with at most `most` entries for each cause, followed by their runbooks. */
 function waitingLines(waiting: Status['waiting'], most: number): readonly string[] {
   const groups = Map.groupBy(waiting, ({ code, cause }) => `${code} ${cause}`);
   const shown = [...groups.values()].flatMap((alike) => alike.slice(0, most));

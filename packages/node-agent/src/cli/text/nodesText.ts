@@ -31,7 +31,7 @@ export function nodesText(
       shortId(node.member),
     ];
   });
-  // The names need no title, which would only widen a column of short names.
+  // Leave the column of node names untitled, because a title would widen it when the names are short.
   const titles = ['', 'STATE', 'ZONE', 'IN USE', 'VERSION', 'UP', 'ID'];
   const more = all.length - rows.length;
   const end = more > 0 ? `\n  and ${more} more: hedgerow member ls` : '';

@@ -140,7 +140,10 @@ function notesOf(
   return [holdDown, scatteredText(name, nodes), strandedText(name, nodes)];
 }
 
-/** One row per holding, except that a use with more than `maxRows` holdings gets a single summary row. */
+/**
+ * Returns one table row for each holding. If the holdings of one kind (open, in hold-down or reserve) exceed `maxRows`,
+ * a single row summarizes them.
+ */
 function rowsOf(holdings: readonly HoldingStatus[]): readonly (readonly string[])[] {
   const many = (['committed', 'resting', 'reserve'] as const)
     .map((use) => ({ use, all: holdings.filter((each) => each.use === use) }))

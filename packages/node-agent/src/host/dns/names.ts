@@ -46,7 +46,10 @@ export function listOf(records: readonly NameRecord[]): NameList {
   return list;
 }
 
-/** Returns false if the name already has this address, or as many of its family as it may have. */
+/**
+ * Adds an address to a DNS name in `list`. Returns false, and adds nothing, if the name already has the address or has
+ * reached its limit for that address family.
+ */
 function addRecord(list: Map<string, readonly string[]>, name: string, address: string): boolean {
   const present = list.get(name) ?? [];
   const ofFamily = present.filter((each) => familyOf(each) === familyOf(address));

@@ -1,4 +1,4 @@
-/** Where a pool lies on a network that other machines share, and how to recognize proxy ARP there. */
+/** Finds the parts of pools that lie on a network shared with other machines, and detects ARP proxies there. */
 import { contains, overlaps, type Prefix, prefixOf, sizeOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
 import { type HostNetwork, isPodBridge, type Neighbourhood } from '../routes/index.ts';
@@ -51,7 +51,7 @@ function controlsOf(prefix: Prefix, device: string, near: Neighbourhood): readon
     .map((address) => targetOf(address, device));
 }
 
-/** The link on which this address lies. */
+/** Finds the link that is on the target's interface and contains the target's address. */
 export function linkOf(links: readonly Link[], { address, device }: Target): Link | undefined {
   return links.find((link) => link.device === device && contains(link.prefix, address));
 }

@@ -1,9 +1,10 @@
 /**
- * Finds the machines that use addresses of this node.
+ * Finds the foreign machines that use addresses of this node.
  *
- * Guarantee: a cached entry alone withholds nothing, because it may be that of a container that has ended, here or on the previous
- * owner of its block. The survey makes the kernel ask again, and counts the answer if this node owns the address and none of its
- * containers can have given that answer.
+ * Guarantee: a cached entry of the neighbour table is not enough to withhold an address. The entry may belong to a
+ * container that has ended, on this node or on the block's previous owner. The survey makes the kernel repeat its ARP
+ * or NDP request. An answer counts if this node owns the address and none of its containers can have sent the answer.
+ * The exception is the first round on a node that has never allocated, which trusts cached entries.
  */
 import { type Address, compareAddress, type Prefix, sizeNumber } from '@hedgerow/core/address';
 import { type Entry, type Kernel, keyOf, parseArp, type Target, targetOf } from './kernel.ts';
@@ -11,7 +12,8 @@ import { type ArpProxy, type Link, linkOf, proxiesOn } from './links.ts';
 import { answered, confirmMs, isDue, isGone, type Machine, slowConfirmMs } from './machines.ts';
 
 /**
- * How this node uses an address. It owns one that is `free` or `allocated`, and would never allocate an `other` one.
+ * How this node uses an address. `free` and `allocated` apply to addresses that the node owns, and `other` to addresses
+ * that it would never allocate.
  */
 export type Standing = 'free' | 'allocated' | 'other';
 
@@ -46,7 +48,7 @@ export interface Survey {
   look(isFull: boolean): Promise<void>;
   /** Queues the free addresses of a block, so that the next calls of `look` probe them. */
   probe(pool: string, block: Prefix): void;
-  /** Forgets the machine at this address, until it answers again. */
+  /** Drops what is known of the foreign machine at this address. The survey finds it anew if it answers again. */
   forget(text: string): void;
 }
 
@@ -61,7 +63,7 @@ export const maxProbes = 256;
 
 interface Question extends Target {
   readonly pool: string;
-  /** A MAC address that the container on this address does not have. */
+  /** The MAC address in the neighbour table, if it differs from those of the container that holds this IP address. */
   readonly foreignMac?: string;
 }
 
@@ -95,7 +97,10 @@ class HostSurvey implements Survey {
   #entries: ReadonlyMap<string, Entry> = new Map();
   readonly #asked = new Map<string, Asked>();
   readonly #toProbe = new Map<string, Question>();
-  /** The MAC address that was last compared with those of the container on an address. */
+  /**
+   * For each allocated address, the MAC address from the neighbour table that was last checked against the container's
+   * own. It avoids repeating that check.
+   */
   readonly #compared = new Map<string, string>();
   readonly #controlledAtMs = new Map<string, number>();
   #arp = '';

@@ -86,7 +86,7 @@ export function addressesOfHost(): readonly string[] {
   return inUse(addressesOfProcess('self') ?? [], 'self').map(({ text }) => text);
 }
 
-/** Where an address was seen, in words. */
+/** Describes, for a message, the network namespace in which the address was found. */
 export function whereSeen({ process, path }: AddressInUse): string {
   return `the network namespace ${path ?? `of process ${process}`}`;
 }

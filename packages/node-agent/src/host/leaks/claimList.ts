@@ -50,7 +50,7 @@ const tickMs = 1_000;
 /** Lists all claims but the durable ones. Calls may overlap. */
 export type ClaimList = () => Promise<readonly NamedClaim[]>;
 
-/** Creates a list that caches what it has read between calls. */
+/** Returns a function that lists this node's claims, and caches what it has read between calls. */
 export function createClaimList(files: Files, place: RunPlace): ClaimList {
   let known = new Map<string, Known>();
   function* list(): Steps<readonly NamedClaim[]> {

@@ -165,7 +165,7 @@ class Collector {
     }
   }
 
-  /** Judges each claim by its path, and stores where the namespaces were seen. */
+  /** Checks whether each claim's network namespace is still at its path, and stores where each namespace was seen. */
   async #judge(
     claims: readonly NamedClaim[],
     onUnknown: (named: NamedClaim, reason: string) => void,
@@ -265,7 +265,7 @@ function secondLook(leftMs: number): string {
   return `it will be released in ${Math.ceil(leftMs / 1000)} s if nothing changes`;
 }
 
-/** The report on one claim. It reads the claim's address, so call it before the release. */
+/** Builds the leak report for one claim. Call it before releasing the claim, because it reads the claim's address. */
 function leakReport(
   files: Files,
   place: RunPlace,

@@ -1,4 +1,4 @@
-/** Looks at the network namespaces of this machine, through /proc and the file system. Never throws. */
+/** Inspects the network namespaces of this machine, through /proc and the file system. */
 import { existsSync, lstatSync, readdirSync, readlinkSync, statfsSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { eachInTurns } from '../../support/turns.ts';
@@ -59,7 +59,7 @@ export function inodeOrProblem(path: string): string | Blind | undefined {
   }
 }
 
-/** Namespaces that processes are in. */
+/** The processes of this machine, grouped by network namespace. */
 export interface Seen {
   /** The PIDs in each network namespace, by the namespace's inode. */
   readonly members: ReadonlyMap<string, readonly string[]>;

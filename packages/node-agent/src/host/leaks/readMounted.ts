@@ -44,7 +44,10 @@ export async function readLinks(
   });
 }
 
-/** Has the plugin read the addresses of these namespaces over netlink. Its side is in scripts/plugin/addresses.c. */
+/**
+ * Runs the plugin to read the addresses of these network namespaces over netlink. The plugin's code for that is in
+ * scripts/plugin/addresses.c.
+ */
 async function byNetlink(paths: readonly string[]): Promise<readonly Reading[]> {
   const lines = await netlinkLines('list-addresses', paths);
   return paths.map((_, at) => {

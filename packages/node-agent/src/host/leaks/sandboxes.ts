@@ -19,7 +19,10 @@ export interface Sandbox {
 /** A sandbox as the run directory stores it. `directory` identifies the directory in which `path` was seen. */
 type Noted = Sandbox & { readonly directory: string };
 
-/** The mounted network namespaces but this process' own. Container runtimes mount the namespace of every sandbox. */
+/**
+ * Lists the mounted network namespaces, except that of this process. Container runtimes mount the namespace of every
+ * container or pod.
+ */
 export async function mountedSandboxes(): Promise<readonly Sandbox[]> {
   const { directory, inodeAt } = machineNamespaces;
   const idOf = (path: string): unknown => Reflect.get(directory(path), 'id');

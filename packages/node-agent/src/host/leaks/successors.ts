@@ -1,5 +1,6 @@
-// Finds the claims that prove that a namespace ended although its inode is in use. One namespace has no two interfaces of one name,
-// so another container with the same interface name behind the same inode is in a later namespace.
+// Detects that a claim's network namespace has ended although the kernel has reused its inode. A namespace cannot have
+// two interfaces of one name. So if another container has the same interface name and namespace inode, that container
+// is in a newer namespace.
 
 import { onlyInterface } from '@hedgerow/core/claims';
 import { eachInTurns } from '../../support/turns.ts';

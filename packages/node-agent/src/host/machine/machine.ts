@@ -28,7 +28,10 @@ function generationPaths(root: string): readonly string[] {
   });
 }
 
-/** Returns the first valid id in these files. It consists of dashes and hex digits that are not all the same. */
+/**
+ * Returns the first valid machine id in these files. A valid id has only dashes and hex digits, and its digits are not
+ * all the same.
+ */
 function firstOf(paths: readonly string[]): string | undefined {
   for (const path of paths) {
     const text = textOrEmpty(path).trim().toLowerCase();

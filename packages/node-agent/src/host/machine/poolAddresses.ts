@@ -51,7 +51,7 @@ export function isExcluded(pool: Pool, address: Address): boolean {
   return whyKept(pool, address) === 'pool-excluded';
 }
 
-/** Why the pool's own settings keep the address from containers, if they do. */
+/** Returns why the pool's settings forbid allocating this address, or undefined if they allow it. */
 export function whyKept(pool: Pool, address: Address): ReservedReason | 'outside' | undefined {
   const book = bookPool(pool);
   if (!contains(book.prefix, address)) return 'outside';

@@ -4,7 +4,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { Pool } from '@hedgerow/core/pool';
 import { dialable, hostAddresses } from './host.ts';
 
-/** Members reject a name that has any of these characters, or is longer than `maxName`. */
+/** Matches the characters that members reject in a node name. They also reject a name longer than `maxName`. */
 const unusual = /[^!-~]/gu;
 const maxName = 253;
 

@@ -1,8 +1,9 @@
 /**
- * Blackhole routes for a node's own space, so that a packet to a free address does not return to the router.
+ * Maintains blackhole routes for a node's own space, so that a packet to a free address does not return to the router.
  *
- * In the main table they would hide the wider route of a container bridge, which may appear while the agent is down. So they have a
- * table of their own, and two rules per pool rank it after all routes of the main table but the default route.
+ * In the main routing table, these routes would hide the wider route of a container bridge, which may appear while the
+ * agent is down. They therefore have their own table. Two policy rules per pool make the kernel try the main table's
+ * specific routes first, then the blackhole routes, and the default route last.
  */
 import { covers, prefixOf } from '@hedgerow/core/address';
 import { type KernelAccess, showRows } from './access.ts';

@@ -1,8 +1,8 @@
 /**
- * Which routes a node wants: for each remote prefix the node address of its owner, in the same family.
- * A pure function of the ownership view and the members' announcements.
+ * Computes the routes to other members from the ownership view and their announcements, without I/O. Each prefix is
+ * routed to a host address of its owner.
  *
- * Adjacent prefixes of one owner are merged, so that the kernel holds as few routes as the map allows.
+ * Adjacent prefixes of one owner are merged, so that the kernel holds as few routes as possible.
  */
 /// <reference lib="es2024.collection" />
 
@@ -25,7 +25,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { Route } from './kernel.ts';
 import type { HostNetwork } from './networks.ts';
 
-/** A prefix of an owner that no route can be made for, and why. */
+/** Another member's prefix to which this node cannot make a route, with the reason. */
 interface Unroutable {
   readonly prefix: string;
   readonly owner: MemberId;
@@ -55,8 +55,8 @@ export interface DesiredRoutes {
 }
 
 /**
- * Routes to everything that members other than `self` own. The default next hop is the first announced address. A revoked
- * member gets no route.
+ * Computes the routes to all prefixes that members other than `self` own. By default, the next hop is the owner's first
+ * announced address. A revoked member gets no route.
  */
 export function desiredRoutes(
   view: Pick<OwnershipView, 'pools' | 'pieces'>,

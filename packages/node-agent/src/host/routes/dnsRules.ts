@@ -1,4 +1,7 @@
-/** Diverts the queries that contain the domain of containers to dnsmasq. No other query is touched. It is pure. */
+/**
+ * Computes the firewall rules that divert DNS queries for `hedgerow.internal` to dnsmasq. The rules affect only queries
+ * that contain that domain. This module does no I/O.
+ */
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import { familyOf } from '../../support/addresses.ts';
 import type { FirewallRule } from './iptables.ts';
@@ -7,7 +10,10 @@ import type { KernelInputs, KernelState } from './state.ts';
 /** dnsmasq listens on this port. */
 export const dnsPort = 4753;
 
-/** A query spells each label with its length in front, and ends the name with an empty label. */
+/**
+ * The domain of containers as it appears in a DNS packet, in the syntax of iptables' `--hex-string`. Each label follows
+ * its length, and an empty label ends the name.
+ */
 const encodedDomain = [...dnsDomain.split('.'), '']
   .map((label) => `|${label.length.toString(16).padStart(2, '0')}|${label}`)
   .join('');

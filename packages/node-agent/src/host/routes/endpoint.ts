@@ -36,14 +36,17 @@ export function announcedEndpoints(
   const advertised = hostsIn(advertise);
   if (advertised.length === 0 || hosts.length === 0) return hosts;
   const isLocal = advertised.every((address) => hosts.includes(address));
-  // Keep an earlier announcement of only these addresses, so that an interface that comes up late does not look like
-  // NAT.
+  // If the node last announced exactly the advertised addresses, keep announcing only those. Otherwise an interface
+  // that comes up late would make the host appear to be behind NAT.
   const wasLocal = previous.join() === advertised.join();
   if (isLocal || wasLocal) return advertised;
   return [...new Set([...advertised, ...hosts])].slice(0, maxTold);
 }
 
-/** Those of a member's node addresses that it also advertises, or all of them if it advertises none of them. */
+/**
+ * Selects the member's announced host addresses that also occur in its advertised multiaddrs. If none does, it returns
+ * all announced addresses.
+ */
 export function preferAdvertised(
   announced: readonly string[],
   { dial }: Pick<MemberBody, 'dial'>,

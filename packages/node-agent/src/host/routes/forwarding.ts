@@ -1,4 +1,7 @@
-/** What `forwarding: on` means: the host forwards the traffic of routed pools, and masquerades what leaves them. Pure. */
+/**
+ * Computes the rules for `forwarding: on`, without I/O. They make the host forward the traffic of routed pools, and
+ * masquerade traffic from the pools to other networks.
+ */
 import type { Pool } from '@hedgerow/core/pool';
 import { familyOf } from '../../support/addresses.ts';
 import type { FirewallRule } from './iptables.ts';
@@ -34,8 +37,8 @@ const forwardFirst = { table: 'filter', chain: 'FORWARD', place: 'first' } as co
 const forwardLast = { ...forwardFirst, place: 'last' } as const;
 const sourceNat = { table: 'nat', chain: 'POSTROUTING', place: 'last' } as const;
 /**
- * Places a rule in DOCKER-USER. At each start, Docker puts its chains ahead of our rules in FORWARD, and this one
- * first.
+ * Places a rule in the chain DOCKER-USER. Whenever Docker starts, it puts its chains ahead of our rules in FORWARD,
+ * beginning with DOCKER-USER.
  */
 const dockerUser = { ...forwardFirst, chain: 'DOCKER-USER', isOptional: true } as const;
 /**

@@ -1,9 +1,10 @@
 /**
- * Keeps this cluster's rules in the host's iptables chains. They cannot have an nftables table of their own, because an accept in one
- * table does not override a drop in another, such as Docker's.
+ * Keeps this cluster's rules in the host's iptables chains. They cannot have an nftables table of their own, because an
+ * accept in one table does not override a drop in another, such as Docker's.
  *
- * The comment of a rule names its cluster, its place and a digest of its text. A replacement takes the position of the
- * rule before it. So a rule that the user puts ahead of ours stays ahead, and no two programs compete for the top of a chain.
+ * Each rule has an iptables comment with its cluster, its group (`first` or `last`) and a hash of its text. A new rule
+ * takes the position of the rule that it replaces. So a rule that the user puts ahead of ours stays ahead, and no two
+ * programs compete for the top of a chain.
  */
 /// <reference lib="es2024.collection" />
 

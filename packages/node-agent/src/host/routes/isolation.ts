@@ -35,7 +35,7 @@ export function withIsolation(state: KernelState, inputs: KernelInputs): KernelS
     ...state,
     poolFilter: poolFilter(network, { closed, pools, uplinks, hasTunnel }),
   };
-  // Without a tunnel, add nothing that keeps the pools' traffic off the uplink, because it must travel there.
+  // Without a tunnel, container traffic must use the uplink, so omit the blackhole routes and drop rules below.
   if (!hasTunnel) return filtered;
   const prefixes = [...closed, ...(state.blackholes?.prefixes ?? [])];
   return {
@@ -55,8 +55,8 @@ function uplinksOf({ networks, hostAddresses, options }: KernelInputs): readonly
 }
 
 /**
- * Returns the pool space to close to other networks, which is the part that only containers use. It omits LANs,
- * excluded ranges and networks under migration, whose traffic reaches this host in other ways.
+ * Returns the pool prefixes that other networks must not reach, which are those that only containers use. It omits
+ * LANs, excluded ranges and pools under migration, whose traffic reaches this host in other ways.
  */
 function closedPrefixes(inputs: KernelInputs, uplinks: readonly string[]): readonly string[] {
   const { pools, fenced, networks, members } = inputs;

@@ -8,8 +8,8 @@ import type { Pool } from '@hedgerow/core/pool';
 import { type IpOutput, type RunIp, readIp, rowsOf, runIp } from './runIp.ts';
 
 /**
- * Marks our routes (`ip route show proto 104`). Free in iproute2's rt_protos and in the kernel's
- * rtnetlink.h, where routing daemons have 8 to 18, 42, 99 and 186 to 192.
+ * The protocol number that marks Hedgerow's routes (`ip route show proto 104`). The number is unassigned in iproute2's
+ * rt_protos and in the kernel's rtnetlink.h, where routing daemons have 8 to 18, 42, 99 and 186 to 192.
  */
 export const routeProtocol = 104;
 
@@ -20,7 +20,10 @@ export const routeProtocol = 104;
  */
 const singleAddressMetric = 4710;
 
-/** Higher than the metrics of BIRD (32) and FRR (20), so that a learned route wins over a fallback route. */
+/**
+ * The metric of routes that apply only until a routing daemon learns a route for the same prefix. It is higher than the
+ * metrics of BIRD (32) and FRR (20), so that their routes win.
+ */
 const fallbackMetric = 4711;
 
 function isSingleAddress(text: string): boolean {
@@ -102,7 +105,10 @@ export function batchLine({ action, route }: RouteChange): string {
   return `${line} metric ${route.outdatedMetric ?? singleAddressMetric}`;
 }
 
-/** `ip -force -batch` prints the kernel's error, and then the number of the failed line. */
+/**
+ * Finds the failed route changes in the output of `ip -force -batch`, which prints each kernel error followed by the
+ * number of the failed line.
+ */
 function failedChanges(changes: readonly RouteChange[], output: IpOutput): readonly FailedChange[] {
   const failed: FailedChange[] = [];
   let reason = '';
@@ -123,8 +129,8 @@ function failedChanges(changes: readonly RouteChange[], output: IpOutput): reado
 }
 
 /**
- * Limits a table to this cluster's routes: those into its pools. That needs no stored record, so it holds after a crash, and
- * agents of several clusters on one host leave each other's routes alone.
+ * Wraps a route table so that it lists only the routes into this cluster's pools. Agents of several clusters on one
+ * host therefore leave each other's routes alone. The filter needs no stored state, so it also works after a crash.
  */
 export function tableOf(
   pools: () => readonly Pick<Pool, 'prefix'>[],
@@ -141,7 +147,7 @@ export function tableOf(
   };
 }
 
-/** One route: `prefix` is reached over `via`, an address of the same family. Canonical text. */
+/** A route to `prefix` through the next hop `via`. Both have the same address family and are in canonical notation. */
 export interface Route {
   readonly prefix: string;
   readonly via: string;

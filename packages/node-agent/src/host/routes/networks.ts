@@ -26,7 +26,7 @@ export interface HostRoute {
   /** The next hop. Absent for an on-link, blackhole or multipath route. */
   readonly gateway?: string;
   readonly device?: string;
-  /** Written by BIRD or FRR. */
+  /** True if the routing daemon BIRD or FRR wrote the route. */
   readonly isLearned?: boolean;
 }
 
@@ -55,7 +55,9 @@ export function areSame(these: readonly HostNetwork[], those: readonly HostNetwo
   return textOf(these) === textOf(those);
 }
 
-/** The main table, without default, connected and single-address routes, and without Hedgerow's own. */
+/**
+ * Lists the routes of the main routing table, except default, connected and single-address routes, and Hedgerow's own.
+ */
 export async function hostRoutes(run: RunIp = readIp): Promise<readonly HostRoute[]> {
   return (await allRoutes(run)).flatMap(parseHostRoutes);
 }

@@ -1,6 +1,7 @@
 /**
- * Chooses the next hop among a member's announced addresses: that of a connection, then the last one that worked, then one on a
- * network of this host. An address at which only another member is connected is skipped: hosts behind NAT may announce the same one.
+ * Chooses the next hop among a member's announced addresses. It prefers an address at which the member is connected,
+ * then the last address that worked, then an address on a network of this host. It skips an untried address at which
+ * only another member is connected, because hosts behind NAT may announce the same address.
  */
 import { contains, formatAddress, parseAddress } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -23,11 +24,14 @@ interface WorkingHop {
 
 /** Chooses next hops, and keeps a working choice while its member is unreachable. */
 export interface NextHops {
-  /** One of the addresses that `member` announces, all of one family; undefined when none leads there. */
+  /**
+   * Chooses the next hop from `told`, the addresses of one family that the member announces. Returns undefined if none
+   * can lead to the member.
+   */
   choose(member: MemberId, told: readonly string[], surroundings: Surroundings): string | undefined;
   /** Records an address that is known to lead to the member. */
   remember(member: MemberId, address: string): void;
-  /** The last address of this family that led to the member. */
+  /** Returns the next hop of this address family that last worked for the member. */
   last(member: MemberId, family: 4 | 6): string | undefined;
   remembered(): readonly WorkingHop[];
   /** Drops the remembered next hop of each member that is not in `members`. */

@@ -11,7 +11,8 @@ export interface NftTable {
   readonly name: string;
   readonly chains: readonly NftChain[];
   /**
-   * Protects another cluster's nftables table of the same name: a table is ours only if it has one of these strings.
+   * If set, the agent changes the kernel's table only if its listing contains one of these strings. That protects
+   * another cluster's nftables table of the same name.
    */
   readonly onlyWith?: readonly string[];
 }

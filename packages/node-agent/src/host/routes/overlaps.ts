@@ -71,7 +71,10 @@ export function overlapWarnings(
   });
 }
 
-/** True for a route into one member's space that leads to its host, or is for exactly a prefix that it was granted. */
+/**
+ * True if a route agrees with the ownership view. Either its next hop is the host of the member that owns its
+ * addresses, or its prefix is exactly one piece of a divided pool.
+ */
 export function matchesOwnership(
   { prefix, gateway }: HostRoute,
   pools: readonly Pool[],

@@ -1,4 +1,7 @@
-/** The nftables table that isolates the pools. Its drops hold wherever Docker or a firewall manager puts its own accepts. */
+/**
+ * Builds the nftables table that isolates the pools from other networks. No accept rule of Docker or a firewall manager
+ * can override a drop in this separate table.
+ */
 import { familyOf } from '../../support/addresses.ts';
 import type { NftTable } from './nftables.ts';
 import { bridgeName } from './sysctls.ts';

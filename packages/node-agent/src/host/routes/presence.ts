@@ -11,7 +11,7 @@ const start = 'hedgerow-pool/';
 
 /** The abstract sockets, one per pool, by which an agent shows other agents on this host that it runs. */
 interface Presence {
-  /** Adds sockets for these pools, and keeps the earlier ones. */
+  /** Opens an abstract socket for each of these pools, so that other agents see this one. Earlier sockets stay open. */
   show(pools: readonly Pick<Pool, 'prefix'>[]): void;
   stop(): void;
 }

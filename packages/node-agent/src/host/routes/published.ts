@@ -1,6 +1,7 @@
 /**
- * The agent publishes its desired state in the run directory, so that `doctor` and `up` can compare it with the kernel, even while the
- * agent is down. The file is no stored format: only the same version reads it, in the same network namespace.
+ * The agent publishes its desired state in the run directory, so that `doctor` and `up` can compare it with the kernel,
+ * even while the agent is down. The file's format may change between releases, because only the same version reads it,
+ * in the same network namespace.
  */
 import { readlinkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

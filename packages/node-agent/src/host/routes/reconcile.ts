@@ -34,7 +34,10 @@ export interface Part {
   readonly name: PartName;
   /** The scope of the kernel events that affect this part. Events without a scope affect every part. */
   readonly scope?: ChangeScope;
-  /** An idle agent reads the part once in this many periodic rounds. 0 means in every round of any kind, for reads that start no program. */
+  /**
+   * While nothing changes, the agent reads this part of the kernel state once in this many periodic checks. With 0, it
+   * reads the part in every check, which suits reads that start no program.
+   */
   readonly idleRounds: number;
   /** Returns the fields of the desired state that `plan` reads, apart from the cluster id and the pools. */
   inputs(state: KernelState): unknown;
@@ -139,7 +142,10 @@ export interface Outcome {
   readonly refusedRoutes: RouteProblem[];
 }
 
-/** Makes the kernel equal to the state, in the parts that are due. A failure stops no other repair. Never rejects. */
+/**
+ * Brings the kernel to the desired state, in the parts that `isDue` selects. A failed repair does not stop the others.
+ * Never rejects.
+ */
 export async function applyState(
   state: KernelState,
   kernel: KernelAccess = thisKernel,
@@ -196,7 +202,7 @@ export async function clearKernel(
 /** A part of the kernel that is not as desired, or cannot be read. */
 export interface Difference {
   readonly part: PartName;
-  /** What a repair would do. Empty if the part cannot be read. */
+  /** The changes that would bring this part of the kernel to the desired state. Empty if the part cannot be read. */
   readonly changes: readonly string[];
   readonly failure?: string | undefined;
 }

@@ -5,7 +5,7 @@ import type { KernelAccess } from './access.ts';
 export interface RouteProblem {
   readonly prefix: string;
   readonly reason: string;
-  /** Set if the cause is on this host, and not the location of the other node. */
+  /** Set if the route fails because of a problem on this host, and not because of where the other node is. */
   readonly isRefused?: true;
 }
 
@@ -20,7 +20,10 @@ export interface Repair {
   apply(): Promise<readonly RouteProblem[] | undefined>;
 }
 
-/** Runs all lines in one process of `command` (`ip` or `bridge`, with flags), and then rejects with the first that failed. */
+/**
+ * Returns a repair that runs all `lines` in one process of `command` (`ip` or `bridge`, with flags). The repair tries
+ * every line, and then rejects with the first failure, if any.
+ */
 export function batchRepair(
   kernel: KernelAccess,
   command: string,

@@ -1,4 +1,7 @@
-/** Compares this cluster's routes to other members. A repair adds before it deletes, so a prefix that is split always has a route. */
+/**
+ * Compares the kernel's routes to other members with the desired routes. A repair adds routes before it deletes any, so
+ * that a prefix stays reachable while its route is split.
+ */
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { KernelAccess } from './access.ts';
 import type { DesiredRoutes } from './desired.ts';
@@ -37,7 +40,7 @@ export async function planRoutes(
   ];
 }
 
-/** The changes from what is there to what is wanted: additions first. */
+/** Lists the changes that turn the `present` routes into the `wanted` routes. Deletions come last. */
 export function routeChanges(
   present: readonly Route[],
   wanted: readonly Route[],

@@ -33,7 +33,8 @@ export function positionsIn({ name, others, current, table, pools }: ChainFacts)
     const first = current.first ?? (name === 'DOCKER-USER' ? firstReturn(rules) : 0);
     return { first, last: Math.max(first, current.last ?? rules.length) };
   }
-  // Search from our first rule on, because a rejection that the user has inserted ahead of all our rules is deliberate.
+  // Look for a rule that rejects all packets, starting at Hedgerow's first rule. If the user has put such a rule ahead
+  // of all of Hedgerow's, that order is deliberate.
   const end = finalRejection(rules, current.first ?? 0, table);
   const reached = rules.slice(0, end);
   const first = Math.max(

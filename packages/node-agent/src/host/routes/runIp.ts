@@ -29,8 +29,8 @@ export async function runIp(args: readonly string[], input: string): Promise<IpO
 const mostMs = 600_000;
 
 /**
- * A caching `runIp` for commands that change nothing. Starting a program costs more than all else that an idle agent does, so an
- * answer is reused while `look` returns the same fingerprint of the host.
+ * Returns a function that runs read-only `ip` commands and caches their output, because starting programs is an idle
+ * agent's largest cost. The output is reused while `look` returns the same fingerprint of the host's network.
  */
 export function createReadIp(
   run: RunIp = runIp,

@@ -24,7 +24,10 @@ export interface RoutingState extends DesiredRoutes {
   readonly blackholes: Blackholes | undefined;
 }
 
-/** What the kernel should hold. `network` and `pools` tell this cluster's objects from all others, which are never changed. */
+/**
+ * The desired state of the kernel for one cluster. `network` and `pools` identify this cluster's routes, devices and
+ * rules. The agent changes no others.
+ */
 export interface KernelState extends RoutingState {
   /** The cluster id. */
   readonly network: string;

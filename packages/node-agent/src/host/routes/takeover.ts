@@ -1,13 +1,17 @@
 /**
- * Leaves the range of a pool's first migration to the old network. Until a node has imported, other members own the
- * addresses of its containers, and a route to such an owner would hide the old network's wider route.
+ * Omits routes to the addresses that the old allocator's network still carries during a pool's first migration. Until a
+ * node has run `hedgerow import`, other members own the addresses of its containers. A route to those owners would hide
+ * the old network's wider route.
  */
 import { covers, formatPrefix, type Prefix, prefixOf, subtract } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type Fence, minus, stageOf, within } from '@hedgerow/core/internal/fence';
 import type { KernelInputs } from './state.ts';
 
-/** True during a pool's first migration. In a later one, running containers depend on Hedgerow's routes. */
+/**
+ * True during a pool's first migration, when the old allocator's network still routes the fenced range. In a later
+ * migration, running containers depend on Hedgerow's routes.
+ */
 export function isTakeover({ state, generation }: Fence): boolean {
   return state === 'open' && generation === 1;
 }

@@ -43,7 +43,7 @@ export function tunnelDevice(network: string): string {
   return `hedgerow${network.replace(/^sha256:/, '').slice(0, 6)}`;
 }
 
-/** The VXLAN id, by which clusters share a port. */
+/** Derives the VXLAN id from the cluster id. Distinct ids let the tunnels of several clusters share a UDP port. */
 export function tunnelId(network: string): number {
   return Number.parseInt(tunnelDevice(network).slice(-6), 16);
 }

@@ -76,8 +76,8 @@ export function vpnInUse(
 }
 
 /**
- * Selects the announced addresses of a member that are inside the VPN. If none is, as with a /32, it selects the one
- * closest to this host's VPN address.
+ * Selects the announced addresses of a member that are inside the VPN's network. If there are none, as when the VPN
+ * interface has a /32, it selects the address that shares the longest prefix with this host's VPN address.
  */
 export function preferVpn(
   announced: readonly string[],

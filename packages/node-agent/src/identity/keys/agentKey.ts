@@ -28,7 +28,7 @@ export function createKey(): AgentKey {
   return keyOf(generateKeyPairSync('ed25519').privateKey);
 }
 
-/** The key of a 32-byte seed: equal seeds give equal keys. For tests and simulations. */
+/** Derives an Ed25519 key from its secret 32-byte seed. Equal seeds give equal keys. */
 export function keyFromSeed(seed: Uint8Array): AgentKey {
   if (seed.length !== seedLength)
     throw new Error(`an Ed25519 seed has 32 bytes, not ${seed.length}`);

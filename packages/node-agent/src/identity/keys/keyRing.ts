@@ -10,8 +10,8 @@ export interface KeyRing {
   /** The version of the key list, from 1. Members adopt the list with the highest generation. */
   readonly generation: number;
   /**
-   * 32 bytes each, the preferred key first. During a rotation the previous key follows. There is a third if the
-   * operator that began a rotation was revoked.
+   * The accepted pre-shared keys, of 32 bytes each, with the preferred key first. During a rotation, the previous key
+   * follows. There is a third key if the operator that began a rotation was revoked.
    */
   readonly keys: readonly Uint8Array[];
 }

@@ -11,7 +11,7 @@ const cachedKeys = 4096;
 /** Length of an Ed25519 peer id in base58btc. Anything else is refused before it is decoded. */
 const memberIdLength = 52;
 
-/** A `Verify` with a cache of its own. */
+/** Creates a function that verifies members' signatures, with its own cache of up to `capacity` parsed public keys. */
 export function createVerify(capacity: number = cachedKeys): Verify {
   const cache = new Map<MemberId, KeyObject>();
   return (member, bytes, signature) => {

@@ -56,7 +56,7 @@ export function tokenText(contents: JoinToken): Result<string> {
 
 const loopback = /^\/(ip4\/127\.|ip6\/::1\/|dns[46]?\/localhost\/)/;
 
-/** Warns if only this host can use the token. */
+/** Returns a warning if the token has only loopback addresses, so that no other host can join with it. */
 export function tokenWarnings(text: string): readonly string[] {
   const token = decodeToken(text);
   if (!token.ok || !token.value.dial.every((address) => loopback.test(address))) return [];

@@ -31,7 +31,8 @@ export function createAlarmPoll(
       if (revoked) add(name, [alarm('revoked', 'revoked', {})]);
     const askable = peers.filter(({ revoked }) => !revoked);
     const apart = askable.filter((peer) => peer.apart);
-    // Continue after the member that was asked last. The status lists peers in the order of their ids.
+    // Poll the unconnected members in rotation, continuing after the last one polled. The status lists peers in the
+    // order of their ids.
     const later = apart.filter(({ member }) => member > lastVisited);
     const visited = [...new Set([...later, ...apart])].slice(0, batch);
     lastVisited = visited.at(-1)?.member ?? '';

@@ -22,7 +22,10 @@ const maxWrites = 20;
 /** The most characters of an alarm's text in an Event. With title and runbook, it must fit the API's limit of 1,024. */
 const maxDetail = 750;
 
-/** The fields of https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/event-v1/ that are read back, in core/v1. */
+/**
+ * The fields of a Kubernetes Event (core/v1) that the controller reads. See
+ * https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/event-v1/
+ */
 interface EventObject {
   readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
   readonly involvedObject?: { readonly name?: string };

@@ -1,4 +1,7 @@
-/** Creates the policy or the zone in firewalld's permanent configuration. One call with a file creates a working object, even if the agent is killed. */
+/**
+ * Creates this cluster's policy or zone in firewalld's permanent configuration. A single `firewall-cmd` call loads each
+ * from an XML file, so that a killed agent cannot leave an unusable policy or zone.
+ */
 import { familyOf } from '../../../support/addresses.ts';
 import type { KernelAccess } from '../access.ts';
 import { firewallCmd, type Kind } from './read.ts';

@@ -4,7 +4,10 @@ import { type KernelAccess, outputOf } from '../access.ts';
 /** The two kinds of firewalld objects that a cluster has. */
 export type Kind = 'policy' | 'zone';
 
-/** Names an object after the cluster's tunnel device. firewalld allows 18 characters, and no policy with the name of a zone. */
+/**
+ * Names the cluster's firewalld policy or zone after its tunnel device. firewalld limits names to 18 characters, and
+ * does not let a policy and a zone share a name.
+ */
 export function nameOf(kind: Kind, device: string): string {
   return kind === 'zone' ? device : `${device}-out`;
 }

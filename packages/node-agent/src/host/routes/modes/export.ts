@@ -1,4 +1,4 @@
-/** `routes: export`: this node's blocks stand in a kernel table, from which a routing daemon announces them. */
+/** Implements `routes: export`, which lists this node's blocks in a routing table for a routing daemon to announce. */
 
 import { formatAddress, formatPrefix, mergePrefixes, prefixOf } from '@hedgerow/core/address';
 import { within } from '@hedgerow/core/internal/fence';

@@ -1,4 +1,7 @@
-/** What a value of the option `routes` means. Other code asks for these properties, and never compares names. */
+/**
+ * Defines the properties of a route mode, which the option `routes` selects. Other code tests these properties instead
+ * of the mode's name.
+ */
 import type { KernelInputs, KernelOptions, RoutingState } from '../state.ts';
 
 /** One way to reach the containers of other nodes. */

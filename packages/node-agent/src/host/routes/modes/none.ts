@@ -3,7 +3,7 @@ import { blackholeTable } from '../blackholes.ts';
 import type { RoutingState } from '../state.ts';
 import type { RouteMode } from './mode.ts';
 
-/** No tunnel, routes, blackholes or policy rules. */
+/** The desired routing state in which the kernel has no tunnel, routes, blackholes or policy rules of this cluster. */
 export const noRouting: RoutingState = {
   routes: [],
   unroutable: [],

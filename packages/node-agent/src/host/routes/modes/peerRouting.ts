@@ -1,4 +1,4 @@
-/** What the modes with routes to other members share. */
+/** Computes the routes and blackhole routes that the modes `host-gw` and `vxlan` both need. */
 import { formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
 import { type Blackholes, blackholeTable } from '../blackholes.ts';
 import { desiredRoutes, onlyRouted, type TunnelRouter } from '../desired.ts';
