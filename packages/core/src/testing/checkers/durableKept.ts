@@ -91,8 +91,8 @@ function conflict(given: Answer, user: Machine): string | undefined {
   const wasRestored = [...cluster.wentBack.values()].some(({ store }) =>
     store.includes(user.member),
   );
-  // Excuse an offline block on a rolled-back disk. The disk may be from before the allocation, or from before the block
-  // passed to the node that now has the binding.
+  // Excuse the duplicate if the allocating node was rolled back and its disk lists the block as an offline block. That
+  // disk may be from before the durable allocation, or from before the block passed to the node with the binding.
   const isOffline = wasRestored && user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
   if (!isCloned && !isOffline && !isRemoved(user) && !cluster.isTainted(pool, block)) return what;
   cluster.excuse(invariant, what);

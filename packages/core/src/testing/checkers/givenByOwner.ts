@@ -56,8 +56,8 @@ export function givenByOwner(): Checker {
     const { givenUp } = node.cluster;
     const isCensus = givenUp.isCensus(before, after);
     for (const [from, last] of Object.entries(after.in)) {
-      // Skip a counter that a census raised. A census transfers without a grant, so that counter may belong to a grant
-      // to another member.
+      // Skip a grant counter that a census raised. A census transfers space without a grant, so a grant with that
+      // number may have gone to another member.
       if (isCensus && isNamedInCensus(node.cluster, from)) continue;
       for (let counter = (before.in[from] ?? 0) + 1; counter <= last; counter += 1) {
         const record = given.get(`${from} ${node.member} ${counter}`);

@@ -59,7 +59,10 @@ function movedGateway({ pools }: Replica): string | undefined {
   return undefined;
 }
 
-/** Finds a pool growth whose addresses got an owner, although the pool's prefix never grew by that step. */
+/**
+ * Describes the violation if a record gives an owner to the addresses of a pool's growth, but the pool's history of
+ * prefixes lacks that growth.
+ */
 function voidGrowth({ view, pools }: Replica): string | undefined {
   for (const { pool, grows } of view.added.map(({ addition }) => addition.body)) {
     if (grows === undefined) continue;

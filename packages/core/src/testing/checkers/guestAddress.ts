@@ -106,7 +106,8 @@ function isExcused(
 ): boolean {
   const isConcurrent = node.cluster.nowMs - sinceMs < addMs;
   if (isConcurrent || isUnreliable(node)) return true;
-  // Without an agent or a majority, a VM may only start again with an address that it has had.
+  // Excuse the new pod if its node could not ask where the VM runs, for lack of an agent or a majority, but only if the
+  // pod got an address that the VM has had before.
   if (searches.length === 0) return isFormer;
   return searches.some(
     ([{ answers, report }, { isCutOff, expected = [] }]) =>

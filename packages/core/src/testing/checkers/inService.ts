@@ -53,7 +53,10 @@ function strandedSpace({ cluster, member, state, replica }: Machine): string | u
   );
 }
 
-/** True if the member's outbox has addresses that a Byzantine member granted twice. Later grants wait behind those: a known limit. */
+/**
+ * True if the member's outbox has a grant of addresses that a Byzantine member granted twice. It is a known limit that
+ * such a grant blocks the grants that follow it.
+ */
 function isBehindLie(cluster: World, member: string): boolean {
   const outbox = cluster.registers.of(member).flatMap((estate) => estate.outbox);
   return outbox.some(({ record: { body } }) => cluster.isTainted(body.pool, body.prefix));

@@ -1,5 +1,5 @@
 /**
- * S4: every live address lies in a block that its node's member has committed, durably. `handedOver.ts` checks the
+ * S4: every live address lies in a block that its member's register durably lists as open. `handedOver.ts` checks the
  * addresses of VMs' pods.
  */
 import type { Checker, Machine } from '../contract/index.ts';
@@ -7,9 +7,9 @@ import { changedHoldings, wasGivenUp } from '../truth/index.ts';
 import { isVm } from './handedOver.ts';
 
 interface Blocks {
-  /** How many holdings commit each block. Two only if a register was cloned. */
+  /** For each block, how many of the member's holdings list it as open. The count is 2 only for a cloned member. */
   readonly committed: Map<number, number>;
-  /** Live addresses by block. */
+  /** For each block, the number of addresses that the member's containers use in it. */
   readonly live: Map<number, number>;
 }
 
@@ -75,8 +75,8 @@ function judged(node: Machine, what: string): string | undefined {
 }
 
 /**
- * True while two machines act as this member, and then until the remaining one has read its register from its
- * guardians. A machine whose agent no longer starts counts for as long as its containers run (nightly seed 6107).
+ * True while a machine and its clone both act as this member, and then until the remaining one has read its register
+ * from its guardians. A machine whose agent no longer starts counts for as long as its containers run.
  */
 function isTwofold({ cluster, member }: Machine): boolean {
   const nodes = cluster.nodesOf(member);

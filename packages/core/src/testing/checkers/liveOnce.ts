@@ -123,8 +123,9 @@ function isGrantedTwice(node: Machine, block: number): boolean {
 }
 
 /**
- * True for a Byzantine member that uses a block that it has granted, which no record reveals. False if the second
- * machine knows that it signed a dispute resolution to yield the block, since it must then have stopped.
+ * True if the Byzantine member `liar` has granted the block but still holds it, which no record reveals. False if the
+ * other machine's replica has a dispute resolution in which `liar` yields the block, because `liar` must then have
+ * stopped using it.
  */
 function keepsWhatItGave(liar: Machine, { cluster, replica }: Machine, block: number): boolean {
   const held = holdingOf(liar, block);

@@ -61,7 +61,10 @@ export function notStarved(): Checker {
   };
 }
 
-/** The blocks that could move to a node which has no free address and may receive space. */
+/**
+ * Returns the blocks of the pool `name` that could be granted to this node. Returns none if the node still has a free
+ * address, or may not receive space.
+ */
 function availableTo(node: Machine, name: string, excluded: readonly Cidr[]): readonly string[] {
   const { cluster, state, member, run } = node;
   const pool = state?.pools.get(name);

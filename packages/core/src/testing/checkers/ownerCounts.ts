@@ -16,18 +16,24 @@ import {
 type Owner = Pick<Machine, 'cluster' | 'member'>;
 
 /**
- * Counts owners and deliverable grants of each block. A grant is deliverable while it stands in its
- * donor's outbox and the receiver has not accepted its counter.
+ * Counts the owners and deliverable grants of each block. A grant is deliverable while it is in its donor's outbox and
+ * the recipient has not accepted a grant with its number.
  */
 class OwnerCounts {
   private readonly counts: number[] = [];
   private readonly touched = new Set<number>();
   private readonly inbox = new Map<string, Map<string, number>>();
-  /** Recipient-donor pairs whose counter the floor has replaced. The grants that it covered stay accepted. */
+  /**
+   * The pairs of recipient and donor whose grant counter the recipient has replaced with its floor. The grants up to
+   * the dropped counter still count as accepted.
+   */
   private readonly behindFloor = new Set<string>();
   /** Unaccepted grants that a Byzantine member removed from its outbox in this write. */
   private readonly dropped: OutboxEntry['record'][] = [];
-  /** Holdings that members dropped because their record was overturned, including all space merged into that record. */
+  /**
+   * The holdings that this write dropped because their record was overturned. Their blocks may be left without an
+   * owner, including any space that was coalesced into that record.
+   */
   private readonly fallen: Holding[] = [];
   /** Grants that were in flight to force-forgotten members. */
   private readonly shutOut: OutboxEntry[] = [];
@@ -67,8 +73,8 @@ class OwnerCounts {
       if (by > 0 && node.cluster.liars.has(node.member)) taint(node.cluster, record.body);
       return;
     }
-    // Do not subtract a grant that a census has already removed from the count. If the donor takes it back, the space
-    // then shows two owners.
+    // Do not subtract a removed grant if a census took its blocks, because they were subtracted then. If the donor
+    // wrongly takes that grant back, its blocks have two owners, and the checker reports that.
     if (by < 0 && node.cluster.givenUp.hasAll(to, record.body)) return;
     this.change(node, record.body.pool, record.body.prefix, by);
     // A Byzantine donor can lose space by granting the same addresses twice. If one recipient grants them back, the
@@ -109,7 +115,10 @@ class OwnerCounts {
     return (this.inbox.get(to)?.get(from) ?? 0) < counter;
   }
 
-  /** Drops the claims of force-forgotten members to space that another register gains: in a census, or in any write once they are off. */
+  /**
+   * Stops counting force-forgotten members as owners of `come`, the holdings that another register has gained. Outside
+   * a census, this applies only to members whose machines are off.
+   */
   private takeOver(
     { cluster, member: heir }: Machine,
     come: readonly Holding[],
@@ -119,7 +128,7 @@ class OwnerCounts {
     if (givenUp.members.size === 0) return;
     const taken = new Set(givenUp.blocksOf(come).filter((block) => (this.counts[block] ?? 0) > 1));
     for (const member of taken.size > 0 ? givenUp.members : []) {
-      // Skip the heir, which is in this list if an earlier, failed census named it.
+      // Skip the heir. It is listed as force-forgotten if an earlier attempt to force-forget it failed.
       if (member === heir) continue;
       if (!isCensus && !isWrittenOff(cluster, member)) continue;
       for (const { holdings, outbox } of registers.of(member)) {
@@ -205,8 +214,9 @@ export function ownedOnce(): Checker {
 }
 
 /**
- * The grants to a retired member, and the published ones to a force-forgotten member, with their donors. A record is published
- * before it leaves the outbox, and the heir's next census can take its space between the two steps. Only a census can reclaim that space.
+ * Returns the pending grants to `member` whose space only a census can reclaim, each with its donor. For a retired
+ * member, these are all grants. For a force-forgotten member, they are the published ones: a grant is published before
+ * it leaves the outbox, and the heir's next census can take its space between those two steps.
  */
 export function undeliverableGrants(
   cluster: World,

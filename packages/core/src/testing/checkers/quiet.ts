@@ -122,8 +122,9 @@ function ofDisputes({ state, member, cluster }: Machine, lastedMs: number): numb
 const lookRounds = 3;
 
 /**
- * The traffic of retries that only an operator can end. Owners and guardians keep reading registers that have no
- * quorum. A recipient reads a quarantined donor's register each time a guardian offers one of its grants.
+ * Returns how many messages this node may send in `lastedMs` for retries that only an operator can end. Owners and
+ * guardians keep reading registers that have no quorum. A recipient reads a quarantined donor's register each time a
+ * guardian offers one of that donor's grants.
  */
 function ofWaits({ state, member, cluster }: Machine, lastedMs: number): number {
   if (state === undefined) return 0;

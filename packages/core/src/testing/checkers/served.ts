@@ -78,7 +78,8 @@ function reserveSomewhere(cluster: World, pool: string, asker: string): string |
   for (const { name, member, state } of cluster.nodes) {
     if (state === undefined || state.quarantined || cluster.liars.has(member)) continue;
     if (state.isLeaving) continue;
-    // Do not count kept addresses as reserve, because they move only for a container that goes on waiting.
+    // Do not count addresses that are kept for sticky names as reserve. Their owner grants them only when a container
+    // keeps waiting for an address.
     const reserve = cluster.registers
       .of(member)
       .flatMap((estate) => ofUse(allowedFor('automatic', state, estate).holdings, pool, 'reserve'))
@@ -91,7 +92,10 @@ function reserveSomewhere(cluster: World, pool: string, asker: string): string |
   return undefined;
 }
 
-/** True if every address of the prefix is kept for a name. It does not use the donor's own filter, which could hide too much. */
+/**
+ * True if every address of the prefix is kept for a sticky name. The checker computes this itself, because a bug in the
+ * reducer's filter could otherwise hide available reserve from it.
+ */
 function isAllKept({ names }: NodeState, pool: string, prefix: Cidr): boolean {
   const kept = [...(names?.kept.values() ?? [])].filter(
     (each) => each.pool === pool && covers(prefixOf(prefix), prefixOf(each.prefix)),

@@ -60,8 +60,8 @@ export class TakenBlocks {
     );
     const leftMs = atMs + Math.min(...lengths) - nowMs;
     if (leftMs <= 0) return 'after the hold-down';
-    // Fast clocks shorten a hold-down. With several heirs, count the clocks of all nodes, because the remaining time
-    // may have passed through any chain of guardians.
+    // Add up the time that the heirs' clocks have gained, because a fast clock shortens a hold-down. With several
+    // heirs, include all nodes, because any chain of guardians may have passed on the hold-down's remaining time.
     const gainedMs = nodes
       .filter(({ member }) => heirs.size > 1 || heirs.has(member))
       .reduce(

@@ -6,7 +6,8 @@ import type { Replica, Update, Vector } from '../../replica/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 
 /**
- * The minimum steps between samples. The interval also grows per entry, so sampling takes a constant share of the time.
+ * The fewest simulation steps between two checks. The interval grows with the number of entries, so that checking takes
+ * a constant share of a run's time.
  */
 const leastSteps = 16_384;
 const stepsPerEntry = 256;
@@ -59,8 +60,8 @@ function brokenLaw(node: Machine, other: Machine): string | undefined {
 /** Merges two copies of the replicated set into each other, and reports a result that is not their union. */
 function unlikeUnion(one: Poured, two: Poured, whose: string): string | undefined {
   const union = new Set([...one.copy.ids(), ...two.copy.ids()]);
-  // Skip the check if a rolled-back disk reused a log position. The first entry keeps that position, and the other is
-  // synchronized by id instead.
+  // Skip the check if two entries have the same log position, as after a rollback. A replica keeps the first entry that
+  // it gets there, and anti-entropy fetches the other by its id, so this merge cannot yield the union.
   const isTaken = pour(two.updates, one.copy) || pour(one.updates, two.copy);
   if (isTaken) return undefined;
   if (differs(one.copy, two.copy)) return `the sets of ${whose} differ by the order of joining`;

@@ -12,7 +12,7 @@ export interface StartWords {
 export interface Neglect {
   /** The machine stays on after its node was forgotten, left or was quarantined. */
   isLeftOn: boolean;
-  /** Containers are still started there while the node leaves, or after it has ended. */
+  /** True if the runtime keeps starting containers while the node leaves, or after it must have stopped allocating. */
   keepsContainers: boolean;
 }
 

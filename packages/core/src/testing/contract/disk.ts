@@ -52,7 +52,7 @@ export interface Disk {
   isFull: boolean;
   /** One state for each register write, oldest first. */
   readonly history: readonly Snapshot[];
-  /** Records the nonce of a start before it is used. Returns the nonces of earlier starts. */
+  /** Stores the boot nonce of a new start before the agent uses it. Returns the nonces of earlier starts. */
   attempt(bootNonce: string): readonly string[];
   /** @internal Records a new start, and builds its `start` input from the stored state. */
   startInput(bootNonce: string): Extract<Input, { type: 'start' }>;

@@ -106,9 +106,9 @@ export interface FaultShape {
 
 /** A fault of one message: the n-th from one node to another. */
 export interface NetFault {
-  /** Number of the sender. */
+  /** The index of the node that sends the message. */
   readonly from: number;
-  /** Number of the receiver. */
+  /** The index of the node that receives the message. */
   readonly to: number;
   /** How many earlier messages went from this sender to this receiver. */
   readonly n: number;

@@ -14,8 +14,8 @@ export interface Incidents {
   /** Blocks that a Byzantine member granted twice. The invariants do not apply to them. */
   readonly tainted: Set<number>;
   /**
-   * Blocks that a Byzantine member granted but also kept. Each key has its member id, the record by which it owns the block, and the
-   * block.
+   * The blocks that a Byzantine member granted but also kept. Each item is `<member> <record> <block>`, where `record`
+   * is the id of the record by which the member owns the block.
    */
   readonly keptBack: Set<string>;
   /** True if a Byzantine member granted any address of this prefix twice. */
@@ -24,7 +24,7 @@ export interface Incidents {
   readonly liars: Set<string>;
   /** The ids of records that grant the same addresses to two members. */
   readonly equivocations: string[];
-  /** Members that an operator force-forgot while they were running. */
+  /** The members whose `forget` was ordered while they were running. */
   readonly wronglyForgotten: Set<string>;
   /** Members whose machines were switched on again after they were presumed dead. */
   readonly returned: Set<string>;
@@ -35,8 +35,8 @@ export interface Incidents {
 }
 
 /**
- * A guardian's database that was rolled back or cloned. `was`: its state before that; undefined if it can never catch
- * up.
+ * A guardian's database that was rolled back or cloned. `was` is its copy of one register before the fault, which it
+ * must catch up with. `was` is undefined for a cloned guardian, which never counts as caught up.
  */
 export interface WentBack {
   readonly store: string;
@@ -56,21 +56,22 @@ export interface GivenUp {
   /** True if another member has taken over this block of a force-forgotten member. */
   has(member: string, block: number): boolean;
   /**
-   * Like `has`, for all blocks of a prefix. The old register may still list them, because its guardians may not know.
+   * True if other members have taken over all blocks of this prefix from a force-forgotten member. That member's
+   * register may still list the blocks, because its guardians may not know of the census.
    */
   hasAll(member: string, piece: Piece): boolean;
-  /** Notes that a census took this block from that member. */
+  /** Records that a census has taken `block` from the force-forgotten `member`. */
   take(member: string, block: number): void;
   /**
    * True if a census caused this change: the register bars grants with a force-forgotten member, or inherits from one.
    */
   isCensus(before: Estate | undefined, after: Estate): boolean;
   /**
-   * The grants that leave the outbox in this change and count as received. That happens if this change bars the
-   * recipient for a census, or if a census took all the recipient's space while the grant was still in the dead donor's
-   * outbox.
+   * Returns the grants to force-forgotten members that this register write removes from the outbox, and that count as
+   * received. A grant counts as received if the write bars its recipient, or if a census took all the recipient's space
+   * while the grant was still in a dead donor's outbox.
    */
   leftTo(before: Estate | undefined, after: Estate): readonly OutboxEntry[];
-  /** Blocks of these pieces. */
+  /** Returns the numbers of all blocks in these prefixes. */
   blocksOf(pieces: readonly Piece[]): readonly number[];
 }

@@ -19,7 +19,10 @@ export interface ClusterOptions {
   readonly spare?: Pool;
   /** How many of the first nodes share the pools from the start. Default 1. */
   readonly founders?: number;
-  /** How many zones the nodes are spread over. With three zones of two other members each a register has six guardians. Default: none. */
+  /**
+   * How many zones the nodes are spread over. A register has six guardians if each of three zones has two members
+   * besides the register's owner. Default: no zones.
+   */
   readonly zones?: number;
   /** How many members a joining node can dial at first, as listed in a token. Default: all. */
   readonly tokenPlaces?: number;
@@ -54,8 +57,8 @@ export interface ClusterOptions {
    */
   readonly areReplicasShared?: boolean;
   /**
-   * Gossips only two updates at a time, while others wait 15 message latencies for each. This keeps the number of shared replicas
-   * low. Default: no update waits.
+   * Lets only two updates spread by gossip at a time. Each gets 15 message latencies to spread, and later updates wait.
+   * With `areReplicasShared`, this keeps the number of distinct replicas low. Default: no update waits.
    */
   readonly isGossipPaced?: boolean;
   /** The encoding that Byzantine members use, which must match `replica`. Default: that of the plain replica. */

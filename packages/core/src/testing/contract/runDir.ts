@@ -114,9 +114,14 @@ export interface RunDir {
       readonly isLast: boolean;
       /** An output list, to which the run directory appends the addresses that the container waits for. */
       readonly awaited: SpaceWish[];
-      /** The run directory may name the pool that had no address. The container then requests nothing of later pools. */
+      /**
+       * An output: the run directory may set this to the pool that had no free address. The container then requests no
+       * space in the pools that follow that one.
+       */
       lacking?: string;
-      /** @internal The run directory sets this while a VM's pod needs the agent's report, and no space. */
+      /**
+       * @internal An output: true while a VM's pod waits for the agent to report where the VM runs, and not for space.
+       */
       isAsking?: boolean;
     },
   ): readonly number[] | undefined;
@@ -136,7 +141,7 @@ export interface RunDir {
   reboot(): void;
   /** Deletes the directory while containers are running. */
   wipe(): void;
-  /** Deletes all links, but no directories, while containers are running. */
+  /** Simulates a cleanup job that deletes the run directory's symlinks, but no directories, while containers run. */
   tidy(): void;
   /** True while a change of a block needs another `poll`. */
   readonly isWaiting: boolean;

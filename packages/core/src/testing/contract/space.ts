@@ -49,7 +49,7 @@ export class Space {
   readonly spare: Pool | undefined;
   /** All pools that were there from the start, in order. */
   readonly all: readonly Pool[];
-  /** True if one of the first pools lies in `spare`, and so has room to grow. */
+  /** True if an initial pool can grow, because it lies within `spare`, the addresses set aside for that. */
   readonly hasRoom?: boolean;
   private readonly pools = new Map<string, PoolSpace>();
   private readonly ranges = new Map<string, BlockRange>();

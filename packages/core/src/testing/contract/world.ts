@@ -67,7 +67,7 @@ export interface Machine {
   isLeaving: boolean;
   /** The steps that the operator failed to take on this machine. */
   readonly neglect: Neglect;
-  /** Why the machine is permanently off, with its disk intact. */
+  /** The name of the event that switched the machine off permanently, if any. Its disk stays intact. */
   buriedBy: string | undefined;
   /** The agent processes no input before this virtual time, in milliseconds. */
   pausedUntilMs: number;
@@ -87,7 +87,7 @@ export interface Machine {
   wallErrorMs?: number;
   /** The feature level that the agent announces at its next start. Default: 0, as in release 0.1.1. */
   featureLevel?: number;
-  /** The last number of the host's address. */
+  /** The last octet of the IPv4 address that the node announces for its host. */
   host: number;
   /** Starts the agent from its disk, with any confirmations from the operator or signals from the machine. */
   start(words?: StartWords): void;
@@ -145,7 +145,7 @@ export interface World<Node extends Machine = Machine> extends Incidents, News<M
    * that may admit members.
    */
   addNode(sponsor?: Machine): Node;
-  /** Adds a node with this disk to the cluster. The space that it owns counts from now on. */
+  /** Adds a node with this disk to the cluster. From now on, the checkers count the space that it owns. */
   place(signer: Signer, disk: Disk): Node;
   /** The nodes that run as this member: more than one only if it was cloned. */
   nodesOf(member: string): readonly Node[];
@@ -310,7 +310,7 @@ export interface CheckpointLog {
   readonly forged: Set<string>;
   /** Members in whose name false proposals or votes were sent. */
   readonly liars: Set<string>;
-  /** How often a node took a checkpoint that it had recomputed. */
+  /** How often a node switched to a checkpoint that it had recomputed from its own logs. */
   recomputed: number;
   /** How often a node took a checkpoint that it had downloaded. */
   downloaded: number;

@@ -67,7 +67,10 @@ function votesOf({ acceptors }: NodeState): ReadonlyMap<string, unknown> {
   return new Map(votes);
 }
 
-/** True for the node's own register as it first moves to guardians. Any input can coincide with that step. */
+/**
+ * True if `key` names the node's own register, which the node has begun to guard since `votes` was read. That happens
+ * when the register first gets guardians, and can coincide with any input.
+ */
 function isNewOwn(
   { acceptors, member }: NodeState,
   votes: ReadonlyMap<string, unknown>,
@@ -127,7 +130,10 @@ function knows(target: Machine, input: Input): boolean {
   );
 }
 
-/** The ownership view as a string, or only each member's share, which is cheaper and changes with every transfer. */
+/**
+ * Serializes the node's ownership view for comparison. Without `isWhole`, it includes only each member's share of each
+ * pool, which is cheaper and still changes with every transfer.
+ */
 function viewOf({ replica, cluster }: Machine, isWhole: boolean): string {
   if (isWhole) return toHex(replica?.view.canonicalBytes() ?? new Uint8Array());
   return cluster.poolNames

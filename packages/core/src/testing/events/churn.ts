@@ -1,4 +1,4 @@
-/** Guardians that come and go faster than the reclaim delay. */
+/** The events in which guardians are replaced or lose their connections at intervals below the reclaim delay. */
 import type { FaultEvent } from '../contract/index.ts';
 import { fault } from './define.ts';
 import { die } from './ends.ts';

@@ -30,7 +30,7 @@ export function waitForAddress(node: Machine, name: string, requested: Cidr): vo
   ask();
 }
 
-/** ADD of some containers on one node. */
+/** The runtime of one node starts some containers, with an ADD for each. */
 export const add: FaultEvent = {
   ...named('add'),
   hourly: (_, random) => random.scaled(5, 500),
@@ -41,7 +41,7 @@ export const add: FaultEvent = {
   },
 };
 
-/** DEL of some containers on one node. */
+/** The runtime of one node stops some containers, with a DEL for each. */
 export const del: FaultEvent = {
   ...named('del'),
   hourly: (_, random) => random.scaled(5, 500),
@@ -55,7 +55,7 @@ export const del: FaultEvent = {
   },
 };
 
-/** ADD repeated for a container that runs. */
+/** The runtime repeats the ADD of a running container. */
 export const addAgain: FaultEvent = {
   ...named('addAgain'),
   hourly: () => 10,
@@ -66,7 +66,7 @@ export const addAgain: FaultEvent = {
   },
 };
 
-/** DEL repeated for a container that is gone. */
+/** The runtime repeats the DEL of a stopped container. */
 export const delAgain: FaultEvent = {
   ...named('delAgain'),
   hourly: () => 10,
@@ -106,7 +106,8 @@ export const surge: FaultEvent = fault('surge', (cluster, [pick, count = 1, last
 export const seek: FaultEvent = fault('seek', (cluster, [pick, other = 0, which = 0]) => {
   const node = nodeAt(cluster, pick);
   const isUpgraded = (node.featureLevel ?? 0) >= partialReclaimLevel;
-  // Half of the requests go to an absent owner, if there is one, so that its guardians reclaim the block.
+  // In half of the events, request an address of a disconnected node, if there is one, so that its guardians must
+  // reclaim the block.
   const absent = cluster.nodes.filter(
     (each) => each !== node && !cluster.links.areLinked(node, each),
   );

@@ -52,7 +52,7 @@ function armed(name: EventFault, point: Armed['point']): FaultEvent {
 export const crashBeforePersist: FaultEvent = armed('crashBeforePersist', 'beforePersist');
 /** An agent is killed when a write is stored, before it learns that. */
 export const crashAfterPersist: FaultEvent = armed('crashAfterPersist', 'afterPersist');
-/** An agent is killed among the effects that follow a write. */
+/** An agent is killed after a write, while it performs the effects that follow, such as sending messages. */
 export const crashAfterSend: FaultEvent = armed('crashAfterSend', 'afterSend');
 
 /**

@@ -1,9 +1,12 @@
-/** The names and arguments of the events for durable addresses. They run agent code, so only the main mix plays them. */
+/**
+ * Declares the names and arguments of the events for durable addresses. These events need code of the agent's package,
+ * so only runs with its preset `mainMix` can execute them.
+ */
 import type { FaultEvent } from '../contract/index.ts';
 
 type Declared = Required<Pick<FaultEvent, 'name' | 'args'>>;
 
-/** The events by name. */
+/** The declarations of the events for durable addresses, by event name. */
 export const durableEvents: Readonly<Record<'durableNames' | 'removeDurableHolder', Declared>> = {
   durableNames: {
     name: 'durableNames',

@@ -82,7 +82,10 @@ export function falsified(base: Base, liar: Machine, kind: number): Base {
   return lie;
 }
 
-/** The liar sends a checkpoint in which it owns everything. It votes with the keys of `helpers`, which it admits if the base lacks them. */
+/**
+ * Makes `liar` send `target` a forged checkpoint in which `liar` owns all space. Its votes are signed by `liar` and
+ * `helpers`. It includes an admission for each helper that is not a voter in the real content, `truth`.
+ */
 export function offer(
   liar: Machine,
   target: Machine,

@@ -52,7 +52,7 @@ interface Lie {
   readonly works?: true;
 }
 
-/** A member lies about counters, space, and what it has. */
+/** A member sends another a false message about grant counters, available space or its replicated set. */
 export const lie: FaultEvent = fault('lie', (cluster, [pick, which, kind = 0]) => {
   const [waiting] = kind % 12 === 0 ? grantsUnderWay(cluster) : [];
   const liar = waiting?.to ?? nodeAt(cluster, pick);

@@ -35,7 +35,7 @@ function nextGossip(from: Machine, record: SignedRecord, id: string): Input {
   return { type: 'gossip', from: from.member, update };
 }
 
-/** The body of a record that gives to `owner` what `victim` holds. */
+/** Builds the body of a forged record that grants one of the holdings of `victim` to `owner`. */
 function theft(
   cluster: World,
   victim: Machine,
@@ -161,8 +161,8 @@ export const replayRecord: FaultEvent = fault(
     if (writer.member === target.member) return undefined;
     const sender = kind % 4 === 0 ? liar : writer;
     const input = nextGrant(sender, target, record);
-    // Skip the check for a Byzantine sender. The target may still accept a real grant whose counter a forged one had
-    // used, which harms no other member.
+    // Allow the target's state to change if the sender is Byzantine. The target may have skipped this real grant
+    // because a forged one used its counter. Accepting it now harms no other member.
     if (cluster.liars.has(sender.member)) target.take(input);
     else attack(target, input);
     return `${record.body.prefix} @${record.body.version} is given to ${target.name} once more`;

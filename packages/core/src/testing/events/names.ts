@@ -3,7 +3,10 @@ import type { FaultEvent } from '../contract/index.ts';
 import { fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
-/** The container of a name starts on a node. Its previous one stops at the same moment, or later. */
+/**
+ * A container with a sticky name starts on a node. The previous container with that name stops at the same moment, or
+ * later.
+ */
 export const moveName: FaultEvent = fault(
   'moveName',
   (cluster, [pick, which = 0, overlapMs = 0]) => {

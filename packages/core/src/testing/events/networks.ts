@@ -56,7 +56,7 @@ export const disconnect: FaultEvent = fault('disconnect', (cluster, [pick, which
   return `${one.name} and ${other.name} lose their connection for ${lastsMs} ms`;
 });
 
-/** Many copies of one message at once. */
+/** The network delivers a hundred copies of a recent message at once. */
 export const flood: FaultEvent = fault(
   'flood',
   (cluster, [pick = 0]) => `a flood of ${cluster.links.flood(pick, 100)}`,

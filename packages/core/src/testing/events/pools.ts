@@ -65,7 +65,10 @@ export const addPool: FaultEvent = fault(
   },
 );
 
-/** An authority requests that a pool in the spare addresses grow, through one node. The new addresses may be taken. */
+/**
+ * An authority sends one node a request to grow a pool that lies within the option `spare`. The larger prefix may
+ * overlap another pool.
+ */
 export const growPool: FaultEvent = fault('growPool', (cluster, [pick, which = 0, wider = 0]) => {
   const node = nodeAt(cluster, pick);
   const { spare } = cluster.space;

@@ -19,7 +19,10 @@ export class Confirmation {
   private atMs = Number.NEGATIVE_INFINITY;
   private restMs = 0;
 
-  /** Records a heartbeat. Call it while the agent runs, and just before it stops. */
+  /**
+   * Updates the time until which the plugin may allocate, from the agent's current state. Call it while the agent runs,
+   * and just before it stops. `isStep` is true when the call follows a step of the reducer.
+   */
   note(machine: Machine, isStep: boolean = false): void {
     const { state, cluster, pausedUntilMs } = machine;
     if (state === undefined) return;

@@ -12,7 +12,7 @@ export interface ModelBlock {
   readonly pool: string;
   readonly prefix: Cidr;
   where: 'absent' | 'open' | 'draining';
-  /** True if the block has its marker, so none of its links were deleted. */
+  /** True if the block's marker exists, which shows that no wipe has deleted its claims. */
   isMarked: boolean;
   /** The block was prepared but not yet opened, so no container has an address in it. */
   isAside: boolean;
@@ -29,8 +29,8 @@ export interface ModelBlock {
 export const restMs = 30_000;
 
 /**
- * True for a block that should open, when only the block journal says that it was withdrawn. The database may have been
- * rolled back too, to a time when the block was empty and before it was reopened.
+ * True if the agent cannot trust the block journal's entry that this block was withdrawn: the block should open, and
+ * the run directory was wiped. The database may have been rolled back too, to a time before the block was reopened.
  */
 export function isDoubtful(each: ModelBlock, notes: ModelNotes): boolean {
   const isToOpen = each.goal === 'publish' || each.goal === 'reopen';
@@ -41,7 +41,7 @@ type Lost = Extract<RunEvent, { readonly type: 'wiped' }>['lost'];
 /** The result of one step: an event for the agent, or a state that needs no report. */
 type Step = 'closed' | 'waiting' | Exclude<RunEvent, { readonly type: 'usage' | 'lossAccepted' }>;
 
-/** The next step towards the goal. */
+/** Moves a block one step towards its block goal, and returns the result of that step. */
 export function advance(each: ModelBlock, notes: ModelNotes, nowMs: number): Step {
   if (each.where !== 'absent' && !each.isMarked) {
     each.where = 'draining';

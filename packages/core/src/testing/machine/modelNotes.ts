@@ -51,8 +51,8 @@ export class ModelNotes {
   }
 
   /**
-   * Loads the journal at an agent's start. If the database is older than the run directory, trusts the blocks
-   * `inPlace`.
+   * Loads the block journal when an agent starts. If the database is older than the run directory, replaces the journal
+   * with `inPlace`, the phases of the blocks that the run directory has.
    */
   start(inPlace: ReadonlyMap<number, Note>): void {
     const noted = new Map<number, Note>();

@@ -21,7 +21,7 @@ import { ModelNotes, type Note } from './modelNotes.ts';
 const taken = Number.POSITIVE_INFINITY;
 
 interface Directory extends ModelBlock {
-  /** The number of the latest request, or 0. */
+  /** The number of the agent's latest request to change this block, or 0. Events about the block carry it. */
   request: number;
   told: boolean;
   wiped: Extract<RunEvent, { readonly type: 'wiped' }> | undefined;

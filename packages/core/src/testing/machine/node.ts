@@ -97,7 +97,8 @@ export class SimNode implements Machine {
   pausedUntilMs = 0;
   slowMs = 0;
   readonly late: Set<Input> = new Set();
-  /** Counts pauses that ended before their time. */ private resumed = 0;
+  /** Counts crashes and calls of `resume`. An increase cancels the timers that deliver queued inputs. */
+  private resumed = 0;
   armed: Armed | undefined;
   writeErrors = 0;
   offlineBlocks?: number = 0;

@@ -17,7 +17,10 @@ interface Durable {
   readonly updates: number;
 }
 
-/** A reusable ledger, with the entries of the disk's first `updates` updates and those in `others`. */
+/**
+ * A cached ledger that a restart can reuse. `updates` is how many of the disk's updates it contains, counted from the
+ * oldest. `others` has the ids of its additional entries.
+ */
 interface Spare {
   readonly ledger: Ledger;
   readonly updates: number;
@@ -85,7 +88,10 @@ export class ReplicaMemory implements Handover {
     return replica;
   }
 
-  /** Reads the disk. The first call also builds a spare ledger, so that this cost precedes any measurement. */
+  /**
+   * Builds a replica from the disk. The first call also caches a ledger for later restarts, so that a measurement of
+   * those restarts does not include that cost.
+   */
   private load(disk: Disk): Replica {
     if (this.isNew) {
       const ledger = this.source.ledger();
@@ -124,14 +130,14 @@ function placesInLedger(updates: readonly Update[]): readonly Place[] {
 }
 
 /**
- * Restarts in a cluster that makes checkpoints. Each one reads the disk as a real agent does. That is cheap because the
- * disk stays small, and it reveals state that a checkpoint left only in memory.
+ * Provides the replica for each restart in a cluster that makes checkpoints, by reading the disk as a real agent does.
+ * That is cheap because the disk stays small, and it reveals state that a checkpoint left only in memory.
  */
 export class DiskMemory implements Handover {
   losses = 0;
   private readonly load: (disk: Disk) => Replica;
 
-  /** `load`: a replica that has read everything on the disk. */
+  /** `load` must return a replica that has read everything on the disk. */
   constructor(load: (disk: Disk) => Replica) {
     this.load = load;
   }
@@ -164,13 +170,16 @@ export function compact(disk: Disk, replica: Replica): void {
   disk.compact?.(updates);
 }
 
-/** Restarts with shared replicas. Caches nothing, because reading the disk is cheap when replicas are shared. */
+/**
+ * Provides the replica for each restart in a cluster whose nodes share replicas. It caches nothing, because reading the
+ * disk is cheap in such a cluster.
+ */
 export class SharedMemory implements Handover {
   losses = 0;
   private readonly make: (disk: Disk) => SharedReplica;
   private current: SharedReplica | undefined;
 
-  /** `make`: a replica without entries. */
+  /** `make` must return a replica without entries. */
   constructor(make: (disk: Disk) => SharedReplica) {
     this.make = make;
   }

@@ -64,7 +64,7 @@ function switchOff(node: Machine, point: string): void {
   });
 }
 
-/** Destroys the machine with its disk and containers. `point` is as for `Machine.crash`. */
+/** Switches the machine off permanently, which ends its containers. `point` is as for `Machine.crash`. */
 export function bury(node: Machine, point: string): void {
   node.crash(point, true);
   node.containers.reboot();

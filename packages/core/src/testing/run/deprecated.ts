@@ -45,7 +45,10 @@ export function withActionNames(script: Script | DeedScript): Script {
   return { ...script, events: { ...script.events, actions } };
 }
 
-/** The script with a `deed` in each action. It is not enumerable, so stored scripts do not repeat the name. */
+/**
+ * Copies each action's `name` to the deprecated field `deed`. That field is not enumerable, so stored scripts do not
+ * repeat the name.
+ */
 export function withDeedNames(script: Script): Script {
   const actions = (script.events.actions ?? []).map((action) =>
     Object.defineProperty({ ...action }, 'deed', { value: action.name, enumerable: false }),

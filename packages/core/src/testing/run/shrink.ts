@@ -126,7 +126,8 @@ const byPlace = (event: Event, { nodes }: Listed): string =>
 const one = (_: Event, __: Listed, at: number): string => String(at);
 
 /**
- * Removes as many groups of events as possible, by halves first. With one event per group, those are stretches of time.
+ * Removes as many groups of events as possible while the script still fails. It first tries to remove half of the
+ * groups, then ever fewer. If each event is its own group, each attempt removes a stretch of time.
  */
 function without(
   script: Listed,

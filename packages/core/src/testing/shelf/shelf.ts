@@ -12,10 +12,10 @@ import type { Place } from '../../replica/types.ts';
 /** One set of entries, and the number of nodes that share it. */
 export interface Copy {
   readonly content: OwnContent;
-  /** Checksums of all its log entries, which identify the set. */
+  /** The checksums of all log entries in this copy of the replicated set. They identify the copy. */
   sums: Sums;
   readers: number;
-  /** The number of its log entries. */
+  /** The number of log entries in this copy of the replicated set. */
   size: number;
 }
 

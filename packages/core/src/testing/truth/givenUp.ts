@@ -39,8 +39,8 @@ export class SimGivenUp implements GivenUp {
   isCensus(before: Estate | undefined, after: Estate): boolean {
     if (before === undefined) return false;
     return [...this.members].some((member) => {
-      // A register accepts no grants from a member that it has barred for a census, so a rising counter must be the
-      // inheritance.
+      // A census either bars the member, or raises the grant counter of a member that is already barred. A register
+      // accepts no grants from a barred member, so only inheriting its space can raise that counter.
       if (!isShut(before, member)) return isShut(after, member);
       return (after.in[member] ?? 0) > (before.in[member] ?? 0);
     });

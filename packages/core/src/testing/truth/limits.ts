@@ -67,8 +67,8 @@ export function hearsTooFew(cluster: World): boolean {
 }
 
 /**
- * True for a member that reaches enough others to wait for guardians, but gets none because a failed census made them
- * bar it. It accepts no space until a `forget --unsafe`.
+ * True for a member whose cluster is large enough for guardians, but that gets none because other members barred it in
+ * a census that failed. The member accepts no space until an operator runs `forget --unsafe`.
  */
 export function hasNoGuardians(cluster: World, member: string): boolean {
   const { unforgotten } = known(cluster);
@@ -138,8 +138,9 @@ export function givesWhatIsThere(cluster: World, giver: string, taker: string): 
 }
 
 /**
- * True if only leaving members guard this register, and fewer than three members stay. A sealed guardian reclaims
- * nothing for itself, and finds no replacement. That needs new members, or `forget --unsafe`.
+ * True if only leaving members guard this member's register, and fewer than three members stay. A guardian that has
+ * sealed its own register reclaims no space, and no member can replace it. Recovery needs new members, or
+ * `forget --unsafe`.
  */
 export function isKeptByLeavers(cluster: World, member: string): boolean {
   const keepers = cluster.registers.setsOf(member).flatMap(({ members }) => members);

@@ -140,7 +140,10 @@ export class SimRegisters implements Registers<Machine> {
     if (node !== undefined) this.change(node, value, latest?.estate);
   }
 
-  /** True if a census gave the register back in an epoch that force-forgotten guardians had reached without its owner's knowledge. */
+  /**
+   * True if a census made the owner its own only guardian (`set`), in an epoch that the register had already reached.
+   * That is excused if force-forgotten guardians had reached the epoch without the owner's knowledge.
+   */
   private replaces(owner: string, set: GuardianSet, { epoch, sets: [lost] }: Decided): boolean {
     if (set.epoch > epoch || lost === undefined || set.members.length > 1) return false;
     const { cluster } = this;

@@ -115,12 +115,13 @@ export function allowGoBackAgain(cluster: World, victim: Machine, writes: number
 
 /**
  * The smallest cluster in which a machine may be cloned. With fewer members, a set of guardians may shrink to three
- * while the clone runs, and three do not survive a double vote.
+ * while the clone runs. Three guardians can decide two values if one of them and its clone vote differently.
  */
 const fewestWithCopy = 6;
 
 /**
- * True if guardians survive a clone of this machine, which lets one guardian vote for two values. If so, records it.
+ * True if the registers that this machine guards stay safe when it is cloned, although it and its clone may vote for
+ * different values. If so, records the machine in `cluster.wentBack`.
  */
 export function allowCopy(cluster: World, victim: Machine): boolean {
   const living = new Set(cluster.nodes.filter(({ isGone }) => !isGone).map(({ member }) => member));
@@ -129,14 +130,17 @@ export function allowCopy(cluster: World, victim: Machine): boolean {
   return allowContradiction(cluster, victim, kept, true);
 }
 
-/** True for the node's own register from before it had guardians. A starting agent confirms that with other members. */
+/**
+ * True if the record is the node's own register in its first epoch, before it had guardians. A starting agent asks
+ * other members to confirm such a register.
+ */
 function isOwnBirth({ member }: Machine, { owner, set }: Kept): boolean {
   return owner === member && set.epoch === 1;
 }
 
 /**
- * False for an epoch that has ended. That decision is final while the old guardians lose no state, so a clone of one of
- * them does no harm there.
+ * True unless the epoch of this guarded register has ended. Cloning a guardian of an ended epoch does no harm, because
+ * the Stop is final as long as that epoch's guardians lose no state.
  */
 function isCurrent({ registers }: World, { owner, set }: Kept): boolean {
   return registers.setsOf(owner).every(({ epoch }) => set.epoch >= epoch);

@@ -85,7 +85,7 @@ export function checkClusterOptions(
   mustKnow('operator', options.operator === undefined ? [] : [options.operator], ['early', 'late']);
   const { pools, spare, tuning = {}, tolerated = [] } = options;
   must(checkPools(pools));
-  // Exempt pools inside `spare` from the overlap check. They lie there so that they can grow.
+  // Check that no pool overlaps `spare`, except the pools that were placed inside it to have room to grow.
   const apart = pools.filter((pool) => pool.prefix === spare?.prefix || !liesIn(spare, pool));
   if (spare !== undefined) must(checkPools([...apart, spare]));
   const tracksBlocks = checkers.some(({ invariant }) => invariant === 'S3');

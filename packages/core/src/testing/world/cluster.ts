@@ -173,7 +173,8 @@ export class Cluster implements World<SimNode> {
     return true;
   }
 
-  /** Stops all faults and starts what is down. */ heal(): void {
+  /** Ends all faults, and starts the agents that are down and may restart. */
+  heal(): void {
     this.healedAtMs = this.nowMs;
     this.links.fates = listedFates([]);
     this.links.mendAll();

@@ -1,6 +1,6 @@
 /** Counts the faults that a run injected, and its crashes by cause of the write, crash point and nearby fault. */
 
-/** Two faults belong together when they strike within this time of each other, milliseconds. */
+/** A crash is counted together with each fault that was injected up to this many milliseconds before it. */
 const nearMs = 60_000;
 
 /** Counts the faults and crashes of one or many runs. */

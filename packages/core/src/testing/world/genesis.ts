@@ -31,7 +31,10 @@ export function estateText(estate: Estate): string {
   return `[${holdings.join(' ')}]${outbox.join('')}`;
 }
 
-/** Founders share each pool in equal parts, as far as powers of two and whole blocks allow. */
+/**
+ * Builds the genesis of a simulated cluster. The founders get equal parts of each pool, as far as powers of two and
+ * whole blocks allow.
+ */
 export function genesisOf(seed: number, pools: readonly Pool[], founders: number): Genesis {
   const parts = founders > 1 ? 2 ** Math.ceil(Math.log2(founders)) : 1;
   const prefixes: { pool: string; prefix: string }[][] = Array.from({ length: founders }, () => []);

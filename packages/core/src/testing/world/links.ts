@@ -26,9 +26,9 @@ const atOnce = 2;
 const travels = 15;
 
 /**
- * Limits how many updates spread at once, for shared replicas. The others wait at their authors, as they might on any
- * network. For example, twelve members lose a guardian, and each publishes its replacement. Twelve concurrent updates
- * make up to 4,096 distinct sets, so thousands of nodes would each need a copy.
+ * Limits how many updates spread at once, so that nodes can keep sharing replicas. Further updates wait at their
+ * publishers, as they might on any network. Without the limit, twelve members that replace a guardian at once would
+ * produce up to 4,096 distinct replicated sets, so thousands of nodes would each need their own copy.
  */
 class Waves {
   private readonly cluster: Pick<World, 'nowMs' | 'at'>;
@@ -294,9 +294,9 @@ function isCopied({ kind }: NetFault): boolean {
 }
 
 /**
- * True if the agent closes the connection because it does not know the sender as a member, as after a lost `hello`.
- * Both then reconnect and send `hello` again. A retired member, and a peer that has proved its membership with a
- * checkpoint notice, may stay to exchange the checkpoint.
+ * True if `to` closes the connection because it does not know `from` as a member, as after a lost `hello`. Both nodes
+ * then reconnect and send `hello` again. A sender that is retired, or has proved its membership by reporting its
+ * checkpoint, may stay connected to exchange a checkpoint.
  */
 function isTurnedAway({ nowMs }: World, from: Machine, to: Machine, input: Input): boolean {
   if (input.type !== 'message' || input.message.type === 'hello') return false;

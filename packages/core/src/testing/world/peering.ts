@@ -28,7 +28,8 @@ export class Peering {
   /** The permanent peers of each node that stays connected to only some members. */
   private readonly chosen = new Map<Machine, ReadonlySet<string>>();
   /**
-   * Caches the connections that covered a set of permanent peers. While neither changes, there is nothing to redial.
+   * Maps a node's chosen peers to its list of connections when that list last included them all. While neither changes,
+   * the node has no peer to redial.
    */
   private readonly complete = new WeakMap<ReadonlySet<string>, readonly Machine[]>();
 
@@ -53,7 +54,7 @@ export class Peering {
     return this.chosen.has(node);
   }
 
-  /** True where one of the two wants to stay connected to the other. */
+  /** True if either node wants to stay connected to the other. */
   isLasting(one: Machine, other: Machine): boolean {
     if (this.isWhole) return true;
     const wants = (from: Machine, to: Machine): boolean =>
@@ -101,7 +102,8 @@ export class Peering {
   }
 
   /**
-   * The nodes that a starting node dials: all, or as many as a token lists, namely the first node and random others.
+   * Returns the nodes that a starting node dials. With the option `tokenPlaces`, a joining node dials only that many:
+   * the cluster's first node and random others. Otherwise it dials all nodes.
    */
   firstDialled(node: Machine): readonly Machine[] {
     const { nodes } = this.wires.cluster;

@@ -55,7 +55,7 @@ interface Gossiper {
   readonly phaseMs: number;
   beats: number;
   draws: number;
-  /** The updates that it accepted in each recent second, newest first. */
+  /** The updates that the node accepted in each recent second, newest first. */
   readonly taken: (readonly Update[])[];
   latest: Update[];
   isTelling: boolean;

@@ -59,7 +59,7 @@ export class Wires {
     return this.of(from, to).cuts === 0 && this.side?.has(from) === this.side?.has(to);
   }
 
-  /** True where a dial would connect the two. */
+  /** True if a dial from `from` to `to` would open a new connection now. */
   mayDial(from: Machine, to: Machine): boolean {
     if (from.member === to.member || this.areLinked(from, to) || !from.isUp || !to.isUp)
       return false;

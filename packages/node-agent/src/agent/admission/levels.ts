@@ -16,7 +16,10 @@ interface Known {
 
 /** Other members that have not announced the required feature level. */
 export interface Outdated {
-  /** Connected members. They need an upgrade, because an agent announces its level once it has read its register. */
+  /**
+   * The outdated members that are connected. They certainly need an upgrade, because a running agent announces its
+   * feature level as soon as it has read its register.
+   */
   readonly old: readonly MemberId[];
   /** Members that are not connected. They may have been upgraded since the last contact. */
   readonly unknown: readonly MemberId[];

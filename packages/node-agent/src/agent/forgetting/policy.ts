@@ -13,7 +13,10 @@ import type { PeerStatus, Status } from '../../contract/status.ts';
  * cannot cause a member to be forgotten.
  */
 export interface Memory {
-  /** For how many seconds each tracked member has been both absent and unreachable. The key is the end of its id. */
+  /**
+   * For how many seconds each member has been unreachable while the caller reported its machine as `absent`. The key is
+   * the end of the member's id: see `keyOf`.
+   */
   readonly gone: Readonly<Record<string, number>>;
   /** Members that were forgotten within the last hour, and how many seconds ago. */
   readonly forgotten: Readonly<Record<string, number>>;
@@ -34,7 +37,10 @@ export interface Observation {
   readonly afterMs: number;
   /** Members that joined within the last hour. Each raises the hourly limit by one, up to a quarter of the members. Default: 0. */
   readonly joined?: number;
-  /** True if other callers act at the same time. Each then orders few members at once, and all choose the same ones. */
+  /**
+   * True if other nodes apply this policy at the same time. Each node then forgets only a few members at once, and all
+   * nodes choose the same members.
+   */
   readonly isConcurrent?: boolean;
 }
 

@@ -51,7 +51,7 @@ export interface Orders {
 /** Each observation dials at most this many members in rotation, and as many again that have not answered. */
 const mostDials = 16;
 
-/** The interval between observations: 15 s, or less for a short duration. */
+/** Returns the interval between checks for members to forget: an eighth of `--forget-after`, and at most 15 s. */
 export function observeEveryMs(afterMs: number): number {
   return Math.min(15_000, afterMs / 8);
 }
@@ -138,7 +138,10 @@ function nextInTurn(
   return [...apart.slice(from), ...apart.slice(0, from)].slice(0, Math.min(wanted, mostDials));
 }
 
-/** A refused order does not count toward the limit. A forgotten member does, even if another operator forgot it. */
+/**
+ * Updates the policy's memory with the outcomes of earlier `forget` orders. A refused order does not count toward the
+ * hourly limit. A forgotten member does, even if another operator forgot it.
+ */
 function withOutcomes(
   before: Watch,
   members: readonly PeerStatus[],

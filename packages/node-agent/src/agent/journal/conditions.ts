@@ -64,7 +64,7 @@ export function conditionsOf(status: Status): ReadonlyMap<string, Condition> {
   return found;
 }
 
-/** The fields of a log line that lead to the catalogue and the runbook. */
+/** Returns the fields with which a reader of the log can look up a waiting code or an alarm in the documentation. */
 function referenceOf({
   code,
   cause,

@@ -30,7 +30,7 @@ import { type PoolSources, unavailableHere } from '../runtime/poolsHere.ts';
 import { causesAt, type Unavailable } from '../runtime/unavailable.ts';
 import { showShared } from './sharedViews.ts';
 
-/** The parts that the views read. */
+/** The parts of the agent that the reports on an address or a block read. */
 export type ViewSources = PoolSources & Pick<Parts, 'bootId' | 'runDirectory'>;
 
 interface Located {

@@ -218,7 +218,7 @@ function dropName(
 
 // Allocation for programs that embed the agent. It uses the same claims as the plugin, so both can share a node.
 
-/** The network of attachments that have only a name. */
+/** The network name that an attachment gets when the caller specifies the attachment as a plain string. */
 const library = 'library';
 
 type Wish = Parameters<Agent['allocate']>[0];

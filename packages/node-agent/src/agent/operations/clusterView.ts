@@ -1,4 +1,4 @@
-/** Shows and lists the addresses of all members. A member without a valid reply is always named. */
+/** Shows and lists the addresses of all members. Each report names the members that gave no valid reply. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import * as z from 'zod';

@@ -223,7 +223,8 @@ export function leave(
   const releases = count > 0 && (Boolean(options.releaseDurable) || !hasHeir(parts));
   if (releases && !isReleaseConfirmed(count, options.releaseDurable))
     return wouldRelease('This node', count);
-  // This check follows that of durable addresses, because `hedgerow down` ends the cluster when it gets `alone`.
+  // Refuse with `alone` only after the durable addresses were checked above. On that refusal `hedgerow down` ends the
+  // cluster, which would lose those addresses without a confirmation.
   if (isAlone(parts)) return refusal('alone', 'leave', {});
   if (shell.state.quarantined) return refuse('quarantined', whyNotLeaving(parts));
   if (releases && (pending.size > 0 || !knowsDurable(shell.state)))
@@ -357,7 +358,7 @@ function isForUs({ env, state }: DepartureNeeds, order: GiveUpOrder): boolean {
   return order.heir === state.key.member && isGiveUpOrdered(network, trust, order);
 }
 
-/** Refuses the order of a key that may not give it, as `not-authority`. */
+/** Returns the refusal `not-authority`, for an order that lacks a valid signature of an authority. */
 function notOrdered(by: string = 'that signed'): ReturnType<typeof refuse<'not-authority'>> {
   return refuse(
     'not-authority',

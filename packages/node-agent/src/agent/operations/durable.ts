@@ -161,7 +161,8 @@ async function allocate(call: Call, request: DurableRequest): Outcome {
     const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []);
     if (bindings.length < ids.length || !knowsDurable(shell.state))
       return refuse('unconfirmed', unconfirmed);
-    // The name may have inherited another address while this call waited.
+    // Check the requested addresses again. While this call waited, the node may have inherited a different address for
+    // the same name from a departed member.
     const held = slots.map((slot) => checkHeld(parts, slot, request.name)).find((each) => !each.ok);
     if (held?.ok === false) return held;
     if (ids.every((id) => durable.reconcile(id)))
@@ -197,7 +198,8 @@ async function exclusively(
   if (!(await until(enter)))
     return isBusy() ? refuse('unconfirmed', unconfirmed) : refuse('not-ready', notReady);
   try {
-    // An heir may already have these names, so this node can neither confirm nor release them.
+    // Refuse the call once this node has begun to leave. An heir may already have its durable names, so this node can
+    // neither confirm nor release them.
     if (parts.departures.own !== 'no' && isDurableInheritable(parts.env))
       return refuse('leaving', leaving);
     return await work();
@@ -258,7 +260,7 @@ function withInherited({ durable }: Needs, slot: Slot): Slot {
   return chosen ? { ...slot, id: durableId(chosen), key: chosen.key } : slot;
 }
 
-/** Refuses a request for another address than the name has. */
+/** Refuses with `held` if the durable name already has an address in the pool, and a different one is requested. */
 function checkHeld({ durable }: Needs, { id, pool, requested }: Slot, name: string): Result<void> {
   const bound = durable.bound.get(id);
   if (!bound || requested.every((each) => each === addressOf(bound))) return ok(undefined);

@@ -1,6 +1,7 @@
 /**
- * Chooses the pools of a durable request by the rule for containers in core's `claims/allocation/choose.ts`. Pools of other zones are
- * skipped. Of a pool and its fallbacks, one supplies the address: the name's own, a requested one, a free one, or last a kept one.
+ * Chooses the pools of a durable request by the rule for containers in core's `claims/allocation/choose.ts`. Pools of
+ * other zones are skipped. A pool and its fallbacks supply one address together. In order of preference, that is the
+ * address that the name already has, a requested address, a free address, or one that is kept for a sticky name.
  */
 import { aborted } from 'node:util';
 import { ok, type Result, refuse } from '@hedgerow/core';
@@ -29,7 +30,10 @@ interface Candidate {
 
 /** Adds the choice of pools to methods that allocate from exactly the pools they are given. */
 export function withPoolChoice(parts: Needs, methods: DurableMethods): DurableMethods {
-  /** The running call for each name. Concurrent calls could otherwise choose both a pool and its fallback. */
+  /**
+   * The allocation in progress for each durable name. Calls for one name run in turn, because concurrent calls could
+   * allocate from both a pool and its fallback.
+   */
   const running = new Map<string, Outcome>();
   async function allocateDurable(request: DurableRequest): Outcome {
     const given = checkExactly(request, requestKinds);
@@ -64,8 +68,8 @@ async function choose(parts: Needs, methods: DurableMethods, request: DurableReq
   });
   if (!found.ok) return found;
   const own = new Set(found.value.allocations.map(({ pool }) => pool));
-  // Also count the pools with a binding that the lookup missed. An unconfirmed allocation may still take effect, and a
-  // restored disk may know an allocation only by its key.
+  // Add the pools in which the name has a binding that `findDurable` did not return. An unconfirmed allocation may
+  // still take effect, and a restored disk may have only the key of a binding, without its name.
   for (const pool of named.value.flat()) {
     const id = durableId({ key: durableKey(name), pool });
     if (parts.durable.bound.has(id) || parts.durable.pending.has(id)) own.add(pool);
@@ -85,7 +89,10 @@ async function choose(parts: Needs, methods: DurableMethods, request: DurableReq
   return tryInOrder(methods, inZone, queues);
 }
 
-/** Describes a pool for `chooseInZone`. A pool in which the name has an address is never skipped. */
+/**
+ * Describes the pool `name` for `chooseInZone`. A pool of another zone is marked to be skipped, unless it is in `own`,
+ * the pools in which the durable name already has an address.
+ */
 function describe({ env, options }: Needs, name: string, own: ReadonlySet<string>): OpenPool[] {
   const pool = env.replica.pools.current.get(name);
   if (pool === undefined) return [];

@@ -38,7 +38,10 @@ const importKinds: OptionKinds<DurableImportOptions> = {
   encoding: 'a text?',
 };
 
-/** Concurrent allocations share a quorum write. Those of ordinary pools also write files, which blocks the event loop. */
+/**
+ * How many rows an import allocates at once, so that they share a quorum write. Ordinary pools get smaller batches than
+ * `durable=only` pools, because their allocations also write files, which blocks the event loop.
+ */
 const batchSizes = { only: 256, ordinary: 32 };
 /** How long one row may wait. An idle block of another node moves only after its cooldown, which is 30 s by default. */
 const waitMs = 60_000;

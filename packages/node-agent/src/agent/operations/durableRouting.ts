@@ -35,8 +35,8 @@ export function withSharedNames({ parts }: Binding, local: DurableMethods): Dura
       const found = await find(parts, local, { allowStale: true });
       if (!found.ok) return found;
       const { allocations, stale } = found.value;
-      // Refuse a stale list in which no allocation is marked `stale`. The list itself has no such field, so it would
-      // look current.
+      // Refuse a stale result in which no allocation is marked `stale`. This method returns a plain array, so the
+      // caller could not tell that the result is stale.
       if (stale && !allocations.some((each) => each.stale))
         return refuse(
           'not-ready',

@@ -50,7 +50,8 @@ export async function planImport(
     }
     const checked = checkHolderName(name);
     if (!checked.ok) return checked;
-    // An allocation whose name was lost may belong to this row's name. `findObstacles` compares the names' hashes.
+    // Refuse only if the name that has the address is known. An allocation whose name was lost may be this row's own,
+    // which `findObstacles` checks by comparing the names' hashes.
     if (holder?.name)
       return refuse('taken', `${address} belongs to "${holder.name}" ${sourceOf(holder)}`);
     const held = byName.get(`${pool.name} ${name}`);

@@ -98,7 +98,8 @@ export function hearRevocation(parts: Parts, told: Uint8Array): boolean {
   const isAboutUs = entry?.type === 'revocation' && entry.body.member === parts.state.key.member;
   if (entry === undefined || !(isAboutUs || entry.type === 'authorities')) return false;
   const heard = publish(parts, [told]);
-  // A refused vote needs no warning: if its signer is no longer an authority, this node already has the vote.
+  // Warn only of a refused revocation. A refused vote for authorities is harmless: if its signer is no longer an
+  // authority, this node already has the vote.
   if (!heard.ok && isAboutUs)
     parts.log.warn({ by: entry.writer }, `this node keeps running: ${heard.error.message}`);
   return true;

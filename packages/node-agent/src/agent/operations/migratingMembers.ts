@@ -93,8 +93,8 @@ export function unconfirmed(
 }
 
 /**
- * Refuses where another node may have allocations in a range that the old allocator is about to get back: that allocator would not
- * know of them. Code: `used-elsewhere`.
+ * Refuses with `used-elsewhere` if another node may have allocations in `range`, which the old allocator is about to
+ * get back. The old allocator would not know of those allocations, and could allocate their addresses again.
  */
 export async function checkUnused(
   parts: Parts,
@@ -113,7 +113,8 @@ export async function checkUnused(
     asked.map(async (member) => {
       const told = await askNode(parts, member);
       if (told === undefined) return [`${member} owns part of it and does not answer`];
-      // Ignore a block that overlaps the member's own range, because the member allocates only in that part of it.
+      // Ignore a block that overlaps the range that the member's fence statement lists as its own. In such a block, the
+      // member allocates only within its own range.
       const { own = [] } = fence?.statements.get(member) ?? {};
       const isShared = (block: Prefix): boolean => own.some((each) => overlaps(each, block));
       return (told.pools.find((each) => each.pool === pool)?.blocks ?? [])

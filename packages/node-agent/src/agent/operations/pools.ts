@@ -163,7 +163,10 @@ function unknownPool(parts: Needs, name: string): Result<never> {
   );
 }
 
-/** Refuses unknown keys before any value is checked. Keys that cannot change are left to `parseProperties`. */
+/**
+ * Refuses changes that name an unknown pool property, before any value is checked. `parseProperties` later refuses
+ * changes to properties that are fixed.
+ */
 function checkKeys(changes: readonly string[]): Result<void> {
   const settings = splitSettings(changes);
   if (settings.length === 0) return unchanged('bad-pool', `Specify a change. ${keysText}`);
@@ -311,8 +314,8 @@ function isWider(outer: Cidr, inner: Cidr): boolean {
 }
 
 /**
- * Marks a new pool with fitted blocks so that its exclusions can be removed later. If some member's agent is too old to
- * read that field, returns the pool with large blocks instead.
+ * Sets `ownsExcluded` on a new pool whose automatic block size would otherwise make its exclusions permanent. If some
+ * member's agent is too old to read that field, returns the pool with large blocks instead.
  */
 function withExclusionsKept(parts: Needs, pool: Pool): Pool {
   const marked = withLiftableExclusions(pool);
@@ -404,7 +407,10 @@ function growthWarnings({ name, prefix, subnet }: Pool, grown: Pool): readonly s
   ];
 }
 
-/** Warns of blocks of up to 8 addresses, where a new pool with the whole prefix would get blocks at least four times as large. */
+/**
+ * Warns if a pool's blocks have at most 8 addresses, although a new pool with the same prefix would get blocks at least
+ * four times as large.
+ */
 export function smallBlockWarnings({ range: _, ...pool }: Pool): readonly string[] {
   const bits = bitsOf(prefixOf(pool.prefix).family);
   const [size, fitted] = [2 ** (bits - pool.blockLength), fittedBlockLength(pool)];

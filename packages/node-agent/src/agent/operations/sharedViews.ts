@@ -60,7 +60,10 @@ export async function showConfirmed(
   });
 }
 
-/** All names whose row contains `text`. Every member has them, so each is listed once, under this node. */
+/**
+ * Lists the allocations of `durable=only` pools that match the name filter `text`. Every member stores them all, so the
+ * page lists each one once, under this node.
+ */
 export async function sharedPage(parts: Needs, text: string): Promise<Result<AddressPage>> {
   const pools = durablePools(parts).map(({ name }) => name);
   const found = await findShared(parts, { pools, allowStale: true });
