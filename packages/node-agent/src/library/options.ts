@@ -50,7 +50,7 @@ export function settingsOf(options: IpamOptions): Result<Settings> {
     specs.map((spec) => (/,\s*durable=/.test(spec) ? spec : `${spec},durable=only`)),
   );
   if (!pools.ok) {
-    // Prefer the message that quotes the pools as the caller wrote them.
+    // Parse the pools again without the added `durable=only`, so that the error quotes what the caller wrote.
     const written = parseNewPools(specs);
     return withPublicCode(written.ok ? pools : written, 'bad-pool');
   }

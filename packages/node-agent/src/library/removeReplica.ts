@@ -6,14 +6,17 @@ import type { ForgetReport } from '../contract/departures.ts';
 import { nameOrId } from '../support/text.ts';
 import { aborted } from './errors.ts';
 
-/** The longest wait, in milliseconds. It outlasts the three heartbeats for which a replica that lost power still counts as running. */
+/**
+ * The longest wait for a replica's removal, in milliseconds. It must exceed three heartbeat intervals, because a
+ * replica that lost power counts as running for that long.
+ */
 const patienceMs = 300_000;
 const pollMs = 100;
 
 /** Advances a removal. Returns what the removal waits for, or undefined once it is complete. */
 type Step = () => Promise<Result<string | undefined>>;
 
-/** See `Ipam.remove`. */
+/** Removes a replica from the cluster, and waits until the removal is complete. It implements `Ipam.remove`. */
 export async function removeReplica(
   agent: Agent,
   replica: string,

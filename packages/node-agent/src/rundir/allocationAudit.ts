@@ -20,9 +20,9 @@ import { claimedNames, claimsStamp } from './runAddresses.ts';
 const toleranceMs = 50;
 
 /**
- * Compares the allocation log with the run directory, and returns the steps that log the differences. Drain the queue
- * before running those steps, because it explains most differences. `sinceMs` is the time of the previous audit, or of
- * the agent's start.
+ * Compares the allocation log with the run directory, and returns the steps that log the differences. Call `log.drain`
+ * before running those steps, because most differences are changes that plugins have queued meanwhile. `sinceMs` is the
+ * time of the previous comparison, or of the agent's start.
  */
 export function* auditSteps(
   place: RunPlace,
@@ -73,7 +73,10 @@ export function* auditSteps(
   return report();
 }
 
-/** Returns the log line for the address's completed allocation, unless its claim is the one already `logged`. */
+/**
+ * Builds the line that the allocation log lacks for an address. Returns undefined if the address has no completed
+ * allocation, or if its claim has the id `logged`, which the log already has.
+ */
 function missingLine(place: RunPlace, at: AddressPlace, logged?: string): string | undefined {
   const holder = holderAt(files, place, at);
   if (holder === undefined || holder.claim === logged) return undefined;

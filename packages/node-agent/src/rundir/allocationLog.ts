@@ -56,11 +56,14 @@ function linesOf(path: string): readonly string[] {
 export class AllocationLog {
   /** The logged allocations that have no logged release, by `Change.key`. */
   readonly held: Map<string, Pick<Change, 'claim' | 'line'>> = new Map();
-  /** The times of recent releases. The audit removes older ones. */
+  /** The time of each recent release, by address. `auditSteps` removes the entries from before its previous run. */
   readonly releasedMs: Map<string, number> = new Map();
   /** True if the next audit must compare every holder with the log, as at the start or after lines were lost. */
   isInDoubt = true;
-  /** Identifies the state of the blocks at the last audit, if they agreed with `held`. */
+  /**
+   * A fingerprint of the claims from the last time that `auditSteps` compared them with this log. It is undefined if
+   * they differed. While the fingerprint stays the same, the comparison can be skipped.
+   */
   agreedStamp: string | undefined;
   readonly #queue: string;
   readonly #log: Log;
@@ -116,7 +119,10 @@ export class AllocationLog {
     }
   }
 
-  /** Logs one line of the queue, unless it is a repetition or undoes a failed ADD. Returns false if it is malformed. */
+  /**
+   * Logs the allocation or release that a queued line describes. It skips an allocation that is already logged, and a
+   * release without a logged allocation, as after a failed ADD. Returns false if the line is malformed.
+   */
   record(line: string, inferred?: true): boolean {
     const change = parseChange(line);
     if (change === undefined) return false;

@@ -33,7 +33,10 @@ import {
   type RunPlace,
 } from '@hedgerow/core/claims';
 
-/** The part of the store that keeps notes. A write survives a crash of the agent, and without `lifetime` a power loss. */
+/**
+ * The part of the store that keeps notes. Every write survives a crash of the agent. It also survives a power loss,
+ * unless its `lifetime` is `boot`.
+ */
 export interface NoteStore {
   notes(prefix: string): Result<ReadonlyMap<string, string>>;
   putNotes(notes: Readonly<Record<string, string | undefined>>, lifetime?: 'boot'): Result<void>;
@@ -61,8 +64,9 @@ export interface BlockNotes {
   /** All blocks that have a note. */
   all(): readonly NotedBlock[];
   /**
-   * Records that an operator has accepted the loss: stores these phases in one write, then clears `isDirectoryLost`.
-   * After a crash between the two, the directory is still lost, but the notes apply. A refusal also leaves it lost.
+   * Records that an operator has accepted the loss of wiped blocks. It stores their new phases in one write, and then
+   * clears `isDirectoryLost`. After a crash between these steps, the new phases apply but `isDirectoryLost` stays true.
+   * It also stays true after a refusal.
    */
   acceptLoss(blocks: readonly (NotedBlock & { readonly phase: BlockPhase })[]): Result<void>;
   /** True if the run directory was wiped or rolled back since this boot's first note. Missing blocks may be in use. */
@@ -183,13 +187,22 @@ function phasesIn(files: Files, place: RunPlace): Map<string, BlockPhase> {
   return known;
 }
 
-/** The journal's sequence number in the run directory. It is a symlink, so a cleaner of symlinks removes it too. */
+/**
+ * Keeps the block journal's sequence number in the run directory. The number is stored as a symlink, so a wipe that
+ * deletes only symlinks is detected too.
+ */
 interface NoteCounter {
-  /** Returns the next number, after writing it to the run directory unless that is lost. A string is an error. */
+  /**
+   * Returns the sequence number for the block journal's next write, or an error message. Unless `isLost` is true, it
+   * first writes that number to the run directory.
+   */
   next(): number | string;
   /** Advances the counter. Call it once the database has stored the number that `next` returned. */
   written(): void;
-  /** Atomically restores the last number in the run directory, and clears `isLost`. A string is an error. */
+  /**
+   * Atomically writes the block journal's last sequence number to the run directory again, and clears `isLost`. Returns
+   * an error message if that fails.
+   */
   renew(): string | undefined;
   /** True if the number in the run directory is missing or outdated. It is then not updated until `renew`. */
   readonly isLost: boolean;
@@ -202,7 +215,10 @@ function numberIn(files: Files, place: RunPlace): number {
   return Number.isSafeInteger(number) && number > 0 ? number : 0;
 }
 
-/** Continues counting after `last`, which is the number in the run directory unless `wasLost`. */
+/**
+ * Creates the counter of the block journal's writes, which continues after the sequence number `last`. `wasLost` is
+ * true if the run directory no longer has that number.
+ */
 function createNoteCounter(
   files: Files,
   place: RunPlace,

@@ -56,7 +56,10 @@ export type BlockOutcome =
   | { readonly kind: 'wiped'; readonly lost: Lost }
   | { readonly kind: 'waiting'; readonly reason: string; readonly cooldownMs?: number };
 
-/** What a wipe removed: a published `block`, its marker and so its `entries`, or the sequence number of the `notes`. */
+/**
+ * What a wipe removed. `block` is the directory of a published block. `entries` is a block's marker, and so perhaps its
+ * allocations. `notes` is the block journal's sequence number.
+ */
 export type Lost = Extract<Input, { readonly type: 'wiped' }>['lost'];
 
 /** The dependencies of the functions that publish, close and withdraw blocks. */
@@ -67,7 +70,7 @@ export interface BlockContext {
   /** The cooldown of each pool, in milliseconds. Pools that are not listed use `restMs`. */
   readonly poolRests: Map<string, number>;
   readonly restMs: number;
-  /** Wall clock, milliseconds since the epoch, as file times have it. */
+  /** Reads the wall clock in Unix milliseconds, for comparison with the timestamps of files. */
   readonly wallMs: () => number;
   /** Writes the claims of a block's durable addresses into its directory, before it opens. */
   readonly prepare?: ((block: BlockRef, directory: string) => FileError) | undefined;
@@ -95,7 +98,7 @@ export function publishStep(
   return wipedStep(context, block) ?? openAside(context, block);
 }
 
-/** Puts a new block in place: open, or closed from the start. */
+/** Builds a new block's directory in prepared/, and moves it into `area`. The block is open only in `blocks`. */
 export function openAside(
   context: BlockContext,
   block: BlockRef,
@@ -222,7 +225,10 @@ function moveAside(
   return moved === undefined ? unwritten : failed('close the block', moved);
 }
 
-/** Closes or withdraws a block whose directory is missing. One that was only prepared is then never published. */
+/**
+ * Closes or withdraws a block whose directory is missing. If a crash had interrupted the block's opening, that opening
+ * is abandoned.
+ */
 function absent(
   context: BlockContext,
   block: BlockRef,

@@ -1,12 +1,13 @@
 /**
  * Keeps the run directory in line with the durable addresses in this node's register.
  *
- * An allocation claims its address first, and binds it in the register second. A release goes the other way. A block opens with the
- * claims of its bindings already in it, so a bound address never looks free. A claim without a binding is dropped only when this start
- * has confirmed its register, and no write that could bind it is pending.
+ * An allocation first claims its address, and then binds it in the register. A release removes the binding first. A
+ * block opens with the claims of its bindings already in it, so a bound address never looks free. A claim without a
+ * binding is dropped only when this start has confirmed its register, and no write that could bind it is pending.
  *
- * The database has the names, for lists. The register has their keys, and from feature level 4 also the names, for an heir.
- * A name is stored before its claim and removed after it, so a claim without a name proves that the database was restored.
+ * The database stores the durable names, so that they can be listed. The register stores their hashes and, from feature
+ * level 4, also the names, so that an heir learns them. A name is stored before its claim is made, and removed after
+ * the claim. A claim without a name therefore proves that the database was rolled back.
  */
 import { ok, type Result } from '@hedgerow/core';
 import {
@@ -58,7 +59,7 @@ interface Context extends Pick<BlockContext, 'files' | 'place'> {
   readonly dispatch: (input: Input) => void;
   /** True once this member has left or was forgotten. */
   readonly hasEnded: () => boolean;
-  /** True once every member can read names in a register. */
+  /** True once every member's feature level lets it read durable names in a register. */
   readonly isInheritable: () => boolean;
   /** A monotonic clock, in milliseconds. */
   readonly nowMs: () => number;
@@ -67,17 +68,26 @@ interface Context extends Pick<BlockContext, 'files' | 'place'> {
   readonly onLost?: (message: string) => void;
 }
 
-/** The durable addresses of one start of the agent. All maps but `blocks` are by `durableId`. */
+/**
+ * Tracks this node's durable addresses during one start of the agent. The keys of its maps come from `durableId`,
+ * except that `blocks` is keyed by prefix.
+ */
 export class DurableAddresses {
-  /** Allocations whose caller is claiming addresses. */
+  /** The ids of the durable allocations for which a call is claiming addresses right now. `settle` skips them. */
   readonly claiming: Set<string> = new Set();
   readonly #context: Context;
   readonly #bound = new Map<string, DurableBinding>();
   readonly #pending = new Map<string, DurableChange>();
   readonly #names = new Map<string, string>();
-  /** Allocations whose claims may differ from the register, with their former bindings. */
+  /**
+   * The ids of the durable allocations whose claims must still be compared with the register. Each maps to its previous
+   * binding, if any.
+   */
   readonly #unchecked = new Map<string, DurableBinding | undefined>();
-  /** Bindings that may have ended without a release. `reconcile` reports those that did. */
+  /**
+   * The bindings that the register may have lost although no caller released them, as after a rollback. `reconcile`
+   * reports those that are really lost.
+   */
   readonly #endangered = new Map<string, [DurableBinding, label: string | undefined]>();
   readonly #contested = new Set<string>();
   /** Bindings whose name the register lacks. */
@@ -142,7 +152,7 @@ export class DurableAddresses {
     return this.#vacated.isWaiting;
   }
 
-  /** The bindings of a name in one pool. Any after the first were inherited. */
+  /** Returns a durable name's bindings in one pool. It has several only if this node inherited some as an heir. */
   boundTo(name: Pick<DurableBinding, 'key' | 'pool'>): readonly DurableBinding[] {
     const inherited = [...this.#duplicates].filter((id) => id.startsWith(name.key)).sort();
     return [durableId(name), ...inherited]
@@ -220,7 +230,10 @@ export class DurableAddresses {
     );
   }
 
-  /** Restores the claims that a leave removed from a closed block. Returns true if the block may open again. */
+  /**
+   * Restores the durable claims that this node removed from a closed block in order to leave the cluster. Returns true
+   * if the block may open again.
+   */
   restore({ prefix }: BlockRef): boolean {
     const { files, place } = this.#context;
     const holding = this.blocks.get(prefix);
@@ -244,7 +257,7 @@ export class DurableAddresses {
     return error;
   }
 
-  /** Stores the name of these allocations, and the time if they are new. */
+  /** Stores the durable name of these allocations in the database. For new ones, it also stores the current time. */
   name(ids: readonly string[], name: string): Result<void> {
     const unnamed = ids.filter((id) => !this.#names.has(id) || !this.#bound.has(id));
     const since = unnamed.some((id) => this.#bound.has(id)) ? [] : [new Date().toISOString()];
@@ -328,7 +341,10 @@ export class DurableAddresses {
     if (changes.length > 0) dispatch({ type: 'durable', changes });
   }
 
-  /** The next changes that add names to the register, such as those from before feature level 4. */
+  /**
+   * Returns the next batch of changes that add durable names to bindings for which the register has none. Bindings from
+   * before feature level 4 lack their names, for example.
+   */
   #missingNames(): DurableChange[] {
     const { estate } = this.#context.state.register.value;
     if (weightOf(estate) >= mostWeightWithNames) return [];
@@ -369,7 +385,7 @@ export class DurableAddresses {
   }
 }
 
-/** Checks a name that another member wrote against its key. */
+/** True if the name is valid and hashes to the binding's key. Another member may have written a false name. */
 function isNameOf({ key }: DurableBinding, name: string): boolean {
   return checkHolderName(name).ok && durableKey(name) === nameHashOf(key);
 }
@@ -378,7 +394,10 @@ function isSame(one?: DurableBinding, other?: DurableBinding): boolean {
   return one?.block === other?.block && one?.offset === other?.offset;
 }
 
-/** Returns the durable allocations of each block in `blocks` whose allocations differ in `others`. */
+/**
+ * Compares two versions of this node's blocks. For each block whose durable bindings differ, it returns all the
+ * bindings that the block has in `blocks`.
+ */
 function changedBindings(
   blocks: ReadonlyMap<string, Holding>,
   others: ReadonlyMap<string, Holding>,

@@ -35,7 +35,10 @@ export function isUsedBy(context: Place, block: BlockRef, vm: string): boolean {
   return lastingName(pod) === pod.slice(0, -5) && vmOf(attachment, pod) === vm;
 }
 
-/** Like `isUsedBy`, but first checks that the block is closed and intact, so that no other container can get it. */
+/**
+ * True if the block is closed and intact, and a pod of this VM has its address. The block is checked first, because no
+ * other container can get the address once it is closed.
+ */
 export function isLentBy(context: BlockContext, block: BlockRef, vm: string): boolean {
   return (
     stateOf(context, block) === 'draining' &&
@@ -61,8 +64,8 @@ export function endOffer(context: BlockContext, block: BlockRef): void {
 }
 
 /**
- * True if a pod has claimed this borrowed block, which must then stay. The offer is withdrawn before the check, so that
- * no claim can follow a negative result.
+ * True if this block was borrowed for a handover and a pod has claimed its address, so it must not be withdrawn. The
+ * function first stops offering the address to the VM, so that no pod can claim it after a result of false.
  */
 export function staysBorrowed(context: BlockContext, block: BlockRef | undefined): boolean {
   if (block?.handover?.role !== 'borrow') return false;
@@ -80,7 +83,10 @@ export function borrowedFor(context: BlockContext, block: BlockRef): Pick<BlockR
   return vm === undefined ? {} : { handover: { role: 'borrow', vm } };
 }
 
-/** The VM whose pod waits for a requested address, as a field of the input `wanted`. */
+/**
+ * Finds the VM whose pod waits for the requested address, and removes the link in the run directory that names it. The
+ * result is part of the reducer's input `wanted`, and is empty if no VM waits.
+ */
 export function vmWaiting(
   context: Place,
   { pool, requested }: { readonly pool: string; readonly requested?: string },

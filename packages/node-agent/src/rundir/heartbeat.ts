@@ -1,9 +1,10 @@
 /**
  * Keeps agent.json current. It shows plugins that the agent runs, and gives them the reasons for a failed allocation.
  *
- * Guarantee: a start confirms no blocks before it knows that it owns them. Example: an agent is down for a day, its
- * node is forgotten, and others get its blocks. The plugin stopped allocating after half of the hold-down. It stays
- * stopped, however often the agent restarts without reaching a member or fails on a bad option.
+ * Guarantee: a starting agent does not mark its blocks as confirmed in that file until it knows that it still owns
+ * them. For example, an agent is down for a day, its node is forgotten, and other members get its blocks. The plugin
+ * stopped allocating after half of the hold-down. It stays stopped, however often the agent restarts without reaching a
+ * member or fails on a bad option.
  */
 import {
   type AgentFile,
@@ -21,14 +22,17 @@ export interface Readiness {
   readonly ready: boolean;
   /** True while the agent knows that every open block is this node's, or that none is open. */
   readonly confirmed: boolean;
-  /** While offline blocks serve unconfirmed: the wall-clock time, in milliseconds, at which plugins must stop. */
+  /**
+   * The wall-clock time, in milliseconds, at which plugins must stop allocating. It is set while the node uses its
+   * offline blocks without having confirmed that it still owns them.
+   */
   readonly offlineUntilMs?: number;
   /**
    * Returns how many milliseconds plugins may allocate if the node gets no further quorum. It is called at each write
    * of agent.json. Default: no limit.
    */
   readonly leftMs?: () => number | undefined;
-  /** True once the time of `leftMs` has run out. */
+  /** True once the node has had no quorum for so long that plugins must stop allocating. See `leftMs`. */
   readonly isIsolated?: boolean;
   /** Why the node is not ready, or what it waits for. */
   readonly reasons: readonly string[];
@@ -169,7 +173,10 @@ function textOf(readiness: Readiness): string {
   return JSON.stringify({ ...readiness, leftMs: readiness.leftMs !== undefined });
 }
 
-/** Returns the interval between writes of agent.json. It is shorter while the deadline for a quorum is near. */
+/**
+ * Returns the interval between writes of agent.json, in seconds. The interval shrinks when plugins would soon have to
+ * stop allocating for lack of a quorum.
+ */
 function dueSeconds({ quorumDeadline, forgetRestMs = 0 }: Limit, everySeconds: number): number {
   if (quorumDeadline !== 'ahead') return everySeconds;
   return Math.min(everySeconds, forgetRestMs / 2000 / beatsInHalfRest);
@@ -182,8 +189,8 @@ function dueSeconds({ quorumDeadline, forgetRestMs = 0 }: Limit, everySeconds: n
 const leastLeftMs = 4_000;
 
 /**
- * Shortens the time for which plugins may allocate to the time that the node has left without a quorum. Plugins of
- * every version obey the result.
+ * Shortens the plugins' time limit, so that they stop allocating when the node has had no quorum for too long. The
+ * result uses fields of agent.json that plugins of every version obey.
  */
 function withDeadline(
   limit: Limit,
@@ -215,7 +222,8 @@ function lastOfBoot(files: Files, root: string, bootId: string): AgentFile | und
 }
 
 /**
- * Keeps only each pool's `isOnDemand` flag, so that a node without a block of that pool stays ready after a restart.
+ * Reduces the pool entries of the previous agent.json to the flag `isOnDemand`, which says that it is normal to have no
+ * block of a pool. A node without such a block then stays ready after a restart.
  */
 function onDemandIn(pools: AgentFile['pools'] = {}): AgentFile['pools'] {
   const names = Object.keys(pools).filter((name) => pools[name]?.isOnDemand);
@@ -223,8 +231,8 @@ function onDemandIn(pools: AgentFile['pools'] = {}): AgentFile['pools'] {
 }
 
 /**
- * Returns the previous agent's time limit for plugins. A restart confirms no blocks, so that limit still applies, even
- * if the previous agent was another member.
+ * Returns the time limit on allocation that the previous agent gave plugins. A restart does not prove that the node
+ * still owns its blocks, so that limit still applies, even if the previous agent was another member.
  */
 function limitIn(last: AgentFile | undefined): Limit {
   if (last === undefined) return { confirmedSeconds: 0 };

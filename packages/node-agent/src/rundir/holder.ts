@@ -61,8 +61,9 @@ export function holderOf(
 }
 
 /**
- * Releases an address by its claim id, so that a container which gets it meanwhile keeps it. Refusals: `free`,
- * `durable`, `io`, and, unless `isForced`, `in-use` if its namespace exists or cannot be checked.
+ * Releases an address for an operator. It removes only the claim that it has inspected, so a container that gets the
+ * address meanwhile keeps it. Refusals: `free`, `durable`, `io` and `in-use`. The last means that the holder's network
+ * namespace exists or cannot be checked, and `isForced` overrides it.
  */
 export function releaseHeld(
   files: Files,

@@ -48,7 +48,10 @@ export interface BlockKeeper {
    * an operator has accepted its loss in a wipe.
    */
   defer(goal: 'publish' | 'reopen', block: BlockRef): () => void;
-  /** Closes a block. To lend it in a handover, closes it only if the VM has its address, and emits `lent`. */
+  /**
+   * Closes a block. If the request lends the block for a handover, the block closes only if the VM has its address. The
+   * event `lent` then reports whether the VM has it.
+   */
   close(block: BlockRef): void;
   withdraw(block: BlockRef): void;
   /** The blocks that the keeper tracks. */
@@ -63,7 +66,10 @@ type Goal = 'publish' | 'reopen' | 'close' | 'withdraw';
 
 interface Kept extends BlockRef {
   goal: Goal;
-  /** `found`: the block existed at the start, and the reducer has not requested a state for it yet. */
+  /**
+   * The result of the last step towards the goal. It is `found` if the block existed when the agent started, and the
+   * reducer has not set a goal for it yet.
+   */
   outcome: BlockOutcome | { readonly kind: 'found' };
 }
 
@@ -115,7 +121,7 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
   function aim(goal: Goal, block: BlockRef): void {
     const key = keyOf(block);
     const kept = blocks.get(key);
-    // Ignore the new goal of a wiped block, and report the wipe again. A new goal never cancels a withdrawal either.
+    // Ignore the new goal if the block was wiped or is being withdrawn. For a wiped block, report the wipe again.
     if (kept?.outcome.kind === 'wiped') return tell(emit, kept, kept.outcome);
     if (kept?.goal === 'withdraw' && goal !== 'withdraw') return;
     advance(key, { ...block, goal, outcome: { kind: 'waiting', reason: '' } });
@@ -130,15 +136,18 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
     if (kind === 'withdrawn' && blocks.delete(key)) withdrawn.add(key);
     if (kind === 'published') withdrawn.delete(key);
   }
-  /** Returns a block's usage. Repeats its step if it is waiting, or to diagnose a missing directory or marker. */
+  /**
+   * Returns a block's usage. It first tries again to move the block to its goal if the last attempt is unfinished. It
+   * also does so if the block's directory or marker is missing, which detects a wipe.
+   */
   function look(key: string, block: Kept, seen: Lying | undefined): readonly BlockUsage[] {
     const { kind } = block.outcome;
-    // A block that was found at the start has no requested state yet, so only a lost marker is a problem.
+    // A block left by an earlier agent has no goal from the reducer yet, so act only if it has lost its marker.
     const isFound = kind === 'found' && seen?.isMarked !== false;
     const isSound = seen?.isMarked === true || kind === 'wiped' || isFound;
     const isSettled = kind !== 'waiting' && isSound;
     if (!isSettled) advance(key, block);
-    // If a step has just run, `seen` is stale, so use the step's outcome to tell whether the block is open.
+    // If `advance` has just run, `seen` is outdated, so use the block's new outcome to tell whether it is open.
     return seen
       ? [reportOf(seen, isSettled ? isOpen(seen) : block.outcome.kind === 'published')]
       : [];
@@ -198,9 +207,9 @@ function usageOf(context: BlockContext, { pool, prefix, used }: Lying): BlockUsa
 const inDoubt = { kind: 'wiped', lost: 'notes' } as const;
 
 /**
- * True if a block should open, but was withdrawn only because of its note, while the run directory is lost. The
- * database may have been rolled back too, to before the block was last opened. The caller raises the alarm first, so
- * that the block does not return to the reserve.
+ * True if a block should open, but was withdrawn because of its phase in the block journal, after a wipe of the run
+ * directory. That phase may be outdated: the database may have been rolled back to before the block was last opened.
+ * The caller reports the wipe before the withdrawal, so that the block does not return to the reserve.
  */
 function isDoubtful({ notes }: BlockContext, block: Kept, wasWithdrawn: boolean): boolean {
   const isToOpen = block.goal === 'publish' || block.goal === 'reopen';
@@ -227,7 +236,7 @@ function step(context: BlockContext, block: Kept, wasWithdrawn: boolean): BlockO
   if (block.handover?.role === 'borrow') return borrowStep(context, block, block.handover.vm);
   if (block.goal === 'close') return closeStep(context, block);
   if (block.goal === 'publish') return publishStep(context, block, wasWithdrawn);
-  // Pass false, because a `reopen` must not create a withdrawn block again. Only `publish` may do that.
+  // Pass false for `withdrawnBefore`, because only `publish` may create a withdrawn block again.
   return reopenStep(context, block) ?? publishStep(context, block, false);
 }
 
@@ -246,7 +255,10 @@ function problemOf({ pool, prefix, goal, outcome }: Kept): readonly Diagnostic[]
   return [waiting('run-directory', 'block', args)];
 }
 
-/** True if the block has allocations right now, and must stay. The count that led to its withdrawal may be stale. */
+/**
+ * True if the block has allocations right now, and so must not be withdrawn. The reducer may have requested the
+ * withdrawal because of an outdated usage report.
+ */
 function isInUse(context: BlockContext, kept: Kept | undefined): boolean {
   if (kept?.outcome.kind !== 'wiped' && staysBorrowed(context, kept)) return true;
   if (kept?.outcome.kind !== 'published') return false;
@@ -256,8 +268,9 @@ function isInUse(context: BlockContext, kept: Kept | undefined): boolean {
 }
 
 /**
- * Reopens a block that was closed during a dispute, with its allocations. Undefined if there is no such block. The note
- * is written before the move: after a crash between them, the next start finds the mismatch and withdraws it.
+ * Reopens a closed block with its allocations, as after a dispute. Returns undefined if the block is not closed and
+ * intact. The block journal is updated before the directory moves. After a crash between these steps, the next start
+ * finds the mismatch and withdraws the block.
  */
 function reopenStep(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
   const { files, place, notes } = context;

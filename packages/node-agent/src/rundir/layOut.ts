@@ -92,13 +92,14 @@ function isLaidOut({ files, place, pools }: Layout): boolean {
 
 /** Watches the plugins' requests for space, and updates the pool files. */
 interface LaidOut extends WantedWatch {
-  /** See `RunDirectory.setPools`. */
+  /** Writes the pool files for plugins. Returns false if that fails, and each `look` then tries again. */
   setPools(pools: readonly Pool[]): boolean;
 }
 
 /**
- * Keeps the pool files current, and watches the plugins' requests for space. After a wipe it restores everything but
- * the blocks, so that plugins can report what is wrong. Failed writes are retried at each look.
+ * Keeps the pool files current, and watches the plugins' requests for space. After a wipe, it recreates the directories
+ * and pool files, so that plugins can report what is wrong. It never recreates blocks. Each call of `look` retries
+ * failed writes.
  */
 export function keepLaidOut(
   first: Layout,

@@ -2,10 +2,12 @@
  * Accepts the loss of a wiped run directory: an operator confirms that no container still has an address from it. Only
  * then are the lost blocks used again on this boot.
  *
- * A missing block is noted as `removed`, as if it had been seen empty. A block that has only lost symlinks is noted as
- * `draining` and then gets its marker back, so it is withdrawn once its remaining addresses are released. Each block is
- * thus accepted in one step, and after a crash the others are still lost. Addresses without records come last: once the
- * records' marker is restored, the next sweep releases them.
+ * A missing block gets the phase `removed` in the block journal, as if it had been seen empty. A block that has only
+ * lost symlinks gets the phase `draining` and then a new marker, so it is withdrawn once its remaining addresses are
+ * released. Each block is accepted atomically, and those that a crash left unprocessed are still lost.
+ *
+ * The last step handles addresses whose claim records were deleted. It restores the symlink that marks the records as
+ * complete, after which the next sweep releases those addresses.
  */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
@@ -126,7 +128,10 @@ function blocksThere({ files, place }: BlockContext): readonly BlockRef[] {
   });
 }
 
-/** Allocated addresses whose records were deleted. Only accepting the loss can release them. */
+/**
+ * Lists the allocated addresses whose claim records a wipe has deleted. They stay allocated until an operator accepts
+ * the loss.
+ */
 function strayAddresses({ files, place }: BlockContext): readonly LostBlock[] {
   if (areRecordsComplete(files, place)) return [];
   const stray = [...listEntries(files, place)].filter((each) => hasNoRecord(files, place, each));

@@ -9,9 +9,9 @@ import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 const aside = 'old-';
 
 /**
- * Moves directories of other boots aside at once and deletes them in the background; resolves when they are
- * gone. Call it before the first heartbeat: agent.json tells whose directories these are. What a crash left
- * aside is deleted by the next call. Problems are returned.
+ * Renames the directories of other boots at once, and deletes them in the background, along with any that a crash left
+ * renamed. Resolves to a diagnostic for each failed deletion. Call it before the agent first writes agent.json, because
+ * the previous file shows which member the directories belong to.
  */
 export async function removeOldBoots(
   files: Files,

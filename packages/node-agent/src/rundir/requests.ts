@@ -16,14 +16,14 @@ export class BlockRequests {
   readonly #numbers = new Map<string, number>();
   readonly #deferred = new Map<string, BlockRef>();
 
-  /** The number of the latest request that has begun, or 0. */
+  /** Returns the number that the reducer gave to the block's latest request that has begun, or 0 without one. */
   numberOf(block: BlockRef): number {
     return this.#numbers.get(keyOf(block)) ?? 0;
   }
 
   /**
-   * Begins a request, and returns the block to act on. If the request has no number, it inherits the number of the
-   * deferred opening that it cancels.
+   * Records that a request for a block has begun, cancels the block's deferred opening, and returns the block to act
+   * on. If `requested` has no request number, the result has that of the cancelled opening.
    */
   begin(requested: BlockRef): BlockRef {
     const block = this.#overtake(requested);
@@ -40,12 +40,15 @@ export class BlockRequests {
     };
   }
 
-  /** Forgets the number of a block that was reported as withdrawn. */
+  /** Drops the number of the block's latest request. Call it once the block was reported as withdrawn. */
   end(block: BlockRef): void {
     this.#numbers.delete(keyOf(block));
   }
 
-  /** Cancels the block's deferred opening. The result keeps that opening's `isNew`, because the block never opened. */
+  /**
+   * Cancels the block's deferred opening, and returns the request that replaces it. If the cancelled opening had
+   * `isNew` set, so does the result, because no container can have got an address from the block since.
+   */
   #overtake(block: BlockRef): BlockRef {
     const { request, isNew } = this.#deferred.get(keyOf(block)) ?? {};
     this.#deferred.delete(keyOf(block));

@@ -36,7 +36,10 @@ import { type AddressPlace, holderOf, releaseHeld } from './holder.ts';
 
 /** Lists, inspects and releases the addresses in the run directory. */
 export interface RunAddresses {
-  /** The addresses held on this node, in order. Without a filter this blocks for a time that grows with their number. */
+  /**
+   * Lists the addresses that are allocated on this node, in order. Without a filter, it blocks the event loop for a
+   * time that grows with their number.
+   */
   addresses(accepts?: AddressFilter): readonly AddressReport[];
   /** Like `addresses`, but yields to the event loop while it reads. */
   listAddresses(accepts?: AddressFilter): Promise<readonly AddressReport[]>;

@@ -92,8 +92,8 @@ export interface RunDirectory extends RunAddresses {
   /** Opens a closed block again, with its existing allocations. Emits the same events as `publish`. */
   reopen(block: BlockRef): void;
   /**
-   * Defers a `publish` or `reopen`. The returned function opens the block, unless a later request for it has arrived,
-   * or an operator has accepted its loss in a wipe.
+   * Defers a `publish` or `reopen`, and returns a function that opens the block. That function does nothing if a later
+   * request for the block has arrived, or if an operator has since accepted that a wipe destroyed the block.
    */
   defer: BlockKeeper['defer'];
   /** Closes a block to new allocations. Reports its usage before the next poll, for alarms that count addresses. */

@@ -46,7 +46,7 @@ export interface Upkeep {
   sweep(): void;
   /** Collects leaks and garbage now, for `addr gc`. With `isDry`, it only reports the leaks. */
   collect(isDry: boolean): Promise<GcReport>;
-  /** Ends the sweeps that the agent started by itself. */
+  /** Stops the background cleanup. A running call of `collect` continues. */
   stop(): void;
 }
 

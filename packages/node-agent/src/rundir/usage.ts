@@ -29,8 +29,8 @@ export function reportOf({ pool, prefix, used }: Lying, isOpenNow: boolean): Blo
 }
 
 /**
- * Returns a function that passes a usage report to `tell` only if its blocks or counts have changed, or a block has
- * opened.
+ * Returns a function that filters usage reports. It passes a report to `tell` only if the list of blocks or a count of
+ * used addresses differs from the previous report, or if a block has opened.
  */
 export function usageTeller(
   tell: (blocks: readonly BlockUsage[]) => void,

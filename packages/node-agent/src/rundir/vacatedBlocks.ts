@@ -60,7 +60,7 @@ export class VacatedBlocks {
     return due;
   }
 
-  /** Starts the wait again for a block whose claims are written anew. */
+  /** Restarts the delay before a block's durable claims may be removed. Call it when they are written again. */
   reset(prefix: string): void {
     this.#closedAtMs.delete(prefix);
     this.#vacated.delete(prefix);

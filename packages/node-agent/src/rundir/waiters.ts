@@ -31,7 +31,7 @@ export interface WaitersContext {
 /** A ticket that the agent has seen. */
 interface Seen {
   readonly ticket: TicketName | undefined;
-  /** When the ticket's lease began. See `leaseMs`. */
+  /** When the agent first saw the ticket, or last renewed it. The ticket's expiry counts from this time. */
   firstMs: number;
   wokenMs: number;
   /** When the agent last repeated this ticket's request for a specific address to the reducer. */
@@ -69,12 +69,16 @@ export class Waiters {
     this.#context = context;
   }
 
-  /** Serves all tickets. `fresh`: requests that have just arrived. `hasOpened`: a block has just opened. */
+  /**
+   * Wakes the waiting ADDs that can get an address, and reports requests for space to the reducer. `fresh` has the
+   * requests that have just arrived. `hasOpened` is true if a block has just opened or closed.
+   */
   look(fresh: readonly FoundWish[] = [], hasOpened = false): void {
     const { tellUsage, tell } = this.#context;
     this.stop();
     for (const { name, ...wish } of fresh) this.#wishes.set(name, wish);
-    // Report usage before counting tickets, so that an ADD that finishes in between is missed, not counted twice.
+    // Report the blocks' usage before counting tickets. In the other order, an ADD that finishes in between would count
+    // both as waiting and as allocated.
     const isAnyCounted = [...this.#wishes.values()].some(({ requested }) => !requested);
     if (hasOpened || isAnyCounted) tellUsage();
     const queues = this.#queues();
@@ -98,7 +102,10 @@ export class Waiters {
     if (this.#wishes.size > 0) this.#timer = setTimeout(() => this.look(), pauseMs).unref();
   }
 
-  /** Paces the repeats of requests for single addresses. Repeating each at every look would take quadratic time. */
+  /**
+   * True if a waiting ADD's request for a specific address should be passed to the reducer again. Repeating every
+   * request at every look would take quadratic time.
+   */
   #isRepeatDue([first]: readonly Queued[]): boolean {
     const nowMs = this.#context.nowMs();
     const pauseMs = 2 * lookMs * this.#wishes.size;
@@ -112,7 +119,10 @@ export class Waiters {
     this.look([], true);
   }
 
-  /** Takes the pool entries just written to agent.json. Wakes each waiting ADD once for a shortage that concerns it. */
+  /**
+   * Receives the pool entries that were just written to agent.json. If an entry reports that no address is available
+   * for a waiting ADD, that ADD is woken, once for each change in the kind of shortage.
+   */
   setNotes(notes: AgentFile['pools']): void {
     this.#notes = notes;
     if (!Object.values(notes).some(({ shortage }) => shortage !== undefined)) return;
@@ -149,7 +159,8 @@ export class Waiters {
         wokenMs: Number.NEGATIVE_INFINITY,
       };
       const isKnown = seen.ticket !== undefined && this.#wishes.has(seen.ticket.wish);
-      // A ticket whose request is unknown, as after a restart, expires early so that its waiter asks again.
+      // Expire a ticket early if the agent does not know its request for space, as after a restart. The waiting plugin
+      // then repeats the request.
       const isDue = nowMs - seen.firstMs >= (isKnown ? leaseMs : wakeAgainMs);
       const isExpired = isDue && !(isKnown && hasReader(`${ticketsPath(place)}/${name}`));
       if (isDue) seen.firstMs = nowMs;

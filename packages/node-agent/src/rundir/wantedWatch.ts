@@ -14,7 +14,7 @@ import { namesChangedPath } from '@hedgerow/core/internal/nameFiles';
 import type { FoundWish } from '@hedgerow/core/internal/noSpace';
 import { oncePerTurn } from '../support/turns.ts';
 
-/** A running watch. */
+/** Watches the run directory for the plugins' requests for space. */
 export interface WantedWatch {
   /** Checks for requests now, without waiting for an event. */
   look(): void;

@@ -38,7 +38,7 @@ export function writeMeta(database: DatabaseSync, storeId: string, identity: Sto
   insert.run({ name: 'bootstrap', value: JSON.stringify(bootstrap) });
 }
 
-/** The identity, or a refusal when a part is missing or misshapen. */
+/** Reads the store's id and identity. Refuses with `storage-corrupt` if a field is missing or malformed. */
 export function readMeta(
   database: DatabaseSync,
   path: string,

@@ -29,7 +29,8 @@ export function moveState(from: string, to: string): Result<void> {
   const [leaving, coming] = [draftKeyPath(from, member), draftKeyPath(to, member)];
   try {
     rmSync(coming, { force: true });
-    // Give the key its temporary name in both directories. Under that name, it counts only beside the database.
+    // Give the key its temporary name in both directories. A key with that name is ignored unless the database is in
+    // the same directory, so renaming the database moves the whole state atomically.
     renameSync(keyPath(from), leaving);
     linkSync(leaving, coming);
     syncDirectory(to);
@@ -68,8 +69,9 @@ export function damagedState(directory: string): DamagedState | undefined {
 }
 
 /**
- * A state whose database is damaged or missing is moved aside, never deleted. The database goes first and the key last, so an interrupted
- * move leaves a state that is still refused, and the next call finishes it. Leaves the directory without a member. Code: `state-io`.
+ * Moves the files of a member whose database is damaged or missing into `folder`, and deletes nothing. The state
+ * directory then has no member. The key moves last, so after an interrupted move the agent still refuses the directory,
+ * and the next call finishes the move. Code: `state-io`.
  */
 export function setAside(directory: string, { folder }: DamagedState): Result<void> {
   const database = databasePath(directory);

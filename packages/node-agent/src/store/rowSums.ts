@@ -34,7 +34,10 @@ export function defineRowSum(database: DatabaseSync): void {
   });
 }
 
-/** A query for these columns of a table, whose rows must pass through `intact`. */
+/**
+ * Builds a SELECT for these columns that also tests each row's checksum. Pass each row to `intact`, which throws if the
+ * test failed.
+ */
 export function selectChecked(columns: string, table: Table): string {
   return `SELECT ${columns}, iif(sum IS ${rowSums[table]}, NULL, '${table}') AS damaged FROM ${table}`;
 }

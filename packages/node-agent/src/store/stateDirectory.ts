@@ -65,7 +65,10 @@ function closeEmpty(path: string): void {
   if (isOpen && uid === geteuid?.() && readdirSync(path).length === 0) chmodSync(path, 0o700);
 }
 
-/** Finds the real error by testing the nearest existing parent. On a read-only file system, Node reports ENOENT. */
+/**
+ * Finds why a directory could not be created, by testing write access to its nearest existing parent. Node's own error
+ * can mislead: on a read-only file system, it is ENOENT.
+ */
 function causeOf(path: string, error: NodeJS.ErrnoException): NodeJS.ErrnoException {
   let there = path;
   while (!existsSync(there)) there = dirname(there);

@@ -62,9 +62,15 @@ export interface Store {
   loadRegister(): Stored<Versioned>;
   /** The registers that this node stores as a guardian, each verified against its checksum. */
   loadAcceptors(): Stored<readonly AcceptorRecord<Estate>[]>;
-  /** Stores the record of one owner and epoch. Throws if its promised ballot decreases, which would be a bug. */
+  /**
+   * Stores this guardian's state for one epoch of a member's register. Throws if the promised ballot decreases, which
+   * would be a bug.
+   */
   persistAcceptor(record: AcceptorRecord<Estate>): Stored<void>;
-  /** Deletes the record of one owner and epoch. The proof that the epoch has ended must be stored first. */
+  /**
+   * Deletes this guardian's state for one epoch of a member's register. The caller must first store the proof that the
+   * epoch has ended.
+   */
   dropAcceptor(owner: MemberId, epoch: number): Stored<void>;
   /**
    * Loads the stored updates of the replicated set, oldest first. With arguments, it loads at most `most` updates whose
@@ -81,7 +87,7 @@ export interface Store {
   appendUpdates(updates: readonly Uint8Array[]): Stored<void>;
   /** The latest checkpoint, if there is one. */
   loadCheckpoint(): Stored<StoredCheckpoint | undefined>;
-  /** Replaces the stored checkpoint. The updates stay until `compact`. */
+  /** Replaces the stored checkpoint. The updates that it covers stay in the database until `compact` is called. */
   persistCheckpoint(bytes: Uint8Array): Stored<void>;
   /**
    * Replaces all stored updates with these, which must contain every entry that the stored checkpoint does not cover.
@@ -95,7 +101,7 @@ export interface Store {
   ): Stored<readonly (readonly [key: string, value: string])[]>;
   /** Sets rows of the name log, or removes those that are undefined, in one transaction. */
   persistNameLog(rows: ReadonlyMap<string, string | undefined>): Stored<void>;
-  /** A note, or undefined. */
+  /** Returns the note with this name, or undefined if there is none. */
   note(name: string): Stored<string | undefined>;
   /** Returns the notes whose names start with `prefix`, keyed by name. */
   notes(prefix: string): Stored<ReadonlyMap<string, string>>;

@@ -4,7 +4,10 @@
 import { isAbsolute, normalize } from 'node:path';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 
-/** The path of this option without `.`, `..` and a slash at its end. Code: `relative-path`. */
+/**
+ * Checks that an option's path is absolute, and returns it without `.`, `..` or a trailing slash. Code:
+ * `relative-path`.
+ */
 export function checkAbsolute(
   option: string,
   path: string,

@@ -15,7 +15,7 @@ export const stepsPerTurn = 64;
 
 let lastTurn: Promise<void> = Promise.resolve();
 
-/** Resolves in a later turn of the event loop, which no other caller gets. */
+/** Waits for a later turn of the event loop. Concurrent callers resume in separate turns. */
 export function nextTurn(): Promise<void> {
   lastTurn = lastTurn.then(() => immediate());
   return lastTurn;

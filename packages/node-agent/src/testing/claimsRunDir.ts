@@ -126,7 +126,7 @@ export class ClaimsRunDir implements RunDir {
   private context!: BlockContext;
   private keeper: BlockKeeper;
   private events: RunEvent[] = [];
-  /** The events that are held back until the simulated look at the host ends. Later events queue behind them. */
+  /** The events that must wait until the simulated agent has inspected its host. Later events queue behind them. */
   private readonly delayed = new WeakSet<RunEvent>();
   private node: Machine | undefined;
   private durable: DurableAddresses | undefined;

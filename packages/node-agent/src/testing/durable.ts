@@ -94,7 +94,7 @@ function releasesOnLeave({ index, replica }: Machine): boolean {
   return index % 4 === 3 || !replica || !isDurableInheritable({ replica });
 }
 
-/** A node with durable addresses leaves, or dies and is forgotten. */
+/** This fault removes a node that has durable addresses. The node either leaves, or dies and is forgotten. */
 export const removeDurableHolder: FaultEvent = {
   ...durableEvents.removeDurableHolder,
   hourly: () => 0,
@@ -118,7 +118,10 @@ export const removeDurableHolder: FaultEvent = {
   },
 };
 
-/** Draws a seed's durable workload, which about a third of the seeds have, and up to two removals. */
+/**
+ * Draws the actions that test durable addresses, for about a third of the seeds. They start a workload of durable
+ * names, and remove up to two nodes that have durable addresses.
+ */
 export function durableActions(seed: number): readonly Action[] {
   const random = new Random(seed, 47);
   if (!random.chance(0.35)) return [];

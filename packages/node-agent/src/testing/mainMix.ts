@@ -48,7 +48,10 @@ const shares = {
   fittedOfflineBlocks: 0.15,
 };
 
-/** The share of seeds that have each feature that adds scripted actions. These have their own random streams. */
+/**
+ * These features add actions to a run's script, and use their own random streams. Each value is the share of seeds that
+ * have the feature.
+ */
 const scriptedShares = { smallStart: 0.2, forgottenWhileRunning: 0.2, requestedAddresses: 0.4 };
 
 type Feature = keyof typeof shares | keyof typeof scriptedShares | 'zonedPools';
@@ -64,8 +67,8 @@ const frequent: Faults = {
 };
 
 /**
- * Raised hourly rates for some faults. A departure must happen early for a checkpoint to cover it, and `forget` has an
- * effect only while a node is unreachable.
+ * These faults get higher hourly rates, because they would otherwise seldom matter. A member must depart early in a run
+ * for a checkpoint to cover that, and `forget` has an effect only while a node is unreachable.
  */
 const highRates: Faults = { leave: 24, churn: 24, forget: 120, wrongForget: 1_200 };
 
@@ -104,8 +107,9 @@ export function featuresOf(seed: number): readonly string[] {
 }
 
 /**
- * Draws a cluster and 10 minutes of faults. Checkpoints, feature levels, the hold-down probe and the real run-directory code are always
- * on. Rollbacks and clones stay within what guardians survive. What a seed draws may change between releases.
+ * Draws a cluster and 10 minutes of faults. Checkpoints, feature levels, the hold-down probe and the real run-directory
+ * code are always on. It draws only rollbacks and clones that the guardians can tolerate. The same seed may give a
+ * different run in another release.
  */
 export function mainMix(seed: number): ReturnType<Preset> {
   const features = featuresOf(seed);
@@ -205,7 +209,7 @@ function faultsOf(random: Random): Faults {
   return faults;
 }
 
-/** Draws a seed's pools. The first takes only a quarter of the spare addresses, so that it can grow. */
+/** Draws a seed's pools. The IPv4 pool covers a quarter of the prefix in `spare`, so that it has room to grow. */
 function poolsOf(has: (feature: Feature) => boolean, random: Random): ClusterOptions {
   const blockBits = has('singleAddresses') ? 0 : has('smallPool') ? 2 + random.below(2) : 6;
   const bits = has('smallPool') ? 5 + Math.sign(blockBits) : blockBits + 6;

@@ -29,7 +29,10 @@ export const slowLooks: FaultEvent = {
   },
 };
 
-/** The containers of a node end, its run directory is removed, and a script accepts the loss while the agent starts. */
+/**
+ * This fault stops a node's agent and containers, and wipes its run directory. It then restarts the agent, and
+ * simulates `run-dir accept-loss` during that start.
+ */
 export const acceptLossAtStart: FaultEvent = {
   name: 'acceptLossAtStart',
   args: [node, { name: 'afterMs', says: 'the time since the start', least: 1, most: 5_000 }],

@@ -37,7 +37,7 @@ const moveZone: FaultEvent = {
   },
 };
 
-/** An authority changes the zones of the pools, and an agent restarts in another zone. */
+/** The simulated events that change zones. One changes the pools' zones, and one restarts an agent in another zone. */
 export const zoneEvents: readonly FaultEvent[] = [zonePools, moveZone];
 
 /** True if this seed restricts pools to zones, as 15% of the seeds do. */
@@ -45,7 +45,7 @@ export function hasZonedPools(seed: number): boolean {
   return new Random(seed, 198).chance(0.15);
 }
 
-/** The pools get zones early in the run, and up to five changes follow. */
+/** Draws an action that restricts the pools to zones early in the run, and up to five more changes of zones. */
 export function zoneActions(seed: number, lastsMs: number): readonly Action[] {
   const random = new Random(seed, 34);
   return Array.from({ length: 1 + random.below(6) }, (_, at) => {

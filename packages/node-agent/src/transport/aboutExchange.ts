@@ -1,5 +1,5 @@
-// Status queries between members: the member that opens the stream receives one frame. There is no traffic unless one
-// asks, and replies never decide ownership.
+// Answers status queries between members. The requester opens a stream, and receives one frame. A member sends its
+// status only on request, and replies never decide ownership.
 
 import { lpStream, RateLimiter } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';

@@ -37,9 +37,9 @@ type Answered =
   | { readonly refusal: Heard; readonly isWord: boolean };
 
 /**
- * Asks members until one admits this node. A refusal has the code of the last member that refused or, if none did, of
- * the last failed address; its message lists all of them. `isUnheard`: no member refused, so one may have admitted this
- * node although its reply was lost.
+ * Asks members until one admits this node. If none does, the refusal lists the members' refusals, and has the code of
+ * the last. If no member refused, it reports the failed connections instead, and sets `isUnheard`. A member may then
+ * have admitted this node although its reply was lost.
  */
 export async function askToJoin(
   wish: Wish,
@@ -103,8 +103,8 @@ function messagesOf(told: readonly Heard[]): string {
 }
 
 /**
- * Combines members' refusals (`words`) and connection failures into one refusal. `isSentOn`: a member that may not
- * admit nodes referred this node to others.
+ * Builds the refusal of a join from the members' refusals (`words`) or, if there are none, from the failed connections.
+ * `isSentOn` is true if a member that may not admit nodes referred this node to other members.
  */
 function summary(words: readonly Heard[], failures: readonly Heard[], isSentOn: boolean): Refusal {
   const told = words.length > 0 ? words : failures;

@@ -8,7 +8,7 @@ import type { MessageStream, StreamMuxer } from '@libp2p/interface';
  */
 const maxBatchBytes = 1150;
 
-/** Makes the multiplexer write its frames in batches. Their order stays, and a closing multiplexer writes at once. */
+/** Makes the multiplexer write its frames in batches, in order. Once it is closing, it writes each frame at once. */
 export function batchWrites(
   muxer: StreamMuxer & Pick<MessageStream, 'send'>,
   connection: MessageStream,

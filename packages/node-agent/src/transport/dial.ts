@@ -57,7 +57,7 @@ export async function dialWithEachKey(
   return dialled;
 }
 
-/** IP addresses at the other ends of connections. */
+/** Returns the remote IP addresses of the connections, by member. */
 export function remoteAddresses(
   connections: ReturnType<Libp2p['getConnections']>,
 ): ReadonlyMap<MemberId, readonly string[]> {

@@ -87,7 +87,7 @@ function namesCheckpoint(message: Message): boolean {
   return 'checkpoint' in message && message.checkpoint !== undefined;
 }
 
-/** The CBOR-encoded names that mark a handover or a durable allocation, in any estate or change of a message. */
+/** An encoded message that contains one of these CBOR strings involves a handover or a durable allocation. */
 const newStrings = [
   'promisedTo',
   'durableSerial',

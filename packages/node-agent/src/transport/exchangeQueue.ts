@@ -6,7 +6,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 export interface ExchangeLimits {
   /** The number of concurrent streams. */
   readonly streams: number;
-  /** The number of exchanges within `duration` seconds. */
+  /** The rate limit, which allows `points` exchanges within `duration` seconds. */
   readonly rate?: { readonly points: number; readonly duration: number };
 }
 
@@ -43,8 +43,8 @@ export class ExchangeQueue {
   }
 
   /**
-   * Queues a request, and resolves to its outcome. An equal request shares the exchange only if that has not begun yet,
-   * so no reply is older than its call.
+   * Queues a request, and resolves to its outcome. Identical requests in the queue are sent once, and share the reply.
+   * A call never shares a request that was already sent, because that reply could be outdated.
    */
   send(member: MemberId, request: Uint8Array = new Uint8Array()): Promise<Outcome> {
     const lane: Lane = this.#lanes.get(member) ?? {

@@ -9,7 +9,9 @@ import { allowedMs, type Exchange, exchangeProtocol } from './protocols.ts';
 
 /** The limits of one kind of exchange. */
 interface Rules extends ExchangeLimits {
-  /** The time limit from the opening of the stream. The requester adds two round trips. */
+  /**
+   * The time limit of an exchange, counted from the opening of its stream. The requester waits two round trips more.
+   */
   readonly timeoutMs: number;
   /** The size limit of the reply. Absent if the exchange has no reply. */
   readonly maxReplyBytes?: number;

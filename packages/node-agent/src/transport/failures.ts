@@ -102,7 +102,7 @@ const listenFaults: readonly Known<string>[] = [
   },
 ];
 
-/** Every address that was tried leads to this node itself. */
+/** The error of a dial in which every address led to this node itself. */
 export class SameAddressError extends Error {
   override readonly name = 'SameAddressError';
 }
@@ -167,7 +167,7 @@ function symptomsOf(error: unknown, depth = 0): string {
   );
 }
 
-/** The refusal of an attempt without an address. */
+/** The refusal of a dial that has no address to try. */
 export const nothingToDial: Result<never, Refusal<DialFault>> = {
   ok: false,
   error: { code: 'bad-address', message: 'There is no address to dial.' },

@@ -23,9 +23,9 @@ export interface Components {
 
 /** Tells whether a peer is a member, and can wait for it to prove that. */
 export class Gate {
-  /** True for a member. */
+  /** True if the peer is known to be a member. */
   readonly admits: (peer: MemberId) => boolean;
-  /** See `TransportOptions.isGuest`. */
+  /** True for a guest: a non-member that may stay connected, but only to exchange a checkpoint. */
   readonly isGuest: (peer: MemberId) => boolean;
 
   constructor(admits: Gate['admits'], isGuest: Gate['isGuest'] = () => false) {

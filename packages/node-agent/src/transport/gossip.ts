@@ -56,9 +56,9 @@ export type GossipService = (components: GossipSubComponents & Components) => Go
 type Check = (from: MemberId, update: Uint8Array | undefined) => Verdict;
 
 /**
- * A gossipsub service for `createLibp2p`. Bounds are set so that no peer makes us keep much: only our one
- * topic is tracked (unbounded topics were CVE-2026-46679 in the predecessor of this library), and lists in
- * control messages are short.
+ * Creates a gossipsub service for `createLibp2p`, with limits on the memory that a peer can make this node use. The
+ * service tracks only Hedgerow's topic, and caps the lists in control messages. Tracking unlimited topics was
+ * CVE-2026-46679 in the predecessor of this library.
  */
 export function gossipService(gate: Gate): GossipService {
   const create = gossipsub({
@@ -127,9 +127,9 @@ interface Sending {
 }
 
 /**
- * Makes gossipsub put several updates into one message under load, instead of one in each. The updates keep their ids
- * and are validated one by one, so the receiver needs no support for batches. Control messages, and the updates that
- * answer them, never wait.
+ * Makes gossipsub put several updates into one message under load. The updates keep their ids and are validated one by
+ * one, so the receiver needs no support for batches. gossipsub's control messages, and the updates that a peer
+ * requested with one, are sent at once.
  */
 function forwardInBatches(service: GossipSub): void {
   const sending = service as unknown as Sending;

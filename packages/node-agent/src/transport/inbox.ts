@@ -104,7 +104,7 @@ export function turnSharer(stream: Stream): (frameBytes: number) => Promise<void
 
 /** The processing time that a peer may use in a burst: about what a full sync of a large cluster takes. */
 const burstMs = 10_000;
-/** The fraction of this node's time that a peer may use once its burst is spent. */
+/** The fraction of this node's processing time that one peer's messages may take once they have used `burstMs`. */
 const share = 0.2;
 /** The shortest pause that throttles a peer. Shorter pauses are postponed until they add up to this time. */
 const leastWaitMs = 20;

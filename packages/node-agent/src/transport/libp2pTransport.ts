@@ -1,4 +1,4 @@
-// Joins the parts: one libp2p node, sessions with peers, gossip, and the redialer that keeps them alive.
+// Implements the transport from a libp2p node, the sessions with peers, gossip, and the redialing of lost connections.
 
 import { ok, type Refusal, type Result } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';

@@ -35,8 +35,8 @@ export function parseDialAddress(text: string): Result<DialAddress, Refusal<Dial
 }
 
 /**
- * Caches `addressesOf`: announcements are immutable, and all are processed whenever one arrives. It stores strings,
- * which are smaller than parsed multiaddrs.
+ * Caches the results of `addressesOf`, because each new announcement makes the node process all announcements again. An
+ * announcement never changes. The cache stores strings, which are smaller than parsed multiaddrs.
  */
 const found = new WeakMap<readonly string[], readonly string[]>();
 

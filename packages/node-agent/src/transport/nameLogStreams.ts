@@ -29,7 +29,7 @@ const streams = { maxInboundStreams: 2, maxOutboundStreams: 2 };
 /** The most frames that wait for a stream to open. */
 const maxEarlyFrames = 16;
 
-/** Opens the streams on demand, and reads those of other members. */
+/** Sends and receives the name log's frames. It opens a stream to a member when it has a frame for that member. */
 export class NameLogStreams {
   readonly #options: Options;
   /** By member, the queue of its open stream, or the frames that wait for the stream to open. */

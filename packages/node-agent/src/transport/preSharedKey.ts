@@ -8,7 +8,7 @@ import { AbstractMultiaddrConnection, byteStream } from '@libp2p/utils';
 import { allowedMs } from './protocols.ts';
 import { SlowHandshakeError } from './stagedTcp.ts';
 
-/** How long the other side may take for the first bytes. */
+/** How long a peer may take to show that it has the pre-shared key. */
 const handshakeTimeoutMs = allowedMs(2);
 
 /**

@@ -11,7 +11,7 @@ export const joinProtocol = '/hedgerow/join/2';
 /** The join protocol whose request includes the joining node's feature level. A joining node prefers it. */
 export const joinWithLevelProtocol = '/hedgerow/join/3';
 
-/** Direct messages between two members of one network, in one version: by default the newest. */
+/** Returns the name of the protocol for direct messages in a cluster. The default version is the newest. */
 export function directProtocol(
   network: NetworkId,
   version: number = directVersions[0].version,
@@ -55,7 +55,7 @@ function shortOf(network: NetworkId): string {
 /** The round-trip time of the slowest supported link. The transport's timeouts are multiples of it. */
 export const maxRoundTripMs = 2_000;
 
-/** The time to allow for an exchange of so many round trips, with a second for the work at both ends. Milliseconds. */
+/** Returns the timeout, in milliseconds, for this many round trips. It adds a second for processing at both ends. */
 export function allowedMs(roundTrips: number): number {
   return roundTrips * maxRoundTripMs + 1_000;
 }

@@ -17,13 +17,16 @@ import {
 } from './target.ts';
 import type { DialFault, DialState } from './types.ts';
 
-/** The rate limit of `Unmet`: attempts per `duration` seconds, for first attempts and retries separately. */
+/**
+ * Members that were never connected get at most `points` unsuccessful dials in total per `duration` seconds. First
+ * attempts and retries are counted separately.
+ */
 const bound = { points: 32, duration: 30 };
 
 /**
- * Rate-limits dials to members that were never connected. Fictitious members can be announced with sixteen addresses
- * each, and a dial costs more than an announcement. A real member also dials from its side. Successful attempts do not
- * count, because a census may dial a thousand members for the first time.
+ * Rate-limits dials to members that were never connected. An attacker could otherwise cause many costly dials by
+ * announcing fictitious members with sixteen addresses each. The limit does not cut off a real member, which also dials
+ * this node. Successful dials do not count, because a census may dial a thousand members for the first time.
  */
 class Unmet {
   readonly #attempts = new RateLimiter(bound);
@@ -89,8 +92,8 @@ class Called {
 /** Pause after the first failure; doubles up to `redialMs`. */
 const firstPauseMs = 250;
 /**
- * A node with no connected member has little to do but dial, so its backoff is capped at one dial per this interval,
- * across all members.
+ * While no member is connected, the pause between dials to one member is at most this time multiplied by the number of
+ * members to dial. Such a node can afford to retry sooner, because it has little else to do.
  */
 const alonePauseMs = 4000;
 
@@ -215,7 +218,7 @@ export class Redialer {
     this.#plan();
   }
 
-  /** True for a member to stay connected with. */
+  /** True if the member is one of those that this node stays connected to. */
   keeps(member: MemberId): boolean {
     return this.#members.has(member);
   }

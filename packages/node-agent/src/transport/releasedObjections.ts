@@ -5,8 +5,8 @@
 import type { Message } from '@hedgerow/core/cluster';
 
 /**
- * The opening words by which 0.1.2 to 0.2.0 recognize each cause. Do not change them. `OWNER` stands for the member to
- * forget.
+ * Releases 0.1.2 to 0.2.0 recognize the cause of a refused `forget` by these first words of its text. Do not change
+ * them. `OWNER` stands for the member to forget.
  */
 const openings: ReadonlyMap<string, string> = new Map([
   ['still-running', 'OWNER is still running'],
@@ -36,7 +36,10 @@ export function withCause(message: Message): Message {
   return message;
 }
 
-/** Prepares a refusal for an older agent: replaces its cause with the opening words that the agent recognizes. */
+/**
+ * Rewrites the refusal of a `forget` for an older agent. That agent recognizes the cause by the first words of the
+ * text, so this function prepends those words and removes the field `cause`.
+ */
 export function withoutCause(message: Message): Message {
   if (message.type !== 'errandDone' || message.result.outcome !== 'refused') return message;
   const { cause = '', message: text } = message.result;

@@ -8,7 +8,10 @@ const seconds = 60;
 /** The length limit of a line and of each string field: enough for a few addresses. */
 const maxChars = 400;
 
-/** Writes to `log`. Lines are of one kind when they differ in members, addresses and numbers only. */
+/**
+ * Wraps `log` so that it truncates lines, and limits the rate of similar lines. Lines count as similar if they differ
+ * only in member ids, addresses and numbers.
+ */
 export function sparingLog(log: Log): Log {
   const lines = new RateLimiter({ points: maxLines, duration: seconds });
   return (level, text, data) => {

@@ -12,7 +12,10 @@ export interface Target {
   /** The addresses in their announced order. `addresses` may be rotated after failures. */
   told: readonly string[];
   addresses: readonly string[];
-  /** True if the target is known to exist: it was connected once, or an operator or a token named it. */
+  /**
+   * True if the target is known to exist, because it was connected once or an operator or a token named it. Dials to
+   * other targets are rate-limited.
+   */
   isReal: boolean;
   failures: number;
   dueMs: number;
@@ -52,8 +55,8 @@ export function move(target: Target, addresses: readonly string[]): void {
 }
 
 /**
- * Moves the first two addresses to the end. One that does not answer takes half of an attempt's time, so an attempt
- * tries only two.
+ * Moves the first two addresses to the end, so that the next dial tries others. Two addresses that do not answer use up
+ * a dial's whole timeout.
  */
 export function rotated(addresses: readonly string[]): readonly string[] {
   return [...addresses.slice(2), ...addresses.slice(0, 2)];

@@ -2,7 +2,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { TransportStats, Verdict } from './types.ts';
 
-/** The counts of one transport. */
+/** Counts the messages, bytes and gossiped updates of one transport. */
 export class Traffic {
   readonly #count = {
     sent: 0,

@@ -33,12 +33,15 @@ export type DialFault =
 export interface JoinQuestion {
   /** The id of the cluster that the node wants to join. */
   readonly network: NetworkId;
-  /** The invitation of a token, and the proof that the joining node has that token. */
+  /** The invitation of the joining node's token. The field `proof` shows that the node has the token itself. */
   readonly invitation?: Uint8Array;
   readonly proof?: Uint8Array;
   /** The feature level of the joining node. Version 2 of the join protocol does not carry it. */
   readonly level?: number;
-  /** Requests the authority key. Only invitations of `openIpam` have a voucher, so the sponsor has at least feature level 4. */
+  /**
+   * The voucher with which the joining node requests the authority key. Only `Ipam.invite` creates vouchers, so a
+   * sponsor that receives this field has at least feature level 4.
+   */
   readonly voucher?: Uint8Array;
 }
 
@@ -124,7 +127,7 @@ export interface Limits {
    * The limit on on-demand connections, which are dialled for a message. At the limit, the one idle longest is closed.
    */
   readonly maxVisits: number;
-  /** Inbound connections whose handshake has not ended. */
+  /** The limit on inbound connections whose handshake is still in progress. */
   readonly maxPending: number;
   /** Inbound connections that one host may open in a second. */
   readonly maxInboundPerSecond: number;
@@ -182,7 +185,7 @@ export interface TransportStats {
   readonly rejected: number;
 }
 
-/** The network as the agent sees it. Nothing here is durable, and nothing waits for a peer. */
+/** The agent's interface for talking to other nodes. It stores nothing on disk, and never blocks on a peer. */
 export interface Transport {
   /** Listens and begins to dial. Codes: `address-in-use`, `address-denied`, `address-unknown`, `listen-failed`. */
   start(): Promise<Result<void>>;
@@ -208,7 +211,7 @@ export interface Transport {
    * plus two round trips.
    */
   ask(member: MemberId): Promise<Uint8Array | undefined>;
-  /** Like `ask`, for a member's mode of `routes`. */
+  /** Asks a connected member for the value of its option `routes`. It times out like `ask`. */
   askRoutes(member: MemberId): Promise<Uint8Array | undefined>;
   /** Like `ask`, for a member's alarms. It dials the member first if necessary. */
   askAlarms(member: MemberId): Promise<Uint8Array | undefined>;
@@ -225,7 +228,7 @@ export interface Transport {
   setPeers(peers: readonly PeerAddresses[], gone?: ReadonlySet<MemberId>): void;
   /** Closes all connections to a peer. */
   disconnect(peer: MemberId): Promise<void>;
-  /** Members that are connected, as `onConnected` told. */
+  /** Lists the members with which a session is open, as reported by `onConnected`. */
   connected(): readonly MemberId[];
   /** The version of the direct protocol in use with a peer, from `onConnected` on; undefined when it is not connected. */
   versionOf(peer: MemberId): number | undefined;

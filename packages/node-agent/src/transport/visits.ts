@@ -61,7 +61,10 @@ export class Calls {
   }
 }
 
-/** A connection idle for this long may be closed to make room. A later answer opens its own connection. Milliseconds. */
+/**
+ * At the limit of on-demand connections, one that has been idle for this many milliseconds may be closed. A peer that
+ * answers after that opens a new connection.
+ */
 const answerMs = 1_000;
 /** The longest wait of `reach`. On the slowest link, it covers one dial that waits for a free slot behind another. */
 const reachMs = 2 * patienceMs;
@@ -137,8 +140,8 @@ export class Visits {
   }
 
   /**
-   * True if one more on-demand connection may open. At the limit, closes the one idle longest: in a census of a
-   * thousand members, each that has answered makes room for the next.
+   * True if one more on-demand connection may open. At the limit, it tries to make room by closing the connection that
+   * has been idle longest. A census can therefore reach more members than the limit allows at once.
    */
   makeRoom(): boolean {
     const { maxVisits } = this.#options;

@@ -18,7 +18,7 @@ export interface DockerNetwork {
   /** The name of the network's IPAM driver. */
   readonly driver: string;
   readonly subnets: readonly Prefix[];
-  /** Where Docker picks addresses: each subnet's `--ip-range`, or all of it. */
+  /** The prefixes from which Docker allocates: each subnet's `--ip-range`, or the whole subnet if it has none. */
   readonly space: readonly Prefix[];
   /** The network's gateways and auxiliary addresses. */
   readonly reserved: readonly string[];

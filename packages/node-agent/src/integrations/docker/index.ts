@@ -1,6 +1,6 @@
 /**
- * The IPAM driver for Docker: a process of its own that claims addresses in the run directory, as the CNI plugin does. It
- * needs no agent, and loads nothing but Node's own modules and the rules of claims.
+ * The IPAM driver for Docker is a separate process that claims addresses in the run directory, as the CNI plugin does.
+ * It needs no agent, and loads only Node's own modules and the code that manages claims.
  */
 export { runDriver } from './driver.ts';
 export { type DockerNetwork, readAllNetworks, readNetwork } from './engine.ts';

@@ -56,7 +56,7 @@ export class NameFollower {
   readonly #watch: TreeWatch;
   #events: ClientRequest | undefined;
   #timer: NodeJS.Timeout | undefined;
-  /** This is true if Docker's containers must be listed as soon as names are on. */
+  /** True if the driver must list Docker's containers again. It does so only while the option `dns` is on. */
   #isDue = true;
   #lastFailure = '';
   #wake = (): void => undefined;
@@ -81,7 +81,7 @@ export class NameFollower {
     this.#unsubscribe();
   }
 
-  /** Schedules a new listing of the containers. Call it when Docker shows that it runs and its containers change. */
+  /** Schedules a new listing of the containers, for example after Docker has sent an event or requested an address. */
   changed(): void {
     if (this.#isDue) return;
     this.#isDue = true;

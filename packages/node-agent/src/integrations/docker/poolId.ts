@@ -12,13 +12,16 @@ export interface PoolId {
   readonly prefix: Prefix;
   /** Tells the networks of one pool apart: 8 hex digits. */
   readonly network: string;
-  /** `--ip-range`: containers without `--ip` get addresses in here. */
+  /** The network's `--ip-range`, from which containers without `--ip` get their addresses. */
   readonly range?: Prefix;
   /** `--ipam-opt exclude`: addresses and ranges that no container of this network gets. */
   readonly exclude?: readonly string[];
 }
 
-/** Begins the id of each network that this version creates. Release 0.1.1 drew all eight digits at random. */
+/**
+ * Each new network id begins with these digits. They distinguish it from most ids of release 0.1.1, which drew all
+ * eight digits at random.
+ */
 const currentMark = 'ff';
 
 /** A random id for a new network. */

@@ -52,7 +52,8 @@ export function requestPool(
     ...range.value,
     exclude: exclude.value,
   };
-  // Include the pool's gateway. From Docker 29 on, macvlan requests none: it uses this one, `--gateway`, or none.
+  // Include the pool's gateway, because from Docker 29 on a macvlan network does not request one separately. Without
+  // this field or `--gateway`, such a network would have no gateway.
   const Data = pool.gateway ? { [gatewayLabel]: `${pool.gateway}/${subnet.value.length}` } : {};
   return ok({ PoolID: formatPoolId(id), Pool: wanted, Data });
 }

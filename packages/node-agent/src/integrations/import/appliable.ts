@@ -1,4 +1,4 @@
-/** Makes objects that were saved from the API server fit to be applied again, also after they have changed there. */
+/** Prepares saved Kubernetes objects for `kubectl apply`, so that it works even if they have since changed. */
 import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
 import { jsonText, separateObjects } from './documents.ts';

@@ -185,7 +185,7 @@ function planNetwork(site: Site, name: string, old: DockerNetwork, known: Known)
   };
 }
 
-/** Notes on the addresses that the pools would refuse to the network that replaces this one. */
+/** Warns the operator of the addresses that the old Docker network could use, but that the pools do not allow. */
 function poolNotes(cluster: ClusterState, old: DockerNetwork): readonly string[] {
   const reserved = old.reserved.flatMap((each) => addressIn(each) ?? []).map(single);
   const ranges = rangesIn(

@@ -102,9 +102,9 @@ function replacedIn(value: unknown, keys: KeyPath, by: string): unknown {
 }
 
 /**
- * Parses the text as YAML. `json` is the failed attempt to parse it as JSON, if there was one. That failure is returned
- * unless the text holds only Kubernetes objects, which kubectl also accepts as consecutive JSON objects or as YAML in
- * braces.
+ * Parses the text as YAML. If the text has already failed to parse as JSON, `json` is that failure. The YAML result
+ * then counts only if it consists of Kubernetes objects, and otherwise `json` is returned. The exception exists because
+ * kubectl also accepts consecutive JSON objects, and YAML in braces.
  */
 function orYaml(
   path: string,

@@ -35,8 +35,8 @@ export function duplicatesHere(
     const seen = places.get(address) ?? [];
     const cached =
       seen.length === 1 ? own.flatMap((each) => entryFor(cache, each)?.netns || []) : [];
-    // Count the lease's own namespace too if it is a different one, because it may use the address without an
-    // interface.
+    // The runtime's cache may place the lease's container in another namespace than the one in which the address was
+    // seen. Count both, because a container can use an address without a kernel interface.
     const hidden = cached.filter((path) => {
       const [inode, other] = [
         path,
@@ -89,8 +89,8 @@ export async function withDuplicatesElsewhere(site: Site, plan: Plan): Promise<P
 
 /**
  * Returns a warning if another member's report suggests that an address in use here is also in use there. Members
- * report only counts, so a duplicate is certain only if every address of the block is allocated. `usable` proves
- * nothing: it omits fenced and excluded addresses, which `used` includes.
+ * report only counts, so a duplicate is certain only if every address of the block is allocated. It is not enough that
+ * a block's `used` count reaches its `usable` count, because only `used` includes fenced and excluded addresses.
  */
 export function rivalry(
   { address, pool }: Pick<Step, 'address' | 'pool'>,

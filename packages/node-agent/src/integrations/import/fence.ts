@@ -28,7 +28,7 @@ export async function readCluster({ runDir }: Site): Promise<Result<ClusterState
   return ok({ pools: pools.value, migrations: migrations.value, members });
 }
 
-/** This boot's part of the run directory. Code: `io`. */
+/** Returns the location of the current boot's files in the run directory. Code: `io`. */
 export function placeOf({ runDir }: Site): Result<RunPlace> {
   const place = runPlace(runDir, readBootId());
   return place ? ok(place) : refuse('io', 'Cannot read the boot id of this machine: mount /proc.');

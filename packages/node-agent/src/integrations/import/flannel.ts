@@ -1,6 +1,7 @@
 /**
- * flannel's CNI plugin builds the configuration of another plugin at each call, and always inserts host-local's `ranges`.
- * Import therefore writes that configuration out: https://github.com/flannel-io/cni-plugin#operation
+ * Computes the configuration that flannel's CNI plugin passes to its delegate plugin. flannel builds it at each call,
+ * and always inserts host-local's `ranges`, so an import must replace flannel's file with the delegate's configuration.
+ * See https://github.com/flannel-io/cni-plugin#operation
  */
 import { existsSync } from 'node:fs';
 import { ok, type Result } from '@hedgerow/core';

@@ -149,7 +149,7 @@ export function hostLocalSettings(file: Source, given: readonly Prefix[]): Resul
   return ok({ sets: sets.value, routes, dns: dns.value, statics: [], notes });
 }
 
-/** The ranges that a runtime adds to the call, which come before those of `ipam`. */
+/** Returns the ranges that the runtime passes as `ipRanges`. host-local puts them before the ranges of `ipam`. */
 function runtimeRanges(
   { path, main }: Source,
   given: readonly Prefix[],

@@ -77,7 +77,10 @@ function isClosed(quoted: string): boolean {
   return inner.endsWith(quoted.charAt(0));
 }
 
-/** The text with one scalar replaced and all else unchanged. Line breaks of `by` become spaces in its value. */
+/**
+ * Returns the YAML text with the scalar at `keys` replaced by `by`, or undefined if there is no scalar. The new scalar
+ * is quoted, so a YAML parser reads its line breaks as spaces.
+ */
 export function withScalar(
   { text }: Yaml,
   document: Document,

@@ -17,7 +17,7 @@ import type { Foreign, Step } from './types.ts';
 
 /** A snapshot of this machine's containers and their addresses. */
 export interface Machine {
-  /** Addresses on the interfaces of containers, each with a path of its namespace or ''. */
+  /** Maps each address on a container's interface to the path of its network namespace, or to '' without a path. */
   readonly here: ReadonlyMap<string, string>;
   /** For each address, the namespaces that have it. Each is named by its path, or as `process PID`. */
   readonly places: ReadonlyMap<string, readonly string[]>;
@@ -80,7 +80,8 @@ export function locator(
     if (own !== undefined) return { sandboxes: [own] };
     const path = entryFor(cache, lease)?.netns;
     if (!path) return { sandboxes: others, isUncertain: true };
-    // Keep the path even if it shows no network namespace here, because it may show one in another mount namespace.
+    // Keep the cached path even if this process sees no network namespace there, because a process with other mounts
+    // may see one.
     const named = { path, inode: namespaces.inodeAt(path) ?? '' };
     return { sandboxes: namespaces.isAbsent(path) ? [] : [named], isUncertain: true };
   };

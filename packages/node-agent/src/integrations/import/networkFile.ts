@@ -175,7 +175,7 @@ function configIn(path: string, name: string | undefined): Result<Config> {
   return value.ok ? ok({ value: value.value, name: namesOf(object)[0], object }) : value;
 }
 
-/** `name`, and `namespace/name` if the object has a namespace. */
+/** Returns the names that select a Kubernetes object: `NAME`, and `NAMESPACE/NAME` if it has a namespace. */
 function namesOf({ fields: { metadata } }: Item): readonly string[] {
   const { name, namespace } = isFields(metadata) ? metadata : ({} as Fields);
   if (typeof name !== 'string') return [];

@@ -62,7 +62,7 @@ const onlyInside = [
 const routingKey =
   /^((default[-_]?)?(gw|gateway|via|next[-_]?hop|router)[-_]?(ip|addr|address|v?[46])?|routes?)$/i;
 
-/** Main plugins that are known to ignore the keys that `routingKey` matches. */
+/** These CNI plugins are known to ignore the routing settings that hedgerow-ipam reads next to `ipam`. */
 const standardPlugins: readonly unknown[] = [
   'bridge',
   'ptp',
@@ -139,7 +139,10 @@ function staticEntry({
   };
 }
 
-/** Checks the pools of one set of ranges. A pool that can serve no container is acceptable if another one can. */
+/**
+ * Checks that the pools can replace a set of ranges, from which each container gets one address. A pool that can serve
+ * no container is acceptable if another pool of the set can.
+ */
 function fitsOf(
   old: OldNetwork,
   set: readonly Placed[],
@@ -160,11 +163,12 @@ function fitsOf(
 }
 
 /**
- * True for a network that may use only part of its subnet. Its `exclude` lists the rest of today's pool, so it must name its subnet, or
- * it would allocate all that the pool gains when it grows.
+ * True if the network may use only part of this subnet. Its `exclude` covers only addresses that the pool has today.
+ * The new configuration must therefore also name the subnet, or the network would use the space that the pool gains
+ * when it grows.
  */
 function isNarrowed({ subnet }: Range, all: readonly Range[]): boolean {
-  // Excluding only the last address does not narrow a subnet: whereabouts always skips it, even in IPv6.
+  // Ignore an exclusion of only the subnet's last address, because whereabouts always skips it, even in IPv6.
   const last = single(lastAddress(subnet));
   const own = all.filter((range) => overlaps(range.subnet, subnet));
   return excludedBy(own).some((part) => !covers(last, part));
@@ -177,9 +181,9 @@ function withoutEmpty(fields: Fields): Fields {
 }
 
 /**
- * True if the new network uses the whole pool instead of the old subnet. With ptp, a node's plain subnet was only its
- * static share of the pool, which blocks replace. Any other subnet belongs to a link, a bridge or another program's
- * routes, and stays.
+ * True if the new network uses the whole pool instead of the old subnet. That applies to ptp with host-local's default
+ * range and gateway, where the subnet only served to divide the addresses among nodes. Blocks do that now. Other
+ * networks keep their subnet, because a link, a bridge or another program's routes depend on it.
  */
 function isWidened(
   { source, file, routes }: OldNetwork,

@@ -14,9 +14,12 @@ export type Source = 'host-local' | 'whereabouts';
 
 /** The options of `hedgerow import` that supply information which the network's file lacks. */
 export interface ReadOptions {
-  /** `--subnet`: this node's subnets, for a file that takes them from elsewhere. */
+  /** The values of `--subnet`, which supply this node's subnets if the network's file does not list them. */
   readonly subnets?: readonly string[] | undefined;
-  /** `--network`: the name of a configuration without one, or of one NetworkAttachmentDefinition among several. */
+  /**
+   * The value of `--network`. It supplies the network's name if the configuration has none, or selects one of several
+   * NetworkAttachmentDefinitions.
+   */
   readonly name?: string | undefined;
   /** `--ippools`: a dump of whereabouts' IPPools. */
   readonly ippools?: string | undefined;

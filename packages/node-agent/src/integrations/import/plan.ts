@@ -16,7 +16,10 @@ export interface Facts {
   readonly cluster: ClusterState;
   /** Addresses in the containers' namespaces, each with the path of its namespace. */
   readonly here: ReadonlyMap<string, string>;
-  /** Finds the sandbox of a lease whose address is on no interface. Missing where the old allocator lists running containers only. */
+  /**
+   * Finds the network namespaces that may use a lease whose address is on no interface. It is absent if the old
+   * allocator lists only running containers, because every lease is then in use.
+   */
   readonly locate?: Locate;
   /** A message for each address that two containers have, by address. */
   readonly duplicates?: ReadonlyMap<string, string>;
@@ -104,8 +107,8 @@ function listedStep(facts: Facts, each: Foreign): Step {
 }
 
 /**
- * Decides about an address whose container may have ended already. No DEL would release an allocation for it, so the
- * address is held instead.
+ * Decides how to import an address whose container may have ended already. The address is held instead of allocated,
+ * because no DEL would come to release the allocation.
  */
 function judgeUncertain(
   facts: Facts,
@@ -161,8 +164,8 @@ function judgeAllocated(facts: Facts, each: Foreign, holder: Holder, pool: PoolR
   const stage = stageIn(facts.cluster, pool.name);
   const isComplete = facts.whyUnlisted === undefined && (stage ?? 'imported') === 'imported';
   if (isComplete) return { state: 'gone', reason: `Hedgerow has since allocated it to ${other}` };
-  // Hold the address instead of refusing: after an undo, an allocation outlives its container until the agent releases
-  // it.
+  // If the other allocation is on the same network, hold the address instead of refusing the import. After
+  // `import --undo`, an allocation outlives its container until the agent releases it.
   if (network === each.network)
     return hold(facts, each.address, `it is still allocated to ${other}`);
   return { state: 'refused', reason: `Hedgerow allocated it to ${other}: stop one of the two` };
@@ -172,8 +175,8 @@ function unlistedStep(facts: Facts, address: string): Step | undefined {
   const pool = poolOf(facts.cluster, address);
   const netns = facts.here.get(address);
   const needsLease = isIn(facts.space, address) && !facts.gateways?.includes(address);
-  // Hold the pool's gateway address if the old allocator leased it to a container. Otherwise the agent would find it as
-  // a stray address, and conclude that the old allocator still runs.
+  // Hold the pool's gateway address if the old allocator leased it to a container. Otherwise the agent would report a
+  // stray address, and conclude that the old allocator still runs.
   const isLeasedGateway = pool?.gateway === address && netns !== undefined && needsLease;
   if (pool === undefined || (isReserved(pool, address) && !isLeasedGateway)) return undefined;
   const holder = facts.allocator.holder(address);

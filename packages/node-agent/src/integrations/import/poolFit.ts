@@ -62,7 +62,7 @@ export interface Demand {
   readonly space: readonly Prefix[];
   /** True if containers can request an address, and so can start even if the pool allocates none automatically. */
   readonly mayRequest: boolean;
-  /** The network has another pool to fall back on. */
+  /** True if the network can fall back on another pool. */
   readonly hasFallback: boolean;
   /** The number of nodes that share `space`. */
   readonly nodes: number;
@@ -124,7 +124,9 @@ export interface Wanted {
   /** The prefixes from which the suggested pool may allocate. Default: the whole subnet. */
   readonly space?: readonly Prefix[];
   readonly gateway: Address | 'none' | undefined;
-  /** False where the link or another program carries the traffic between nodes. */
+  /**
+   * True if Hedgerow should route the pool. False if a shared link or another program connects the nodes' containers.
+   */
   readonly isRouted: boolean;
 }
 

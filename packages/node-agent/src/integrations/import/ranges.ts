@@ -48,12 +48,12 @@ export interface Leases {
   readonly notes: readonly string[];
 }
 
-/** The address `count` places further on. */
+/** Adds `count` to an address. */
 export function shifted({ family, value }: Address, count: bigint): Address {
   return { family, value: value + count };
 }
 
-/** Every address that a range can allocate, as few prefixes. */
+/** Returns the addresses that the old allocator can allocate from a range, as prefixes. */
 export function spaceOf({ first, last, excluded }: Range): readonly Prefix[] {
   const span = { family: first.family, first: first.value, last: last.value };
   return prefixesOf(span).flatMap((part) => subtract(part, excluded));

@@ -160,8 +160,9 @@ function planLeases(
 }
 
 /**
- * Leases of whereabouts that the runtime's cache contradicts. A dump that is out of date names the previous owner of an address, and a
- * late DEL or a GC for that owner would release the address while its present pod runs.
+ * Finds the leases of whereabouts that the runtime's cache contradicts. An outdated dump of the IPPools names the
+ * previous holder of an address. If the import trusted it, a late DEL or a GC for that holder would release the address
+ * while another pod uses it.
  */
 function doubtsAbout(
   { source, file }: OldNetwork,
@@ -199,8 +200,8 @@ function dataNotes(old: OldNetwork, leases: Leases, { cache }: Machine): readonl
 }
 
 /**
- * Returns an objection if there are too many addresses to fence. A single sandbox of an unknown container makes this
- * node fence the addresses of all nodes.
+ * Returns an objection to the import if this node would have to fence too many addresses. One network namespace of an
+ * unknown container can cause that, because it might use any address that the old allocator lists for any node.
  */
 function tooManyHeld(steps: readonly Step[]): readonly string[] {
   const held = steps.filter(({ state }) => state === 'hold' || state === 'held');

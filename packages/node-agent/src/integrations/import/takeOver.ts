@@ -76,8 +76,9 @@ export async function takeOver(site: Site, source: Source, plan: Plan): Promise<
 }
 
 /**
- * Returns the steps that begin the migration of each pool. Once the network has switched to Hedgerow, a repeated run
- * begins no new migration, and reopens a finished import only if other networks still use the range.
+ * Returns the steps that begin the migration of each pool. If the network already uses Hedgerow, only pools with an
+ * open migration get a step. A pool that this node has finished importing then gets one only if other networks of an
+ * old allocator still use the range.
  */
 function beginSteps(source: Source, plan: Plan, cluster: ClusterState): readonly MigrationStep[] {
   const hasOthers = (plan.otherNetworks ?? []).length > 0;
@@ -228,8 +229,8 @@ function isOnlyUser(
 
 /**
  * Turns the addresses in these steps into allocations, without changing the containers' interfaces. It allocates all
- * addresses of a container or none. The caller plans again to learn the outcome, and holds what is left. Addresses from
- * an earlier run are requested again, which completes an allocation that a kill cut short.
+ * addresses of an attachment or none. The caller plans the import again to learn the outcome, and holds the addresses
+ * that got no allocation. Addresses from an earlier run are requested again, in case that run was killed midway.
  */
 async function adopt({ allocatorOf }: Site, steps: readonly Step[]): Promise<void> {
   const groups = Map.groupBy(

@@ -146,8 +146,8 @@ export async function undoDocker(
 }
 
 /**
- * True while the pool's first migration is open. Until it ends, every allocation in a range that nodes share was
- * imported, so the old allocator knows it.
+ * True while the pool's first migration is open. Until that migration ends, Hedgerow's only allocations in a range that
+ * nodes share are imported ones, which the old allocator already knows.
  */
 function isFirstAndOpen(cluster: ClusterState, pool: string): boolean {
   const migration = migrationOf(cluster, pool);

@@ -82,7 +82,7 @@ type Written = NonNullable<Section['ipRanges']>[number];
 
 /** How whereabouts names the IPPools of a network. */
 export interface PoolNaming {
-  /** `network_name`, or ''. */
+  /** The value of whereabouts' setting `network_name`, or '' if it is not set. */
   readonly network: string;
   /** True if each node has an IPPool of its own. */
   readonly isSliced: boolean;

@@ -1,6 +1,7 @@
 /**
- * Asks the API of the Kubernetes cluster that this process is a pod of, with the rights of its service account. For commands that
- * run once, and for the controller; no agent needs that API. Every call has a deadline, and none is sent before a `Retry-After` is over.
+ * Calls the Kubernetes API from inside a pod, with the rights of the pod's service account. One-shot commands and the
+ * controller use this client, but agents do not. Every call has a deadline, and no request is sent before the server's
+ * `Retry-After` has passed.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -49,7 +50,10 @@ export interface KubernetesClient {
     path: string,
     body?: unknown,
   ): Promise<Result<T>>;
-  /** Passes each event to `read` until the server ends the watch. `path` must have a query. It makes one attempt; codes as `ask`. */
+  /**
+   * Passes each event to `read` until the server ends the watch, and does not retry. `path` must include a query
+   * string. Codes: those of `ask`.
+   */
   watch<T>(path: string, read: (event: T) => void, onOpen: () => void): Promise<Result<void>>;
 }
 

@@ -26,8 +26,9 @@ type Existing = Pick<
 >;
 
 /**
- * The steps that make the cluster match `specs`. `applied` has the last applied declaration of each pool, by name. Refuses all of it
- * if one pool is invalid, or differs in a way that cannot change. Codes: `pool-fixed`, and those of `parsePoolSpec` and `checkPools`.
+ * Plans the steps that make the cluster's pools match the declarations in `specs`. `applied` has the last applied
+ * declaration of each pool, by name. The whole plan is refused if one declaration is invalid, or changes a fixed
+ * property. Codes: `pool-fixed`, and those of `parsePoolSpec` and `checkPools`.
  */
 export function planPools(
   specs: readonly string[],
@@ -88,8 +89,9 @@ export function unrevertedPools(
 }
 
 /**
- * Returns the properties of the last declaration that a new one may reset. If the new one rolls back a pool's growth,
- * `range` and the exclusions in the added space must stay, because they protect hosts there.
+ * Returns the properties of a pool's previous declaration, `last`, that its new declaration may reset. The new one may
+ * name the prefix from before the pool grew, but a pool never shrinks. In that case, `range` and the exclusions in the
+ * added space must stay, because they protect hosts there.
  */
 function revertible(last: Pool, pool: Pool): Partial<Pool> {
   if (!isWider(last, pool)) return last;
@@ -121,8 +123,8 @@ function prefixProblem(now: Existing, pool: Pool): string | undefined {
   const { name, prefix } = now;
   if (pool.prefix === prefix) return undefined;
   if (isWider(pool, now)) {
-    // A pool grows a moment before it gets its new properties. So accept new restrictions together with growth only if
-    // `disabled` or a range already prevents allocation in the added space.
+    // A pool grows a moment before its new `range`, `static` and `exclude` apply. Accept these together with growth
+    // only if `disabled` or an existing range prevents allocation in the added space during that moment.
     const isHeld = now.disabled === true || now.range !== undefined;
     const excludesNew = pool.exclude?.some((each) => !covers(prefixOf(prefix), prefixOf(each)));
     if (isHeld || !(excludesNew || pool.range || pool.static)) return undefined;
@@ -131,7 +133,8 @@ function prefixProblem(now: Existing, pool: Pool): string | undefined {
       `Apply it with the prefix ${prefix} and disabled=true first, and then as it is now.`
     );
   }
-  // Accept an earlier prefix of the pool. A declaration names one after `hedgerow pool grow`, or when it is reverted.
+  // Accept a prefix that the pool had before it grew. The configuration still declares that prefix after
+  // `hedgerow pool grow`, or after it was reverted to an earlier version.
   if (now.grownFrom?.includes(pool.prefix)) return undefined;
   return (
     `The prefix of pool ${name} cannot change from ${prefix} to ${pool.prefix}: a pool can only grow to a prefix that contains it. ` +

@@ -1,10 +1,10 @@
 /**
- * Who owns what in the new cluster, from the exports of all members. Pure, and independent of their order and of the node that
- * computes it.
+ * Divides the space of a 0.1.0 cluster among the founders of the new cluster, according to all members' export files.
+ * The result depends neither on the order of the files nor on the node that computes it.
  *
- * Exports are made at different times, and old agents that still run reclaim the reserve of stopped ones, so two exports may name
- * the same space. A block in use goes first, then space in hold-down, then reserve. What no export names goes to one member,
- * which holds it down as it would the space of a forgotten member.
+ * Two exports may list the same space, because they are made at different times, and running agents reclaim the reserve
+ * of stopped ones. A block in use then takes precedence over space in hold-down, which takes precedence over reserve.
+ * One member receives the space that no export lists, and puts it into hold-down like the space of a forgotten member.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {

@@ -1,10 +1,11 @@
 /**
- * The import of a cluster of release 0.1.0 (623671a), whose state no later agent opens. It becomes a new cluster with the same pools,
- * in which the old members are founders.
+ * Imports a cluster of release 0.1.0 (623671a), whose state no later agent can open. The result is a new cluster with
+ * the same pools, in which the old members are founders.
  *
- * Why no address is live twice: a block has live addresses only on the node that has it in use, and a node without an agent
- * neither gains nor loses such blocks. The export of a node ends its old agent permanently and names those blocks. The new cluster is
- * founded only from the exports of all members, and each founder owns its blocks from the genesis on.
+ * The import makes no address live twice. A block has live addresses only on the node that uses it, and a node without
+ * an agent neither gains nor loses such blocks. Exporting a node disables its old agent permanently, and lists those
+ * blocks. The new cluster is founded only from the exports of all members, and its genesis assigns each founder the
+ * blocks that it listed.
  */
 export { type Division, divide } from './divide.ts';
 export { type ExportPlan, exportNode } from './exportNode.ts';

@@ -36,7 +36,10 @@ export interface NodeExport {
   readonly blocks: readonly Part[];
   /** Space of forgotten members that is in hold-down here. */
   readonly holdDown: readonly Part[];
-  /** Unused space, with grants that were not acknowledged. Others may have reclaimed or accepted some of it. */
+  /**
+   * The node's reserve, including space that it granted without getting an acknowledgement. Other members may have
+   * reclaimed or accepted some of it.
+   */
   readonly reserve: readonly Part[];
   /** Every member that the node knows of. */
   readonly members: readonly {

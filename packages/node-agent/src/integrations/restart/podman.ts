@@ -56,9 +56,9 @@ export async function findWaiting(
 }
 
 /**
- * Returns the list to store at shutdown. It identifies the last run of each container that is running, or has been
- * waiting to start since the boot. Unless the host is shutting down, the result is `recorded`, because the user could
- * still stop a container.
+ * Lists the container runs to resume after the next boot. The list has the last run of each container that is running,
+ * or is still waiting to start since this boot. If the host is not shutting down, the user could still stop a
+ * container, so the previous list, `recorded`, is returned unchanged.
  */
 export async function runsToResume(
   exec: Exec,

@@ -12,7 +12,10 @@ const convertible = [
   /^(jan|ene|f[eé][bv]|m[aä]r|a[pbv]r|ma[iy]|ju[iln]|aug|ago|aoû|sep|o[ck]t|nov|d[eéi][cz])\p{L}*[-\d.,/: ]+$/iu,
 ];
 
-/** The cell for a name: a JSON string if part of the name is invisible, and with a leading apostrophe if it could be converted. */
+/**
+ * Encodes a name as a CSV cell. A name with invisible characters or surrounding spaces becomes a JSON string. A name
+ * that a spreadsheet could misread, for example as a formula or number, gets a leading apostrophe.
+ */
 export function cellOf(name: string): string {
   if (escapeInvisible(name.trim()) !== name) return escapeInvisible(JSON.stringify(name));
   return convertible.some((pattern) => pattern.test(name)) ? `'${name}` : name;
