@@ -28,7 +28,7 @@ import {
 
 export const guardian: z.ZodType<Guardian> = z.strictObject({ member, store: nonce });
 
-/** An empty `members` means that only the owner's database stores the register. */
+/** The schema of a set of guardians. An empty `members` means that only the owner's database stores the register. */
 export const guardianSet: z.ZodType<GuardianSet> = z.strictObject({
   epoch: counter,
   members: z.array(guardian).max(maxGuardians),

@@ -33,7 +33,7 @@ export const ballot: z.ZodType<Ballot> = z.strictObject({
     .max(counterLimit - 1),
   ...named,
 });
-/** A promised ballot can be one above an accepted one, so its limit is one higher. */
+/** The schema of a promised ballot. It can be one above an accepted ballot, so its upper limit is one higher. */
 const promised: z.ZodType<Ballot> = z.strictObject({
   counter: z.int().min(0).max(counterLimit),
   ...named,

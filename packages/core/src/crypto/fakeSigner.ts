@@ -4,7 +4,7 @@
 import { equalBytes, signatureLength } from './bytes.ts';
 import type { MemberId, Signer, Verify } from './types.ts';
 
-/** A signer whose signatures `fakeVerify` accepts. 64 bytes, as Ed25519's. */
+/** Creates a signer whose signatures `fakeVerify` accepts. They have 64 bytes, like those of Ed25519. */
 export function fakeSigner(member: MemberId): Signer {
   return { member, sign: (bytes) => fakeSignature(member, bytes) };
 }
@@ -45,7 +45,10 @@ function fakeSignature(member: MemberId, bytes: Uint8Array): Uint8Array {
 /** A hash function with a 32-byte result. The input's length must be a multiple of four. */
 export type Digest = (bytes: Uint8Array) => Uint8Array;
 
-/** Four lanes in the manner of MurmurHash3 (Austin Appleby, public domain), mixed at the end. */
+/**
+ * A fast, insecure hash for simulations. It updates four 32-bit words in the manner of MurmurHash3 (Austin Appleby,
+ * public domain), and mixes them at the end.
+ */
 export const fakeDigest: Digest = (bytes) => {
   const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const lanes = new Uint32Array([0x9e3779b9, 0x243f6a88, 0xb7e15162, bytes.length]);

@@ -46,7 +46,10 @@ export interface FindingArguments extends ContainerFindingArguments {
     'rule-drops': Dropped & { readonly rule: string };
   };
   'kernel-state': {
-    /** `changes`: what a repair would do. `detail`: why the agent's repair failed. */
+    /**
+     * The kernel differs from the desired state. `changes` lists what a repair would do, and `detail` says why the
+     * agent's repair failed.
+     */
     differs: {
       readonly part: string;
       readonly changes: readonly string[];

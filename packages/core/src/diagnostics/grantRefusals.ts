@@ -1,7 +1,7 @@
 /** Why a donor refuses a request for space. The text travels to the requester, which shows it under the waiting code `space`. */
 import type { Catalogue, None } from './types.ts';
 
-/** The arguments of each cause of each reason. */
+/** The message arguments of a donor's refusal, by its reason and cause. */
 export interface GrantRefusalArguments {
   'no-reserve': {
     empty: None;

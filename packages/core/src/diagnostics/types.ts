@@ -37,7 +37,7 @@ export type Catalogue<Codes, Text = string> = {
 /** The text of a cause whose remedy depends on its arguments. */
 export interface Wording {
   readonly message: string;
-  /** What to do. Absent if the message quotes an error that says so. */
+  /** What the operator should do. It is absent if the message quotes an error that already gives the remedy. */
   readonly remedy?: string;
   /** Replaces the severity of the code for this cause. */
   readonly severity?: Severity;

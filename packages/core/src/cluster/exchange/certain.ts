@@ -32,7 +32,8 @@ import { floorField } from './generations.ts';
 import { graceMs } from './scarce.ts';
 
 /**
- * Asks the owner of this block for it. `isWaiting`: a container waits for it. `isRequested`: no other block would do.
+ * Requests a specific block from its owner. `isWaiting` means that a container waits for an address. `isRequested`
+ * means that the container needs one particular address, so no other block would do.
  */
 export function askForThis(
   turn: Turn,
@@ -118,7 +119,10 @@ interface Verdict {
   readonly closes?: boolean;
 }
 
-/** Judges a request for a container that needs this very block. `seen`: the block as the run directory has it now. */
+/**
+ * Decides whether this node can grant a block in which another node's container has requested an address. `seen` is the
+ * block's current state in the run directory.
+ */
 export function judgeRequested(turn: Turn, pool: Pool, block: Cidr, seen?: BlockStock): Verdict {
   const { state } = turn;
   const estate = estateOf(state);

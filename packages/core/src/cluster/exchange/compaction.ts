@@ -57,17 +57,17 @@ export function mayCoalesce({ state, env }: Turn): boolean {
 }
 
 /**
- * True if the view shows the holding's own record, undisputed. Coalescing any other holding would spread its defect to
- * its neighbors.
+ * True if the ownership view shows the holding's own record, undisputed. Only such holdings are coalesced, because an
+ * invalid or disputed record would affect the whole merged prefix.
  */
 function isShown({ env }: Turn, { pool, prefix, record }: Holding): boolean {
   const shown = env.replica.view.lookup(pool, prefix);
   return shown?.record === record && !shown.disputed;
 }
 
-// Drops the counters of departed members, so that a register does not grow with its past partners. A counter of grants
-// to a member goes when that member is gone. One of grants from it stays until a checkpoint has retired the member,
-// because until then a grant may still be in flight.
+// This section drops the grant counters of departed members, so that a register does not grow with its past partners.
+// The counter of grants to a member is dropped when that member departs. The counter of grants from a member stays
+// until a checkpoint has retired the member, because until then a grant may still be in flight.
 
 /** Departed members' grant counters are dropped in batches of this size, because each batch costs a register write. */
 const mostPruned = 64;

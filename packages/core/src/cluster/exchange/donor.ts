@@ -81,7 +81,7 @@ export function refuseGrant(
   refuseRequest(turn, to, block === undefined ? { pool } : { pool, block }, why);
 }
 
-/** A member asks for space. `seen`: the requested block as the run directory has it now. */
+/** Handles a member's request for space. `seen` is the current state of the requested block in the run directory. */
 export function onRequest(turn: Turn, from: MemberId, message: Request, seen?: BlockStock): void {
   const { state } = turn;
   const refuse = (why: Why, acknowledged?: number): void =>
@@ -103,8 +103,8 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, seen?: B
   const problem = checkCounters(turn, from, message);
   if (problem !== undefined) return refuse(problem.why, problem.acknowledged);
   noteBatch(turn, from, message);
-  // Do not count a batch's acknowledged grants as outstanding. They stay in the outbox for a moment, and must not block
-  // this request.
+  // Do not count grants that the requester has acknowledged as outstanding. During a batch of requests they stay in the
+  // outbox for a moment, and must not block this request.
   const settled = turn.env.nowMs < acknowledgedDueMs(state, from) ? message.inCounter : 0;
   // Resend an outstanding grant instead of making another, unless the request names a block. The outstanding grant may
   // not contain that block.
@@ -131,8 +131,8 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, seen?: B
 }
 
 /**
- * Grants the block of a requested address (case 6), or returns why not. The requester repeats its request while the
- * container waits.
+ * Grants the block of a requested address, or returns the reason for a refusal. The requester repeats its request while
+ * the container waits.
  */
 function grantRequested(
   turn: Turn,
@@ -172,7 +172,7 @@ export function whyNoHandOut(turn: Turn, to: MemberId, pool: Pool, block: Cidr):
   return isPaced ? undefined : grantRefusal('too-fast', 'rate-limit', {});
 }
 
-/** Grants space that any container may use, subject to the quota and the rate limit (cases 5 to 7). */
+/** Grants space that any container may use, subject to the requester's quota and rate limit. */
 function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): void {
   const refuse = (why: Why): void => refuseRequest(turn, from, message, why);
   const { block } = message;
@@ -199,7 +199,7 @@ function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): v
   intend(turn, { ...grant, minLeft: keptBack(turn, pool, message) });
 }
 
-/** Returns why this node can grant nothing of the pool to a member now, or undefined if it can (case 1 above). */
+/** Returns why this node can grant nothing of the pool to a member now, or undefined if it can. */
 export function whyNotReady({ state, env }: Turn, to: MemberId, pool: string): Why | undefined {
   const isReady = state.booted && !state.quarantined && !state.isLeaving;
   if (!isReady || state.retryAtMs !== undefined) return grantRefusal('not-ready', 'donor', {});
@@ -236,8 +236,8 @@ export function keepPromise(turn: Turn, { pool, prefix }: Piece, isReleased: boo
 }
 
 /**
- * How many reserve blocks the donor keeps. A requester that has found no space elsewhere may take them all. While such
- * a requester exists, no other gets any.
+ * Returns how many reserve blocks the donor keeps for itself when it serves this request. It keeps none if the
+ * requester is starved. While the pool is scarce, it grants no reserve to any other requester.
  */
 function keptBack({ state, env }: Turn, pool: Pool, { length, needed }: Request): number {
   if (isHungry(pool, length)) return 0;
@@ -246,13 +246,13 @@ function keptBack({ state, env }: Turn, pool: Pool, { length, needed }: Request)
 }
 
 /**
- * Case 3: checks the requester's count of grants accepted from this node. Example: this node made 7 grants, and 5 are
- * acknowledged.
+ * Checks the requester's count of the grants that it accepted from this node. Example: this node made 7 grants, and 5
+ * are acknowledged.
  *
- * - It says 9: one of the two disks was rolled back, and neither node can tell which.
- * - It says 3: the request is old, or its disk was rolled back. It is told that it acknowledged 5, and only its denial
- *   proves the rollback.
- * - It says 6: the acknowledgement of the sixth was lost, and this request replaces it.
+ * - The requester says 9: one of the two disks was rolled back, and neither node can tell which.
+ * - The requester says 3: the request is old, or the requester's disk was rolled back. This node replies that 5 were
+ *   acknowledged. The rollback is proven only if the requester then denies that.
+ * - The requester says 6: the acknowledgement of the sixth grant was lost, and this request replaces it.
  */
 function checkCounters(
   turn: Turn,
@@ -288,8 +288,8 @@ const mostAtFullPace = 1_000;
  */
 const waitingCost = 1 / 4;
 /**
- * The rate-limit cost of a sticky address that moves with its name. The default burst then covers a drained node of 120
- * dual-stack pods.
+ * The tokens that the grant of one sticky address takes from the requester's rate limit. At this cost, a full default
+ * bucket lets 120 dual-stack pods move from a drained node.
  */
 const keptCost = 1 / 12;
 
@@ -371,7 +371,10 @@ function isLarger(one: readonly [MemberId, bigint], other: readonly [MemberId, b
 /** The size of the largest pool that the containers of a single node could fill, in addresses. */
 const oneNodePool = 1024;
 
-/** True if the quota does not stop a waiting container: it is the default, and one node could fill the pool. */
+/**
+ * True if a grant for a waiting container may exceed the quota, the share of a pool that one member may own. That
+ * requires the default quota, and a pool that one node could fill.
+ */
 export function isQuotaWaived(state: NodeState, pool: Pool): boolean {
   return hasDefaultQuota(state, pool) && capacityOf(pool).addresses <= oneNodePool;
 }
@@ -381,8 +384,8 @@ function hasDefaultQuota(state: NodeState, pool: Pool): boolean {
 }
 
 /**
- * True if a member may have the block of a requested address. Only a quota that was set applies, and only to blocks
- * that count towards it.
+ * True if a member's quota, its largest allowed share of the pool, lets it have the block of a requested address. The
+ * default quota never prevents that. A configured quota applies only to blocks that count towards it.
  */
 function mayHaveRequested(turn: Turn, member: MemberId, pool: Pool, block: Cidr): boolean {
   if (hasDefaultQuota(turn.state, pool)) return true;
@@ -391,9 +394,10 @@ function mayHaveRequested(turn: Turn, member: MemberId, pool: Pool, block: Cidr)
 }
 
 /**
- * The prefix length of the largest grant, up to the requested size, that keeps `member` within its quota. Undefined if
- * it has reached the quota; less than a block is rounded up to one. Goes by this node's view, and counts only usable
- * blocks. `isWaiting`: a container waits, so the default quota is waived in a pool that one node could fill.
+ * Returns the prefix length of the largest grant, up to the requested size, that keeps `member` within its quota
+ * according to this node's view. Only usable blocks count, and less than a block is rounded up to one. Returns
+ * undefined if the member has reached its quota. For a waiting container (`isWaiting`), the default quota is waived in
+ * a pool that one node could fill.
  */
 export function withinQuota(
   { state, env }: Turn,

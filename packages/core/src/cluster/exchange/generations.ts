@@ -1,6 +1,6 @@
 /**
- * The generations that this node writes into grants and accepts in them. Safety depends on none of this: see
- * `estate/floor.ts`.
+ * Decides which checkpoint generation this node writes into its grants, and which generations it accepts in other
+ * members' grants. Safety does not depend on these decisions: see `estate/floor.ts`.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
@@ -54,9 +54,9 @@ export function lowerTooOld(turn: Turn): void {
 }
 
 /**
- * True if the grant must wait because it has a generation, which agents of release 0.1.1 could not read in this node's
- * register. Once no such agent remains, this node accepts grants of any later generation, so it still gets space while
- * its checkpoint is behind.
+ * True if this node must defer a grant because it carries a checkpoint generation, which agents of release 0.1.1 could
+ * not read in this node's register. Once no such agent remains, this node also accepts grants whose generation is ahead
+ * of its own checkpoint, so that it still gets space while it catches up.
  */
 export function isPremature(turn: Turn, { generation }: Stamped): boolean {
   const { checkpoint, levels } = turn.env.replica;

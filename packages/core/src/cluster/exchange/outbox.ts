@@ -92,7 +92,7 @@ export function onAck(turn: Turn, from: MemberId, message: Ack): void {
   intend(turn, { kind: 'change', change });
 }
 
-/** A member has reconnected: resends its unacknowledged grants at once, and resets the backoff. */
+/** Resends all unacknowledged grants to a member that has reconnected, and resets the backoff. */
 export function resendNow(turn: Turn, to: MemberId): void {
   resendTo(turn, to, 0);
   beginPauses(turn, to);
@@ -116,7 +116,7 @@ export function mayResend(state: NodeState, to: MemberId): boolean {
   return isLargeCluster(state) || state.peers.get(to)?.connected === true;
 }
 
-/** Sends the outbox again, after pauses that double. */
+/** Resends unacknowledged grants to each recipient whose backoff has elapsed, and doubles that backoff. */
 export function resendDue(turn: Turn): void {
   const { state, env } = turn;
   const waiting = new Set(estateOf(state).outbox.map((entry) => entry.to));

@@ -49,8 +49,8 @@ export function isLeftOut({ state }: Turn, pool: Pool, pauseMs: number): boolean
 }
 
 /**
- * True if a node that found no free space elsewhere has requested space in the pool within twice the longest pause
- * between rounds.
+ * True while the pool is scarce, which means that this node or a requester has recently found no reserve at any donor.
+ * The state lasts for twice the longest pause between rounds of requests.
  */
 export function isScarce(state: NodeState, pool: string, nowMs: number): boolean {
   return nowMs < (state.scarceUntilMs.get(pool) ?? Number.NEGATIVE_INFINITY);

@@ -155,7 +155,7 @@ function stockInBlocks(
   return { ...counts, cooldownMs, idle: idle.map(({ prefix }) => prefix) };
 }
 
-/** The category of `Stock` under which a block's free addresses count. */
+/** Classifies a block's free addresses for the answer to a survey, for example as stranded or in cooldown. */
 function placeOf(turn: Turn, block: Block, { used, cooldownMs }: BlockStock): Place {
   const { pool, prefix, phase } = block;
   if (phase === 'closed' || phase === 'lent' || isMarkedOffline(turn.state, pool, prefix))

@@ -36,7 +36,7 @@ type Grant = Extract<Message, { type: 'grant' }>;
 /** How many grants of one sender may wait here. Further ones are requested again later. */
 const maxWaiting = 16;
 
-/** Handles a grant from a donor. The top of this file lists the cases. */
+/** Handles a grant from a donor, depending on whether its grant counter is old, the next one, or beyond a gap. */
 export function onGrant(turn: Turn, from: MemberId, message: Grant): void {
   if (!isForUs(turn, from, message)) return;
   if (message.isLeaving === true) leaves(turn, from);
@@ -46,12 +46,13 @@ export function onGrant(turn: Turn, from: MemberId, message: Grant): void {
   if (message.counter <= stored) acknowledgeAgain(turn, from, message, stored);
   else if (message.counter > last + 1) askForMissing(turn, from, last);
   else if (message.counter === last + 1) judge(turn, from, message);
-  // Ignore any other counter, because it belongs to a grant whose acceptance is already being written.
+  // The remaining grant counters need no action, because this node is already writing those grants' acceptance.
 }
 
 /**
- * Requests the missing grants (case 3), at most once per `resendMs`. The answer repeats the early grant too, so without
- * the limit the two nodes would exchange messages endlessly while the missing one cannot be accepted.
+ * Asks a donor to resend its grants above the counter `after`, because a grant arrived out of order. The donor resends
+ * that grant too, so this node asks at most once per `resendMs`. Otherwise the two would exchange messages endlessly
+ * while a missing grant cannot be accepted.
  */
 function askForMissing(turn: Turn, from: MemberId, after: number): void {
   const { state, env } = turn;
@@ -80,8 +81,7 @@ export function isTakeable({ state, env }: Turn, record: SignedRecord): boolean 
 }
 
 /**
- * Acknowledges a repeated grant (case 2). A different grant under an old counter means that the sender's disk was
- * rolled back.
+ * Acknowledges a repeated grant. A different grant under an old counter means that the sender's disk was rolled back.
  */
 function acknowledgeAgain(turn: Turn, from: MemberId, { record }: Grant, accepted: number): void {
   const { view } = turn.env.replica;
@@ -98,7 +98,7 @@ function acknowledgeAgain(turn: Turn, from: MemberId, { record }: Grant, accepte
   send(turn, from, { type: 'ack', counter: accepted });
 }
 
-/** Accepts, defers or refuses the grant with the next counter (cases 4 to 6). */
+/** Accepts, defers or refuses the grant that is next in the order of its donor's grant counter. */
 function judge(turn: Turn, from: MemberId, message: Grant): void {
   const { state, env } = turn;
   const { record, counter } = message;
@@ -186,7 +186,7 @@ export function acknowledge(
   send(turn, from, { ...ack, ...published, ...(turn.state.isLeaving && { isLeaving: true }) });
 }
 
-/** Keeps a grant that cannot be accepted yet (case 5), for `retryWaiting`. */
+/** Keeps a grant that this node cannot accept yet, so that `retryWaiting` can try it again. */
 function letWait(turn: Turn, from: MemberId, message: Grant): void {
   const { waitingGrants } = partnerOf(turn, from);
   if (waitingGrants.size < maxWaiting) waitingGrants.set(message.counter, message);

@@ -1,6 +1,8 @@
 /**
- * Guarantee: the event that puts a fence into the run directory comes before the write of the statement that confirms
- * it.
+ * Applies migration fences on this node, and publishes its fence statements.
+ *
+ * Guarantee: this node emits the event that puts a fence into the run directory before it writes the statement that
+ * confirms the fence.
  */
 
 import { prefixOf } from '../../address/index.ts';

@@ -83,7 +83,7 @@ export function keptNow({ state, env }: Turn, owner: MemberId): Kept | undefined
   return kept === undefined || proven > kept.record.set.epoch ? undefined : kept;
 }
 
-/** A proposer asks this guardian about a register. */
+/** Handles a proposer's request to this node as a guardian of a register. */
 export function onAsk(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): void {
   const key = keptKey(ask.owner, ask.epoch);
   const kept = turn.state.acceptors.get(key);
@@ -273,8 +273,8 @@ function takeAllowance({ state, env }: Pick<Turn, 'state' | 'env'>, owner: Membe
 }
 
 /**
- * The share of an epoch's cost that is refunded when its row is deleted. The remainder limits how many proofs an owner
- * can cause.
+ * An owner may start only a limited number of epochs on this guardian. It regains this fraction of an epoch when the
+ * guardian deletes an old one. The refund is partial, to limit how many proofs of new epochs an owner can cause.
  */
 const refund = 7 / 8;
 

@@ -23,9 +23,10 @@ import type { Turn } from '../state/index.ts';
 type Kept = AcceptorState<Estate, Change>;
 
 /**
- * True if another member proposes to seal the register of an owner that this guardian is in contact with. A seal that
- * this guardian accepted before, or that is proven, is exempt, or no member could finish the remaining transfers. One
- * that only other guardians accepted waits until the owner completes it, or until contact with the owner is lost.
+ * True if this guardian must refuse another member's proposal to seal a register, because it is in contact with the
+ * owner. It still votes for a seal that it accepted before, or that the replicated set proves. Otherwise no member
+ * could finish the remaining transfers. A seal that only other guardians accepted waits until the owner completes it,
+ * or until contact with the owner is lost.
  */
 export function endsHeard(
   turn: Turn,

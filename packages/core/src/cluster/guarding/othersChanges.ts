@@ -60,8 +60,8 @@ export function readsPartialReclaims({ env }: Turn, owner: MemberId, set: Guardi
 }
 
 /**
- * True if these records may reclaim single blocks without the reclaim delay. That requires an owner that does not
- * answer this node either.
+ * True if this guardian may vote for these records, which reclaim single blocks before the reclaim delay has passed. It
+ * does so only if it cannot reach the owner itself.
  */
 function mayTakeBlocks(
   turn: Turn,
@@ -117,8 +117,9 @@ function isSubstitution(turn: Turn, set: GuardianSet, next: GuardianSet): boolea
 }
 
 /**
- * A guardian may propose any new set only if a current guardian has departed or is long unreachable. Otherwise it could
- * move the register to dead members.
+ * True if a current guardian of the register has departed, is not admitted, or was unreachable for the reclaim delay.
+ * Only then may a guardian freely choose the next guardians. Otherwise a Byzantine guardian could move a healthy
+ * register to dead members.
  */
 function isAnyLost(turn: Turn, { record }: AcceptorState<Estate, Change>): boolean {
   const { state, env } = turn;

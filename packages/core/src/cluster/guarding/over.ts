@@ -32,8 +32,8 @@ export function dropOver(turn: Turn): void {
   let left = atOnce;
   for (const [key, { record, flight }] of acceptors) {
     const { owner, set } = record;
-    // Keep the epochs in which this node stored its own register alone. The first names its guardians in case they
-    // forget; a later one records that it took the register back after a census.
+    // Keep the acceptors of epochs in which this node was its own only guardian. The acceptor of epoch 1 names the
+    // first guardians, in case they lose their state. A later acceptor records that a census returned the register.
     const isOwn = owner === state.member;
     if ((isOwn && set.members.length === 1) || flight !== undefined) continue;
     const isPast = !isOwn && past.has(owner);

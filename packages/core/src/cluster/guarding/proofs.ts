@@ -36,9 +36,9 @@ export function publishSeed(turn: Turn, owner: MemberId, seed: Seed<Estate>): vo
 }
 
 /**
- * Schedules a newly seeded guardian to publish the proof of the reconfiguration, in case the proposer dies first. The
- * first guardian waits only briefly: an owner that is rolled back just then must be able to learn of the move from any
- * member when it restarts.
+ * Schedules this newly seeded guardian to publish the proof of the change of guardians, in case the proposer dies
+ * first. The guardians take turns, and the first waits only briefly. An owner that is rolled back just then must be
+ * able to learn of its new guardians from any member when it restarts.
  */
 export function watchSeed(
   turn: Turn,

@@ -30,8 +30,9 @@ function tellAbstaining(turn: Turn, owner: MemberId): void {
 }
 
 /**
- * Records contact with one start of an owner. If another start was in contact a moment ago, warns each about the other.
- * Both warnings use the same connection, since this node cannot tell which start it leads to.
+ * Records this guardian's contact with one start of an owner. If another start of that owner was in contact a moment
+ * ago, one of them may be a clone. This guardian then replies with both boot nonces, because it cannot tell which start
+ * its connection leads to.
  */
 export function onSign(
   turn: Turn,
@@ -50,8 +51,8 @@ export function onSign(
 }
 
 /**
- * The last connection to an owner has ended, so its process has stopped or is unreachable. This guardian now accepts a
- * new start at once, which it does not while the old one is connected.
+ * Handles the end of the last connection to a register's owner, whose agent has stopped or is unreachable. This
+ * guardian then lets a new start of that owner write at once, which it refuses while the old start is connected.
  */
 export function onOwnerLost(turn: Turn, owner: MemberId): void {
   const kept = latestKept(turn.state, owner);

@@ -33,9 +33,9 @@ export function tellStillHeard(turn: Turn): void {
 }
 
 /**
- * Once per heartbeat: tells the owners of blocks that containers here still use. Example: the state directory was lost,
- * and the machine rejoined as a new member. When the old member is forgotten, this is its heir's only sign of those
- * containers.
+ * Once per heartbeat, notifies other members if containers on this node still use their blocks. Example: this machine
+ * lost its state directory, and rejoined as a new member. When the old member is forgotten, the notice is its heir's
+ * only sign that the containers still run.
  */
 export function tellStillUsed(turn: Turn): void {
   const { state, env } = turn;

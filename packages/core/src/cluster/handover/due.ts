@@ -14,7 +14,7 @@ import {
   targetDue,
 } from './target.ts';
 
-/** A step of a handover arrived. */
+/** Passes another node's handover message to the handler for its kind. */
 export function onHandover(turn: Turn, from: MemberId, message: HandoverMessage): void {
   const { step } = message;
   if (step.kind === 'request') onRequest(turn, from, message, step.vm);

@@ -1,9 +1,10 @@
 /**
- * The node on which a migrating VM runs. It closes the block, checks that the VM's pod has the address, and writes the
- * promise to its register. Only then may the second pod start. When the first pod has ended, it grants the block to the
- * target.
+ * Implements the holder's side of a handover. The holder closes the block, and checks that the VM's pod has the
+ * address. It then records in its register that the block is promised to the target. Only then may the VM's new pod
+ * start. When the old pod has ended, the holder grants the block to the target.
  *
- * Guarantee: a promise ends only by that grant, by the target's release, or because the target was forgotten.
+ * Guarantee: a promised handover ends only by that grant, because the target cancels it, or because the target was
+ * forgotten.
  */
 import { bitsOf, prefixOf } from '../../address/index.ts';
 import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
@@ -122,8 +123,8 @@ export function onRequest(turn: Turn, from: MemberId, message: HandoverMessage, 
 }
 
 /**
- * The run directory has checked whether the VM's pod has the address. If so, the target's next request leads to the
- * promise.
+ * Handles the result of the check that a migrating VM's pod has the requested address. If it has, the holder promises
+ * the address at the target's next request. Otherwise the holder refuses the handover.
  */
 export function onLent(turn: Turn, input: Extract<Input, { type: 'lent' }>): void {
   const lending = handoversOf(turn.state).lendings.get(keyOf(input));

@@ -2,6 +2,6 @@
  * Owns: the handover of a VM's address during a live migration, as the holder and as the target.
  * May call: blocks, guarding, members, supply, writes.
  * Tells by: the event `names`.
- * Never: end a promise because the target is silent.
+ * Never: cancel a promised handover because the target is silent.
  */
 export { handoversDue, handoversWakeMs, onHandover, waitingForHandovers } from './due.ts';

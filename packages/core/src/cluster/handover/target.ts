@@ -1,9 +1,9 @@
 /**
- * The node to which a VM migrates. It requests the address for the VM's second pod, and borrows the block once the
- * holder has promised it.
+ * Implements the target's side of a handover. The target requests the address for the VM's new pod, and borrows the
+ * block once the holder has promised it.
  *
- * Guarantee: it releases a promise only after the run directory has shown that no pod here has the address, and never
- * borrows under that id again.
+ * Guarantee: the target cancels a promised handover only after its run directory has shown that no pod has the address.
+ * It never borrows the block under that handover's id again.
  */
 import { prefixOf } from '../../address/index.ts';
 import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
@@ -37,7 +37,7 @@ function newId({ env }: Turn): string {
   return half() + half();
 }
 
-/** The ADD of a migrating VM's new pod waits for this address: requests a handover from its owner. */
+/** Requests the handover of an address from its owner, because the ADD of a migrating VM's new pod waits for it. */
 export function onVmWaiting(turn: Turn, at: Piece, vm: string): void {
   const { state, env } = turn;
   const { requests, loans } = handoversOf(state);

@@ -15,7 +15,10 @@ import { intend } from '../writes/index.ts';
  */
 const mostInFlight = 64;
 
-/** Queues the grants that are due. Call it only while no change is pending. */
+/**
+ * Queues the grants by which a leaving node passes on its withdrawn blocks with durable addresses. Call it only while
+ * no change of the estate is pending.
+ */
 export function passOnDurable(
   turn: Turn,
   recipientsOf: (pool: string) => readonly MemberId[],
@@ -45,9 +48,10 @@ function isWithdrawn(state: NodeState, { pool, prefix, use, promisedTo }: Holdin
 }
 
 /**
- * Chooses the lowest member id that seems to have room for all remaining addresses, so that they stay together.
- * Otherwise chooses the member that has the fewest. Members announce only their number of addresses, so the estimate
- * assumes that theirs are as scattered as this node's.
+ * Chooses the recipient of a leaving node's durable addresses. It prefers the member with the lowest id that seems to
+ * have room for all of them, so that they stay together. Otherwise it chooses the member with the fewest durable
+ * addresses. Members announce only a count, so the estimate of room assumes that their addresses are as scattered as
+ * this node's.
  */
 function chooseHeir({ state, env }: Turn, heirs: readonly MemberId[]): MemberId | undefined {
   const { holdings, outbox } = estateOf(state);

@@ -34,7 +34,7 @@ export function beginLeaving({ state, env }: Turn): void {
   slice.isLeaving = true;
 }
 
-/** Takes the next step of leaving; called at each upkeep until it is done. */
+/** Takes the next step of leaving the cluster. The reducer calls it repeatedly until this node has left. */
 export function leaveDue(turn: Turn): void {
   const { state } = turn;
   if (!state.isLeaving || state.hasLeft || state.quarantined) return;

@@ -1,6 +1,7 @@
 /**
- * A member announces how many durable addresses it has, for the cases in which its register cannot be read: a
- * force-forget names that number, and a member without guardians learns from the serial that its disk was restored.
+ * A member announces how many durable addresses it has, with a serial number that grows when they change. Both serve
+ * when its register cannot be read. A force-forget tells the operator the count. A member without guardians detects a
+ * rollback of its disk by the serial number.
  */
 import type { MemberBody } from '../../entries/types.ts';
 import { countIn, durableCount } from '../../estate/durable.ts';
@@ -22,9 +23,9 @@ export function isDurableInheritable({ replica }: Pick<Env, 'replica'>): boolean
 }
 
 /**
- * When the next announcement is due, in monotonic milliseconds. The pause grows with the square of this member's
- * entries in the set, to 1 s at 300, so that constant changes never reach the publishing limit. The first durable
- * address is announced at once.
+ * Returns when this node next announces its number of durable addresses, in monotonic milliseconds. The first durable
+ * address is announced at once. Later pauses grow with the square of the number of entries that this node has published
+ * (1 s at 300 entries), so that constant changes never reach the publishing limit.
  */
 export function durableDueMs(state: State, { replica }: Env): number {
   const { durableSerial } = estateOf(state);

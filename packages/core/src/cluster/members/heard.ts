@@ -50,7 +50,7 @@ export function missedMs(turn: Moment, member: MemberId): number {
   return turn.env.nowMs - Math.max(sinceMs, lastMs);
 }
 
-/** True for a member that is not connected, and that this node has tried to reach for so many heartbeats. */
+/** True if a member is not connected, and this node has tried to reach it for at least `heartbeats` intervals. */
 export function isMissedFor(turn: Moment, member: MemberId, heartbeats: number): boolean {
   const { state } = turn;
   if (isReachable(state, member)) return false;
@@ -60,7 +60,10 @@ export function isMissedFor(turn: Moment, member: MemberId, heartbeats: number):
 /** A running, reachable member connects within this time of being dialled. Milliseconds. */
 const dialMs = 15_000;
 
-/** True if a member is connected or, in a large cluster, has not been dialled without success for `dialMs`. */
+/**
+ * True if a member is connected. In a large cluster, an unconnected member also counts as alive until this node has
+ * tried to reach it for `dialMs`.
+ */
 export function seemsAlive(turn: Moment, member: MemberId): boolean {
   if (isReachable(turn.state, member)) return true;
   return isLargeCluster(turn.state) && missedMs(turn, member) < dialMs;

@@ -44,7 +44,7 @@ export function turnedAway({ state, env }: Moment): readonly MemberId[] {
   return [...state.knocks].filter(runs).map(([member]) => member);
 }
 
-/** A connection to a member is up. */
+/** Records in the table of peers that a member has connected. */
 export function connected(turn: Turn, member: MemberId, roundTripMs?: number): void {
   sliceOf(turn.state, 'members').strangers.delete(member);
   const peer = peerOf(turn, member);
@@ -56,7 +56,7 @@ export function connected(turn: Turn, member: MemberId, roundTripMs?: number): v
   heard(turn, member);
 }
 
-/** The last connection to a member is gone. */
+/** Records that the last connection to a member has ended. `isSilent` means that it timed out instead of closing. */
 export function disconnected(turn: Turn, member: MemberId, isSilent = false): void {
   const { strangers, peers } = sliceOf(turn.state, 'members');
   strangers.delete(member);

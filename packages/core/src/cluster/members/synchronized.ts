@@ -2,9 +2,9 @@
 import type { Knowledge } from './heard.ts';
 
 /**
- * True on a founder, and on a node whose replicated set has a checkpoint, or a founder's announcement or departure. A
- * join delivers none of these, and two joining nodes cannot get them from each other. The answer follows from the
- * stored set alone, so it also holds after a restart, an upgrade or a rollback.
+ * True if this node is a founder, or has received the cluster's replicated set. The evidence is a checkpoint, or a
+ * founder's announcement or departure. A join delivers no such evidence, and two joining nodes cannot get it from each
+ * other. The answer follows from the stored set alone, so it also holds after a restart, an upgrade or a rollback.
  */
 export function hasSynchronized({ state, env }: Knowledge): boolean {
   const { admissions, checkpoint, members, registers } = env.replica;

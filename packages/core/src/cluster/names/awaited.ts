@@ -177,8 +177,9 @@ function releasedFirst(
 }
 
 /**
- * Restarts the wait before a last-resort address is taken, after a block has opened. That applies if the block is
- * ordinary free space, which shows that the pool is not full, or if it serves the only waiting ADD.
+ * Handles a newly opened block by restarting the wait after which a container gets another name's sticky address as a
+ * last resort. The wait restarts if the block is ordinary free space, which shows that the pool is not full, or if the
+ * block serves the only waiting ADD.
  */
 export function onSpaceArrived({ state, env }: Turn, block: Piece): void {
   const { names } = sliceOf(state, 'names');

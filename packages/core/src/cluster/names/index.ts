@@ -1,8 +1,8 @@
 /**
- * Owns: which name each address of a sticky pool of single-address blocks is kept for, on all nodes.
+ * Owns: the cluster-wide table of sticky names and their addresses, for pools of single-address blocks.
  * May call: members, supply.
  * Tells by: the event `names`.
- * Never: decide who owns an address. A wrong or missing binding costs a name its address, and duplicates none.
+ * Never: decide who owns an address. A wrong or missing binding can lose a name's address, but cannot duplicate it.
  */
 export { onKeptRefused } from './awaited.ts';
 export { namesDue, namesWakeMs } from './due.ts';

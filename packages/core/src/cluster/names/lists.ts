@@ -1,6 +1,6 @@
 /**
- * Builds the lists of sticky addresses for plugins. They show each address, its owner in the ownership view, and what
- * keeps it there.
+ * Builds the lists of sticky addresses for plugins. They show each address, its owner in the ownership view, and its
+ * state, such as in use, released or in hold-down.
  */
 import { prefixOf } from '../../address/index.ts';
 import type { NameLine, NameList } from '../../claims/messages/namesFile.ts';

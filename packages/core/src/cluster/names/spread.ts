@@ -10,8 +10,8 @@ import { isLargeCluster, type Names, send, sliceOf, type Turn } from '../state/i
 import { hashOf, isFollowing, keyOf, merge, refresh, wallOf } from './table.ts';
 
 /**
- * A peer gets the whole table of sticky names at most this often, and an owner corrects bindings this long after
- * receiving them. Milliseconds.
+ * The shortest time between two transfers of the whole table of sticky names to one peer, in milliseconds. A node also
+ * checks received bindings against its own addresses within this time.
  */
 const pauseMs = 1_000;
 

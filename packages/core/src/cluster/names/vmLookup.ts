@@ -1,9 +1,9 @@
 /**
  * Finds the running pods of a VM for an ADD. Each peer answers with the VM's addresses in its run directory, and with
- * the bindings of the name, which also cover nodes that do not answer.
+ * the bindings of the VM's sticky name. The bindings also cover nodes that do not answer.
  *
- * Guarantee: a report is without doubt only if a majority was in contact after the ADD began. An unreachable minority
- * blocks no VM.
+ * Guarantee: the result is marked as uncertain (`doubt`) unless this node had contact with a majority after the ADD
+ * began. An unreachable minority blocks no VM.
  */
 import {
   maxVmAddresses,

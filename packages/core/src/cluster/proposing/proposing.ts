@@ -185,8 +185,8 @@ function latestOf({ state, env }: Turn, owner: MemberId): GuardianSet | undefine
 }
 
 /**
- * Returns to the latest guardians if the previous ones, which may be gone, do not answer the request for their final
- * value.
+ * Switches the proposer back to the latest guardians if the previous epoch's guardians do not answer its request for
+ * their Stop. They may have departed.
  */
 function goOn(turn: Turn, proposing: Proposing): void {
   const { owner, set, tries } = proposing.proposer;

@@ -198,7 +198,10 @@ export function longestPauseMs({ state: { tuning } }: Pick<Knowledge, 'state'>):
 // This node drops its recovery state for a member once a checkpoint retires that member, because no node can verify
 // votes on its register any more.
 
-/** Drops what is kept about the registers of retired members. A `forget` ends by itself, and tells its operator. */
+/**
+ * Drops the cached registers and the recovery cases of retired members. A running `forget` is kept, because it must
+ * still report its outcome to the operator.
+ */
 export function dropRetired({ state, env }: Turn): void {
   if (env.replica.checkpoint === undefined) return;
   const { endedRegisters, accepted, seen, failedForgets, recoveries, errands } = sliceOf(

@@ -55,8 +55,8 @@ export function canEndGrant(turn: Turn, estate: Estate, entry: OutboxEntry): boo
 }
 
 /**
- * Case 4: true if the recipient's register can no longer tell whether it accepted the grant. After a force-forget,
- * grants count as accepted regardless of the floor.
+ * True if the recipient's register can no longer show whether it accepted the grant, because the recipient is retired
+ * or the grant is below its floor. Grants to a force-forgotten recipient count as accepted regardless of the floor.
  */
 function isForgottenThere({ state, env }: Turn, donor: MemberId, entry: OutboxEntry): boolean {
   if (isRetired(env.replica, entry.to)) return true;
@@ -83,9 +83,9 @@ function isShownAccepted(turn: Turn, estate: Estate, { to, counter }: OutboxEntr
 }
 
 /**
- * True if the take-back record of this grant is in force, because its writer stopped between publishing the record and
- * writing the register. Any member can publish such a record, so it counts only once a checkpoint has retired the
- * recipient. A contradicting record would have prevented that checkpoint.
+ * True if the replicated set already shows this grant as taken back. That happens if a member published the take-back
+ * record, and stopped before it wrote the donor's register. Any member can publish such a record, so it counts only
+ * once a checkpoint has retired the recipient. A contradicting record would have prevented that checkpoint.
  */
 function isShownTakenBack(turn: Turn, estate: Estate, entry: OutboxEntry): boolean {
   if (!isRetired(turn.env.replica, entry.to)) return false;
@@ -148,8 +148,8 @@ export function endGrantToGone(
 }
 
 /**
- * The change that takes back an unaccepted grant (case 2). The certificate proves the seal of the recipient's register;
- * a record that is already in force needs none.
+ * Returns the change that takes back an unaccepted grant. `certificate` proves the seal of the recipient's register. It
+ * is not needed if the take-back record is already in force.
  */
 function takeBack(
   turn: Turn,
@@ -178,8 +178,8 @@ function takeBack(
 }
 
 /**
- * The change that drops the grants which the recipient's register has accepted (case 1). Undefined until all their
- * records are in the replicated set.
+ * Returns the change that drops from an outbox the grants that their recipient has accepted. Returns undefined until
+ * all their records are in the replicated set.
  */
 export function acknowledged(
   turn: Turn,

@@ -59,8 +59,8 @@ export function forgetProblem(turn: Turn, member: MemberId): ForgetRefusal | und
 }
 
 /**
- * Why this node must not be the heir: it has no quorum to accept the space, and once a seal names it, no other member
- * could.
+ * Returns a refusal if this node cannot be the heir of `owner`, because it has no quorum to accept the space. Once a
+ * seal names this node as the heir, no other member could accept the space instead.
  */
 export function whyNoHeir({ state, env }: Turn, owner: MemberId): string | undefined {
   if (canTake(state) || env.replica.registers.isGone(owner)) return undefined;

@@ -85,10 +85,7 @@ function untilTaken(turn: Turn, { kind }: RecoveryCase, { outbox }: Estate): Nex
   return { kind: 'wait', reason: `${heir} has not yet taken over its space` };
 }
 
-/**
- * Seals the register of an owner that an operator forgets, or reclaims the reserve of a silent one. This is case 2 in
- * the list at the top of this file.
- */
+/** Returns the step that seals the register of a member being forgotten, or reclaims a silent member's reserve. */
 function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
   const { state, env } = turn;
   if (estate.sealed) return undefined;
@@ -154,7 +151,7 @@ function askAllFirst(turn: Turn, recovery: RecoveryCase): NextStep | undefined {
   return { kind: 'wait', reason };
 }
 
-/** Case 3: publishes the estate's unpublished records, then drops them from the register. */
+/** Publishes the estate's unpublished records, then drops them from the register. */
 function publishFirst(turn: Turn, estate: Estate): NextStep | undefined {
   if (estate.unpublished === undefined) return undefined;
   const change = publishUnpublished(turn, estate);
@@ -166,8 +163,8 @@ function publishFirst(turn: Turn, estate: Estate): NextStep | undefined {
 }
 
 /**
- * Replaces guardians that have been unreachable only briefly (case 6). A `forget` skips this step, because guardians of
- * release 0.1.1 vote for it only after the reclaim delay.
+ * Returns the step that replaces unreachable guardians before the reclaim delay has passed. A `forget` skips this step,
+ * because guardians of release 0.1.1 vote for a replacement only after that delay.
  */
 function substitute(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
   const { kind, owner, proposing } = recovery;
@@ -176,7 +173,7 @@ function substitute(turn: Turn, recovery: RecoveryCase, estate: Estate): NextSte
   return members === undefined ? undefined : { kind: 'move', members };
 }
 
-/** Case 6: replaces departed or long-unreachable guardians. It needs a quorum of the current ones. */
+/** Returns the step that replaces departed or long-unreachable guardians. It needs a quorum of the current ones. */
 function replace(turn: Turn, { owner, proposing }: RecoveryCase): NextStep | undefined {
   const members = replacement(turn, owner, proposing.proposer.set);
   return members === undefined ? undefined : { kind: 'move', members };

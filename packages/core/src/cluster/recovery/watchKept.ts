@@ -50,9 +50,9 @@ export function watchKept(turn: Turn): void {
 }
 
 /**
- * Completes or takes back a leaving node's grants to departed members between heartbeats. Members that leave together
- * often grant to each other, and a take-back has four steps. A register that cannot be read early in the leave waits
- * for heartbeats.
+ * Completes or takes back a leaving node's grants to departed members, without waiting for a heartbeat. Members that
+ * leave together often grant to each other, and each take-back needs four steps. If this node cannot read a recipient's
+ * register early in the leave, it retries only at heartbeats.
  */
 export function leavingGrantsDue(turn: Turn): void {
   const { state, env } = turn;
@@ -93,8 +93,8 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   const delayMs = env.random() * state.tuning.heartbeatMs;
   const hasReserve = estate.holdings.some(({ use }) => use === 'reserve');
   for (const { to } of estate.outbox) askSilent(turn, to);
-  // A guardian that missed the seal must read the register. Example: of the other three, two are in quarantine and one
-  // is dead, so no other would deliver the transfers that the seal left in the outbox.
+  // Read the register if its owner has departed but this guardian missed the seal. The other guardians may all be
+  // quarantined or dead, and then only this one can deliver the transfers that the seal left in the outbox.
   const isBehind = isGone && estate.sealed !== true && isDueAgain(turn, owner);
   const hasGrantsToEnd =
     isBehind || estate.outbox.some((entry) => canEndGrant(turn, estate, entry));
@@ -121,8 +121,8 @@ function callGuardians(turn: Turn, owner: MemberId): void {
 }
 
 /**
- * The guardians of a register that this node stores, and the next ones if the owner died between a reconfiguration and
- * its seeding.
+ * Returns the current guardians of a register that this node guards. Also returns the next guardians if this node has
+ * accepted a Stop, because the owner may have died before it seeded them.
  */
 function setsKept(turn: Turn, owner: MemberId): readonly GuardianSet[] {
   const { set, accepted } = keptNow(turn, owner)?.record ?? {};

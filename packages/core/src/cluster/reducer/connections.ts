@@ -98,8 +98,8 @@ function welcome(turn: Turn, member: MemberId, isCalled: boolean): void {
 }
 
 /**
- * True if a new connection should end the backoff of space requests. On-demand connections do not, because the requests
- * themselves cause them. A node without any space also tries members that dial it.
+ * True if a new connection should end the backoff of requests for space. On-demand connections normally do not, because
+ * the requests themselves cause them. The exception is a member that dials this node while this node owns no space.
  */
 function mayHelp({ state }: Turn, member: MemberId, isCalled: boolean): boolean {
   const { stayConnectedTo } = state;
@@ -122,7 +122,7 @@ export function judgeConnections(turn: Turn): void {
   }
 }
 
-/** The last connection to a member is gone. */
+/** Handles the end of the last connection to a member. `isSilent` means that it timed out instead of closing. */
 export function onDisconnected(turn: Turn, member: MemberId, isSilent = false): void {
   disconnected(turn, member, isSilent);
   onOwnerLost(turn, member);

@@ -40,7 +40,7 @@ export function remediesOf(state: NodeState, env: Node['env']): readonly Remedy[
   if (own !== undefined) return [{ action: own, members: [] }];
   // A node with an outdated checkpoint proposes no steps, because its alarm `checkpoint` says what to do first.
   if (isSetOutdated(state)) return [];
-  // A node that has left proposes no steps, because it owns nothing and cannot inherit. The remaining members do that.
+  // A node that has left proposes no recovery steps, because it owns nothing and cannot be an heir.
   const hasLeft = isOwnSealed(node) || env.replica.registers.isGone(state.member);
   return hasLeft || isCensusRunning(node) ? [] : clusterRemedies(node);
 }

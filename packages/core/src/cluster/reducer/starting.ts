@@ -8,7 +8,7 @@ import { abstainingOf, awaitsConfirmation, guardiansOf } from '../register/index
 import { isSetOutdated, type NodeState } from '../state/index.ts';
 import { isServingOffline } from '../supply/index.ts';
 
-/** Why a start has not booted yet. `others`: the other members, if the caller knows them. */
+/** Returns the waiting code that says why this start has not booted. `others` lists the other members, if known. */
 export function waitingForStart(state: NodeState, others: readonly MemberId[] = []): Waiting {
   if (isSetOutdated(state)) return waiting('start', 'behind', {});
   if (state.register.proposing !== undefined) {

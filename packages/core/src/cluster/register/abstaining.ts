@@ -1,8 +1,8 @@
 /**
- * Tracks guardians that answer but no longer vote on this node's register, because their disk was rolled back: they
- * abstain, or have no record of it. Such a guardian counts as dead for this epoch. In the next one it starts from the
- * value that the others decided. One that detects its rollback while being added to the next epoch never votes in it,
- * so another member takes its place.
+ * Tracks guardians that answer but no longer vote on this node's register, because their disk was rolled back. They
+ * either refuse to vote, or have no copy of the register. Such a guardian counts as dead for this epoch. In the next
+ * epoch it starts from the value that the other guardians decided. If it detects its rollback while it is being
+ * enlisted for the next epoch, it never votes in that epoch, so another member takes its place.
  */
 import type { Estate, Guardian, GuardianSet } from '../../estate/index.ts';
 import { type Answer, guardianKey, isGuardian, silentHeartbeats } from '../../register/index.ts';
@@ -54,8 +54,8 @@ export function noteUnready(
 }
 
 /**
- * The candidates that have not declined the next epoch. If fewer than `least` remain, includes those that merely did
- * not answer.
+ * Returns the candidates for guardian, without those that refused to enlist or recently did not answer. If fewer than
+ * `least` remain, it leaves out only those that refused.
  */
 export function willing<G extends Guardian>(
   { state, env }: Turn,

@@ -32,8 +32,9 @@ function adopt(turn: Turn, decided: DecidedCell<Estate>): void {
 }
 
 /**
- * True if the decided value is just the one that this node moved into its own acceptor. An acceptor starts at
- * `seedBallot`, below the ballot under which that value is already stored here, so the caller keeps the higher ballot.
+ * True if the decided value is the one that this node stored alone, and then copied into its own acceptor for epoch 1.
+ * An acceptor starts at `seedBallot`, which is below the ballot that the value already has on this node's disk. The
+ * caller therefore keeps the higher ballot.
  */
 function isBornFrom(
   { state }: Turn,

@@ -78,9 +78,9 @@ export function learnGiven(turn: Turn, records: readonly SignedRecord[]): void {
 }
 
 /**
- * Quarantines this node if a member counts more grants than it does, and the replicated set has entries of its own that
- * its disk had forgotten. Example: one of two nodes is rolled back, and had only accepted grants since the snapshot, so
- * `learnGiven` finds no proof.
+ * Quarantines this node for a rollback if two signs coincide. A member counts more grants than this node's register,
+ * and the replicated set has entries that this node published but its disk had lost. Example: one of two nodes is
+ * rolled back, and had only accepted grants since the snapshot, so no grant that it signed proves the rollback.
  */
 export function learnPublished(turn: Turn): void {
   const { state, env } = turn;

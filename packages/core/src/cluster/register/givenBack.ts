@@ -31,9 +31,9 @@ import { readOwn } from './own.ts';
 const versionsOfEpoch = 2 ** 32;
 
 /**
- * True if this node's guardians lack a quorum without those that have departed, have stopped voting, or are among the
- * `owners` being force-forgotten. Guardians may have replaced themselves while this node was suspended; then their
- * successors count, unless those were never seeded.
+ * True if too few of this node's guardians remain for a quorum. A guardian does not count if it has departed, has
+ * stopped voting, or is among the `owners` being force-forgotten. If the register moved to new guardians while this
+ * node was suspended, the check uses the new guardians, unless they were never seeded.
  */
 export function isStuck({ state, env }: Turn, owners: readonly MemberId[]): boolean {
   const { proposing } = state.register;

@@ -126,8 +126,8 @@ function areInOffice(turn: Turn, set: GuardianSet): boolean {
 }
 
 /**
- * True for a set of guardians that is smaller than the cluster allows, or that has more than two guardians in one of
- * three zones.
+ * True if a better set of guardians may exist. Either the cluster allows a larger set, or one zone has more than two
+ * guardians although they could spread over three zones.
  */
 function mayImprove({ state, env }: Turn, { members }: GuardianSet): boolean {
   const { replica } = env;

@@ -155,7 +155,7 @@ export function openBorn(turn: Turn): Proposing {
   return proposing;
 }
 
-/** A guardian answers about this node's own register. */
+/** Handles a guardian's answer about this node's own register. */
 export function onOwnAnswer(turn: Turn, from: MemberId, answer: Answer<Estate>): void {
   const { proposing } = sliceOf(turn.state, 'register').register;
   if (proposing === undefined || answer.guardian.member !== from) return;
@@ -163,7 +163,7 @@ export function onOwnAnswer(turn: Turn, from: MemberId, answer: Answer<Estate>):
   onOutcome(turn, proposing, answered(turn, proposing, from, answer));
 }
 
-/** Asks guardians again that have not answered. Where other guardians have taken over, turns to those. */
+/** Retries this node's unanswered requests to its guardians. If they were replaced, it asks their successors. */
 export function ownDue(turn: Turn): void {
   const { register } = sliceOf(turn.state, 'register');
   const { proposing } = register;
@@ -207,7 +207,7 @@ export function seedAll(turn: Turn): void {
   readOwn(turn);
 }
 
-/** A goal of the proposer has ended: this node's own write, a read, or a change of guardians. */
+/** Handles the outcome of a read, a write or a change of guardians on this node's own register. */
 function onOutcome(turn: Turn, proposing: Proposing, outcome: Ended): void {
   if (outcome === undefined) return;
   const { register } = sliceOf(turn.state, 'register');
@@ -239,8 +239,8 @@ function onOutcome(turn: Turn, proposing: Proposing, outcome: Ended): void {
 }
 
 /**
- * Ignores an answer from guardians that were replaced and have forgotten it, and reads from their successors. Example:
- * a quorum of the old guardians was restored from day-old snapshots.
+ * Rereads this node's register from the latest guardians, after former guardians answered as if they had never been
+ * replaced. Example: a quorum of the former guardians was restored from day-old snapshots.
  */
 function askSuccessors(turn: Turn, proposing: Proposing): void {
   goToLatest(turn, proposing);
@@ -255,7 +255,7 @@ export function endHandOver({ state }: Turn): void {
   if (state.register.proposing?.proposer.phase.kind === 'enlisting') keepAlone(state);
 }
 
-/** Returns to storing the register alone, if the first reconfiguration has not written anything yet. */
+/** Makes this node store its register alone again, if its first move to guardians has not written anything yet. */
 function keepAlone(state: NodeState): void {
   const { register } = sliceOf(state, 'register');
   if (register.proposing?.proposer.set.epoch !== 1 || !dropUntouched(state)) return;
@@ -263,7 +263,7 @@ function keepAlone(state: NodeState): void {
   register.self = openSelf(register.value);
 }
 
-/** Not all of the next guardians answered: the register stays with the present ones, and is moved later. */
+/** Keeps the current guardians and schedules a retry, because some of the proposed guardians did not answer. */
 function stayWithGuardians({ state, env }: Turn): void {
   const { register } = sliceOf(state, 'register');
   register.moveAtMs = env.nowMs + movePauseMs * (1 + env.random());
@@ -271,8 +271,8 @@ function stayWithGuardians({ state, env }: Turn): void {
   keepAlone(state);
 }
 
-// Storage of this node's register. While the node stores it alone, storing a write decides it. With guardians, they
-// decide first and the node stores afterwards.
+// This section stores this node's register on its disk. Without guardians, a write is decided once it is on disk. With
+// guardians, their votes decide the write first, and the node stores it afterwards.
 
 /** Removes and returns the writes that guardians decided and this node has not stored yet, for the next persist. */
 export function takeDecided({ state }: Turn): readonly Decided[] {
@@ -289,7 +289,7 @@ export function proposeToSelf({ state }: Turn, self: SelfState, estate: Estate):
   return next.proposed;
 }
 
-/** A write is durable. If this node stores its register alone, that decides it. */
+/** Handles a completed disk write. If this node stores its register alone, the written value is now decided. */
 export function stored(turn: Turn, { isSelf }: InFlight): void {
   if (!isSelf) return;
   const { register } = sliceOf(turn.state, 'register');

@@ -100,7 +100,7 @@ export function bootWhenReady(turn: Turn): void {
   intend(turn, { kind: 'change', change: { kind: 'boot', bootNonce: state.bootNonce } });
 }
 
-/** The boot nonce of this start is in the register: its blocks may be opened. */
+/** Marks this start as booted and opens its blocks, now that its boot nonce is in the register. */
 export function boot(turn: Turn, durable: Durable): void {
   if (isKeptByOthers(turn)) return;
   sliceOf(turn.state, 'register').booted = true;

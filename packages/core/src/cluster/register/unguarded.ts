@@ -1,7 +1,7 @@
 /**
- * A node that stores its register alone although the cluster has three members or more. It accepts no space while
- * guardians are within reach, because they protect that space against the loss of its disk. With too few reachable
- * members it continues like one of two members, and warns.
+ * Handles a node that stores its register alone although the cluster has three members or more. While enough members
+ * are reachable, the node accepts no space until it has guardians, which protect that space against the loss of its
+ * disk. With too few reachable members, it accepts space without guardians and reports a warning.
  *
  * Safety does not depend on the waiting time: a register has one history whether its owner or its guardians store it.
  */

@@ -76,7 +76,10 @@ export function wantedGuardians(
   return chooseGuardians(fit, owner, seatsOf(turn, owner), preferred);
 }
 
-/** Leaves out members that are overloaded, flap or did not answer, if enough others remain. */
+/**
+ * Filters the candidates for this node's guardians. If enough others remain, it leaves out members that guard too many
+ * registers, were repeatedly unreachable, or did not enlist.
+ */
 function fitForOwn(turn: Turn, all: readonly Candidate[], least: number): readonly Candidate[] {
   return notFlapping(turn, willing(turn, notRelieved(turn, all, smallSet), least), smallSet);
 }
@@ -88,7 +91,7 @@ function candidateOf({ state, env }: Turn, member: MemberId): Candidate | undefi
   return store === undefined ? undefined : { member, store, zone: known?.zone ?? '' };
 }
 
-/** True for a member of a large cluster that this node has not dialed without success, or not recently. */
+/** True if a member of a large cluster is worth dialling, because this node has not recently failed to reach it. */
 function mayAnswer(turn: Turn, member: MemberId): boolean {
   const { state, env } = turn;
   if (state.stayConnectedTo === undefined) return false;
@@ -98,7 +101,7 @@ function mayAnswer(turn: Turn, member: MemberId): boolean {
   return isOver && !state.stayConnectedTo.has(member);
 }
 
-/** True for a register that its owner stores, alone or with other members. */
+/** True if the owner is among its register's current guardians (`inOffice`), as when it stores the register alone. */
 export function isUnguarded(owner: MemberId, inOffice: readonly Guardian[]): boolean {
   return inOffice.some(({ member }) => member === owner);
 }
@@ -118,8 +121,8 @@ function seatsOf({ state, env }: Turn, owner: MemberId): string {
 }
 
 /**
- * True if all `members` are connected. In a large cluster it dials the others, unless `areCalled` says that this was
- * done.
+ * True if all `members` are connected. In a large cluster it also dials the unconnected members, unless the caller has
+ * already dialled them (`areCalled`).
  */
 export function areConnected(turn: Turn, members: readonly Guardian[], areCalled = false): boolean {
   const { state, env } = turn;
@@ -190,8 +193,7 @@ function notRelieved(
   return others.length >= least ? others : candidates;
 }
 
-// The next guardians of an owner that cannot choose them itself, because it is silent or has departed. One of its
-// guardians proposes them.
+// This section lets a guardian choose the next guardians for an owner that is silent or has departed.
 
 /**
  * Returns the owner's set of guardians with other members in place of unreachable guardians. It shrinks only from six

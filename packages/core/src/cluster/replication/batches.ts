@@ -40,7 +40,7 @@ export class GossipBatches<Peer, Item> {
     this.#ports = ports;
   }
 
-  /** Forwards another member's update of so many bytes: now, or with the next batch. */
+  /** Forwards another member's update to a peer, either now or with the next batch. `bytes` is the update's size. */
   forward(to: Peer, item: Item, bytes: number): void {
     this.#add(to, item, bytes);
     if (this.#isLoaded) return;

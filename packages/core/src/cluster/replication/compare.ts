@@ -19,8 +19,8 @@ const answerMs = 1_000;
 const turnMs = 10_000;
 
 /**
- * A peer sent the hash of its replicated set. If it differs from this node's, requests the difference, now or in the
- * peer's turn.
+ * Requests missing entries from a peer whose replicated set has a different hash. If this node is syncing with another
+ * peer, it queues this peer instead.
  */
 export function compareWith(turn: Turn, peer: MemberId, hash: string): void {
   if (hash === turn.env.replica.mark()) return;
@@ -42,8 +42,9 @@ export function compareBack(turn: Turn, peer: MemberId, hash: string): void {
 }
 
 /**
- * A peer answered a sync request; `isWhole` if this was the last part. In a large cluster the next peer waits a moment,
- * because gossip brings the entries that the next peer would send, and during a mass join no two sets are ever equal.
+ * Handles one part of a peer's answer to a sync request. `isWhole` marks the last part. In a large cluster this node
+ * then pauses before it syncs with the next peer. Gossip brings the entries that the next peer would send, and during a
+ * mass join no two sets are ever equal.
  */
 export function answeredDiff(turn: Turn, peer: MemberId, isWhole: boolean): void {
   if (isWhole) endNew(turn);

@@ -32,9 +32,10 @@ export function isSigned(
 }
 
 /**
- * True if the record cannot be lost with this node's disk: it is in the replicated set, or its body is in effect there,
- * or was until a dispute resolution. Any certificate will do, since each read of a register yields different votes for
- * the same record. Also true for a record without a valid signature, which has no effect and can never be published.
+ * True if the record cannot be lost with this node's disk. Either the replicated set has the record, or a record with
+ * the same body is in effect or was overruled by a dispute resolution. The certificates may differ, because each read
+ * of a register yields different votes. Also true for a record without a valid signature, which has no effect and can
+ * never be published.
  */
 export function isInSet(turn: Turn, record: SignedRecord): boolean {
   const { replica } = turn.env;

@@ -64,7 +64,7 @@ export function absorb(turn: Turn, update: Update, sender?: Sender): Received {
 
 /**
  * Applies an update from another member, by gossip or anti-entropy. New entries are stored lazily. The result says what
- * was refused, and why. `about`: see `Sender`.
+ * was refused, and why. `about` says whether the sender presents the update as proof of its own admission.
  */
 export function receiveUpdate(
   turn: Turn,

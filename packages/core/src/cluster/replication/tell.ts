@@ -54,7 +54,8 @@ const quietMs = 1_000;
 const patienceMs = 10_000;
 
 /**
- * New entries arrived. Those from a sync schedule a notification of the peers; gossip only postpones a scheduled one.
+ * Schedules a notice to this node's peers after a sync has brought new entries, so that they can fetch them too.
+ * Entries that arrive by gossip only postpone a notice that is already scheduled.
  */
 export function noteNews({ state, env }: Turn, by: 'gossip' | 'comparing'): void {
   if (!isLargeCluster(state) || state.isNew) return;

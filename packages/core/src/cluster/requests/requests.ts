@@ -1,8 +1,9 @@
 /**
- * A container waits for one address whose block is not open here. The node opens the block from its reserve, or
- * requests it from its owner. If the owner does not answer, it also asks the owner's guardians.
+ * Serves a container that requests a specific address whose block is not open on this node. The node opens the block
+ * from its reserve, or requests it from its owner. If the owner does not answer, the node also asks the owner's
+ * guardians.
  *
- * Guarantee: while the container waits, the request has an obstacle that says why.
+ * Guarantee: while the container waits, the request's field `obstacle` gives the reason.
  */
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
@@ -46,7 +47,7 @@ const unansweredMs = 350;
  */
 const keptUnansweredMs = 2_000;
 
-/** A plugin or program waits for this address. */
+/** Starts or continues to fetch the block of an address that a plugin or program has requested in the pool `name`. */
 export function onRequested(turn: Turn, name: string, address: Cidr): void {
   const { state, env } = turn;
   const pool = state.pools.get(name);
@@ -102,7 +103,7 @@ function noteGuardian(
   if (!isWeaker) request.ofGuardian = answer;
 }
 
-/** The owner, or a guardian of it, has refused a block. */
+/** Records that the block of a requested address was refused, by its owner or by one of the owner's guardians. */
 export function onRequestRefused(
   turn: Turn,
   from: MemberId,
@@ -128,18 +129,18 @@ export function requestsDue({ state, env }: Turn): void {
   }
 }
 
-/** When the next request expires. */
+/** Returns the earliest time at which a container's request for a specific address expires. */
 export function requestsWakeMs({ requests }: State): number {
   let wakeMs = Number.POSITIVE_INFINITY;
   for (const { atMs } of requests.values()) wakeMs = Math.min(wakeMs, atMs + liveMs);
   return wakeMs;
 }
 
-// Why the block of a requested address is not open here yet. The plugin puts it into its message.
+// This section explains why the block of a requested address is not open yet, for the plugin's error message.
 
 /**
- * How long a guardian's refusal stays valid. It repeats a refusal, but sends nothing once it starts to reclaim the
- * block. Milliseconds.
+ * How long a guardian's refusal to reclaim a requested block stays valid, in milliseconds. Refusals must expire,
+ * because a guardian just stops repeating its refusal once it starts the reclaim.
  */
 const answerMs = 1_200;
 

@@ -38,7 +38,7 @@ export interface RecoveryCase {
   now: boolean;
   /** When the recovery's next round starts; undefined during a round. */
   nextAtMs: number | undefined;
-  /** The pause before a waiting case reads the register again. It doubles each time. */
+  /** The pause before a waiting recovery case reads the register again. It doubles each time. */
   pauseMs: number;
   /** How many consecutive rounds of this recovery have failed. */
   failures: number;
@@ -160,7 +160,7 @@ export interface AddressRequest {
   readonly sinceMs: number;
   /** When this node last requested the block. */
   atMs: number;
-  /** The owner is not connected, or has not answered, so its guardians are asked too. */
+  /** True if the block's owner is unreachable or has not answered. This node then asks the owner's guardians too. */
   isUnanswered?: boolean;
   ofOwner?: Answer;
   ofGuardian?: Answer;

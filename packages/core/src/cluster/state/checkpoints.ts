@@ -6,7 +6,7 @@ import type { MemberId } from '../../crypto/index.ts';
 /** Which checkpoint a peer has. Before the first, the generation is 0 and the id is empty. */
 export interface Report {
   readonly id: string;
-  /** Absent if the peer has only sent the id. */
+  /** The generation of the peer's checkpoint. It is absent if the peer has sent only the checkpoint's id. */
   readonly generation?: number;
   /** The earliest time at which this node may request the checkpoint from this peer. */
   askAtMs: number;
@@ -62,8 +62,8 @@ export interface Checkpoints {
         readonly isChecked: boolean;
         isStored: boolean;
         /**
-         * Storing waits until this node has copied into its own log the entries that retiring members published after
-         * the cut.
+         * True while this node postpones storing the checkpoint. It must first copy into its own log the entries that
+         * retiring members published after the cut.
          */
         isDeferred?: boolean;
         /** How many writes have copied entries that retiring members published after the cut into this node's log. */
@@ -102,8 +102,9 @@ export interface Checkpoints {
 }
 
 /**
- * True while this node has not taken a checkpoint that independent members have voted for. Its members and its view are
- * then out of date, so it must draw no conclusion from their silence.
+ * True while this node has downloaded, but not adopted, a checkpoint with several independent voters. A sponsor and the
+ * members that it admitted count as one voter. This node's member list and view are then out of date, so it must draw
+ * no conclusion from a member's silence.
  */
 export function isSetOutdated(state: {
   readonly checkpoints?: { readonly offered?: Pick<Offered, 'independent'> | undefined };
@@ -112,8 +113,8 @@ export function isSetOutdated(state: {
 }
 
 /**
- * True while this node has not taken an offered checkpoint. Even one without independent voters may be genuine: one
- * sponsor may have admitted them all.
+ * True while this node has downloaded a checkpoint, but not adopted it. The checkpoint may be genuine even if one
+ * sponsor admitted all its voters.
  */
 export function mayBeOutdated(state: Parameters<typeof isSetOutdated>[0]): boolean {
   return state.checkpoints?.offered !== undefined;

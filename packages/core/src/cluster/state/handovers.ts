@@ -39,7 +39,7 @@ interface Loan extends Piece {
    * until the holder sends a reminder.
    */
   promise?: { readonly holder: MemberId; readonly id: string };
-  /** When the block is next withdrawn if it is empty. */
+  /** When this node next checks whether the borrowed block is empty and can be returned. */
   lookAtMs: number;
   /** True while the run directory has not answered the request to withdraw the block. */
   isReturning?: boolean;

@@ -62,7 +62,7 @@ export interface Decided {
 export interface OwnRegister {
   /** The last decided value that is known. */
   value: Versioned;
-  /** Present while this node stores its register alone, as it does initially. A write is then one persist. */
+  /** The register's state while this node stores it alone, as it does initially. One disk write decides a change. */
   self: SelfState | undefined;
   /** The proposer, present while guardians store the register. */
   proposing: Proposing | undefined;
@@ -87,7 +87,7 @@ export interface OwnRegister {
   drawn: readonly Guardian[];
   /** The membership changed, so the choice of guardians must be reviewed. */
   isSetStale: boolean;
-  /** A value was read that may include commits which this node did not know to be decided. */
+  /** True if a value read from the guardians may list open blocks that this node has not put in its run directory. */
   mayHoldUnknownCommits: boolean;
   /** Members that say that they know of more grants than this register does. */
   readonly doubtedBy: Set<MemberId>;
@@ -166,7 +166,7 @@ export interface BlockState {
 export interface Offline {
   /** How many offline blocks this node wants in each pool. */
   readonly count: number;
-  /** True if `count` is only an upper limit, below which the number follows the node's containers. */
+  /** True if `count` is only an upper limit, and the node keeps as many offline blocks as its containers need. */
   readonly isFitted?: boolean;
   stored: OfflineMarks | undefined;
   /** The record of offline blocks that is being stored. */
@@ -254,7 +254,7 @@ export interface Peer {
 export interface Call {
   /** The time of the first message. It resets after a pause of `longestPause` heartbeats. */
   readonly sinceMs: number;
-  /** When the current attempt began: at the first message, or the first after a pause of `callAgainMs`. */
+  /** When the current attempt to dial the member began. A message after a pause of `callAgainMs` starts a new one. */
   readonly triedMs: number;
   readonly lastMs: number;
 }

@@ -229,7 +229,7 @@ export interface PublicSlices {
     heartbeatAtMs: number;
     /** Another member must confirm that the disk was not rolled back before this start may write. */
     needsConfirmation: boolean;
-    /** A start that knows no other member waits until then for one to connect. */
+    /** The time until which a start that knows no other member waits for one to connect, before it boots. */
     listensUntilMs: number;
     /** Set once the boot nonce of this start is in the register. */
     booted: boolean;

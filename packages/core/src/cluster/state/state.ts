@@ -39,8 +39,8 @@ export interface State extends Fixed, ReadOnly<Joined<Slices>> {
 }
 
 /**
- * Shows the private fields of a state that a caller hands back. Every `NodeState` comes from `createNode`, so it has
- * them.
+ * Casts a public `NodeState` to the type with its private fields. This is safe because every `NodeState` comes from
+ * `createNode`, which sets them.
  */
 export function stateOf(state: NodeState): State {
   return state as State;

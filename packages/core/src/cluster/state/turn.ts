@@ -58,8 +58,8 @@ export const longestPause = 10;
 const callAgainMs = 30_000;
 
 /**
- * Emits the effect that sends a message. In a large cluster that dials an unconnected member, and `called` records
- * since when it has not connected.
+ * Emits the effect that sends a message. In a large cluster, a message to an unconnected member opens an on-demand
+ * connection, so this function also records in `state.called` when the dialling began.
  */
 export function send(turn: Turn, to: string, message: Message): void {
   const { state, env } = turn;
@@ -135,7 +135,7 @@ export function broken(what: Refusal): never {
   throw new Error(`invariant broken: ${what.code}: ${what.message}`);
 }
 
-// Some alarms end with the current number of addresses in use on this node.
+// This section appends the current number of addresses in use to the messages of some alarms.
 
 /**
  * The alarm as it is reported now. With `countsLive`, its message ends with the number of addresses still in use, which

@@ -1,9 +1,9 @@
 /**
- * Allocation from offline blocks by a start that cannot confirm what it owns.
+ * Lets plugins allocate from offline blocks during a start that cannot confirm what it owns.
  *
- * Guarantee: plugins may use only marked blocks in this way, only while no quorum is reachable, and only until half the
- * hold-down has passed since the last confirmation, by the wall clock. A start without a confirmation never extends
- * that time.
+ * Guarantee: plugins may use only the offline blocks that are recorded on disk, and only while no quorum is reachable.
+ * They must stop once half the hold-down has passed since the last confirmation, by the wall clock. A start without a
+ * confirmation never extends that time.
  */
 import { estateFor, openUnconfirmed } from '../blocks/index.ts';
 import type { Env, Piece } from '../contract/index.ts';

@@ -17,14 +17,18 @@ export const usageEveryMs = 1_000;
 const backAfterMs = 30_000;
 
 /**
- * How long the open blocks must last at the current rate: through an agent restart, and at least for the time to get a
- * new block, allowing for a stale count and two donor timeouts.
+ * Returns how long the free addresses in open blocks must last at the current allocation rate. They must outlast an
+ * agent restart. They must also last until a new block arrives, even if the usage report is stale and two donors time
+ * out.
  */
 export function leadMs({ requestTimeoutMs }: Pick<Tuning, 'requestTimeoutMs'>): number {
   return Math.max(backAfterMs, usageEveryMs + 2 * requestTimeoutMs);
 }
 
-/** Updates the pace with `taken` new allocations. If the clock has not advanced, nothing decays. */
+/**
+ * Adds `taken` new allocations to the estimate of the allocation rate. Earlier allocations decay exponentially, with a
+ * time constant of `lead` milliseconds.
+ */
 export function quicken(pace: Pace, taken: number, nowMs: number, lead: number): Pace {
   const passedMs = Math.max(0, nowMs - pace.atMs);
   const level = pace.level * Math.exp(-passedMs / lead) + taken;

@@ -44,7 +44,10 @@ interface Plan {
   readonly named?:
     | { readonly kind: 'unfenced'; readonly fence: Fence }
     | { readonly kind: 'confined'; readonly hasReserve: boolean };
-  /** Request any space. `none` discards the answers to earlier requests, and `wait` keeps them. */
+  /**
+   * Whether and how urgently the node requests space without naming a block. `none` and `wait` both request nothing:
+   * `none` discards the donors' earlier answers, and `wait` keeps them.
+   */
   readonly request: 'urgent' | 'refill' | 'none' | 'wait';
 }
 
@@ -60,7 +63,7 @@ interface Need {
   readonly needsOffline: boolean;
 }
 
-/** The plan for one pool. See the top of this file. */
+/** Decides which blocks of one pool this node should open, and what space it should request from other members. */
 export function planSupply(supply: Supply): Plan {
   const { state, pool, spare, excluded } = supply;
   const need = needOf(supply);
@@ -117,7 +120,8 @@ function nextBlock({ state, pool, spare, excluded }: Supply, need: Need): Cidr |
 }
 
 /**
- * Picks the blocks to open in one write: `batchOf` blocks if no address is free, otherwise enough to reach `lowMark`.
+ * Picks the blocks to open in one register write. If no address is free, it picks enough for the waiting ADDs.
+ * Otherwise it picks enough to restore the wanted number of free addresses.
  */
 function batchFrom(
   { state, pool, nowMs, spare, excluded }: Supply,
@@ -151,8 +155,8 @@ function needsRefill(supply: Supply, need: Need, reserve: number, opened: number
 }
 
 /**
- * True if the node relies on the survey of owners instead of an urgent request (case 4). `hasReserve`: it has spare
- * blocks, and none of them helps.
+ * True if the node relies on a survey of the pool's owners instead of an urgent request for space. `hasReserve` means
+ * that the node has reserve blocks, but none that the waiting ADD can use.
  */
 function isLeftToSurvey({ state, pool, excluded }: Supply, hasReserve: boolean): boolean {
   if (state.small.has(pool.name))

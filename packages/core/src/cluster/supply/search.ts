@@ -306,7 +306,10 @@ function isOwner({ state, env }: Turn, member: MemberId, pool: string, block: Ci
   return isBlock && env.replica.view.lookup(pool, block)?.owner === member;
 }
 
-/** A donor refused a block that it had offered. Unless only that block is gone, its other offers are void too. */
+/**
+ * Handles a donor's refusal of a block that it had offered in a survey. Also discards the donor's other offers, unless
+ * the reason for the refusal concerns only that block.
+ */
 export function onOfferRefused(
   turn: Turn,
   from: MemberId,

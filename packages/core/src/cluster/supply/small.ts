@@ -1,6 +1,6 @@
 /**
- * Small pools: those that cannot give every member its usual spare addresses. A node keeps few spares of such a pool,
- * and asks for more than other nodes' surplus only while a container waits. Having no block of it is normal.
+ * A pool is small if it cannot give every member its usual spare addresses. A node keeps few spares of such a pool, and
+ * often has no block of it. Unless a container waits, the node requests only space that other nodes do not need.
  *
  * Example: 51 addresses and 12 members. At the default of 16 free addresses each, three members would open the whole
  * pool.
@@ -30,9 +30,9 @@ export function smallPoolsDue({ state, env }: Turn): void {
 }
 
 /**
- * Decides whether this node is ready without a block of the pool. It is if the pool is small or has no reserve left,
- * because a block then comes only for a waiting container, and Kubernetes starts none on a node that is not ready. A
- * joining node first makes one round of requests for space.
+ * Decides whether this node counts as ready without a block of the pool. In a small or scarce pool, a node gets a block
+ * only for a waiting container. It must then count as ready, because Kubernetes would otherwise start no container on
+ * it. A joining node first makes one round of requests for space.
  */
 export function onDemandDue({ state, env }: Turn, pool: Pool): void {
   const { onDemand } = sliceOf(state, 'supply');

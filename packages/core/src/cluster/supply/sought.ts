@@ -40,7 +40,10 @@ export function isCrumbled(estate: Estate, { prefix, blockLength }: Pool): boole
   return estate.holdings.length + blockLength - prefixOf(prefix).length > mostPieces;
 }
 
-/** Gets the block of this address. `isRequested`: a container waits for that very address. */
+/**
+ * Opens the block of the address `requested` from the reserve, or requests it from its owner. `isRequested` means that
+ * a container waits for exactly that address.
+ */
 export function seek(
   turn: Turn,
   pool: Pool,
@@ -121,8 +124,8 @@ export function seekUnfenced(
 
 /**
  * Requests a specific block for a waiting ADD whose network uses less than half of the pool, if owners do not answer
- * surveys. An ordinary request brings a block of that part only by chance. `hasReserve`: the node has spare blocks and
- * the network excludes them all, so it asks in this way however much of the pool the network uses.
+ * surveys. An ordinary request would bring a usable block only by chance. `hasReserve` means that the network excludes
+ * all of this node's reserve blocks. The node then requests a specific block however much of the pool the network uses.
  */
 export function seekConfined(
   turn: Turn,

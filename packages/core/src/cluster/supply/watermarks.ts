@@ -2,10 +2,13 @@
  * Keeps a node's spare space between its watermarks: opens a block when few free addresses are left, requests space
  * when the reserve runs low, and withdraws blocks that stay empty.
  *
- * Guarantees: a plugin's request leads to one write with enough blocks for the waiting ADDs, however often it is
- * repeated; a block is withdrawn only while `highFree` free addresses and the low mark remain without it, or it has no
- * usable address, or another node waits for scarce space (`exchange/scarce.ts`). The rate of ADDs raises the low mark
- * up to `highFree`, but only for opening reserve blocks: it causes no additional requests to other members.
+ * Guarantees:
+ * - A plugin's request leads to one write with enough blocks for the waiting ADDs, however often it is repeated.
+ * - A block is withdrawn only if the remaining free addresses reach both the low watermark and `highFree`. The
+ *   exceptions are a block without usable addresses, and scarce space that another node waits for
+ *   (`exchange/scarce.ts`).
+ * - A high rate of ADDs raises the low watermark up to `highFree`. That opens reserve blocks sooner, but causes no
+ *   additional requests to other members.
  */
 import { prefixOf } from '../../address/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
@@ -132,7 +135,10 @@ function paceOf(state: NodeState, pool: string): Pace {
   return state.paces.get(pool) ?? idlePace;
 }
 
-/** A block is open in the run directory: for the first time, or still, because it came into use again. */
+/**
+ * Handles the report that a block is open in the run directory. Either it was just published, or it could not be
+ * withdrawn because it came into use again.
+ */
 export function onPublished(turn: Turn, input: Extract<Input, { type: 'published' }>): void {
   const { state, env } = turn;
   const { pool: name, prefix } = input;
@@ -172,7 +178,7 @@ export function withdrawDue(turn: Turn): void {
   }
 }
 
-/** A withdrawn block is gone from the run directory: it goes back to reserve, if it is this node's. */
+/** Handles a block's removal from the run directory. If this node owns the block, it returns to the reserve. */
 export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn' }>): void {
   const isOwn = noteWithdrawn(turn, input.pool, input.prefix);
   if (isOwn) release(turn, { pool: input.pool, prefix: input.prefix });
@@ -180,8 +186,8 @@ export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn
 }
 
 /**
- * A block or its entries were wiped from the run directory while containers may run: stops using it, and raises the
- * alarm.
+ * Stops using a block whose files were wiped from the run directory, and raises the alarm `wiped`. Containers may still
+ * have its addresses.
  */
 export function onWiped(turn: Turn, input: Extract<Input, { type: 'wiped' }>): void {
   noteWiped(turn, input.pool, input.prefix);

@@ -40,8 +40,8 @@ export function excludedOf(state: State, pool: string, nowMs: number): readonly 
   const wish: Wish | undefined = state.wishes.get(pool);
   if (wish === undefined) return [];
   if (nowMs - wish.atMs < wishMs) return wish.excluded;
-  // Keep an expired request without exclusions, because its rounds of requests back off. Under a migration fence there
-  // is no backoff, so the request must be dropped.
+  // Keep the ADD's expired request if it excludes no addresses, because this node then asks donors less and less often.
+  // Under a migration fence there is no such backoff, so the ADD's request must be dropped.
   if (wish.excluded.length === 0 && state.fences.get(pool)?.state !== 'open') return [];
   sliceOf(state, 'supply').wishes.delete(pool);
   sliceOf(state, 'supply').wanted.delete(pool);
@@ -128,7 +128,7 @@ export function noteBacklog(
   else backlogs.delete(pool.name);
 }
 
-/** How many blocks of average size have this many addresses. */
+/** Returns how many of the pool's blocks are needed, on average, for `count` usable addresses. */
 export function blocksWith(pool: Pool, count: number): number {
   const { blocks, addresses } = capacityOf(pool);
   return Math.ceil(count / Math.max(1, Math.round(addresses / blocks)));
@@ -142,9 +142,9 @@ const maxBatch = 16;
 const burstMs = 1_000;
 
 /**
- * How many blocks to get at once: enough for all waiting ADDs. Older plugins are not counted, and a burst may continue,
- * so the node gets at least as many small blocks as were just used. With single-address blocks that number doubles
- * while a burst lasts.
+ * Returns how many blocks to open or request at once, which is enough for all waiting ADDs. The count of waiting ADDs
+ * misses plugins of older releases, and a burst may continue. So if blocks are small, the node gets at least as many as
+ * just came into use. With single-address blocks that number doubles while a burst lasts.
  */
 export function batchOf(state: State, pool: Pool, nowMs: number): number {
   const most = maxBatch / sizeNumber({ ...prefixOf(pool.prefix), length: pool.blockLength });

@@ -29,8 +29,8 @@ import {
 import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
 
 /**
- * The pause after this node has tested whether a recipient responds, or has granted it a batch of prefixes. The pause
- * also slows two nodes that disagree about the zones. Milliseconds.
+ * The pause between attempts to grant a pool's reserve to a member in the pool's zones, in milliseconds. It also slows
+ * two nodes that disagree about the zones, and would pass the space back and forth.
  */
 const pauseMs = 500;
 /** The most grants to one recipient in one register write. */

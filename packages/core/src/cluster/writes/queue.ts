@@ -89,7 +89,7 @@ export function isOutstanding(state: NodeState, to: MemberId, pool: string, afte
   );
 }
 
-/** True when the outbox is about to drop grants to `to` up to this counter, or beyond. */
+/** True if a pending write removes from the outbox all grants to the member `to`, at least up to `counter`. */
 export function isAcknowledging(state: NodeState, to: MemberId, counter: number): boolean {
   return isChangeOnItsWay(
     state,
