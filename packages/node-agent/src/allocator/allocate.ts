@@ -54,8 +54,9 @@ import {
 import { createAsker, sleepOn, type WatchedTicket } from './ticket.ts';
 
 /**
- * The result of one attempt. If waiting may help, `pause` says how to sleep before the next; `agent` means until the
- * agent is ready. `refusal` is a function because only the last attempt needs its message.
+ * The result of one attempt to allocate. If waiting may help, `pause` says how to sleep before the next attempt, and
+ * the value `agent` means to wait until the agent is ready. `refusal` is a function, because only the last attempt
+ * needs its message.
  */
 type Tried =
   | { readonly ok: true; readonly value: readonly Allocation[]; readonly isListed: () => boolean }
@@ -321,8 +322,9 @@ async function whyNot(
 }
 
 /**
- * The addresses that an attempt had chosen, by pool name, when it had to wait for a later pool. Unlike the plugin, the
- * library releases them between attempts. The next attempt requests them, to avoid waiting for them again.
+ * The addresses, by pool name, that an attempt to allocate from several pools had chosen before one pool made it wait.
+ * Unlike the plugin, the library releases them between attempts. The next attempt requests the same addresses, to avoid
+ * waiting for their pools again.
  */
 type EarlierChoices = Map<string, Address>;
 

@@ -5,7 +5,7 @@ import type { Wish } from '../contract/allocator.ts';
 
 type Checked<T> = Result<T, Refusal<'bad-option'>>;
 
-/** The pool names of each chain. */
+/** Returns one list of names for each requested pool: that pool, followed by its fallback pools. */
 export function chainsOf({
   pools,
   fallbackPools = {},

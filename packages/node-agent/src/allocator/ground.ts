@@ -47,7 +47,7 @@ export interface Ground {
  */
 export function forRequests({ isAdopting, ownExclusions }: Ground, pool: OpenPool): OpenPool {
   if (isAdopting !== true) return pool;
-  // Lift these limits, because a running container keeps its address even outside the ranges or in a disabled pool.
+  // Ignore the fence, the ranges and `disabled`, because a running container keeps its address regardless of them.
   const { ranges = [], statics = [], isDisabled: _, ...rest } = withoutFence(pool);
   const listed = [...ranges, ...statics];
   return {

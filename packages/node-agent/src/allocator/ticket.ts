@@ -57,7 +57,10 @@ function openTicket(files: Files, path: string): WatchedTicket | undefined {
  */
 const pollMs = 20;
 
-/** Resolves when the agent wakes the ticket, `ms` have passed or the signal aborts. Without a ticket it resolves in time to poll. */
+/**
+ * Resolves when the agent writes to the ticket, `ms` have passed or the signal aborts. Without a ticket it resolves
+ * after `pollMs` at the latest, so that the caller polls.
+ */
 export function sleepOn(
   ticket: WatchedTicket | undefined,
   ms: number,

@@ -225,7 +225,7 @@ export function addStream(
 ): void {
   router.routes.set(`GET ${path}`, ({ response, query }) => {
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
-    // Check before each write, because the router ends the response some time before the `close` event.
+    // Skip writes to a response that has ended. The router ends it some time before the `close` event.
     const write = (text: string): void => {
       if (!response.writableEnded) response.write(text);
     };

@@ -37,7 +37,8 @@ export async function authorityOf(context: CommandContext): Promise<Result<Signe
   const streamed = await streamedKey(context);
   if (streamed !== undefined) return streamed.ok ? ok(signerOf(streamed.value)) : streamed;
   const named = authorityKey ?? authorityKeyPath(context.config.state);
-  // Kubernetes mounts the files of a Secret as links. The owner and mode of the target are checked as usual.
+  // Follow a symbolic link, because Kubernetes mounts the files of a Secret as links. Loading the key still checks the
+  // owner and mode of the link's target.
   const isLink = existsSync(named) && lstatSync(named).isSymbolicLink();
   const path = isLink ? realpathSync(named) : named;
   const passphrase = await passphraseOf(context, path);
@@ -231,8 +232,8 @@ export async function admission(
 }
 
 /**
- * An authority's order to forget a member or make it leave, encoded for the API. It may be absent on an operator, whose
- * agent signs its own orders.
+ * An authority's order to forget a member or make it leave, encoded for the API. A node with the operator role needs no
+ * such order, because its agent signs one itself.
  */
 type Said = Result<{ readonly order?: Encoded<Order> }>;
 

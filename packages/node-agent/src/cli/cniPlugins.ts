@@ -26,8 +26,9 @@ const triplet = `${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux-gnu`;
 const libraryDirs = [`lib/${triplet}`, 'lib64', 'lib'].flatMap((dir) => [`usr/${dir}`, dir]);
 
 /**
- * Copies the standard CNI plugins that `binDir` lacks from the directory of `own`. Leaves out those that need a newer
- * glibc than the host has, and refuses, before any change, if the network needs one of them. Code: `install`.
+ * Copies the bundled standard CNI plugins that `binDir` lacks. They lie beside `own`, the path of hedgerow-ipam. It
+ * skips plugins that need a newer glibc than the host has. If the network needs such a plugin, it refuses and changes
+ * nothing. Code: `install`.
  */
 export function placeStandard(own: string, { binDir, root, needed }: Host): Result<Placed> {
   const bundled = readdirSync(dirname(own)).filter((name) => !name.startsWith('hedgerow'));
@@ -236,7 +237,7 @@ export function networksNeeding(
   confDir: string | undefined,
   but: string | undefined,
 ): readonly string[] {
-  // --conf-dir applies to CNI only: Podman keeps its networks elsewhere.
+  // Ignore --conf-dir for Podman's driver, `hedgerow`, because Podman keeps its networks outside the CNI directory.
   const named = program === 'hedgerow' ? undefined : confDir && resolve(confDir);
   const folder = named ?? users[program].folder;
   return namesIn(folder)

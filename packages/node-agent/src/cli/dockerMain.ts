@@ -1,6 +1,6 @@
 /**
- * The executable behind `hedgerow docker`: a small bundle with only the driver. If any option may apply, it loads the
- * full command line instead.
+ * The executable behind `hedgerow docker`, a small bundle with only the driver. It cannot parse options, so it loads
+ * the full `hedgerow` program if the user may have set any.
  */
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { defaultEngine, defaultLookMs, runDriver } from '../integrations/docker/index.ts';

@@ -19,7 +19,8 @@ export function statusMethods({ parts, ending }: Binding): StatusMethods {
     status() {
       const now = statusOf(parts);
       if (ending.aborted) return { ...now, state: 'stopped' };
-      // A caller that sees `ready` may start a container at once, so plugins must know it first.
+      // Update agent.json for plugins before returning, because a caller that sees `ready` may start a container at
+      // once.
       runDirectory.setReadiness(readinessOf(parts, now));
       return { ...now, ...recoveryOf(parts), checkpoint: checkpointOf(parts) };
     },

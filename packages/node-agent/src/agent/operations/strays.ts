@@ -15,7 +15,10 @@ type Needs = Pick<Parts, 'pools' | 'runDirectory' | 'shell'>;
 
 /** How often this node checks whether the migration has ended. Milliseconds. */
 export const tickMs = 200;
-/** A container that is being removed loses its allocation a moment before its interface. Milliseconds. */
+/**
+ * The pause before a second look confirms a stray address, in milliseconds. A container that is being removed loses its
+ * allocation a moment before its interface, so its address briefly looks stray.
+ */
 const lookAgainMs = 1_500;
 /**
  * How long a migration step waits for an earlier fence statement to be stored, in milliseconds. A step that still
@@ -41,7 +44,8 @@ export function holdStrays(parts: Needs, pool: string): Promise<boolean> {
 async function lookForStrays(parts: Needs, pool: string): Promise<boolean> {
   const first = await straysIn(parts, pool, oldRangeOf(parts, pool));
   if (first.length === 0) return false;
-  // Check the stage again while waiting, because an undo, an import or the end of the migration can change it.
+  // Keep checking that this node's import still counts as finished. The operator may undo or repeat the import, or end
+  // the migration, during the pause.
   const isImported = (): boolean => oldRangeOf(parts, pool).length > 0;
   const againMs = performance.now() + lookAgainMs;
   while (isImported() && performance.now() < againMs) await sleep(tickMs);
@@ -103,7 +107,10 @@ async function straysIn(
   });
 }
 
-/** Takes a migration step. Calls `stepOf` only after waiting for any earlier fence statement to be stored. */
+/**
+ * Waits for any earlier fence statement to be stored, and then passes the migration step that `stepOf` returns to the
+ * reducer.
+ */
 async function take(
   parts: Needs,
   pool: string,

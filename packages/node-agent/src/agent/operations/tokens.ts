@@ -238,8 +238,8 @@ function reportOf(
 const keptMs = 30 * 86_400_000;
 
 /**
- * Drops the uses by retired members of tokens without a use limit, and tokens that expired long ago and whose members are all
- * retired. Revoked tokens stay.
+ * Deletes the tokens that expired long ago and admitted only members that are now retired. Revoked tokens stay. For a
+ * token without a use limit, it also deletes the records that retired members used that token.
  */
 export function pruneTokens(
   store: Pick<Store, 'tokens' | 'dropTokens'>,

@@ -1,6 +1,7 @@
 /**
- * Decides whether an agent has a run directory. A replica that ran without one can always start that way again, so a new
- * pool for containers does not lock it out. An agent that may have served containers never starts without one.
+ * Decides whether an agent has a run directory. An agent that last ran without one may start without one again, even if
+ * the cluster has since gained a pool for containers. An agent that may have served containers never starts without a
+ * run directory.
  */
 import { ok, type Result } from '@hedgerow/core';
 import type { AgentOptions } from '../../contract/agent.ts';

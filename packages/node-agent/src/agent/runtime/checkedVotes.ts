@@ -22,7 +22,10 @@ export class CheckedVotes {
   readonly #verify: Verify;
   readonly #store: Pick<Store, 'notes' | 'putNotes'>;
   readonly #log: Log;
-  /** The hashes of verified votes that were used since the start or the last checkpoint. `#before` has the rest. */
+  /**
+   * The hashes of verified votes that were used since the start or the last checkpoint. `#before` has the cached hashes
+   * that have not been used since then.
+   */
   #wanted = new Set<string>();
   #before = new Set<string>();
   /** The hashes of verified votes that are not in the database yet. */
@@ -34,7 +37,7 @@ export class CheckedVotes {
     this.#store = store;
     this.#log = log;
     const notes = store.notes(noteName);
-    // Without the cache, every vote is verified, as at the first start.
+    // Start with an empty cache if the notes cannot be read. Every vote is then verified again.
     if (!notes.ok) return;
     for (const [name, sums] of notes.value) {
       this.#notes = Math.max(this.#notes, Number(name.slice(noteName.length)) || 0);

@@ -32,7 +32,7 @@ interface HostFindings {
   readonly near: Neighbourhood;
   /** The addresses of this host: those of `near`, and any that `readAddresses` last found besides. */
   readonly addresses: readonly Address[];
-  /** Other machines on addresses of this node. */
+  /** The foreign machines that answer for addresses of this node. */
   readonly foreign: Foreign;
   /** Addresses that are live on this host without a claim. */
   readonly held: readonly Held[];
@@ -49,7 +49,7 @@ export interface FindingsStore extends HostFindings {
   setHeld(held: readonly Held[]): void;
 }
 
-/** Looks at the host's networks, and loads what the last start stored. */
+/** Inspects the host's networks, and loads the held addresses and foreign machines that the previous start stored. */
 export async function openFindings(state: State, log: Log, bootId: string): Promise<FindingsStore> {
   const tunnel = tunnelDevice(state.store.identity.network);
   const unknown: Neighbourhood = { networks: [], addresses: [], routers: [], tunnel };
@@ -81,7 +81,7 @@ export interface Held {
   readonly address: Address;
   /** The address in canonical notation. */
   readonly text: string;
-  /** The network namespace that had it, in words. */
+  /** A description, for messages, of the network namespace in which the agent saw the address. */
   readonly where: string;
 }
 
@@ -160,7 +160,10 @@ export function isMigrating({ replica, signer }: Env, pool: string, address: Add
   return isInMigration(replica.fences?.of(signer.member).get(pool), address);
 }
 
-/** Records why a check failed, or with undefined that it ran. `status` shows the failure while it lasts, and the log has each change. */
+/**
+ * Records why a safety check could not run. An undefined `detail` means that the check ran, and clears the failure.
+ * `status` shows the failure while it lasts, and the agent logs its beginning and its end.
+ */
 export function noteBlind(
   { blind, log }: { readonly blind: Map<string, Waiting>; readonly log: Log },
   check: keyof WaitingArguments['blind'],

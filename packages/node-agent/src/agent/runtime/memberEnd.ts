@@ -50,7 +50,10 @@ export function noteEnd({ state, log }: Pick<Parts, 'state' | 'log'>, { code }: 
     log.warn({ problem: noted.error.message }, `cannot record that this node is ${code}`);
 }
 
-/** How this membership ended, as far as its agent knew. Undefined if it has not ended. */
+/**
+ * Reads from the database whether this member left, was forgotten or was revoked. Returns undefined if its agent
+ * recorded none of these.
+ */
 export function endOf({ store }: Pick<State, 'store'>): Result<MemberEnd | undefined> {
   const ended = store.note(endNote);
   if (!ended.ok) return ended;

@@ -39,8 +39,8 @@ function isCreatorGone(node: ViewSources, pool: string): boolean {
     prefixes.some((each) => each.pool === pool),
   );
   if (founders.length > 0) return founders.some(({ member }) => hasDeparted(member));
-  // A record above version 1 also shows that an owner has departed. No member requests space of a `durable=only` pool,
-  // so a pool that was added after the genesis keeps its first records until then.
+  // The pool was added after the genesis, so check its owners. A record above version 1 shows that an earlier owner has
+  // departed, because the space of a `durable=only` pool changes owners for no other reason.
   return [...node.env.replica.view.pieces(pool)].some(
     ({ owner, version }) => version > 1 || hasDeparted(owner),
   );

@@ -16,7 +16,10 @@ export function listenOf({ listen }: Pick<AgentOptions, 'listen'>): readonly str
   return listen ?? defaultListen;
 }
 
-/** The connections to other members. `parts` is called only after the transport has started. */
+/**
+ * Creates the transport, which connects this node to other members. `parts` is called only after the transport has
+ * started.
+ */
 export async function openTransport(
   node: StoredNode & Pick<Parts, 'guests' | 'preSharedKeys'>,
   parts: () => Parts,

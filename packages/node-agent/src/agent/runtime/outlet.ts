@@ -20,7 +20,7 @@ const names: Readonly<Record<keyof AgentEvents, true>> = {
   failed: true,
 };
 
-/** The events of an agent, for its handle. */
+/** The source of the events that a program subscribes to with `Agent.on`. */
 export interface Outlet extends Pick<Agent, 'on' | 'off'> {
   /** Emits the buffered events in the next turn of the event loop, and stops buffering. */
   open(): void;

@@ -6,12 +6,12 @@ interface Source {
   readonly env: Pick<Env, 'replica'>;
 }
 
-/** The current pools of both kinds. */
+/** Returns all current pools: those that serve containers, and those with `durable=only`. */
 export function allPools({ env }: Source): readonly Pool[] {
   return [...env.replica.pools.current.values()];
 }
 
-/** The current pools that have blocks. */
+/** Returns the current pools that serve containers, which are those without `durable=only`. */
 export function containerPools(source: Source): readonly Pool[] {
   return allPools(source).filter((pool) => !pool.durable);
 }

@@ -69,7 +69,7 @@ export function excluding(pool: Pool, prefixes: readonly Prefix[]): Pool {
 /** The members whose hosts have addresses inside a pool, with those addresses. Most clusters have none. */
 type Hosts = readonly (readonly [MemberId, MemberBody, readonly Prefix[]])[];
 
-/** The last result for each replica, and what it was computed from. */
+/** Caches the last result of `hostsInPools` for each replica. `from` identifies the inputs of that result. */
 const last = new WeakMap<object, { readonly from: string; readonly hosts: Hosts }>();
 
 /**

@@ -16,7 +16,9 @@ export interface Signatures {
   readonly verify: Verify;
 }
 
-/** Adds one cache of valid signatures to both functions. A full cache drops its oldest signature. */
+/**
+ * Wraps `signer` and `verify` so that they share a cache of valid signatures. A full cache drops its oldest signature.
+ */
 export function withRecentSignatures(
   { signer, verify }: Signatures,
   capacity: number = cachedSignatures,
@@ -45,7 +47,10 @@ export function withRecentSignatures(
   };
 }
 
-/** Hashes the three parts. The header fixes their boundaries, so that no byte can move from one part to another. */
+/**
+ * Hashes the signer, the signed bytes and the signature into a cache key. The hash also covers the signature's length,
+ * so that moving bytes between the signature and the signed bytes changes the key.
+ */
 function keyOf(member: MemberId, bytes: Uint8Array, signature: Uint8Array): string {
   const header = Buffer.from(JSON.stringify([member, signature.length]));
   return hash('sha256', Buffer.concat([header, signature, bytes]), 'base64');

@@ -205,8 +205,8 @@ class Routing implements Routes {
 }
 
 /**
- * Returns a function to call after the reducer has run. That function updates the routes if this node's space or fences
- * have changed, or whether the node is booted, leaving or quarantined.
+ * Returns a function to call after the reducer has run. That function updates the routes after a change of this node's
+ * holdings, its fences, or its flags `booted`, `isLeaving` and `quarantined`.
  */
 export function followOwnSpace({
   routes,
@@ -221,7 +221,10 @@ export function followOwnSpace({
   };
 }
 
-/** For an agent without the loop: removes the routing of an earlier start. Resolves to the number of routes removed, or rejects. */
+/**
+ * Removes the routing that an earlier start left in the kernel, for an agent that now manages neither routes nor
+ * firewall rules. Resolves to the number of removed routes, and rejects if the removal fails.
+ */
 export async function endRouting(
   node: Pick<StoredNode, 'options' | 'bootId' | 'state'> & { readonly pools: readonly Pool[] },
 ): Promise<number> {

@@ -26,7 +26,7 @@ interface Needs extends ViewSources {
   readonly shell: Pick<Shell, 'state'>;
 }
 
-/** The callbacks through which the replica reaches the rest of the agent. */
+/** The callbacks through which the name log's replica reaches the rest of the agent. */
 interface Ports {
   send(to: MemberId, frame: Uint8Array): void;
   onChanges(changes: readonly NameChange[]): void;
@@ -50,13 +50,16 @@ interface Call {
   end(outcome: Outcome): void;
 }
 
-/** By default, a call outlasts a change of leader, and ends before the command line's 10 s are over. */
+/**
+ * The default timeout of a call to the name log. It is longer than a change of leader takes, and shorter than the 10 s
+ * for which the command line waits for the agent.
+ */
 const defaultWaitMs = 9_000;
 /** The interval at which the log's timers and the calls' deadlines are checked. */
 const tickMs = 100;
 /** The interval between attempts at a failed write. */
 const retryMs = 500;
-/** The interval at which the view is rebuilt, for changes of membership that raise no event. */
+/** How often the name log's view of members and pools is rebuilt, because some membership changes raise no event. */
 const viewMs = 1_000;
 /** A start loads this many rows in one turn of the event loop. */
 const rowsPerTurn = 500;
@@ -72,7 +75,7 @@ const unanswered = {
 
 const refusalOf = (code: keyof typeof unanswered): Outcome => refuse(code, unanswered[code]);
 
-/** The replica of one start of the agent. It is idle until the cluster has a `durable=only` pool. */
+/** Runs this node's replica of the name log. It is idle until the cluster has a `durable=only` pool. */
 export class SharedNames {
   /** Why the latest write failed, while it is being retried. */
   storageProblem: string | undefined;
@@ -163,7 +166,10 @@ export class SharedNames {
     this.#flushSoon();
   }
 
-  /** Runs a command. Codes: those of the log, `not-ready`, `aborted`, `unconfirmed` and `stopped`. */
+  /**
+   * Submits a command to the name log, and waits for its result. Codes: those of the name log, `not-ready`, `aborted`,
+   * `unconfirmed` and `stopped`.
+   */
   async call(
     command: NameCommand,
     { waitMs = defaultWaitMs, signal }: Patience = {},
@@ -188,7 +194,10 @@ export class SharedNames {
     });
   }
 
-  /** Hands this node's vote to the other members, and then calls `proceed`. After a stop, it does nothing: the next start resumes the leave. */
+  /**
+   * Hands this node's role as a voter to the other members, and then calls `proceed`. It does nothing if the replica
+   * has stopped, because the agent's next start resumes the leave.
+   */
   leave(proceed?: () => void): void {
     if (this.#isStopped) return;
     if (this.#timer === undefined) return proceed?.();
@@ -209,7 +218,7 @@ export class SharedNames {
     call?.end(refuse(outcome, unanswered[outcome] + this.#unreachableText()));
   }
 
-  /** A sentence that names the members whose absence stops the log, or an empty string. */
+  /** Returns a sentence that names the unreachable members for which the name log waits, or '' if there are none. */
   #unreachableText(): string {
     const { members } = this.#node.env.replica;
     const names = this.status()?.missing.map((member) => members.get(member)?.name || member);
@@ -239,13 +248,13 @@ export class SharedNames {
     for (const { to, bytes } of sends) if (this.#isWorthSending(to)) this.#ports?.send(to, bytes);
     if (changes.length > 0) this.#ports?.onChanges(changes);
     for (const { call, outcome } of answers) this.#calls.get(call)?.end(outcome);
-    // Write in the next turn, when the messages have left, so that the members' disks work at the same time.
+    // Write to disk in the next turn, after the messages were sent, so that this node and its peers write in parallel.
     if (writes.size > 0) setImmediate(() => this.#guarded(() => this.#write(writes)));
   }
 
   /**
-   * True if a message to this member should be sent. Sending opens a connection, so without this filter a large cluster
-   * would connect every member to every other.
+   * True if the member is already connected, or the name log needs to reach it. Sending a message opens a connection,
+   * so without this filter a large cluster would connect every member to every other.
    */
   #isWorthSending(to: MemberId): boolean {
     return this.#node.shell.state.peers.get(to)?.connected === true || this.#needed.includes(to);

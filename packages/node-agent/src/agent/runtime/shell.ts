@@ -58,7 +58,7 @@ export class Shell {
   readonly #env: Env;
   #ports: ShellPorts | undefined;
   readonly #inputs: Input[] = [];
-  /** The results of this step's durable writes. They go ahead of all queued inputs. */
+  /** The results of the durable writes that the reducer has just requested. It gets them before any queued input. */
   readonly #answers: Input[] = [];
   #isRunning = false;
   #isStopped = false;
@@ -93,7 +93,7 @@ export class Shell {
     return verdict === undefined ? 'accept' : (verdict.type as Verdict);
   }
 
-  /** No input has any effect from now on. */
+  /** Stops the shell permanently, so that no further input reaches the reducer. */
   stop(): void {
     this.#isStopped = true;
     clearTimeout(this.#timer);
@@ -151,7 +151,8 @@ export class Shell {
         return ports.peers(effect.stayConnectedTo);
       case 'reject':
       case 'ignore':
-        // These two effects need no action here, because `offer` returns them to the transport as its verdict.
+        // `reject` and `ignore` need no action here. `offer` returns them to the transport as the verdict on a gossiped
+        // update.
         return;
       case 'wake':
         return this.#wake(effect.atMs);

@@ -10,7 +10,7 @@ export interface TaskReports {
   /** The alarms for containers that have the address of a member's host. */
   duplicates: readonly Alarm[];
   registerWrites: number;
-  /** These say why some containers have no name in DNS. */
+  /** The warnings that explain why some containers have no DNS name. */
   dnsWarnings?: readonly Condition[];
   /** Why this node cannot see whether the addresses that a migration holds are still in use. */
   migrationProblem?: string | undefined;

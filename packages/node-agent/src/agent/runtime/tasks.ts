@@ -20,7 +20,9 @@ export interface Tasks {
   };
   /** Reports the status to plugins, listeners and the journal. `soon` waits briefly, to batch changes. */
   readonly telling: Task & { now(): void; soon(): void; later(): void };
-  /** Writes the owner hints. Call `changed` when ownership or a name changes, and `look` after each reducer step. */
+  /**
+   * Writes the owner hints. Call `changed` when ownership or a node name changes, and `look` after each reducer step.
+   */
   readonly hints: Task & { changed(): void; look(): void };
   /** The handlers for requests that bypass the reducer. Undefined before the task starts. */
   readonly requests: Task & { handlers(): RequestHandlers | undefined };
@@ -49,7 +51,9 @@ export interface Tasks {
   readonly dns: Task & {
     /** Asks a member that has just connected for the names of its containers. */
     connected(member: MemberId): void;
-    /** Checks again which members are reachable, because their names take precedence. */
+    /**
+     * Call it when a member disconnects. If several members have the same DNS name, the reachable ones take precedence.
+     */
     disconnected(): void;
     /** Answers a member's question about the DNS names of containers. Returns undefined for any other question. */
     answer(question: Uint8Array, from: MemberId): Uint8Array | undefined;
@@ -72,7 +76,7 @@ export interface RequestHandlers {
   alarms(): Uint8Array;
   routes(): Uint8Array;
   query(question: Uint8Array, from: MemberId): Promise<Uint8Array | undefined>;
-  /** Looks at this host's containers again. */
+  /** Inspects this host's containers at another member's request, and returns the encoded reply. */
   look(): Promise<Uint8Array>;
   /** Handles this node's revocation, or an order that it must leave. */
   obey(order: Uint8Array): void;

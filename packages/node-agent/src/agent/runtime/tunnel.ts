@@ -1,4 +1,4 @@
-/** What status reports and probes know of the tunnel: its state after the last round of the kernel loop. */
+/** Tracks the tunnel's state as of the agent's last update of the kernel, for status reports and probes. */
 import { defaultTunnelPort } from '../../contract/routing.ts';
 import type { TunnelStatus } from '../../contract/status.ts';
 import {
@@ -11,7 +11,7 @@ import {
 import type { StoredNode, Tunnel } from './parts.ts';
 import type { Underlay } from './underlay.ts';
 
-/** Tracks the tunnel's state. It reports no addresses until the first round of the kernel loop has ended. */
+/** Tracks the tunnel's state. It reports no addresses until the agent has first applied its desired state. */
 export class TunnelTracker implements Tunnel {
   readonly #network: string;
   readonly #port: number;
@@ -30,7 +30,7 @@ export class TunnelTracker implements Tunnel {
     this.#port = options.tunnelPort ?? defaultTunnelPort;
   }
 
-  /** Records the result of one round of the kernel loop. */
+  /** Records the desired state that the agent has just applied to the kernel, and which parts of it failed. */
   record(state: KernelState, failures: Failures): void {
     this.#state = state;
     this.#router = undefined;

@@ -44,7 +44,10 @@ function usablePools({ pools, options, shell: { state } }: Needs): readonly Pool
   );
 }
 
-/** The addresses that the device should have now. Allocates those that are missing, without waiting for space. */
+/**
+ * Returns the pool addresses that the tunnel device should have now. It allocates missing ones, but does not wait for
+ * space.
+ */
 export async function tunnelAddresses(
   node: Needs,
 ): Promise<{ readonly addresses: readonly string[]; readonly isComplete: boolean }> {

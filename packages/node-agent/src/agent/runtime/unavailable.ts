@@ -128,7 +128,7 @@ export function causesAt(
   return [{ prefix: single(address), cause: 'subnet', role: reason }, ...listed];
 }
 
-/** How the totals count these addresses. */
+/** Returns the category under which a pool's address totals count an unavailable prefix. */
 export function categoryOf({ cause }: Unavailable): Category {
   return categories[cause];
 }

@@ -74,7 +74,9 @@ export class Underlay {
     this.#vpn = this.#hasTunnel ? vpn : [];
   }
 
-  /** Reads the host's interfaces and the agent's connections. */
+  /**
+   * Determines the VPN in use and the next hop to each member, from the host's interfaces and the agent's connections.
+   */
   async inputs(networks: readonly HostNetwork[]): Promise<Pick<KernelInputs, 'hopTo' | 'vpn'>> {
     const { env, transport } = this.#needs;
     if (this.#mustAdopt) await this.#adoptFromKernel();

@@ -32,7 +32,7 @@ export interface Born {
 interface Birthright {
   readonly genesis: Genesis;
   readonly psk: Uint8Array;
-  /** Multiaddrs of members. */
+  /** The multiaddrs at which the new member can dial existing members. */
   readonly dial: readonly string[];
   /** The first entries of the member's log: its proof of membership or, for a founder, its fence statements. */
   readonly proof: readonly SignedEntry[];

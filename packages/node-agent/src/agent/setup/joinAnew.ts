@@ -41,8 +41,9 @@ interface Ended extends Born {
 const mostNamed = 8;
 
 /**
- * The member of the state directory, or undefined if there is none or `joinAnew` may replace it. Codes: those of
- * `openState`, and `in-use` if it could be replaced but containers still have its addresses.
+ * Returns the member that the state directory belongs to. Returns undefined if there is none, or if `joinAnew` may
+ * replace that member. Codes: those of `openState`, and `in-use` if containers still have addresses of a member that
+ * could otherwise be replaced.
  */
 export function memberIn(options: PlaceOptions): Result<Ended | undefined> {
   const { stateDir, ends } = options;

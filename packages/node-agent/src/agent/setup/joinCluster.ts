@@ -75,7 +75,7 @@ export async function joinForKey(
   const { stateDir, nowMs = Date.now(), signal } = options;
   const absolute = checkAbsolute('stateDir', stateDir);
   if (!absolute.ok) return absolute;
-  // Only a program that connects to members loads the transport.
+  // Import the transport on demand, so that a program that never connects to members does not load it.
   const { askToJoin } = await import('../../transport/index.ts');
   const unused = checkUnused(stateDir);
   if (!unused.ok) return unused;
@@ -102,7 +102,8 @@ export async function joinForKey(
       ...(request && { voucher: request.voucher }),
     },
     ...(signal === undefined ? {} : { signal }),
-    // Store the key first. The sponsor counts one use for each key, so a retry after a crash must use the same one.
+    // Store this node's key before asking to join, so that a retry after a crash has the same key. The sponsor counts
+    // each new key as another use of the token.
     beforeAsking: () => {
       const kept = prepareKey(stateDir, key.value);
       return kept.ok ? ok(undefined) : kept;

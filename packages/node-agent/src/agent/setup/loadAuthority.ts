@@ -1,4 +1,4 @@
-/** Lets a program sign the plans that an agent prepares. */
+/** Loads an authority's key, with which a program signs the changes that an agent has planned. */
 import { checkOptions, ok, type Result } from '@hedgerow/core';
 import type { Signer } from '@hedgerow/core/crypto';
 import { loadAuthorityKey, signerOf } from '../../identity/keys/index.ts';

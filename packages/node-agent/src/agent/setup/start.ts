@@ -130,8 +130,8 @@ export function noteStart(
 }
 
 /**
- * Returns a reason to warn that this machine has no id, or undefined if there is none. Guardians detect a clone without
- * machine ids, except while the clone uses offline blocks.
+ * Returns the reason to warn that this machine has no machine id, or undefined if no warning is needed. The id is
+ * usually not needed: guardians detect a clone without it, unless the clone allocates from offline blocks.
  */
 export function whyIdIsNeeded(
   notes: Notes,

@@ -41,7 +41,7 @@ const shape = z.tuple([
 /** A member's report, with the time of its wall clock when it answered. */
 export type Heard = Omit<NodeTold, 'clockAheadMs'> & { readonly wallMs: number };
 
-/** This node's report, encoded. */
+/** Encodes this node's report of its version, uptime, clock and block usage for another member. */
 export function aboutOf(parts: Parts, wallMs: number = Date.now()): Uint8Array {
   return encodeAbout({ ...toldOf(parts), wallMs });
 }
@@ -63,7 +63,7 @@ export function encodeAbout({ version: own, upMs, wallMs, pools }: Heard): Uint8
   return encode([own, upMs, wallMs, encoded]);
 }
 
-/** This node's report. */
+/** Builds this node's report of its version, uptime and block usage. */
 export function toldOf(parts: Parts): Omit<NodeTold, 'clockAheadMs'> {
   const { upMs, pools } = statusOf(parts, new Set());
   return {
@@ -83,7 +83,10 @@ export function toldOf(parts: Parts): Omit<NodeTold, 'clockAheadMs'> {
   };
 }
 
-/** The addresses of a holding that its pool's ranges, static area and state allow. */
+/**
+ * Counts the addresses of a holding that may be allocated automatically, given the pool's ranges, its static area and
+ * whether it is disabled.
+ */
 function usableIn(pool: Pool | undefined, prefix: string, size: number): number {
   if (pool === undefined || (pool.range ?? pool.static ?? pool.disabled) === undefined) return size;
   return Math.min(size, Number(countSpans(automaticIn(bookPool(pool), prefixOf(prefix)))));

@@ -1,4 +1,7 @@
-/** The alarm `duplicate`: a container of this node has an address that another machine uses too. Only an operator can stop either. */
+/**
+ * Builds the alarm `duplicate`: a container of this node has an address that another machine uses too. An operator must
+ * stop the container or that machine, because the agent cannot.
+ */
 import { contains, overlaps, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Alarm } from '@hedgerow/core/cluster';
 import { alarm } from '@hedgerow/core/internal/diagnostics';

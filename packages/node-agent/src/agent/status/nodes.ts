@@ -22,7 +22,10 @@ export function knownMembers({
   return [...new Set([shell.state.member, ...living, ...owners])];
 }
 
-/** Asks all connected members in parallel, waiting up to a second. Lists this node first, then the others by name. */
+/**
+ * Lists the known members with their usage reports: this node first, and then the others by name. It asks all connected
+ * members in parallel, and waits up to a second.
+ */
 export async function nodesOf(parts: Parts): Promise<readonly NodeReport[]> {
   const self = parts.shell.state.member;
   const reports = await Promise.all(knownMembers(parts).map((member) => reportOf(parts, member)));

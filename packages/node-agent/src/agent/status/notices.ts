@@ -8,8 +8,8 @@ import { unservedWarnings } from './zones.ts';
 type Needs = Pick<Parts, 'env' | 'findings' | 'options' | 'pools' | 'reports' | 'shell'>;
 
 /**
- * Builds the warnings and advice of the status. It includes those about membership only with `isWhole`, because they
- * take a pass over all members.
+ * Builds the warnings and advice of the status. Those about membership are included only if `isWhole` is true, because
+ * computing them reads all members.
  */
 export function noticeFields(
   parts: Needs,

@@ -13,7 +13,8 @@ export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
   const { shell, env } = sources;
   const { name, prefix, blockLength } = pool;
   const { blocks } = shell.state;
-  // Count closed space as free, so that a quarantined node shows its reserve and its pool does not look full.
+  // Do not subtract closed blocks from the free space. Otherwise a quarantined node would show no reserve, and its pool
+  // would look full.
   const excluded = unavailableHere(sources, pool)
     .filter(({ cause }) => cause !== 'closed')
     .map(({ prefix }) => prefix);
@@ -22,7 +23,8 @@ export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
     .map(({ prefix, version, use }) => {
       const { used = 0, usable, phase } = blocks.get(`${name} ${prefix}`) ?? {};
       const size = reportedSize(prefix);
-      // `usable` is not known yet for a block that was found in the run directory and has not been reopened.
+      // Omit the count of usable addresses for the reserve, and where it is not known yet. It is unknown for a block
+      // that the agent found in the run directory and has not reopened.
       const some =
         use === 'reserve' || !(usable || phase === 'open') ? {} : { usable: usable ?? 0 };
       const isClosed = isBlockClosed(shell.state, { pool: name, prefix });

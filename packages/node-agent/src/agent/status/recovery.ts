@@ -24,7 +24,7 @@ export function recoveryOf(
     nameOf: (member: MemberId): string => commandLineName(members, member),
     isOperator: admissions.mayOrder(state.member),
     holdDownMs: state.tuning.forgetRestMs,
-    // Keep one reason of each kind.
+    // Keep only one message for each code.
     reasons: [...new Map(reasons.map(({ code, message }) => [code, message])).values()].slice(
       0,
       maxReasons,

@@ -169,7 +169,8 @@ function peersOf(parts: StatusSources, among?: ReadonlySet<MemberId>): readonly 
   return known.sort().flatMap((member) => {
     const { connected = false } = peers.get(member) ?? {};
     const gone = registers.isGone(member);
-    // A member that was revoked and then forgotten cannot connect, but its attempts show that it still runs.
+    // List a departed member only if it is connected or tries to connect. A member that was revoked and then forgotten
+    // cannot connect, but its attempts show that it still runs.
     if (gone && !connected && !knocking.has(member)) return [];
     const name = members.get(member)?.name ?? '';
     const lastHeardMs = silentFor(parts, member);
@@ -267,7 +268,7 @@ function offlineStatus({ shell: { state }, env }: StatusSources): Pick<Status, '
   };
 }
 
-/** Why a start that has offline blocks does not use them. */
+/** Reports why a starting node cannot use its offline blocks: they have expired, or its clock is behind. */
 function waitingForOffline({ shell: { state }, env }: StatusSources): readonly Waiting[] {
   if (state.booted || offlineBlocksOf(state, env).length === 0) return [];
   const term = offlineTerm(state, env);

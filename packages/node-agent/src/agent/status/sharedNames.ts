@@ -23,7 +23,7 @@ export function withReplica(
     names: table.count(name),
   }));
   const sharedNames = { state, ...(leader && { leader }), voters, pools };
-  // Containers do not depend on the name log, so it decides the state only of a node that serves none.
+  // Let the name log affect the node's state only if the node serves no containers, which do not depend on that log.
   if (parts.pools.length > 0 || !givesAddresses(phase)) return { state: phase, sharedNames };
   if (isHandingOver) return { state: 'leaving', sharedNames };
   return { state: hasJoined ? phase : 'joining', sharedNames };

@@ -12,8 +12,8 @@ type Dials = ReturnType<Parts['transport']['dials']>;
 const isNowhere: ReadonlySet<string> = new Set(['unreachable', 'no-answer']);
 
 /**
- * One entry for each member that cannot be dialed, and one more if all may have changed their addresses. With `isLast`,
- * all other members have departed, so failures to dial the addresses from the join are not reported.
+ * Returns a waiting entry for each member that cannot be dialed, and another if all members may have changed their
+ * addresses. It returns none if `isLast` is true, which means that all other members have departed.
  */
 export function dialsOf(dials: Dials, isLast: boolean = false): Status['waiting'] {
   if (isLast) return [];
@@ -31,7 +31,10 @@ export function dialsOf(dials: Dials, isLast: boolean = false): Status['waiting'
   return [...(haveMoved ? [waiting('connection', 'all-moved', {})] : []), ...distinct.values()];
 }
 
-/** Reports unreachable guardians as `connecting`, which is no fault, while the first dial of each is under way. */
+/**
+ * Changes the cause of a waiting entry about unreachable guardians to `connecting`, if this node is dialling them all
+ * and no dial has failed yet. That cause is not a fault.
+ */
 export function whileDialling(dials: Dials, entry: Waiting): Waiting {
   if (entry.code !== 'guardians') return entry;
   const { members } = entry.args as WaitingArguments['guardians']['unreachable'];
@@ -71,8 +74,8 @@ export function answeringMembers({
   return answering;
 }
 
-// Combines waiting entries that have the same cause. When a node leaves, its space can move in over a hundred prefixes,
-// each with its own route.
+// The code below combines waiting entries that have the same cause. When a node leaves, its space can move in over a
+// hundred prefixes, and each prefix could otherwise get its own entry.
 
 /** Up to this many entries of one kind are listed separately. */
 const maxTold = 3;
@@ -93,7 +96,10 @@ export function withCounts(all: readonly Waiting[]): readonly Omit<Waiting, 'man
   });
 }
 
-/** The key by which entries are grouped: grants by recipient, and routes by failure. Undefined for other entries. */
+/**
+ * Returns the key by which waiting entries are grouped. Unacknowledged grants are grouped by recipient, and failed
+ * routes by their error. Other entries have no key.
+ */
 function kindOf({ code, cause, member, args }: Waiting): string | undefined {
   if (code === 'acknowledgement') return `${code} ${member}`;
   const isRoute = code === 'route' || code === 'route-refused';

@@ -30,7 +30,7 @@ export function membershipWarnings({
   const keys = few === undefined ? [] : [warning('few-keys', few, {})];
   const candidate = members.find((member) => !operators.includes(member));
   if (operators.length > 1 || candidate === undefined) return keys;
-  // Do not warn about operators before the first synchronization, because this node does not know them yet.
+  // Do not warn of too few operators until this node has synchronized its replicated set, which may still lack some.
   if (!hasSynchronized({ state: shell.state, env })) return keys;
   const args = { member: candidate, name: nameOf(candidate), sponsors: sponsors.map(nameOf) };
   const [operator] = operators.map(nameOf);
@@ -63,8 +63,8 @@ export function foreignWarnings(
 // first pod, and without a handover the end of that pod releases it.
 
 /**
- * True for the pod network of Hedgerow's manifests, where a VM that can migrate does not use its pod's address. The
- * interface name alone is not enough, because a default Multus network also uses `eth0`.
+ * True for the pod network of Hedgerow's Kubernetes manifests, on which a VM that can migrate does not use its pod's
+ * address. The network's name must match too, because a default Multus network also uses the interface `eth0`.
  */
 function isPodNetwork({ network, ifname }: NamedClaim['attachment']): boolean {
   return network === 'pods' && ifname === 'eth0';

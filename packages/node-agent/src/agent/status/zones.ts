@@ -35,7 +35,7 @@ export function unservedWarnings(parts: Pick<Parts, 'pools' | 'options'>): reado
   return [warning('no-pool', 'zone', { zone, detail: outsideZoneText(pools) })];
 }
 
-/** Names the members that lose a pool by a change of its zones. */
+/** Returns a warning that names the members which a pool no longer serves after a change of its zones. */
 export function zoneChangeWarnings(
   { env }: Pick<Parts, 'env'>,
   before: Pool,

@@ -48,7 +48,10 @@ export function announceAddresses(
   let told = '';
   let hadInPools: readonly Cidr[] = [];
   const mayTell = createAllowance();
-  /** A new host address inside a pool skips the rate limit: until others know of it, they could allocate it. */
+  /**
+   * True if the announcement has a new host address inside a pool. Such an announcement skips the rate limit, because
+   * other members could allocate that address until they learn of it.
+   */
   const isUrgent = ({ inPools = [] }: Body): boolean =>
     inPools.some((prefix) => !hadInPools.includes(prefix));
   const tell = (): void => {
@@ -107,7 +110,10 @@ function withVpn({ tunnel }: Needs, hosts: readonly string[]): readonly string[]
   return [...new Set([...hosts, ...inVpn])].slice(0, maxTold);
 }
 
-/** This node's announcement. A host without addresses has lost its network, so it repeats the last ones announced. */
+/**
+ * Builds this node's announcement. If the host has lost its network and has no addresses, the announcement repeats the
+ * previous addresses.
+ */
 function bodyOf(parts: Needs, hosts: readonly string[], here: readonly Cidr[]): Body {
   const { options, state, transport, name, env } = parts;
   const { advertise = [], nodeAddresses = [], zone = '' } = options;

@@ -1,4 +1,7 @@
-/** Keeps the hosts files equal to the names of the cluster's containers. With names off, it starts no timer and asks no member. */
+/**
+ * Writes the DNS names of the cluster's containers to the hosts files that dnsmasq serves. While the option `dns` is
+ * off, the task starts no timer and queries no member.
+ */
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatAddress } from '@hedgerow/core/address';
@@ -17,13 +20,16 @@ import { NameExchange } from './dnsExchange.ts';
 import { localNames, servedMembers } from './dnsLocal.ts';
 import { every, inSequence } from './schedule.ts';
 
-/** Changes within this time share one update. */
+/** The delay before the DNS names are updated, so that one update covers several changes. */
 const batchMs = 100;
 /** The agent waits this long after it has read the claims or written the files, which bounds the cost of a burst. */
 const pauseMs = { read: 350, write: 1000 };
-/** Events cause all updates. In case one was missed, the agent reads its claims and asks one member this often. */
+/**
+ * How often the agent rereads its claims and asks one member for its DNS names. Events normally trigger the updates, so
+ * this only makes up for a missed event.
+ */
 const refreshMs = 120_000;
-/** An update that has failed is repeated after this time. */
+/** The delay before a failed update of the DNS names is retried. */
 const retryMs = 5000;
 /**
  * After a start, all members count as reachable for this long, so that a DNS name with containers on several members
@@ -31,7 +37,10 @@ const retryMs = 5000;
  */
 const connectMs = 5000;
 
-/** Creates the task of the option `dns`. With names off, it answers other members with an empty list. */
+/**
+ * Creates the task that serves the DNS names of containers. While the option `dns` is off, it answers other members
+ * with an empty list.
+ */
 export function serveNames(parts: Parts): Tasks['dns'] {
   return new NameService(parts);
 }
@@ -109,7 +118,10 @@ class NameService {
     return this.#exchange.answer(question, from);
   }
 
-  /** Returns a function that schedules the work. The work returns the warnings that apply until its next run. */
+  /**
+   * Returns a function that schedules `work`, and merges the calls within `batchMs` into one run. `work` returns the
+   * warnings that apply until its next run.
+   */
   #batched(job: Job, work: () => Promise<readonly Condition[]> | readonly Condition[]): () => void {
     let isScheduled = false;
     const run = inSequence(async () => {

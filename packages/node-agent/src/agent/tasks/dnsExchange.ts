@@ -1,6 +1,6 @@
 /**
- * Exchanges the names of containers between members. A member always sends its whole list, so a lost message leaves
- * nothing behind. Lists are untrusted: only valid names for addresses that the sender owns are served.
+ * Exchanges the DNS names of containers between members. A member always sends its whole list, so the next list makes
+ * up for a lost message. Lists are untrusted: a node serves only valid names for addresses that the sender owns.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
@@ -18,10 +18,10 @@ import type { Transport } from '../../transport/index.ts';
 import { boundedList, decode } from '../operations/addressQueries.ts';
 import { inSequence } from './schedule.ts';
 
-/** The exchange needs these facts and services of its node. */
+/** The facts and services that `NameExchange` needs from its node. */
 interface Cluster extends Pick<Transport, 'query'> {
   readonly self: MemberId;
-  /** Returns undefined for anything but the canonical text of an address that has an owner. */
+  /** Returns the member that owns an address. Undefined if it has no owner, or is not in canonical notation. */
   ownerOf(address: string): MemberId | undefined;
   /** The exchange calls this whenever the records to serve may have changed. */
   onChange(): void;
@@ -29,7 +29,7 @@ interface Cluster extends Pick<Transport, 'query'> {
 
 interface Source {
   list: NameList;
-  /** This caches the records whose addresses the member owns. */
+  /** A cache of the DNS records in `list` whose addresses the member owns. */
   owned?: readonly NameRecord[] | undefined;
   readonly ask: (flag: boolean) => Promise<void>;
   /** This counts the retries since the member last replied. */
@@ -52,7 +52,7 @@ function encode(value: unknown): Uint8Array {
   return Buffer.from(JSON.stringify(value));
 }
 
-/** Holds the latest list of each member, including this node's own. */
+/** Exchanges lists of DNS names with other members, and keeps the latest list of each, including this node's own. */
 export class NameExchange {
   readonly #cluster: Cluster;
   readonly #sources = new Map<MemberId, Source>();
@@ -64,8 +64,8 @@ export class NameExchange {
   }
 
   /**
-   * Drops the names of members that are not in `members`, and asks each new member for its names. Until it answers, the
-   * names from `stored` are served.
+   * Drops the DNS names of members that are not in `members`, and asks each new member for its list. Until a new member
+   * answers, this node serves the list that `stored` returns for it.
    */
   setMembers(members: readonly MemberId[], stored: (member: MemberId) => NameList): void {
     for (const member of this.#sources.keys())
@@ -99,7 +99,10 @@ export class NameExchange {
     if (member !== undefined) void this.ask(member);
   }
 
-  /** Answers `names` and `changed`, and returns undefined for any other question. */
+  /**
+   * Answers a member's request for this node's DNS names (`names`), or its notice that its own names have changed
+   * (`changed`). Returns undefined for any other message.
+   */
   answer(bytes: Uint8Array, from: MemberId): Uint8Array | undefined {
     const question = decode(questions, bytes);
     if (question === undefined) return undefined;
@@ -118,7 +121,7 @@ export class NameExchange {
     this.#cluster.onChange();
   }
 
-  /** Returns the records to serve for each member. */
+  /** Returns the DNS records to serve for each member, without those for addresses that the member does not own. */
   served(isReachable: (member: MemberId) => boolean): ReadonlyMap<MemberId, readonly NameRecord[]> {
     const byMember = new Map<MemberId, readonly NameRecord[]>();
     for (const [member, source] of this.#sources) {
@@ -130,7 +133,7 @@ export class NameExchange {
     return servedRecords(byMember, isReachable);
   }
 
-  /** Stops sending questions. */
+  /** Stops querying other members about DNS names. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -170,7 +173,7 @@ export class NameExchange {
     await sleep(askPauseMs, undefined, { ref: false });
   }
 
-  /** Returns true if the member's list has changed. */
+  /** Replaces a member's list of DNS names, and returns true if the list has changed. */
   #store(member: MemberId, list: NameList): boolean {
     const source = this.#sources.get(member);
     if (source === undefined || isDeepStrictEqual(source.list, list)) return false;

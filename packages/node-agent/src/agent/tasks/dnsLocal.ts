@@ -16,7 +16,7 @@ import {
 } from '../../host/dns/names.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 
-/** Returns the members whose names this node serves, and a warning if the cluster has more. */
+/** Returns the members whose containers this node serves in DNS, and a warning if the limit on members omits some. */
 export function servedMembers(all: readonly MemberId[]): {
   readonly members: readonly MemberId[];
   readonly warnings: readonly Condition[];

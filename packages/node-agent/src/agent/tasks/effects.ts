@@ -41,13 +41,16 @@ type Callees = Pick<
 const unpublishedFence =
   'the migration fence must first be written to the run directory, which is not writable';
 
-/** True once plugins have the fence. Until then this node stores nothing, and so does not confirm the fence to others. */
+/**
+ * Writes the fence to the pool files if they lack it, and returns true if they have it now. Until then the `persist`
+ * effect fails, so that this node cannot confirm a fence that its plugins do not know.
+ */
 function publishFence({ poolFiles }: Needs): boolean {
   if (!poolFiles.isFencePublished()) poolFiles.write();
   return poolFiles.isFencePublished();
 }
 
-/** Starting this task connects the shell, which then processes its queued inputs. */
+/** Creates the task that performs the reducer's effects. Once it starts, the shell processes its queued inputs. */
 export function runEffects(parts: Needs, tasks: Callees): Tasks['effects'] {
   return {
     start: () => parts.shell.connect(portsOf(parts, tasks, () => parts.reports.registerWrites++)),
@@ -110,7 +113,7 @@ function portsOf(parts: Needs, tasks: Callees, onRegisterWrite: () => void): She
     peers: () => learnPeers(parts),
     block: (effect) => {
       if (!parts.poolFiles.isComplete()) parts.poolFiles.write();
-      // Plugins must know when offline blocks expire before they can find one.
+      // Tell plugins when the offline blocks expire, before any such block is published.
       if (parts.shell.state.offline?.untilMs !== undefined) telling.now();
       runBlock(runDirectory, lan, effect);
     },

@@ -36,7 +36,7 @@ interface Run {
   readonly ordered: Set<MemberId>;
   readonly refused: MemberId[];
   watch: Watch;
-  /** The keys of `watch.forgotten` as last stored, to detect a change. */
+  /** The list of recently forgotten members as it was last stored. `storeLimit` uses it to detect a change. */
   stored: string;
 }
 
@@ -130,8 +130,9 @@ function storedLimit({ state }: Pick<Parts, 'state'>): Watch['forgotten'] {
 }
 
 /**
- * Stores the recently forgotten members for the hourly limit, but only when that list changes. After a restart they
- * therefore seem more recent than they are, which errs toward forgetting fewer members.
+ * Stores which members were forgotten in the last hour and how long ago, for the hourly limit on automatic forgets. It
+ * writes only when the set of members changes. After a restart the stored ages are therefore too low, which errs toward
+ * forgetting fewer members.
  */
 function storeLimit(run: Run): Result<void> {
   const { forgotten } = run.watch;
@@ -187,7 +188,8 @@ export function watchIsolation(
       // If the clock is behind the stored time, the age of the last quorum is unknown, so treat it as expired.
       lastMs = performance.now() - (ageMs < 0 ? afterMs : ageMs);
       writtenMs = storedAtMs(parts) === undefined ? Number.NEGATIVE_INFINITY : lastMs;
-      // Set this field only now, so that the change makes the agent write the limit to agent.json.
+      // Set `allocationLeftMs` only once the task starts. That change makes the agent write to agent.json how long
+      // plugins may still allocate.
       parts.reports.allocationLeftMs = leftMs;
       look();
       timer.start();

@@ -6,7 +6,10 @@ import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { every, unlessRunning } from './schedule.ts';
 
-/** The interval between audits. It is shorter than the default cooldown, whose markers the audit reads. */
+/**
+ * The interval between audits, which compare the allocation log with the run directory. It is shorter than the default
+ * cooldown, because an audit reads the files that record cooldowns.
+ */
 const auditSeconds = 20;
 
 /** Creates the task that logs allocations. It does nothing in an embedded agent without a logger. */

@@ -16,7 +16,7 @@ import type { Tasks } from '../runtime/tasks.ts';
 /** The most owner hints in one pool's file. */
 const maxHints = 4096;
 const minPauseMs = 1000;
-/** A file that took long to write is written less often: at most this share of the time goes into it. */
+/** The largest share of its time that the agent spends writing owner hints. A slow write delays the next one. */
 const costShare = 0.02;
 /**
  * The pause between writes grows by this much per member. A larger cluster has both a longer file and more changes, and
@@ -28,7 +28,7 @@ const pauseMsAMember = 10;
 export function createOwnerHints(parts: Parts): Tasks['hints'] {
   let timer: NodeJS.Timeout | undefined;
   let pauseMs = 0;
-  // Write the hints at once when a requested block meets a new obstacle, because a plugin is waiting for it.
+  // Write the hints at once when the reason why a requested block has not arrived changes, because a plugin is waiting.
   const obstacles = watchObstacles(parts, write);
   function changed(): void {
     timer ??= setTimeout(write, pauseMs);
@@ -58,7 +58,7 @@ export function createOwnerHints(parts: Parts): Tasks['hints'] {
   };
 }
 
-/** Hints for the pieces that other members own, largest first. */
+/** Builds the owner hints for the pieces of a pool that other members own, largest piece first. */
 export function ownerHints(
   view: Pick<OwnershipView, 'pieces'>,
   pool: string,
@@ -83,21 +83,27 @@ export function ownerHints(
     }));
 }
 
-// The code below tells plugins the reducer's reasons why the blocks of requested addresses have not arrived. Plugins
-// use them only in messages.
+// The code below tells plugins of obstacles. An obstacle is the reason why the block of a requested address has not
+// reached this node. Plugins use obstacles only in messages.
 
-/** The delay before an obstacle is written. Most blocks arrive sooner, and so cost no write. Milliseconds. */
+/**
+ * The delay before plugins are told why a requested block has not arrived, in milliseconds. Most blocks arrive sooner,
+ * and so cost no write.
+ */
 const lookMs = 100;
 
 /** Tracks why the blocks that waiting containers have requested have not arrived. */
 interface Obstacles {
-  /** Checks for new obstacles. Call it after each step of the reducer. */
+  /** Schedules a check of why requested blocks have not arrived. Call it after each step of the reducer. */
   look(): void;
   hints(pool: string): readonly OwnerHint[];
   stop(): void;
 }
 
-/** Calls `changed` at most ten times a second, when the hints have changed. */
+/**
+ * Watches the reasons why requested blocks have not arrived. It calls `changed` when they change, at most ten times a
+ * second.
+ */
 export function watchObstacles({ shell, env }: Parts, changed: () => void): Obstacles {
   let timer: NodeJS.Timeout | undefined;
   let told = '';

@@ -34,8 +34,8 @@ export function answerRequests(
 }
 
 /**
- * While a rotation is open, tells the connected members this node's keys at each heartbeat. That repeats both the new key and its
- * confirmation, which a short partition can lose without ending a connection.
+ * Creates the task that resends this node's pre-shared keys to its peers at each heartbeat during a key rotation. A
+ * short partition can lose the new key or its confirmation without ending the connection.
  */
 export function repeatKeys({ preSharedKeys, transport, shell }: Parts): Task {
   return every(shell.state.tuning.heartbeatMs, () => {

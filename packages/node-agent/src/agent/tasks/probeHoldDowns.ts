@@ -1,6 +1,7 @@
 /**
- * Probes the addresses of a forgotten member before their hold-down ends: on the links of this host, and with `host-gw` or `vxlan` through a
- * temporary route to the former owner. The reducer releases the blocks that were silent, and none if the probe failed.
+ * Probes the addresses of a forgotten member before their hold-down ends. The probe uses this host's links and, with
+ * `host-gw` or `vxlan`, a temporary route to the former owner. The reducer ends the hold-down of the blocks in which no
+ * address answered, unless the probe failed.
  */
 
 import { isIP } from 'node:net';
@@ -185,7 +186,8 @@ async function run(round: Round): Promise<void> {
   for (const subject of round.subjects) {
     const { pool, prefix } = subject.holding;
     const { answered, isSample } = subject;
-    // Treat an answer within a sample as a failure, so that the blocks outside the sample also stay in hold-down.
+    // If only a sample of the prefix was probed, treat any answer as a failed probe. The blocks outside the sample then
+    // stay in hold-down too.
     if (isSample && answered.size > 0)
       subject.failure ??= `${[...answered][0]} answered, and ${prefix} is too large to probe completely`;
     const failed = subject.failure === undefined ? undefined : { failure: subject.failure };
@@ -244,7 +246,8 @@ async function probeLinks(round: Round, near: Neighbourhood): Promise<void> {
       sizeNumber(prefix) > 2 && (prefix.family === 4 ? lastAddress(prefix) : prefix).value;
     const targets = all.filter(({ address }) => contains(prefix, address) && address.value !== own);
     if (withCarrier.has(device)) return targets.map((target) => ({ ...target, device }));
-    // Only a shared link must have a carrier. A bridge for this host's own containers has none while it is empty.
+    // Fail for a missing carrier only on a link that other machines share. A bridge for this host's own containers has
+    // no carrier while it is empty.
     if (targets.length === 0 || !links.some((link) => link.device === device)) return [];
     throw new Error(`${device} has no carrier`);
   });
@@ -340,12 +343,15 @@ function record(round: Round, probed: readonly ProbeTarget[], answered: readonly
   }
 }
 
-// The hosts behind which the containers of a block in hold-down may still run. Routes to them end with the `forget`, and a checkpoint
-// drops their announcements, so the heir stores their addresses when it first sees the block.
+// This note lists the hosts on which containers of a block in hold-down may still run. The heir stores their addresses
+// when it first sees the block, because `forget` removes the routes to them and a checkpoint drops their announcements.
 
 const note = 'hosts of blocks in hold-down';
 const shape = z.record(z.string(), z.array(z.array(z.string())));
-/** The most former owners to probe. A block has several if its heir was forgotten during the hold-down. */
+/**
+ * The most former owners of one block that the hold-down probe tries. A block has several if its heir was forgotten
+ * during the hold-down.
+ */
 const mostOwners = 4;
 
 /**
@@ -369,7 +375,8 @@ function trackFormerHosts({ state, shell, env, log, tunnel }: Needs): () => Form
     searched = inputs;
     let transfers: Transfers | undefined;
     for (const { prefix, record, use, promisedTo } of held) {
-      // Remember a handover's target too. If it is forgotten, the address gets a hold-down, but no record names it.
+      // Also remember the host of a handover's target. If the target is forgotten, the VM's address enters hold-down,
+      // and no record names the target as a former owner.
       const target = promisedTo && env.replica.members.get(promisedTo.member);
       const targets = target
         ? [hostOf(promisedTo.member, target.nodeAddresses, tunnel)]

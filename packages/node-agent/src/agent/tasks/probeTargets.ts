@@ -50,7 +50,10 @@ function addressesIn({ family, first, last }: Span): readonly Address[] {
   return Array.from({ length }, (_, at) => ({ family, value: first + BigInt(at) }));
 }
 
-/** Picks the lowest addresses as the sample, because a node opens the blocks of a prefix in ascending order. */
+/**
+ * Picks the addresses to probe in a prefix that is too large to probe completely. It picks the lowest, because a node
+ * opens the blocks of a prefix in ascending order.
+ */
 function sampleOf(spans: readonly Span[]): readonly Address[] {
   const sample: Address[] = [];
   for (const { family, first, last } of spans) {

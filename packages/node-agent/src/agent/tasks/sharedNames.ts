@@ -1,4 +1,4 @@
-/** Connects the replica of the name log to the network, the agent's events and its log. */
+/** Connects the name log's replica to the transport, and to the agent's events and logger. */
 import type { NameChange } from '@hedgerow/core/internal/nameLog';
 import type { DurableEvent } from '../../contract/durable.ts';
 import { eachInTurns } from '../../support/turns.ts';
@@ -6,7 +6,7 @@ import { allocationFor } from '../operations/sharedNames.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Task, Tasks } from '../runtime/tasks.ts';
 
-/** Creates the task that runs the replica. */
+/** Creates the task that runs this node's replica of the name log. */
 export function replicateNames(parts: Parts, { telling }: Pick<Tasks, 'telling'>): Task {
   const { sharedNames, events, transport, log } = parts;
   const refresh = (): void => sharedNames.refresh();

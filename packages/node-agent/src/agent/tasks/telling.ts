@@ -16,7 +16,10 @@ const laterMs = 1_000;
 /** Reporting takes at most this share of the time. If it is slow, it runs less often. */
 const tellingShare = 0.05;
 
-/** Sends one status to programs as events, to the journal, and to agent.json, where plugins read why nothing is free. */
+/**
+ * Creates the task that reports the agent's status to event listeners, the journal and agent.json. Plugins read in that
+ * file why no address is free.
+ */
 export function createTelling(parts: Parts): Tasks['telling'] {
   let timer: NodeJS.Timeout | undefined;
   let lateTimer: NodeJS.Timeout | undefined;
@@ -54,7 +57,9 @@ export function createTelling(parts: Parts): Tasks['telling'] {
   };
 }
 
-/** Looks at each status and emits `state`, `ready` and `full`. */
+/**
+ * Returns a function that compares each status with the previous one, and emits the events `state`, `ready` and `full`.
+ */
 export function createStatusEvents(
   events: Pick<EventEmitter<AgentEvents>, 'emit'>,
 ): (status: Pick<Status, 'state' | 'pools' | 'waiting'>) => void {
@@ -76,10 +81,13 @@ export function createStatusEvents(
   };
 }
 
-// The status is computed after each step, and in a large cluster few members change between steps. So it covers only
-// the members that may have changed.
+// The agent computes its status often, and in a large cluster few members change in between. To save time, the status
+// that this task reports lists only the members that may have changed.
 
-/** Returns a function to call once per status. It gives the members that may have changed, or undefined for all. */
+/**
+ * Returns a function to call before each status is computed. That function returns the members that may have changed
+ * since its last call, or undefined if any member may have.
+ */
 function watchedMembers({ shell, env, events }: Parts): () => ReadonlySet<MemberId> | undefined {
   let due = new Set<MemberId>();
   /** The authorities at the last call, if the cluster was large. A change of authorities can affect any member. */

@@ -123,8 +123,9 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
 }
 
 /**
- * True if these announcements may withhold addresses from containers. In a large cluster, other announcements do not
- * justify a pass over all members: an address that a host has dropped becomes usable at the next periodic look.
+ * True if these announcements require the withheld addresses to be computed again. That reads all members, so a large
+ * cluster does it only for an announced address inside a pool. An address that a host has dropped then becomes usable
+ * at the next periodic look.
  */
 function mayKeepBack({ shell, pools }: Needs, members: readonly MemberBody[]): boolean {
   if (!isLargeCluster(shell.state)) return true;

@@ -29,8 +29,8 @@ const lookEveryMs = 3_000;
  */
 const settleMs = 100;
 /**
- * A burst of block changes shares one reading of the namespaces, for up to `mostReuseMs`. The burst is over after a
- * pause of `pauseFactor` times the duration of that reading.
+ * Looks that follow each other closely reuse one reading of the network namespaces, for up to `mostReuseMs`. The
+ * reading also expires if it goes unused for `pauseFactor` times as long as it took.
  */
 const [pauseFactor, mostReuseMs] = [4, 1_000];
 /** The most addresses to hold. Any process with its own network namespace can give itself any number of them. */
@@ -38,7 +38,7 @@ const maxHeld = 1_024;
 
 type Needs = PoolSources & Pick<Parts, 'poolFiles' | 'state' | 'bootId' | 'blind' | 'log'>;
 
-/** The state of the task. */
+/** The state of the task that tracks held addresses. */
 interface Watch {
   isRunning: boolean;
 }
@@ -106,7 +106,7 @@ async function check(parts: Needs, watch: Watch, read: Read, isFresh: boolean): 
     first.size !== parts.findings.held.length ||
     parts.findings.held.some(({ text }) => !first.has(text))
   ) {
-    // An address is held, or released, only if two readings agree.
+    // Read the namespaces again after a pause. The task holds or releases an address only if both readings agree.
     await sleep(settleMs);
     seen = await read(true);
     const second = await unclaimed(parts, seen);
@@ -155,8 +155,8 @@ function publish(parts: Needs, held: readonly Held[]): boolean {
 }
 
 /**
- * The live addresses in this node's space that have no claim, by their text. After an incomplete look, those that are held already
- * count as live.
+ * Returns the live addresses in this node's space that have no claim, keyed by address. If some network namespace could
+ * not be inspected, the addresses that are already held count as live.
  */
 async function unclaimed(
   parts: Needs,
@@ -172,8 +172,8 @@ async function unclaimed(
     const pool = pools[at];
     if (pool === undefined || !needsHold(parts, pool, address)) return;
     withoutHosts ??= withoutHostsHere(parts, pools);
-    // Gateways, hosts and excluded addresses need no hold, because they are never allocated. An address outside the
-    // ranges does, because an operator may widen the ranges at any time.
+    // Do not hold gateways, hosts or excluded addresses, because they are never allocated. Do hold an address outside
+    // the pool's ranges, because an operator may widen the ranges at any time.
     const book = bookPool(withoutHosts[at] ?? pool);
     if (
       (reservedReason(book, blockOf(book, address), address) ?? 'outside-range') === 'outside-range'
@@ -188,8 +188,8 @@ function needsHold(parts: Needs, pool: Pool, address: Address): boolean {
   const holding = containing(parts.shell.state.register.value.estate.holdings, pool.name, block);
   // An address in a handover needs no hold, because its VM is meant to run on both nodes.
   if (holding === undefined || holding.promisedTo !== undefined) return false;
-  // Hold an address in a lost block of the reserve even if it has a claim. That claim is left from an earlier member of
-  // this machine, and does not prevent a grant of the block.
+  // If a block is in the reserve and marked as lost, hold its live addresses even if they have claims. An earlier
+  // member on this machine left those claims, and they would not prevent a grant of the block.
   const { phase } = parts.shell.state.blocks.get(`${pool.name} ${formatPrefix(block)}`) ?? {};
   if (holding.use === 'reserve' && phase === 'lost') return true;
   const place = placeOf(parts);

@@ -30,7 +30,8 @@ import { every, inSequence } from './schedule.ts';
 
 const lookEveryMs = 1_000;
 /**
- * The longest that a block waits for the LAN survey. The reducer stops counting on a block that is not open after 2 s.
+ * The longest that the LAN survey may delay the opening of a block. It must be less than the 2 s within which the
+ * reducer expects a block to open.
  */
 const maxDelayMs = 1_000;
 

@@ -23,11 +23,12 @@ type Needs = Pick<
 const lookEveryMs = 5_000;
 
 /**
- * Releases this node's held addresses once their containers have ended.
+ * Creates the task that releases the addresses that a migration holds on this node, once their containers have ended.
  *
- * Guarantee: an address is released only after it was on no interface of this machine at every look for a whole cooldown, and at two
- * looks at least. Where some namespace cannot be seen, nothing is released. An address that an import found on no interface stays
- * until its sandbox has ended. All stay while the import is unfinished, because the old allocator may still list them.
+ * Guarantee: the task releases an address only if it was on no interface of this machine at every look during a whole
+ * cooldown, and at two looks at least. An address that the import found on no interface stays held until its sandbox
+ * has ended. The task releases nothing while the agent is blind. Nor does it while the import is unfinished, because
+ * the old allocator may still list the addresses.
  */
 export function watchHeld(parts: Needs): Tasks['migrationHolds'] {
   let absentSinceMs = new Map<string, number>();

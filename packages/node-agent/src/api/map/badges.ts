@@ -4,7 +4,7 @@
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 
-/** The badge of a member. */
+/** The letter and colour that identify a member on a map. */
 export interface Badge {
   readonly letter: string;
   /** Index into a palette, from 0. */

@@ -141,10 +141,10 @@ function visitedAt({ host }: Endpoint): string {
  * the agent.
  */
 interface PageFile {
-  /** Relative to the page's URL; '' is the page itself. */
+  /** The file's path relative to the page's URL. It is '' for the page itself. */
   readonly path: string;
   readonly type: string;
-  /** Compressed by gzip. */
+  /** The file's content, compressed with gzip. */
   readonly body: Buffer;
 }
 

@@ -40,11 +40,11 @@ export interface MemberRow {
   /** Present only for the node that serves the map. */
   readonly state?: Status['state'];
   /**
-   * The last contact, ISO 8601, to the minute. Absent while it is reachable, or if there was no contact since the agent
-   * started.
+   * The time of the last contact with the member, in ISO 8601 and to the minute. Absent while the member is reachable,
+   * or if there was no contact since the agent started.
    */
   readonly silentSince?: string;
-  /** The guardians of its register, and their quorum. */
+  /** The guardians of the member's register, and how many of them form a quorum. */
   readonly guardians?: { readonly members: readonly MemberId[]; readonly quorum: number };
 }
 

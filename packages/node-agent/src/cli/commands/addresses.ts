@@ -55,7 +55,8 @@ const addrLs: CommandSpec = {
       const mayLackName = addresses.some(isUnnamed) || (name && addresses.length === 0);
       if (mayLackName && !context.config.json) context.io.err(dockerHint);
       if (missing.length === 0) return ok(undefined);
-      // Fail for a partial list, and warn with `--json`, so that a script cannot take it for the whole.
+      // Fail if the list is incomplete, so that a script cannot mistake it for the whole. With `--json`, also name the
+      // missing members on stderr.
       if (context.config.json)
         for (const each of printable(missing)) context.io.err(`warning: ${missingText(each)}`);
       return refuse(alreadySaid, 'The list is incomplete.');
@@ -74,7 +75,7 @@ const addrLs: CommandSpec = {
   },
 };
 
-/** The names of the `durable=only` pools, which every node has. */
+/** Lists the durable allocations of all `durable=only` pools. Every node has a copy of them, which may be stale. */
 async function listShared(run: string): Promise<Result<DurableList>> {
   const all = await callAgent(run, 'GET /v1/pools');
   // Tolerate an agent of release 0.1.0, which lacks this API route and has no `durable=only` pools.

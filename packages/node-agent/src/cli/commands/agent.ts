@@ -9,10 +9,13 @@ import { forgottenEnd, joinAgain, untilFree } from '../joining.ts';
 import { serve } from '../serve.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
-/** How long the API keeps answering after the node has left. */
+/** How long the API keeps answering after the node has left, so that `hedgerow leave` can read the result. */
 const tellLeftMs = 2000;
 
-/** Confirmations for a single start. They are only flags, so that no configuration can make them permanent. */
+/**
+ * The operator's confirmations for a single start of the agent. They exist only as command-line flags, so that no
+ * configuration can make them permanent.
+ */
 interface Words {
   readonly adopt?: boolean;
   readonly alone?: boolean;

@@ -162,7 +162,7 @@ export const durableFlag = [
   'release this many durable addresses instead of passing them to another node',
 ] as const;
 
-/** The value of `durableFlag`. Code: `usage`. */
+/** Parses `--release-durable`, the number of durable allocations that the operator agrees to release. Code: `usage`. */
 export function durableOption({
   command,
 }: CommandContext): Result<{ readonly releaseDurable?: number }> {
@@ -486,7 +486,7 @@ async function confirmLeave(
     return ok(undefined);
   const status = await callAgent(config.run, 'GET /v1/status');
   if (!status.ok) return status;
-  // Do not ask if the command will only wait for a leave in progress, or will be refused.
+  // Skip the confirmation if the command will only wait for a leave in progress, or if the agent will refuse the leave.
   const isSettled = ['leaving', 'quarantined'].includes(status.value.state);
   if (member === undefined && (isSettled || status.value.peers.length === 0)) return ok(undefined);
   const nodes = await callAgent(config.run, 'GET /v1/nodes');
@@ -537,7 +537,7 @@ async function untilEnded(
   const hasEnded = async (): Promise<Result<boolean>> => {
     const answer = await callAgent(run, 'GET /v1/leave');
     if (answer.ok || answer.error.code !== 'agent-down') return ok(false);
-    // The database lock is the last thing that an agent releases.
+    // Try to open the database, because its lock is the last thing that an exiting agent releases.
     const opened = openState(state);
     if (opened.ok) opened.value.store.close();
     return ok(opened.ok || opened.error.code !== 'storage-busy');

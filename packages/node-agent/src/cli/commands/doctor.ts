@@ -7,7 +7,8 @@ import { isContained, surroundingsOf } from '../surroundings.ts';
 import type { CommandSpec } from './types.ts';
 
 /**
- * The default directories: the standard one first, then Debian's and Podman's for plugins, and Nomad's for networks.
+ * The directories that `doctor` searches by default. `binDirs` has the standard one for CNI plugins, and then Debian's
+ * and Podman's. `confDirs` has the standard one for network files, and then Nomad's.
  */
 export const binDirs: readonly string[] = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni'];
 export const confDirs: readonly string[] = ['/etc/cni/net.d', '/opt/cni/config'];

@@ -163,7 +163,7 @@ export function parsePools(specs: readonly string[]): Result<readonly Pool[]> {
 function readFounders(file: string | undefined): Result<readonly Founder[]> {
   if (file === undefined) return ok([]);
   try {
-    // The founders only have to be a list here, because creating the genesis checks every field.
+    // Check only that the file holds a list. The founders' fields are validated when the genesis is created.
     const founders: unknown = parseYaml(readInputText(file, 'founders file'));
     if (Array.isArray(founders)) return ok(founders as readonly Founder[]);
     return refuse('founders', `${file} must be a list of {member, prefixes: [{pool, prefix}]}.`);

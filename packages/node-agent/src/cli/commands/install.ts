@@ -1,4 +1,6 @@
-/** `hedgerow install` and `uninstall`: programs and the file of a network, where a container runtime looks for them. */
+/**
+ * `hedgerow install` puts programs and a network file where a container runtime finds them. `uninstall` removes them.
+ */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -186,7 +188,7 @@ function placeOf(program: keyof typeof programs, folder: string): Place {
   return { to: join(resolve(folder), program), program, read: () => readProgram(program) };
 }
 
-/** The path of a program that came with this one. */
+/** Returns the path of a program that is shipped with the `hedgerow` command, or undefined if it is missing. */
 export function builtAt(name: keyof typeof programs): string | undefined {
   const beside = programs[name].map((path) => fileURLToPath(new URL(path, import.meta.url)));
   return beside.find((path) => existsSync(path));

@@ -139,7 +139,7 @@ export function membersText(members: readonly MemberReport[]): string {
   );
 }
 
-/** What `member revoke` says before it asks. */
+/** Describes what `member revoke` will do, for its confirmation prompt. */
 export function revocationPlanText({ member, name, admitted }: RevocationPlan): string {
   const others = admitted.map(nameOrId).join(', ');
   return [

@@ -140,7 +140,7 @@ export function poolsText(pools: readonly ListedPool[]): string {
     .join('\n');
 }
 
-/** A row for each pool, and a sum for each family that has several. */
+/** Formats the table of address totals: a row for each pool, and a sum for each address family with several pools. */
 function totalsLines(pools: readonly ListedPool[]): readonly string[] {
   const all = pools.flatMap(({ totals, prefix }) => (totals ? [{ ...totals, prefix }] : []));
   if (all.length === 0) return [];
@@ -199,7 +199,10 @@ function settingsOf(
     .flatMap((property) => valuesOf(pool, property).map((text) => `${property.key}=${text}`));
 }
 
-/** One line with the groups of properties in which at least one differs from its default. */
+/**
+ * Formats a pool's rarely used properties as one line. A group of related properties appears only if one of them
+ * differs from its default.
+ */
 function seldomLine(pool: PoolReport): readonly string[] {
   const values: Partial<Record<PoolProperty['field'], unknown>> = pool;
   const groups = poolProperties.flatMap(({ field, unset, listed }) =>
@@ -239,7 +242,10 @@ function keptLines({ kept }: PoolReport): readonly string[] {
   ];
 }
 
-/** Adds `remaining` to a disabled pool. A member that owns nothing of the pool has no address of it, whether or not it replied. */
+/**
+ * Adds `remaining`, the count of addresses still in use, to a disabled pool. A member that did not reply is listed as
+ * uncounted only if it owns space in the pool.
+ */
 function withRemainder(pool: PoolReport, nodes: readonly NodeReport[]): ListedPool {
   if (pool.disabled !== true || pool.durable) return pool;
   const users = nodes.flatMap(({ member, name, told }) => {

@@ -140,7 +140,7 @@ const tokenRevoke: CommandSpec = {
     const id = (command.args[0] ?? '').replace(/\.+$/, '');
     if (id === '')
       return refuse('usage', 'Name a token by its id: "hedgerow token ls" lists them.');
-    // Check the key first. An unreadable or outdated one would leave the token revoked on this node only.
+    // Check the authority key before revoking. If it failed later, the token would be revoked on this node only.
     const signer = await countingAuthority(context);
     if (!signer.ok && signer.error.code !== 'key-missing') return signer;
     const revoked = await callAgent(config.run, 'POST /v1/tokens/revoke', { id });
@@ -173,7 +173,10 @@ function hereOnly(sponsors: readonly string[]): string {
   );
 }
 
-/** Publishes a revocation for all sponsors. A token from another node must be named by its whole id. */
+/**
+ * Publishes a token's revocation, so that all sponsors refuse the token. If another node created the token, `id` must
+ * be its whole id.
+ */
 async function revokeEverywhere(
   context: CommandContext,
   signer: Signer,
@@ -225,7 +228,7 @@ function wishOf({ ttl, uses, for: member, role }: Flags, maxTtlMs: number): Resu
   });
 }
 
-/** The request for the token, and the admissions to publish once the agent has accepted it. */
+/** A request to create a token, and the admissions to publish once the agent has accepted that request. */
 interface Asked {
   readonly body: TokenRequest;
   readonly admissions: readonly SignedEntry[];

@@ -12,14 +12,17 @@ export interface CommandContext {
   readonly io: Io;
 }
 
-/** The context of a function that several commands share. Without `command`, no flag turns off a check. */
+/**
+ * The context of a function that several commands share. If `command` is absent, flags such as
+ * `--ignore-live-addresses` count as unset.
+ */
 export type Caller = Pick<CommandContext, 'config' | 'io'> & { readonly command?: Command };
 
-/** A command. Refusals with code `usage` are wrong usage, all others failures. */
+/** Defines a CLI command. If `run` refuses, the code `usage` means a usage error, and any other code a failure. */
 export interface CommandSpec {
   /** The command's group, such as `token` in `hedgerow token create`. */
   readonly group?: string;
-  /** Name and arguments, as commander writes them. */
+  /** The command's name and arguments, in the syntax of the `commander` library. */
   readonly usage: string;
   readonly help: string;
   /** The configuration options that the command takes, in addition to `commonOptions`. */

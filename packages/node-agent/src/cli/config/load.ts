@@ -68,7 +68,10 @@ export function loadConfig(sources: ConfigSources): Result<LoadedConfig> {
   return config.ok ? ok({ config: config.value, warnings: environment.warnings }) : config;
 }
 
-/** The values of one source by the keys of the schema. Two names of one option must agree within a source. */
+/**
+ * Reads the options of one configuration source, such as the flags or a file. It refuses if the source gives different
+ * values to two names of the same option.
+ */
 function readLayer(
   values: Readonly<Raw>,
   placeOf: (key: string) => string,
@@ -177,8 +180,8 @@ function lower(text: string): string {
 }
 
 /**
- * Splits the text of a list option at the spaces between pools: those before `NAME=` that follow no comma. Commas are
- * split later, for all sources.
+ * Splits a list of pools at each space that precedes `NAME=` and does not follow a comma. The text of other list
+ * options stays whole, because all lists are split at commas later.
  */
 function entriesOf({ separator }: OptionSpec, text: string): readonly string[] {
   if (separator === undefined) return /[^\s,]/.test(text) ? [text] : [];

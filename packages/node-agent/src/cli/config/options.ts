@@ -61,7 +61,10 @@ interface NewCluster {
   readonly authorities: readonly string[];
 }
 
-/** A field of `Group`, with a value type and a default that fit it. A list is empty by default. */
+/**
+ * Ties an option to one field of `Group`, so that the compiler checks the option's value type and default against that
+ * field. A list option is empty by default.
+ */
 type Target<Group, Path extends string = ''> = {
   [Name in keyof Group & string]: types.ValueType<Group[Name]> & {
     readonly field: `${Path}${Name}`;

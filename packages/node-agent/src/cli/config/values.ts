@@ -25,7 +25,10 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
 
 const agentPort = '4710';
 
-/** The shortest hold-down. Half of it must exceed the second between an agent's heartbeats in the run directory. */
+/**
+ * The shortest hold-down. Plugins stop allocating when the agent has been silent for half the hold-down, so that half
+ * must exceed the 1 s between the agent's heartbeats in the run directory.
+ */
 const minRestMs = 4_000;
 
 /** The longest path of a run directory. With `/api.sock` and a NUL, it must fit a socket's 108 bytes (unix(7)). */
@@ -76,7 +79,7 @@ const duration = z.string('must be a duration, such as 5s').transform((text, con
   return z.NEVER;
 });
 
-/** A single string. `value` is its placeholder. */
+/** Returns the type of an option that takes one string. `value` is its placeholder in help texts. */
 export function single<T>(value: string, schema: z.ZodType<T>): ValueType<T> {
   return { kind: 'text', value, schema };
 }
@@ -157,7 +160,10 @@ export function unlessOff(text: string): string | undefined {
 
 type Keyed = ValueType<unknown> & { readonly key: string };
 
-/** The canonical form of a value. `listen`: the canonical listen addresses, whose port `advertise` defaults to. */
+/**
+ * Converts an option's value to its canonical form. `listen` is the canonical value of the option `listen`, which
+ * supplies the default port for `advertise`.
+ */
 export function canonicalValue(option: Keyed, value: unknown, listen: unknown): unknown {
   const { kind, spelling } = option;
   if (kind === 'switch') return truthOf(value) ?? value;

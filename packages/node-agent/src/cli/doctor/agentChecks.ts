@@ -8,7 +8,7 @@ import { plural, timeText } from '../../support/text.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
 import { type Finding, fault, fine, reported, skipped } from './findings.ts';
 
-/** `doctor` reports less free disk space than this, because a busy node would then stop within hours. */
+/** `doctor` reports a disk with fewer free bytes than this, because a busy node would fill it within hours. */
 const leastBytes = 100 * 1024 * 1024;
 const leastFiles = 10_000;
 
@@ -57,8 +57,8 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
 }
 
 /**
- * Turns a waiting entry into a finding. `doctor` does not print the entry's steps, so it shows a risk only if the
- * message itself names the risky command.
+ * Turns a waiting entry of the status into a finding. `doctor` does not print the entry's recovery steps, so the
+ * finding warns of a risky command only if the message itself names that command.
  */
 function waitingFinding({ risk: _, ...entry }: Status['waiting'][number]): Finding {
   const risk = riskOf('waiting', entry);
@@ -202,7 +202,7 @@ export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
   return [fine('no pool overlaps another network of this host')];
 }
 
-/** Advises offline blocks where `up` would turn them on for a new host. */
+/** Recommends offline blocks if this node has none, and `up` would turn them on for a new host with its options. */
 export function checkOfflineBlocks({ agent, isOfflineUndecided }: Facts): readonly Finding[] {
   const { offline, peers = [], pools = [] } = agent.status ?? {};
   if (!isOfflineUndecided || offline !== undefined || peers.length === 0) return [];

@@ -1,4 +1,4 @@
-/** Judges the lookups in the domain of containers. */
+/** Turns the results of the test DNS lookups in `hedgerow.internal` into findings. */
 import type { Facts } from './facts.ts';
 import { type Finding, fault, fine } from './findings.ts';
 import type { Lookup } from './packets/types.ts';

@@ -110,8 +110,9 @@ async function gatherNode(config: Config, places: CniPlaces, host: Host): Promis
 }
 
 /**
- * Describes an agent that does not answer. On a member whose agent is merely stopped, it adds the start command,
- * because the usual message also has misleading advice for new hosts. Any other message already gives its reason.
+ * Builds the facts about an agent that does not answer. If this host is a member and `problem` is the generic "not
+ * running" message, the facts include the start command, because that message's advice for new hosts would mislead. Any
+ * other `problem` already explains itself.
  */
 function withoutAgent(run: string, host: Host, problem: string): AgentFacts {
   const usual = refusal('agent-down', 'not-running', { socket: apiSocketPath(run) });

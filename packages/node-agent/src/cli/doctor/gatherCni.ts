@@ -1,4 +1,4 @@
-/** What container runtimes would find: copies of the plugin, and networks that take their addresses from it. */
+/** Finds the copies of the plugin that container runtimes would use, and the CNI networks that allocate with it. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

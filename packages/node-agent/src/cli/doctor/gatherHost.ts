@@ -90,7 +90,7 @@ export async function overlapsOf(pools: readonly FencedPool[]): Promise<Facts['o
   }
 }
 
-/** The routes into these pools that agents wrote here. */
+/** Counts the routes into these pools that Hedgerow agents have installed on this host. */
 export async function routesHere(pools: readonly Pool[]): Promise<Facts['routes']> {
   try {
     return { count: (await tableOf(() => pools).list()).length };

@@ -70,8 +70,8 @@ function judgeRules({ iptables }: RuntimeFacts, firewall: Facts['firewall']): re
   const forwardsAll = firewall
     ?.filter(({ families }) => families.includes(4))
     .every((chain) => fateOf(chain, outsidePrefix[4]) === 'accepted');
-  // While Docker's chains exist, an open FORWARD policy is only advice. Docker leaves the policy alone if forwarding
-  // was on before it started, which may be intended.
+  // While Docker's chains exist, report a FORWARD policy that accepts everything as advice instead of a warning. Docker
+  // does not change that policy if IP forwarding was on before Docker started, which the user may intend.
   const level = iptables.hasChains ? 'ok' : 'warning';
   const policy: Finding = { ...fault('runtime', 'forward-policy', {}), level };
   return [

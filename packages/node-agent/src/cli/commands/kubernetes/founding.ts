@@ -52,7 +52,7 @@ export async function ensureCluster(
   const made = await found(context, setting, pools.value);
   if (!made.ok) return made;
   const written = await writeValue(client, secret.value, tokenKey, made.value);
-  // Run again, so that the token is in the backup before its cluster has a member.
+  // Call `ensureCluster` again, which copies the token to the backup Secret before the cluster gets its first member.
   return written.ok || written.error.code === 'conflict'
     ? ensureCluster(context, setting)
     : written;
@@ -148,8 +148,8 @@ async function found(
 }
 
 /**
- * Makes this node the first member if it created the token's cluster. Discards any other cluster that it began to
- * create.
+ * Makes this node the first member of the join token's cluster, if this node created that cluster. If this node began
+ * to create a different cluster, that one is discarded.
  */
 async function settle({ config }: CommandContext, text: string): Promise<Result<Settled>> {
   const [{ settleFounding }, { decodeToken }] = await Promise.all([

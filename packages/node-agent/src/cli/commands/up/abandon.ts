@@ -1,4 +1,7 @@
-/** Supports `down --force`. The member keeps its space until the others forget it, so they allocate none of its addresses before that. */
+/**
+ * Supports `down --force`, which cleans up a host without leaving the cluster. Its member keeps its space until the
+ * other members forget it, so they allocate none of its addresses before that.
+ */
 import { join } from 'node:path';
 import type { Result } from '@hedgerow/core';
 import { contains, formatAddress, prefixOf } from '@hedgerow/core/address';
@@ -36,7 +39,10 @@ async function knownPools({
   return pools.ok ? pools.value : [];
 }
 
-/** Returns the command with which another host reclaims this member's space. A single other host has no quorum. */
+/**
+ * Returns the command with which another host reclaims this member's space. If only one other host remains, it has no
+ * quorum, so the command is a force-forget.
+ */
 export function reclaimCommand({ member }: Member, peerCount: number | undefined): string {
   return peerCount === 1 ? forceCommand([member], false) : `hedgerow forget ${member}`;
 }

@@ -14,7 +14,7 @@ import { readCommonFlags, readUpRequest } from './request.ts';
 import { runPlan } from './runner.ts';
 import { planUp } from './upPlan.ts';
 
-/** Runs `hedgerow up`. Only a terminal is asked for confirmation. */
+/** Runs `hedgerow up`. It asks for confirmation only on a terminal, and not with `--yes`. */
 export async function bringUp(context: CommandContext): Promise<Result<unknown>> {
   const { config, io } = context;
   const flags = readCommonFlags(context);

@@ -1,4 +1,4 @@
-/** Decides whether `up` turns on the names of containers, and starts or stops their service. */
+/** Decides whether `up` turns on DNS names for containers, and starts or stops the service that runs dnsmasq. */
 import { ok, type Result } from '@hedgerow/core';
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import { truthOf } from '../../config/values.ts';
@@ -10,14 +10,14 @@ import type { Settings, SettingsFacts } from './settings.ts';
 export interface DnsFacts {
   readonly settings: SettingsFacts;
   readonly hasService: boolean;
-  /** This says why the host cannot serve names, and what to do. */
+  /** Why the host cannot serve DNS names, and what to do about it. Undefined if it can. */
   readonly dnsObstacle: string | undefined;
   readonly isDnsEnabled: boolean;
 }
 
 interface DnsPlan extends Plan {
   readonly isOn: boolean;
-  /** These are the options to store. */
+  /** The agent's options that `up` will store in up.yaml. */
   readonly settings: Settings;
 }
 

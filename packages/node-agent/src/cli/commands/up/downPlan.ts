@@ -17,8 +17,8 @@ import type { DownRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
 
 /**
- * Returns the path of a file which records that this member is the last. Only a running agent knows that, and without
- * systemd the user stops the agent between two runs of `down`.
+ * Returns the path of a file which records that this is the cluster's last member. Only a running agent knows that. A
+ * second run of `down` needs the file on a host without systemd, where the user stops the agent between the two runs.
  */
 function lastMarker({ member }: Member): string {
   // The marker lies outside the run directory, which is removed before the state is archived.

@@ -35,7 +35,7 @@ interface Attached {
   readonly names: readonly string[];
 }
 
-/** The input of `planDown`. `LocalNode` describes the node's facts. */
+/** The facts from which `planDown` plans. Those about the node are documented at the methods of `LocalNode`. */
 export interface DownFacts extends NetworkFacts {
   readonly member: Member | undefined;
   readonly containers: readonly string[];
@@ -44,7 +44,7 @@ export interface DownFacts extends NetworkFacts {
   readonly durableCount: number;
   readonly keepsDurable: boolean;
   readonly peerCount: number | undefined;
-  /** This says whether a leave would finish. It is undefined if the agent was not asked. */
+  /** Success if this node could finish a leave, and otherwise the refusal. Undefined if the agent was not asked. */
   readonly canLeave: Result<unknown> | undefined;
   readonly ownPaths: readonly string[];
 }

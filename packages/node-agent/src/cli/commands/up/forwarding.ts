@@ -1,4 +1,7 @@
-/** The last step of `up`. The agent keeps forwarding and the firewall rules, so `up` only waits for them, and retires the script of 0.2.0. */
+/**
+ * The last step of `up` waits until the agent has set up IP forwarding and its firewall rules. It also removes the
+ * firewall script that did this work in release 0.2.0.
+ */
 import { basename } from 'node:path';
 import { ok, type Result } from '@hedgerow/core';
 import { scriptFile } from '../../../host/routes/index.ts';
@@ -27,7 +30,8 @@ export function forwardingStep(option: unknown, { script }: SettingsFacts): Step
       },
     };
   }
-  // Keep the script of 0.2.0 if `forwarding` is unset, because only the script then makes the agent manage forwarding.
+  // Keep the firewall script of release 0.2.0 if the option `forwarding` is unset. The agent then manages forwarding
+  // only because that script exists.
   const isRetiring = option !== undefined && script === 'unedited';
   const isOff = truthOf(String(option)) === false;
   const rules = isOff

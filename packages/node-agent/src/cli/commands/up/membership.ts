@@ -116,7 +116,8 @@ async function joinWith(host: Host, token: string, waitMs: number): Promise<Resu
 }
 
 /**
- * Checks after a join that the cluster's pools do not overlap `used`. A token does not list them for an earlier check.
+ * Checks that the cluster's pools do not overlap the address ranges in `used`. This is possible only after the join,
+ * because a token does not list the pools.
  */
 function checkStoredPools(host: Host, used: readonly UsedRange[]): Result<unknown> {
   const pools = host.node.genesisPools();

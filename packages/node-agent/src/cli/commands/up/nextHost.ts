@@ -1,4 +1,4 @@
-/** Chooses the token that `up` prints for the next host, and words that part of its closing lines. */
+/** Chooses the join token for the next host, and formats the instructions that `up` prints with it. */
 import type { Result } from '@hedgerow/core';
 import { promotionCommand } from '@hedgerow/core/internal/diagnostics';
 import type { MemberReport } from '../../../contract/members.ts';
@@ -6,7 +6,7 @@ import { decodeToken } from '../../../identity/token/index.ts';
 import { nameOrId } from '../../../support/text.ts';
 import { isFounder, type Roster } from '../../roster.ts';
 
-/** The number of members from which ownership is replicated. `up` makes this many hosts operators. */
+/** The smallest cluster size at which ownership is replicated. `up` gives this many hosts the operator role. */
 export const safeSize = 3;
 
 /** The join token that `up` prints for the next host. `uses` is set only if the token admits operators. */
@@ -26,8 +26,8 @@ export function runningOperators({ members, unreachable }: Roster): readonly Mem
 }
 
 /**
- * Chooses the join token for the next host. Only the founder creates and accepts tokens for operators, so while the
- * founder runs, the second host passes on the token that it was `given`.
+ * Chooses the join token for the next host. Only the founder creates and accepts tokens that admit operators. While the
+ * founder runs, the second host therefore passes on `given`, the token with which it joined.
  */
 export async function nextToken(
   roster: Roster,
@@ -48,7 +48,10 @@ export async function nextToken(
   return made.ok ? { token: made.value.token } : {};
 }
 
-/** Says how to add a host, and never refers to one that does not answer. The new host needs the same `flags`. */
+/**
+ * Returns the instructions for adding a host. They never send the user to an unreachable member. `flags` are the flags
+ * of `up` that the new host needs too.
+ */
 export function nextHostLines(
   roster: Roster,
   { token, uses }: NextHost,

@@ -108,7 +108,10 @@ export async function printClosingLines(
   return isReady ? told : refuse(alreadySaid, 'the host is not ready');
 }
 
-/** Adds the commands that remove dead hosts to a timeout, because the node may be waiting for those hosts. */
+/**
+ * If `up` timed out, appends the commands that remove unreachable hosts to its error message, because the node may be
+ * waiting for those hosts.
+ */
 export async function explainFailure(
   caller: Caller,
   { code, message }: Refusal,
@@ -171,8 +174,8 @@ async function tokenToShow(
 }
 
 /**
- * Repeats the checks of `doctor` while other members install their routes. `settleMs` counts from the end of the first
- * run, which on a busy host can take that long and time out its probes.
+ * Repeats the checks of `doctor` until they pass, to give other members time to install their routes. The time limit
+ * `settleMs` begins after the first run, because on a busy host that run alone can use it up and time out its probes.
  */
 async function examineUntilSettled(
   context: CommandContext,

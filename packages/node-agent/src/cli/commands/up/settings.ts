@@ -32,7 +32,7 @@ export interface SettingsFacts {
   readonly isEdited: boolean;
   /** False if `up` has stored options before, or if this member's agent has run without them. */
   readonly isNewHost: boolean;
-  /** The firewall script of 0.2.0. */
+  /** Whether the firewall script that release 0.2.0 wrote is absent, unedited or edited. */
   readonly script: ScriptState;
 }
 
@@ -53,8 +53,8 @@ export function gatherSettings(host: Host): Result<SettingsFacts> {
 }
 
 /**
- * Turns on forwarding where `up` cannot add that option, because the user edited up.yaml. It writes an empty firewall
- * script, which makes the agent manage forwarding, as after an upgrade from 0.2.0.
+ * This step makes the agent manage forwarding if `up` cannot store the option `forwarding`, because the user edited
+ * up.yaml. It writes an empty firewall script. The option then defaults to on, as after an upgrade from release 0.2.0.
  */
 const emptyScriptStep: Step = {
   title: `Write ${scriptFile}`,
@@ -86,7 +86,8 @@ export function settingsSteps(settings: Settings, facts: SettingsFacts): readonl
 }
 
 async function writeSettings(host: Host, path: string, text: string): Promise<Result<unknown>> {
-  // Stop the agent before writing. Otherwise, after a kill, the next `up` could not tell that it has the old options.
+  // Stop the agent before writing. If `up` were killed after the write, the next `up` could not tell that the agent
+  // still runs with the old options.
   const stopped = await systemctl(host, 'stop', 'hedgerow');
   if (!stopped.ok) return stopped;
   const written = writeOwn(host, { [path]: text });

@@ -34,7 +34,7 @@ export interface ForwardChain {
   /** True if the policy of INPUT in the same iptables table is DROP. */
   readonly dropsInput?: boolean;
   readonly rules: readonly Rule[];
-  /** The chains of its table, by name. */
+  /** The rules of all chains in the same firewall table, by chain name. */
   readonly chains: ReadonlyMap<string, readonly Rule[]>;
 }
 
@@ -123,15 +123,18 @@ export function singlesOut(chain: ForwardChain, address: string): boolean {
     );
 }
 
-/** The command that admits a pool, if firewalld owns the chain. It refuses or discards rules that others insert. */
+/**
+ * Returns the `firewall-cmd` command that admits a pool's packets, or undefined if firewalld does not own the chain.
+ * firewalld refuses or discards rules that other programs insert.
+ */
 export function firewalldCommand(
   { label, chains }: ForwardChain,
   pool: string,
 ): string | undefined {
   if (!label.startsWith('inet firewalld ')) return undefined;
   const [ownPolicy] = /hedgerow[\da-f]{6}-out/.exec([...chains.keys()].join(' ')) ?? [];
-  // The agent's policy accepts the pool, so it only has to run before the policy that drops it.
-  // A source can be in only one zone, so `--add-source` would fail for a pool that already has one.
+  // If the agent has a firewalld policy, which accepts the pool, move it ahead of the policy that drops the pool.
+  // Otherwise move the pool to firewalld's zone `trusted`. `--add-source` would fail if the pool were in another zone.
   const change = ownPolicy
     ? `--policy=${ownPolicy} --set-priority=-1000`
     : `--zone=trusted --change-source=${pool}`;

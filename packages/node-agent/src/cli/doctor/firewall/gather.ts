@@ -15,7 +15,7 @@ export async function gatherFirewall(): Promise<readonly ForwardChain[] | undefi
   ]);
   const shown = [...four, ...six];
   if (shown.length === 0) return native;
-  // Skip the chains that iptables-nft has shown. nft lists them too, but cannot show their extensions.
+  // Drop nft's copy of each chain that iptables-nft has listed, because nft cannot show iptables extensions.
   const isShown = (label: string): boolean =>
     shown.some(({ program, families }) => {
       const same = `${families[0] === 4 ? 'ip' : 'ip6'} filter FORWARD`;

@@ -34,8 +34,8 @@ export function parseIptables(program: string, text: string): ForwardChain {
 }
 
 /**
- * Parses one iptables rule, whose target comes last. `chains` is complete, because iptables prints them before any
- * rule.
+ * Parses one iptables rule, whose target comes last. `chains` already has every chain that the rule can jump to,
+ * because iptables prints all chains before any rule.
  */
 function ruleOf(words: readonly string[], chains: ReadonlyMap<string, unknown>): readonly Rule[] {
   const end = words.findLastIndex((word) => word === '-j' || word === '-g');

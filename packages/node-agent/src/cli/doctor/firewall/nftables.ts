@@ -99,7 +99,10 @@ function conditionOf(statement: Statement): Condition {
   return isInterface && typeof right === 'string' ? interfaceMatch(right, not) : 'maybe';
 }
 
-/** A value, a list or an anonymous set, as strings. A range or the name of a set is no prefix, and so counts as uncertain. */
+/**
+ * Flattens an nftables value, list or anonymous set into strings. A range or a set's name does not parse as a prefix,
+ * so a condition that uses one counts as uncertain.
+ */
 function valuesOf(value: unknown): readonly string[] {
   if (Array.isArray(value)) return value.flatMap(valuesOf);
   const { set, prefix } = Object(value) as {

@@ -1,4 +1,7 @@
-/** Judges the results of the packet probe. Silence is a problem only where the host's own packets, or smaller ones, are answered. */
+/**
+ * Judges the results of the packet probe. An unanswered packet is a problem only if its target answers smaller packets,
+ * or packets from the host itself.
+ */
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { routingLimits } from '../../../contract/routing.ts';
 import { familyOf } from '../../../support/addresses.ts';

@@ -1,4 +1,7 @@
-/** Sends one UDP packet. The process in a probe's namespace runs the source text of this function, so it may use only globals. */
+/**
+ * Sends one UDP packet. `isRefused` may use only globals, because a separate process in the packet probe's network
+ * namespace runs its source text.
+ */
 
 /** A packet with `bytes` of payload, and how long to wait for an answer. */
 export interface Datagram {

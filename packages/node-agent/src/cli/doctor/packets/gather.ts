@@ -38,7 +38,8 @@ export function gatherPackets(facts: Facts, host: Host): Promise<readonly Packet
 }
 
 function obstacleTo(network: ProbedNetwork, facts: Facts, host: Host): string | undefined {
-  // The agent must share this network namespace, so that it can tell a running probe from a killed one.
+  // Require a running agent in this network namespace. Only such an agent can tell a running packet probe from a killed
+  // one, whose addresses it must release.
   if (facts.agent.status === undefined || facts.kernel === undefined)
     return 'the packet probe needs a running agent of this version that manages routes or forwarding';
   if (process.geteuid?.() !== 0) return 'the packet probe needs root';

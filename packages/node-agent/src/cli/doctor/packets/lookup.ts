@@ -10,7 +10,9 @@ const resolver = new (require('node:dns').Resolver)({ timeout: 1500, tries: 2 })
 resolver.setServers([server]);
 resolver.resolve4(name, (error, addresses) => console.log(error?.code ?? addresses.join()));`;
 
-/** Sends a query to `server`, which only the firewall rules and dnsmasq together can answer. */
+/**
+ * Sends a test DNS query to `server`. It succeeds only if the firewall rules divert it to dnsmasq, and dnsmasq answers.
+ */
 export async function lookUp(origin: Origin, server: string): Promise<Lookup> {
   const [name, address] = probeRecord;
   const ran = await origin.exec([process.execPath, '-e', program, server, `${name}.${dnsDomain}`]);

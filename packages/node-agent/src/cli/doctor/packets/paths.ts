@@ -1,4 +1,7 @@
-/** Sends packets from an attached namespace. Where they get no answer, the host sends the same ones, which shows the hop that fails. */
+/**
+ * Sends test packets from the packet probe's network namespace. If they get no answer, the host sends the same packets,
+ * which shows where the path fails.
+ */
 import { must, ok, type Result } from '@hedgerow/core';
 import { familyOf } from '../../../support/addresses.ts';
 import { waitFor } from '../../ask.ts';
@@ -12,7 +15,7 @@ import type { MemberPath, Paths, WayOut } from './types.ts';
 /** How long to wait for IPv6 duplicate address detection, which normally takes up to 2 s. */
 const settleMs = 5_000;
 
-/** Where to send packets, and how. */
+/** The destinations of the packet probe, and the command with which it pings them. */
 export interface Targets {
   readonly members: Facts['probes'];
   /** The address families whose outbound traffic the agent manages. */

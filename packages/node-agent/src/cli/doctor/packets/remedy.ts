@@ -4,7 +4,10 @@ import type { Facts } from '../facts.ts';
 import { type ForwardChain, fateOf, firewalldCommand, outsidePrefix } from '../firewall/chains.ts';
 import { blockingRestriction, restrictions } from '../firewall/restrictions.ts';
 
-/** Names the forward chains that can drop the packets. If there are none, it says how to list the other rules. */
+/**
+ * Returns advice that names the firewall chains or rules that can drop the pool's forwarded packets. If there are none,
+ * the advice says how to list the host's other rules.
+ */
 export function forwardingRemedy(
   { firewall = [] }: Facts,
   pool: string,

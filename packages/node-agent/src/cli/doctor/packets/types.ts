@@ -33,7 +33,7 @@ export interface MemberPath {
   readonly device: string;
   /** The size of a full packet in bytes. */
   readonly fullSize: number;
-  /** The largest size that arrives, if full packets do not. */
+  /** The largest packet size that reaches the member, in bytes. It is set only if packets of `fullSize` are lost. */
   readonly limit?: number | undefined;
 }
 
@@ -55,7 +55,7 @@ export interface Paths {
   readonly wayOut?: WayOut | undefined;
 }
 
-/** This is the outcome of a lookup in the domain of containers. */
+/** The result of a test DNS lookup in `hedgerow.internal`. `failure` is absent if the lookup succeeded. */
 export interface Lookup {
   readonly failure?: string;
 }
@@ -64,7 +64,7 @@ export interface Lookup {
 export interface PacketFacts extends Pick<ProbedNetwork, 'label' | 'repair'> {
   /** Why the packet probe could not run, if that is no fault of the network. */
   readonly skipped?: string;
-  /** Why the network could not attach the namespace. */
+  /** Why the packet probe's namespace could not be attached to the network. */
   readonly failure?: string;
   readonly paths: readonly Paths[];
   readonly lookup?: Lookup | undefined;
