@@ -168,7 +168,8 @@ function applyAccept(estate: Estate, change: Change & { kind: 'accept' }): Chang
   });
   if (!taken.ok) return taken;
   const next = { ...taken.value, ...counted(estate, from, counter, change) };
-  // Keep a certified reclaim until it is published. After a crash, the guardians that voted for it may be gone.
+  // Keep a reclaim record and its certificate in the estate until they are published. After a crash, the guardians that
+  // voted for the reclaim may no longer be available to certify it again.
   const isProven = record.body.kind === 'reclaim' && record.certificate !== undefined;
   return ok(isProven ? toPublish(next, [record]) : next);
 }
@@ -184,9 +185,9 @@ function applyAcknowledged(estate: Estate, change: Change & { kind: 'acknowledge
 }
 
 /**
- * Adds a pool, or the new addresses of a pool that grows. One change gives the keystone's holding a record that names
- * the pool, and puts the addresses into the reserve, so no two additions follow from the same state. The proposer
- * checks who requested the pool, and that it overlaps no other.
+ * Adds a pool, or the new addresses of a pool that grows, to the reserve. The same change gives the keystone's holding
+ * a new record that names the pool, so no two additions can follow from the same record. The proposer must check which
+ * key requested the pool, and that the pool overlaps no other.
  */
 function applyAddPool(estate: Estate, { record }: Pooling): Changed {
   const { body } = record;

@@ -14,7 +14,7 @@ export type Change =
   | { readonly kind: 'commit'; readonly pool: string; readonly block: Cidr }
   /** Returns an open block to the reserve, after it has left the run directory. */
   | { readonly kind: 'release'; readonly pool: string; readonly block: Cidr }
-  /** Grants reserve to another member. `counter` is `out[to] + 1`. */
+  /** Grants reserve to the member `to`. `counter` must be one above the estate's grant counter for that recipient. */
   | {
       readonly kind: 'grant';
       readonly to: MemberId;
@@ -27,7 +27,7 @@ export type Change =
       readonly durableKeys?: string;
       readonly durableNames?: string;
     }
-  /** Accepts a grant. `counter` is `in[from] + 1`. */
+  /** Accepts a grant from the member `from`. `counter` must be one above the estate's grant counter for that donor. */
   | {
       readonly kind: 'accept';
       readonly from: MemberId;
@@ -128,8 +128,8 @@ export type Recovery =
       readonly generation?: number;
     }
   /**
-   * Transfers all holdings to an heir, and ends the estate. `counter` is that of the first record. With `now`, open
-   * blocks skip the hold-down. Blocks already in hold-down came from another member, and do not skip it.
+   * Transfers all holdings to an heir, and ends the estate. `counter` is the grant counter of the first record. With
+   * `now`, open blocks skip the hold-down. Blocks already in hold-down came from another member, and do not skip it.
    */
   | {
       readonly kind: 'seal';
@@ -161,7 +161,10 @@ export type Recovery =
 export type Census =
   /** Bars all further grants to and from a force-forgotten member. Grants in flight to it count as accepted. */
   | { readonly kind: 'shut'; readonly member: MemberId }
-  /** Inherits a force-forgotten member's space. `counter` is that of the first record, `in[from] + 1`. */
+  /**
+   * Inherits the space of the force-forgotten member `from`. `counter` numbers the first record, and must be one above
+   * the estate's counter of grants from that member.
+   */
   | {
       readonly kind: 'inherit';
       readonly from: MemberId;

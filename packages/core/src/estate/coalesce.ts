@@ -24,7 +24,10 @@ import type { Estate, Holding } from './types.ts';
  */
 const mostPieces = 2;
 
-/** The records that would coalesce these holdings. With more than 16 predecessors, a prefix takes several rounds. */
+/**
+ * Builds the records that would coalesce the estate's adjacent holdings. One record replaces at most 16 others
+ * (`maxPredecessors`), so a prefix with more records is coalesced in several rounds.
+ */
 export function coalesceBodies(estate: Estate, network: NetworkId): readonly RecordBody[] {
   const usable = estate.holdings.filter(({ use }) => use !== 'resting');
   return [...groupBy(usable, ({ pool }) => pool)].flatMap(([pool, holdings]) =>

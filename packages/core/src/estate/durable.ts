@@ -83,7 +83,7 @@ function bytesOf(block: Bound): number {
   return countIn([block]) * bindingBytes + utf8(block.durableNames ?? '').length;
 }
 
-/** The size of an estate, in holdings. */
+/** Returns an estate's size, where each holding counts as 1, and durable addresses and names add to that. */
 export function weightOf({ holdings, durableSerial }: Estate): number {
   return durableSerial === undefined ? holdings.length : weightIn(holdings);
 }
@@ -139,8 +139,9 @@ function changedHolding(
 }
 
 /**
- * True if a block with `durableNames`, such as an inherited one, has a binding with this key. Other blocks are skipped,
- * because guardians of feature level 3 lack this check and must reach the same result.
+ * True if the estate has a durable binding with this key in the pool. Only blocks with the field `durableNames`, such
+ * as inherited ones, are searched. Guardians of feature level 3 lack this check, and must reach the same result for
+ * estates without that field.
  */
 function hasKey({ holdings }: Estate, pool: string, key: string): boolean {
   return holdings.some(

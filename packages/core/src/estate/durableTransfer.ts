@@ -8,8 +8,8 @@ import { normalise } from './holdings.ts';
 import type { Bound, Estate, Holding } from './types.ts';
 
 /**
- * Returns the durable addresses, if any, to copy into a holding, a grant or an outbox entry. The result then always has
- * `durableNames`, which marks it as needing feature level 4.
+ * Returns the fields that list durable addresses, to copy into a holding, a grant or an outbox entry. If there are such
+ * addresses, the result includes `durableNames` even if it is empty, to show that it needs feature level 4.
  */
 export function boundOf({ durableKeys, durableNames = '' }: Bound): Bound {
   return durableKeys === undefined ? {} : { durableKeys, durableNames };
@@ -33,7 +33,10 @@ export function withArrival(estate: Estate, holding: Holding): Estate {
   return { ...estate, holdings, ...serialAfter(estate, holding) };
 }
 
-/** Gives a suffix to each key that the estate already has in the pool, so that the name keeps both addresses. */
+/**
+ * Adds a suffix to each binding key of an arriving holding that the estate already uses in the same pool. The durable
+ * name thus keeps both its existing address and the arriving one.
+ */
 function withUniqueKeys({ holdings }: Estate, holding: Holding): Holding {
   if (holding.durableKeys === undefined) return holding;
   const own = holdings.filter(({ pool }) => pool === holding.pool).flatMap(bindingsOf);

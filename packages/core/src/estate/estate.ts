@@ -3,7 +3,7 @@ import type { MemberId } from '../crypto/types.ts';
 import { normalise } from './holdings.ts';
 import type { Estate, Holding } from './types.ts';
 
-/** A first estate. Made once in a member's life: by `init`, or by its first `join`. */
+/** Creates a member's initial estate. This happens only once per member, during `init` or its first `join`. */
 export function firstEstate(member: MemberId, holdings: readonly Holding[]): Estate {
   return {
     member,

@@ -22,13 +22,16 @@ export function stamp(generation: number | undefined): Stamped {
   return generation === undefined || generation === 0 ? {} : { generation };
 }
 
-/** The lowest generation in which a register can accept a grant from this donor. */
+/** Returns the lowest checkpoint generation that a grant from this donor must carry for the register to accept it. */
 export function floorFor(accepted: Accepted, donor: MemberId): number {
   if (accepted.in[donor] === undefined) return accepted.floor ?? 0;
   return accepted.generations?.[donor]?.floor ?? 0;
 }
 
-/** True if the register cannot tell whether it accepted this grant. It is then neither accepted nor taken back. */
+/**
+ * True if the grant's generation is below the floor for its donor. The register then cannot tell whether it has
+ * accepted the grant before, so the grant is neither accepted nor taken back.
+ */
 export function isBelowFloor(accepted: Accepted, donor: MemberId, grant: Stamped): boolean {
   return (grant.generation ?? 0) < floorFor(accepted, donor);
 }
@@ -38,7 +41,7 @@ export function lastGeneration({ generations }: Accepted, donor: MemberId): numb
   return generations?.[donor]?.last ?? 0;
 }
 
-/** The fields of an estate that change when a donor's counter rises. */
+/** Returns the estate's grant counters and generations after it has accepted this grant from `donor`. */
 export function counted(
   estate: Estate,
   donor: MemberId,
@@ -52,7 +55,7 @@ export function counted(
   return { ...counters, generations: { ...estate.generations, [donor]: { floor, last } } };
 }
 
-/** Drops the counter of grants from a member, and lifts the floor above all of them. */
+/** Drops the counter of grants from a member, and raises the floor above the generations of all those grants. */
 export function applyDropCounter(
   estate: Estate,
   { member }: Recovery & { kind: 'dropCounter' },

@@ -19,7 +19,10 @@ import type { Cidr, Prefix } from '../address/types.ts';
 import { once } from '../memoized.ts';
 import type { Estate, Holding, Use } from './types.ts';
 
-/** True if two holdings may merge when adjacent: they share a record and a use, and neither is open, promised or durable. */
+/**
+ * True if two holdings may merge when they are adjacent. They must have the same record and `use`. Neither may be an
+ * open block, be promised for a handover, or have durable addresses.
+ */
 function sameOrigin(a: Holding, b: Holding): boolean {
   if (a.promisedTo !== undefined || b.promisedTo !== undefined) return false;
   if (a.durableKeys !== undefined || b.durableKeys !== undefined) return false;
@@ -63,8 +66,8 @@ export function normalise(holdings: readonly Holding[]): readonly Holding[] {
 const normalised = new WeakSet<readonly Holding[]>();
 
 /**
- * Returns the holdings with `part` split off from the holding `whole`. A committed part never merges with its
- * neighbours, so a series of commits needs only one sort.
+ * Returns the holdings with `part` split off from the holding `whole`. An open block never merges with its neighbours,
+ * so opening a series of blocks sorts the whole list only once.
  */
 export function withPart(
   holdings: readonly Holding[],
@@ -90,7 +93,7 @@ export function overlapping(
   return holdings.filter((each) => each.pool === pool && overlaps(prefixOf(each.prefix), prefix));
 }
 
-/** The holdings without `prefix`: what is left of a holding that contained it keeps its record. */
+/** Removes `prefix` from the holdings. If a holding contained the prefix, its remaining parts keep its record. */
 export function without(
   holdings: readonly Holding[],
   pool: string,
@@ -124,7 +127,7 @@ export function ofUse(holdings: readonly Holding[], pool: string, use: Use): rea
   return holdings.filter((holding) => holding.pool === pool && holding.use === use);
 }
 
-/** Whole blocks in the reserve of a pool. */
+/** Counts the whole blocks in a pool's reserve. */
 export function exactReserveBlocks(
   holdings: readonly Holding[],
   pool: string,

@@ -136,7 +136,7 @@ export function wholeReserve(estate: Estate, pool: string): readonly Cidr[] {
   return aggregates(estate, pool).flatMap(joined).map(formatPrefix);
 }
 
-/** The block as text when all of it is in reserve, else undefined. */
+/** Returns the block in CIDR notation if it lies wholly in the reserve, and undefined otherwise. */
 export function reservedBlock(estate: Estate, pool: Pool, block: Prefix): Cidr | undefined {
   const isThere = aggregates(estate, pool.name).some((prefix) => covers(prefix, block));
   return isThere ? formatPrefix(block) : undefined;

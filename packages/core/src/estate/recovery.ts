@@ -21,7 +21,10 @@ import { containing, heldPrefixes, overlapping, without } from './holdings.ts';
 import { promiseOf } from './promises.ts';
 import type { Estate, Holding, OutboxEntry, Stamped } from './types.ts';
 
-/** Bodies of the records that hand holdings to an heir: all of them for a seal, else the reserve. */
+/**
+ * Builds the unsigned records that transfer holdings to an heir. A `seal` transfers all holdings, and a `reclaim` only
+ * the reserve.
+ */
 export function reclaimBodies(
   estate: Estate,
   network: NetworkId,
@@ -65,8 +68,8 @@ function reclaimBody(network: NetworkId, owner: MemberId, holding: Holding): Rec
 const mostPrefixes = 1024;
 
 /**
- * True for an estate that takes no more partial reclaims. Each leaves a fragment at every prefix length around its
- * block.
+ * True if the estate is too fragmented for another reclaim of only part of its reserve. Each such reclaim cuts a block
+ * out of a larger prefix, which leaves one fragment for every prefix length between the two.
  */
 export function isTooSplit(estate: Estate): boolean {
   return estate.holdings.length > mostPrefixes && heldPrefixes(estate).length > mostPrefixes;
@@ -203,8 +206,9 @@ export function applyTakeBack(
 }
 
 /**
- * The hold-down and handover fields of a grant that is taken back. A promised address returns in hold-down, because a
- * pod on its target may use it. It stays promised, unless the target is the sealed recipient.
+ * Returns the hold-down and handover fields of a grant that is taken back. An address that was promised for a handover
+ * returns in hold-down, because a pod on the target may use it. The address stays promised, unless the target is the
+ * grant's recipient, whose register is now sealed.
  */
 function returned({ to, rest, promisedTo }: OutboxEntry): Pick<OutboxEntry, 'rest' | 'promisedTo'> {
   if (promisedTo === undefined) return rest ? { rest } : {};

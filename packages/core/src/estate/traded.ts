@@ -8,7 +8,8 @@ import type { MemberId } from '../crypto/types.ts';
 import type { Estate } from './types.ts';
 
 /**
- * Maximum number of members that an estate has grant counters for. With 1,000 open blocks, it fills 90% of a message.
+ * Maximum number of members that an estate has grant counters for. An estate at this limit that also has 1,000 open
+ * blocks takes 90% of the maximum message size.
  */
 export const mostTraded = 4096;
 

@@ -27,9 +27,15 @@ export interface Promised {
 
 /** The durable addresses of one block. Outside a committed holding, they need feature level 4. */
 export interface Bound {
-  /** Each address as `key:offset`, with spaces between. Needs feature level 3. */
+  /**
+   * The block's durable bindings, separated by spaces. Each is `key:offset`: the hash of the durable name, and the
+   * address's position in the block. This field needs feature level 3.
+   */
   readonly durableKeys?: string;
-  /** The escaped names in the same order, with spaces between. An unknown name is empty. Needs feature level 4. */
+  /**
+   * The escaped durable names, in the order of `durableKeys` and separated by spaces. An unknown name is empty. This
+   * field needs feature level 4.
+   */
   readonly durableNames?: string;
 }
 
@@ -81,13 +87,13 @@ export interface GuardianSet {
 export interface Estate {
   readonly member: MemberId;
   readonly holdings: readonly Holding[];
-  /** Last counter of a grant given to each member. */
+  /** For each recipient, the number of the last grant that this estate sent to it. */
   readonly out: Readonly<Record<MemberId, number>>;
-  /** Last counter of a grant accepted from each member. */
+  /** For each donor, the number of the last grant that this estate accepted from it. */
   readonly in: Readonly<Record<MemberId, number>>;
   /**
-   * For each donor in `in`: the floor when its counter was created, and the highest generation accepted from it. Absent
-   * if both are 0.
+   * Two checkpoint generations for each donor that has a grant counter. `floor` is the estate's floor when that counter
+   * was created, and `last` is the highest generation of an accepted grant. A donor is omitted if both are 0.
    */
   readonly generations?: Readonly<
     Record<MemberId, { readonly floor: number; readonly last: number }>

@@ -38,7 +38,7 @@ export interface Fence {
   readonly othersOwn: readonly Prefix[];
   /** The fenced addresses of containers that have no claim, by member. Members without any are omitted. */
   readonly held: ReadonlyMap<MemberId, readonly Prefix[]>;
-  /** Everything that this node does not allocate, merged. */
+  /** All addresses that the migration forbids this node to allocate, as merged prefixes. */
   readonly fenced: readonly Prefix[];
   /** The short ids (`tagOf`) of departed members whose held addresses an operator has removed from the fence. */
   readonly dropped: readonly string[];
@@ -65,8 +65,8 @@ export function fenceOf(
   { isOperator, hasDeparted }: Standings,
 ): Fence {
   const all = [...statements];
-  // Trust the statements of operators and of this node itself. Revoking an operator then undoes nothing that this node
-  // has confirmed.
+  // Trust the fence statements of operators and of this node. Because its own statement counts, whatever this node has
+  // confirmed stays in effect even if the operator that ordered it is revoked.
   const trusted = all.flatMap(([member, each]) =>
     member === self || isOperator(member) ? [each] : [],
   );
@@ -113,12 +113,15 @@ export function isInForce(fence: Fence | undefined): fence is Fence {
   return fence !== undefined && (fence.state === 'open' || fence.held.size > 0);
 }
 
-/** True where the member may be granted space of the pool: only an owner allocates, so every owner must obey the fence. */
+/**
+ * True if the member may be granted space of the pool. While a fence is in force, the member must have confirmed it
+ * first, because it could otherwise allocate fenced addresses from that space.
+ */
 export function mayReceive(fence: Fence | undefined, member: MemberId): boolean {
   return !isInForce(fence) || hasConfirmed(fence, member);
 }
 
-/** True if the operator has stated that it knows of the last time that the member went back to its old allocator. */
+/** True if the operator's fence statement acknowledges the member's latest return to its old allocator. */
 export function knowsOfReturn(fence: Fence, operator: MemberId, member: MemberId): boolean {
   const { returnsSeen = [] } = fence.statements.get(operator) ?? {};
   const seen = returnsSeen.find(([tag]) => tag === tagOf(member))?.[1] ?? 0;

@@ -76,7 +76,7 @@ export class Fences {
     this.#derived.clear();
   }
 
-  /** The fences as this node acts on them. The same object until the set changes. */
+  /** Returns the fences that the node `self` must obey. The result is cached until the replicated set changes. */
   of(self: MemberId): FencesByPool {
     if (this.#pools.size === 0) return noFences;
     const fences = this.#derived.get(self) ?? this.#derive(self);

@@ -39,8 +39,8 @@ export function within(pool: Prefix, prefixes: readonly Prefix[]): readonly Pref
 }
 
 /**
- * Appends the fence to the pool's exclusions. `blocks` are this node's open blocks, where the fence stays exact if it
- * fits. Returns the same pool if nothing is fenced.
+ * Appends the fenced prefixes to the pool's exclusions. Returns the same pool if nothing is fenced. A long list is
+ * merged into wider prefixes. Within `blocks`, this node's open blocks, that happens only if `pool.json` lacks room.
  */
 export function withFence(
   pool: Pool,

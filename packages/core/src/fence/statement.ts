@@ -27,7 +27,10 @@ export interface Statement {
    * confirm one.
    */
   readonly range: readonly Prefix[];
-  /** The part of `range` that stays fenced even if the pool is in use. Other members accept it only from an operator. */
+  /**
+   * The part of `range` that stays fenced even if members had allocations in the pool before the migration. Other
+   * members obey this field only in an operator's statement.
+   */
   readonly ordered: readonly Prefix[];
   /** True if the migration has ended. Other members accept this only from an operator. */
   readonly isEnded: boolean;
@@ -46,16 +49,18 @@ export interface Statement {
   /** How often this node has returned to its old allocator. */
   readonly returns: number;
   /**
-   * Set by operators: the `returns` of other members that they have seen. This shows that an operator knows of an undo,
-   * and will not end the migration unaware of it.
+   * In an operator's statement, how often it has seen each other member return to its old allocator. This shows such a
+   * member that the operator will not end the migration unaware of that return.
    */
   readonly returnsSeen: Marks;
   /**
-   * Set by an operator at the end of a migration: the sequence of each statement with `held` addresses. A node lifts
-   * the fence on the range only once it has those statements.
+   * In an operator's statement that ends a migration, the other members that have held addresses, each with the
+   * sequence number of its fence statement. A node lifts the fence on the range only once it has those statements.
    */
   readonly holders: Marks;
-  /** Set by operators: the tags of departed members whose `held` addresses are no longer fenced. */
+  /**
+   * In an operator's statement, the short ids (`tagOf`) of departed members whose held addresses are no longer fenced.
+   */
   readonly dropped: readonly string[];
 }
 
@@ -63,7 +68,9 @@ export interface Statement {
 export const maxHeld = 800;
 /** Most prefixes in a range. */
 export const maxRangePrefixes = 256;
-/** Maximum undos per member and pool. Each makes every operator publish a statement. */
+/**
+ * How often one member may undo its migration of one pool. Each undo makes every operator publish a fence statement.
+ */
 const maxReturns = 1000;
 
 const carrier = 'migration-fence';

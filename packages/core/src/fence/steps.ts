@@ -73,8 +73,8 @@ type Known = Position & { readonly fence: Fence };
 type Outcome = Result<Statement, StepRefusal>;
 
 /**
- * Past this sequence, a node confirms a wider range by fencing the whole pool. Otherwise a member that keeps widening
- * the range could make all others publish confirmations forever.
+ * Once a node's fence statements have passed this sequence number, it confirms a wider range by fencing the whole pool.
+ * Otherwise a member that keeps widening the range could make all others publish confirmations forever.
  */
 const maxPatientSequence = 1000;
 
@@ -82,9 +82,9 @@ const maxPatientSequence = 1000;
 const maxRecipients = 400;
 
 /**
- * The members that must still confirm a step that fences a range. These are the members that have not confirmed, the
- * grant recipients that other statements list and, for an undo, the operators that do not know of it yet. A recipient
- * that this node does not know appears as its short id.
+ * Returns the members that have not yet confirmed the fence, including the grant recipients that fence statements list.
+ * A recipient that this node does not know appears as its short id. With `isUndo`, the result also has the operators
+ * that have not acknowledged this node's return to its old allocator.
  */
 export function awaited(position: Position, isUndo: boolean): readonly MemberId[] {
   const { fence, self, members, everyMember, isOperator, hasDeparted } = withFence(position);
@@ -264,7 +264,7 @@ const stageText = {
   returned: 'import undone',
 } as const;
 
-/** How far a member is in the present migration. */
+/** Returns the stage that a member has reached in the pool's current migration. */
 export function stageOf(fence: Fence, member: MemberId): Statement['stage'] {
   const statement = fence.statements.get(member);
   return statement?.generation === fence.generation ? statement.stage : 'none';
@@ -315,8 +315,8 @@ function rangeOf({ fence, prefix }: Known, { sequence, range }: Statement): read
 }
 
 /**
- * The statement that ends a migration, or confirms its end. The range stays in `ordered`, so that a node keeps it
- * fenced until it has the statements listed in `holders`.
+ * Builds the fence statement that ends a migration, or confirms its end. The old allocator's range stays in `ordered`,
+ * so that a node keeps it fenced until it has the statements that list the held addresses (`holders`).
  */
 function ended({ fence, self, isOperator }: Known, base: Statement): Statement {
   const holders: Marks = [...fence.held.keys()]
@@ -338,7 +338,10 @@ function returned(fence: Fence): readonly MemberId[] {
   return members.filter((member) => stageOf(fence, member) === 'returned');
 }
 
-/** Updates `returnsSeen`. The counts only rise, so a member that merely toggles its stage causes no new statements. */
+/**
+ * Updates the counts of how often each member has returned to its old allocator. The counts only rise, so a member that
+ * merely toggles its migration stage does not make this node publish new fence statements.
+ */
 function returnsOf(fence: Fence, before: Marks): Marks {
   const seen = new Map(before);
   for (const member of returned(fence)) {

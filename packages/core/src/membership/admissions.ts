@@ -30,7 +30,7 @@ export interface Standing {
   readonly salt: string;
   /** The key that admitted this member. Undefined for a founder. */
   readonly by: MemberId | undefined;
-  /** The host addresses at which its sponsor saw it. */
+  /** The host addresses at which the sponsor saw this member. */
   readonly nodeAddresses: readonly string[];
 }
 
@@ -43,12 +43,15 @@ export class Admissions {
   readonly #revocations = new Map<MemberId, Words<SignedRevocation>>();
   readonly #writers = new Set<MemberId>();
   readonly roots: TrustRoots;
-  /** The same admissions, evaluated as if no member had been revoked and no authority removed. */
+  /** A second instance that evaluates these admissions as if no member had been revoked and no authority removed. */
   readonly #former: Admissions;
   /** Cache of `standing`, cleared for the members that a new entry can affect. */
   readonly #known = new Map<MemberId, Standing | undefined>();
 
-  /** Starts with only the genesis. `shared` is internal: it lets the `#former` instance use its parent's admissions. */
+  /**
+   * Creates an instance that knows only the genesis. Callers omit `shared`: the constructor uses it to share its
+   * admissions with an inner instance that ignores revocations (`#former`).
+   */
   constructor(roots: TrustRoots, shared?: Map<MemberId, Words<SignedAdmission>>) {
     this.roots = roots;
     this.#founders = new Set(roots.founders.map(({ member }) => member));
@@ -188,7 +191,7 @@ export class Admissions {
     return latest(this.#revocations.get(member), (writer) => this.#isAuthority(writer));
   }
 
-  /** The admission that counts: an authority's before that of a founder, and that before a sponsor's. */
+  /** Returns a member's effective admission. An authority's takes precedence, then a founder's, then a sponsor's. */
   #decisive(member: MemberId): SignedAdmission | undefined {
     const direct = this.#direct(member);
     if (direct !== undefined || this.#founders.has(member)) return direct;

@@ -45,7 +45,8 @@ const genesisShape: z.ZodType<Genesis> = z.strictObject({
         blockLength: z.int().min(1).max(128),
         subnet: z.enum(['pool', 'block']),
         durable: z.literal('only').exactOptional(),
-        // Absent properties stay absent, so a genesis from before they existed keeps its bytes and its cluster id.
+        // Give absent pool properties no default, so that a genesis which predates them keeps its bytes and its cluster
+        // id.
         ...propertySchemas<Pick<Pool, PropertyName>>(({ schema }) => schema.exactOptional()),
       }),
     )

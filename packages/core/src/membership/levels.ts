@@ -26,22 +26,28 @@ export const featureLevel = 4;
 /** The feature level needed to read a register that records a handover. */
 export const handoverLevel = 3;
 
-/** The level that can read durable addresses in a register and in an announcement. */
+/** The feature level needed to read durable addresses in a register and in an announcement. */
 export const durableLevel = 3;
 
-/** The level that can read the names of durable addresses in a register, and transfers that carry such addresses. */
+/** The feature level needed to read durable names in a register, and transfers that carry durable addresses. */
 export const inheritanceLevel = 4;
 
 /** The feature level that an agent needs to use checkpoints. */
 export const checkpointLevel = 2;
 
-/** The level at which a guardian can read a partial reclaim. Its records are readable at level 0. */
+/**
+ * The feature level that a guardian needs to read a change that reclaims only part of a reserve. Agents of any level
+ * can read the resulting records.
+ */
 export const partialReclaimLevel = 3;
 
-/** The level that can read a request to grow a pool. */
+/** The feature level needed to read a request to grow a pool. */
 export const growthLevel = 1;
 
-/** The level at which a guardian can read the change `coalesce`. The record itself is readable at level 0. */
+/**
+ * The feature level that a guardian needs to read the estate change `coalesce`. Agents of any level can read the
+ * resulting record.
+ */
 export const coalesceLevel = 1;
 
 /**
@@ -99,7 +105,7 @@ export function isLevel({ body }: SignedRegister): boolean {
   return body.owner === carrier;
 }
 
-/** The member whose level an entry claims to carry. */
+/** Returns the member whose feature level this entry announces, without verifying the signature. */
 export function memberOfLevel({ body }: SignedRegister): MemberId | undefined {
   return readEnvelope(body.certificate, fieldsShape)?.member;
 }
@@ -118,7 +124,7 @@ export class Levels {
     this.#needed = Math.max(least, ...pools.map(levelOfPool));
   }
 
-  /** The lowest level that can read the genesis and the whole set. It never falls. */
+  /** The feature level that an agent needs to read the genesis and the whole replicated set. It never decreases. */
   get needed(): number {
     return this.#needed;
   }

@@ -44,7 +44,10 @@ export class Pools {
   readonly #first: readonly Pool[];
   readonly #authorities: Pick<Authorities, 'current' | 'ever'>;
   readonly #view: Pick<OwnershipView, 'added'>;
-  /** Property changes, by pool and property. `#heard` keeps all of them, because one may arrive before its pool. */
+  /**
+   * Each writer's latest valid property change, by pool and property. A change may arrive before its pool, so this map
+   * is rebuilt from the list of all changes (`#heard`) when a pool is added or grows.
+   */
   readonly #words: ByMatter<SignedProperties> = new Map();
   readonly #heard: SignedProperties[] = [];
   /** Requests to add or grow a pool, by pool name. */

@@ -42,7 +42,10 @@ export function agreesOnMembers({ view }: Replica, polled: readonly MemberId[]):
   return polled.toSorted().join() === view.members.toSorted().join();
 }
 
-/** The rows of the census's entry. It keeps `inherited`, the rows that the former voters may have decided. */
+/**
+ * Builds the rows of the entry that a census proposes, which appoints new voters. The entry carries over the changes in
+ * `inherited`, which the former voters may have decided.
+ */
 export function censusRows(
   replica: Replica,
   electorate: Electorate,

@@ -100,7 +100,7 @@ export function onPrepare(replica: Replica, from: MemberId, message: Message<'pr
   sendWhenStored(replica, from, { type: 'promise', start, accepted: vote });
 }
 
-/** Counts a promise, and starts to lead with a quorum of them. */
+/** Counts a voter's promise. Once a quorum has promised, this candidate becomes the leader. */
 export function onPromise(replica: Replica, from: MemberId, message: Message<'promise'>): void {
   const { role } = replica;
   if (role?.type !== 'candidate' || message.start !== replica.self.start) return;

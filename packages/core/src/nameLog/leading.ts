@@ -8,7 +8,7 @@ import { contact, type Leader, otherMembers, type Replica, send, stepDown } from
 import type { Entry, Row } from './rows.ts';
 import { isQuorum, isReachable, nextVoters } from './voters.ts';
 
-/** How many authors the table remembers, to recognize a replica with another history. */
+/** How many recent authors (leaders' terms) the table stores, to detect a replica whose history has forked. */
 const maxAuthors = 64;
 
 /** Proposes the next entry, or repeats the current one. A leader without a reachable quorum steps down. */

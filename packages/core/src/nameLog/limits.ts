@@ -9,7 +9,7 @@ export const maxEntryRequests: number = 256;
 /** The number of voters in a cluster that has enough members. */
 export const maxVoters: number = 5;
 
-/** The sizes that the simulator reduces, so that short runs reach them. */
+/** The name log's size limits. The simulator lowers them, so that short runs reach them. */
 export interface Sizes {
   readonly names: number;
   /** How many rows of recent entries a replica keeps in memory. A peer that lags further needs a snapshot. */

@@ -12,7 +12,7 @@ export interface Batch {
   readonly commands: readonly NameCommand[];
 }
 
-/** The state of its sender that every message of the name log carries. */
+/** The fields that every message of the name log carries. They describe the sender's state. */
 export interface Header {
   readonly store: string;
   readonly term: number;
@@ -51,7 +51,10 @@ export type Body =
 /** A whole message, optionally of one type. */
 export type Message<Type = Body['type']> = Header & Extract<Body, { type: Type }>;
 
-/** The size of a command, in requests. Long lists of pools and exclusions count too, because they fill the frame. */
+/**
+ * Returns a command's size for batching, where an ordinary request counts as 1. Long lists of pools and exclusions add
+ * to the size, because they also take room in a message.
+ */
 export function sizeOf(command: NameCommand): number {
   if (command.type === 'release') return command.pools.length;
   if (command.type !== 'allocate') return 1;

@@ -28,7 +28,7 @@ export class NameLog {
   #afterWrite: readonly Envelope[] | undefined;
   #writtenMs: number;
 
-  /** Takes over the rows of `loaded`, which cannot be used again. */
+  /** Creates a replica from the stored rows in `loaded`. The caller must not use that loader again. */
   constructor(
     self: NameLogIdentity,
     loaded: NameLogLoader,

@@ -95,14 +95,14 @@ export interface Replica {
   serial: number;
 
   role?: Candidate | Leader | undefined;
-  /** The leader that this replica follows, with a proposal that it has not voted for yet. */
+  /** The leader that this replica follows. `proposal` is that leader's entry, if one awaits this replica's vote. */
   following?:
     | { readonly member: MemberId; readonly heardMs: number; proposal: Step | undefined }
     | undefined;
   campaignAtMs?: number | undefined;
   heartbeatAtMs: number;
 
-  /** The latest entries by the index of their predecessor, the oldest first. */
+  /** The recently applied entries, the oldest first. Each is keyed by the index of the entry before it. */
   readonly tail: Map<number, Step & { readonly appliedMs: number }>;
   tailWeight: number;
   readonly uploads: Map<MemberId, Upload>;

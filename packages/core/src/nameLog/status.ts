@@ -40,8 +40,8 @@ function neededMembers(replica: Replica, state: NameLogStatus['state']): readonl
 }
 
 /**
- * True if a majority of the voters has stored the entry that appointed the current voters, and no entry that this
- * replica lacks.
+ * True if a majority of the voters has stored the entry that appointed the current voters. A voter counts only if it is
+ * reachable, and has stored no entry that this replica lacks.
  */
 function areVotersInformed(replica: Replica): boolean {
   const { table, head } = replica.storage;

@@ -34,7 +34,7 @@ export class Table implements NameTableReader {
     }
   }
 
-  /** The addresses of a pool, which start out empty. */
+  /** Returns the table of one pool's addresses. Creates an empty table if the pool has none yet. */
   pool(name: string): PoolTable {
     const pool = this.pools.get(name) ?? new PoolTable();
     this.pools.set(name, pool);

@@ -14,9 +14,11 @@ export interface NameBinding {
 /** A request for one address. */
 export interface NameRequest {
   readonly name: string;
-  /** Alternatives, in order. If the name has an address in one of them, it keeps that address. */
+  /** The pools to try, in order. If the name already has an address in one of them, it keeps that address. */
   readonly pools: readonly string[];
-  /** Exactly this address, in canonical form. The caller checks that it is neither reserved nor excluded. */
+  /**
+   * The specific address to allocate, in canonical form. The caller checks that it is neither reserved nor excluded.
+   */
   readonly address?: AddressText | undefined;
 }
 
@@ -113,7 +115,7 @@ export interface NameLogStatus {
   readonly voters: readonly MemberId[];
   /** The members to which this node should keep connections. */
   readonly needed: readonly MemberId[];
-  /** Those of `needed` that are silent, unless the state is `serving`. */
+  /** The members in `needed` that are unreachable. The list is empty while the state is `serving`. */
   readonly missing: readonly MemberId[];
   /** The number of decided entries that this replica has applied. */
   readonly index: number;

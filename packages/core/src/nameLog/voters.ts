@@ -72,8 +72,8 @@ function spares(replica: Replica): readonly Voter[] {
 }
 
 /**
- * True if a table at this index lacks only a few entries, or only recent ones. A limit on their number alone would
- * exclude a slow member, because a busy leader decides many entries during one round trip.
+ * True if a member that has applied the history up to `index` lacks only a few entries, or only recent ones. Counting
+ * entries alone would keep a slow member from becoming a voter, because a busy leader decides many per round trip.
  */
 function isCurrent({ storage, tail, nowMs }: Replica, index: number): boolean {
   if (index === 0) return false;

@@ -8,7 +8,7 @@ import { type Replica, send, sendWhenStored } from './replica.ts';
 import { isSamePosition, votersIn } from './rows.ts';
 import { isQuorum, isVoter } from './voters.ts';
 
-/** Follows the leader of the current term, unless it lacks a decided entry. */
+/** Makes this replica follow the sender as leader, unless the sender lacks an entry that this replica has applied. */
 export function onLead(replica: Replica, from: MemberId, { at, entry }: Message<'lead'>): void {
   if (at.index >= replica.storage.head.at.index) {
     if (from !== replica.self.member) replica.role = undefined;
@@ -32,7 +32,7 @@ export function voteDue(replica: Replica): boolean {
   return true;
 }
 
-/** Counts a vote, and applies the proposal with a quorum of them. */
+/** Counts a vote. Once a quorum has voted, the leader applies the proposed entry. */
 export function onVote(replica: Replica, from: MemberId, message: Message<'vote'>): void {
   const { role } = replica;
   if (role?.type !== 'leader' || role.proposal === undefined) return;

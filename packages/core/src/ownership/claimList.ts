@@ -9,7 +9,7 @@ interface Claimant {
   readonly id: RecordId;
 }
 
-/** One region and the records that claim exactly it, by id. */
+/** One part of a predecessor's prefix, and the records that take exactly that part, sorted by id. */
 interface Entry<R> {
   readonly region: Prefix;
   readonly records: R[];
@@ -57,8 +57,9 @@ export class ClaimList<R extends Claimant> {
   }
 
   /**
-   * Lists overlaps so that every conflicting record appears at least once, regardless of insertion order. Each record
-   * is paired with the smallest id of the nearest enclosing region or, if there is none, of its own region.
+   * Yields pairs of records that take the same addresses. Every conflicting record appears at least once, regardless of
+   * insertion order. A record is paired with the lowest-id record of the nearest prefix that encloses its own or, if
+   * there is no such prefix, of its own prefix.
    */
   *overlaps(): Iterable<Overlap<R>> {
     const around: Entry<R>[] = [];

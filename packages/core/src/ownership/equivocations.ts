@@ -13,7 +13,7 @@ interface Fork extends Overlap<RecordState> {
 }
 
 export class Equivocations {
-  /** Predecessors that may have overlapping claims. */
+  /** The records from which two successors may have taken the same addresses. */
   private readonly forked: Set<RecordState>;
   private listed: readonly Dispute[] | undefined;
 
@@ -23,8 +23,8 @@ export class Equivocations {
   }
 
   /**
-   * Registers a record that is about to become active. `suspects` are those of its predecessors whose other successors
-   * may overlap it. Returns one dispute for each outermost overlapping prefix.
+   * Registers a record that is about to become active, and returns the disputes that it causes: one for each outermost
+   * overlapping prefix. `suspects` are the predecessors from which another record may have taken the same addresses.
    */
   note(
     record: RecordState,
@@ -52,7 +52,7 @@ export class Equivocations {
   }
 }
 
-/** True when other active records claim some of the same addresses out of one predecessor. */
+/** True if `record` and another active record take some of the same addresses from the same predecessor. */
 export function equivocates(record: RecordState, claims: readonly Claim[]): boolean {
   return claims.some(({ parent, region }) => claimsOn(parent).against(region, record).length > 0);
 }
@@ -96,8 +96,8 @@ export function compareText(a: string, b: string): number {
 }
 
 /**
- * All records that descend from a record owned by one of `givers`, on any branch, and that have not passed on all their
- * addresses. `records` are the active records, predecessors first.
+ * Returns the records whose addresses came, directly or indirectly, from a member in `givers`. Omits records that have
+ * passed on all their addresses. `records` must be the active records, predecessors first.
  */
 export function contendersOf(
   records: readonly RecordState[],

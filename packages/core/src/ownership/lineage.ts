@@ -50,7 +50,7 @@ function keepsRules(record: RecordState): boolean {
   return claims.length > 0 && claims.every(wasOwned);
 }
 
-/** False if the predecessor is from a checkpoint's base, and had already passed these addresses on. */
+/** True unless the predecessor `parent` comes from a checkpoint, at which it no longer owned all of `region`. */
 function wasOwned({ parent, region }: Claim): boolean {
   return parent.owns?.some((each) => covers(each, region)) ?? true;
 }

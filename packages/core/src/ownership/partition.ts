@@ -193,7 +193,7 @@ export function lead(waiters: readonly RecordState[], predecessor: RecordState):
   }
 }
 
-/** The value as 32-bit words, high word first: cheaper to take bits from than a bigint. */
+/** Splits the prefix's address into 32-bit words, the highest first. Reading bits from a bigint would be slower. */
 export function wordsOf(prefix: Prefix): readonly number[] {
   const { family, value } = prefix;
   if (family === 4) return [Number(value)];

@@ -19,7 +19,8 @@ export class Placement {
   /** The prefixes whose owner, record or dispute flag changed. */
   readonly changed: Prefix[] = [];
   /**
-   * True if the predecessor was not the undisputed owner of the whole region, so the record may grant addresses twice.
+   * True if the inserted record takes addresses that its predecessor did not own undisputed. Those addresses may have
+   * been granted twice.
    */
   suspicious = false;
   private readonly partition: Partition;

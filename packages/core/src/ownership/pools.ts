@@ -9,7 +9,8 @@ import { Partition } from './partition.ts';
 export class Partitions {
   readonly #born: ReadonlyMap<string, Partition>;
   /**
-   * The trees of added pools, by family and name. Each spans its whole family, as the pool's prefix may be unknown yet.
+   * The ownership trees of pools that are not in the genesis, by address family and name. Each tree spans all addresses
+   * of its family, because the pool's prefix may not be known yet.
    */
   readonly #others = new Map<string, Partition>();
   #names: readonly string[];
@@ -22,7 +23,9 @@ export class Partitions {
     this.#first = roots[0];
   }
 
-  /** True for a prefix with the keystone in it, the first address of the first root: see `keystoneOf`. */
+  /**
+   * True if the prefix contains the keystone, which is the first address of the first root record: see `keystoneOf`.
+   */
   hasKeystone(pool: string, prefix: Prefix): boolean {
     if (this.#first?.pool !== pool) return false;
     const { family, value } = prefixOf(this.#first.prefix);

@@ -109,7 +109,7 @@ export class Records {
     });
   }
 
-  /** True if the last checkpoint has this version, or a higher one, at any of these addresses. */
+  /** True if the last checkpoint has a record of at least this version for any address of the prefix. */
   isOld({ pool, prefix, version }: Pick<RecordBody, 'pool' | 'prefix' | 'version'>): boolean {
     return this.base?.hasReached(pool, prefixOf(prefix), version) === true;
   }
@@ -143,7 +143,7 @@ export class Records {
     for (const [state] of waiting) this.settle(judged(state), activate);
   }
 
-  /** True if this record is pending, and already has the same signer or certifying register. */
+  /** True if this record is already pending, and an earlier copy had the same signer or certifying register. */
   isVouched(record: SignedRecord): boolean {
     const known = this.states.get(recordId(record.body));
     if (known?.standing !== 'pending') return false;
@@ -166,7 +166,8 @@ export class Records {
     state.missing = record.body.predecessors.length - predecessors.length;
     const active = predecessors.filter((each) => each.standing === 'active').length;
     state.inactive = record.body.predecessors.length - active;
-    // Ignore signers of earlier copies: had one of them sufficed, the record would be active.
+    // Consider only this copy's signer. If an earlier copy of the record had had the required signer, the record would
+    // already be active.
     const author = this.authorOf(record);
     if (author !== undefined) state.writers = [author];
     return { state, verdict: verdictOf(state) };
@@ -277,8 +278,8 @@ export class Records {
    */
   private authorOf(record: SignedRecord): MemberId | undefined {
     const addition = additionIn(record);
-    // A request to grow a pool must come from an authority. Otherwise the keystone's owner could sign one, and take
-    // addresses that the pool has.
+    // A request to grow a pool must come from an authority. Otherwise the keystone's owner could sign such a request
+    // itself, and so take over addresses that are already in the pool.
     if (addition?.body.grows !== undefined && this.authorities?.has(addition.writer) !== true)
       return undefined;
     if (!needsCertificate(record.body.kind)) return record.writer;

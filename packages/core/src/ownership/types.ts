@@ -16,9 +16,12 @@ export type RecordStatus =
   | 'active'
   /** The record waits for a predecessor, for the previous owner's signature, or for a valid certificate. */
   | 'pending'
-  /** Invalid: its version is wrong, or its predecessors do not cover it, have different owners or are void. */
+  /**
+   * The record is invalid: its version is wrong, or its predecessors do not cover it, have different owners or are
+   * themselves invalid.
+   */
   | 'void'
-  /** Overruled: it or an ancestor conflicts with a record that a dispute resolution upholds. */
+  /** The record is overruled: it or one of its ancestors conflicts with a record that a dispute resolution upholds. */
   | 'fallen'
   /** The record was active, and later records now cover all its addresses. */
   | 'dominated';
@@ -63,7 +66,7 @@ export interface BaseRecord {
   readonly owns: readonly Cidr[];
 }
 
-/** An undisputed view without its history. */
+/** The ownership view as a checkpoint stores it: without superseded records, and without disputes. */
 export interface ViewBase {
   readonly records: readonly BaseRecord[];
   readonly added: readonly Added[];
@@ -80,7 +83,10 @@ export interface Contender {
   readonly prefix: Cidr;
   readonly owner: MemberId;
   readonly kind: RecordKind;
-  /** How many of its ancestors belonged to distrusted members, on the chain that has the most. */
+  /**
+   * How many of this record's ancestors belonged to the `distrusted` members passed to `contenders`. If there are
+   * several chains of predecessors, the highest count applies.
+   */
   readonly byDistrusted: number;
 }
 
@@ -112,9 +118,12 @@ export interface OwnershipView {
   /** Owners with the number of addresses each has in a pool. */
   shares(pool: string): ReadonlyMap<MemberId, bigint>;
   status(id: RecordId): RecordStatus | undefined;
-  /** A record's kind. Undefined if the record is unknown or void. */
+  /** Returns a record's kind, or undefined if the record is unknown or invalid (`void`). */
   kindOf(id: RecordId): RecordKind | undefined;
-  /** True if this record is pending with the same signer or certifying register, so adding it again changes nothing. */
+  /**
+   * True if this record is already pending, and an earlier copy had the same signer or certifying register. Adding this
+   * copy would then change nothing.
+   */
   isVouched(record: SignedRecord): boolean;
   /**
    * Retries the records with unproven certificates. Call it when more guardian sets are known. With `owner`, only
@@ -133,11 +142,14 @@ export interface OwnershipView {
    * the way.
    */
   contenders(distrusted: ReadonlySet<MemberId>): readonly Contender[];
-  /** Selects the records that can be upheld in addition to the current ones. In a conflict, the earlier one wins. */
+  /**
+   * Selects the records that a dispute resolution can uphold in addition to those already upheld. If two of `records`
+   * conflict, the earlier in the list wins.
+   */
   compatible(records: readonly RecordId[]): readonly RecordId[];
   /**
-   * The parts of a holding that its owner loses if the records in `stands` are upheld. Undefined if one of them
-   * overlaps the holding while the holding's record is still unknown or pending.
+   * Returns the parts of a holding that its owner loses if a dispute resolution upholds the records in `stands`.
+   * Returns undefined if one of those records overlaps the holding while the holding's record is unknown or pending.
    */
   lostTo(
     stands: readonly RecordId[],
@@ -150,11 +162,11 @@ export interface OwnershipView {
   /** True if the view starts from a checkpoint. Not stable. */
   readonly hasBase?: boolean;
   /**
-   * True if the last checkpoint has this version, or a higher one, at any of these addresses. Such a record is part of
-   * the checkpoint's history or contradicts it; either way it changes nothing. Not stable.
+   * True if the last checkpoint has a record of at least this version for any address of the prefix. `record` is then
+   * part of the checkpoint's history or contradicts it, and changes nothing. This method is not a stable API.
    */
   isOld?(record: Pick<RecordBody, 'pool' | 'prefix' | 'version'>): boolean;
-  /** The owner that `lookup` names, for a prefix that has been validated. Not stable. */
+  /** Returns the owner of the piece that contains this prefix, which must be valid. This method is not a stable API. */
   ownerOf?(piece: Pick<RecordBody, 'pool' | 'prefix'>): MemberId | undefined;
   /** The view without its history; undefined while addresses are disputed. Not stable. */
   toBase?(): ViewBase | undefined;

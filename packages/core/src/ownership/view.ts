@@ -37,7 +37,7 @@ import type {
   ViewChange,
 } from './types.ts';
 
-/** Starts the canonical bytes, on which two replicas with the same records must agree. */
+/** The format tag at the start of a view's canonical encoding. Replicas with the same records must encode alike. */
 const tag = 'hedgerow/view/1';
 
 /** Options of `createView`. */
@@ -57,8 +57,8 @@ export interface ViewOptions {
    */
   readonly registerOf?: (record: SignedRecord) => MemberId | undefined;
   /**
-   * Keys that ever were authorities: a pool grows only at the request of one. Call `recheck` when there are more.
-   * Default: none.
+   * The keys of all past and current authorities, which alone may request that a pool grows. Call the view's `recheck`
+   * after adding a key. Default: none.
    */
   readonly authorities?: ReadonlySet<MemberId>;
   /** A checkpoint's ownership, to start from instead of the root records. Not stable. */

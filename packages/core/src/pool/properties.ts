@@ -50,9 +50,9 @@ export function piecesProblem(pool: Pool): string | undefined {
 }
 
 /**
- * The prefixes of a new pool that get an owner. Wholly excluded blocks get none, because no node could use them. With
- * ranges or `ownsExcluded`, only exclusions of at least a large pool's default block are omitted. Addresses outside the
- * ranges do get an owner.
+ * Returns the prefixes of a new pool that get an owner. Wholly excluded blocks get none, because no node could use
+ * them. If the pool has ranges or `ownsExcluded`, an exclusion smaller than `largeBlockLength` (normally /26 or /122)
+ * still gets an owner. So do the addresses outside the ranges.
  */
 export function ownable(pool: Pool): readonly Prefix[] {
   const { prefix, blockLength, exclude = [] } = pool;
@@ -65,8 +65,8 @@ export function ownable(pool: Pool): readonly Prefix[] {
 }
 
 /**
- * Sets `ownsExcluded` on a new pool if its automatic block size would otherwise leave excluded blocks without an owner,
- * which would make the exclusion permanent.
+ * Sets `ownsExcluded` on a new pool if its automatic block size would leave excluded blocks without an owner. Without
+ * an owner, no node could use those blocks after their exclusion is lifted.
  */
 export function withLiftableExclusions(pool: Pool): Pool {
   if (pool.exclude === undefined || pool.blockLength !== fittedBlockLength(pool)) return pool;

@@ -75,7 +75,10 @@ export function editRanges(
   return ok(left.length === 0 ? null : left);
 }
 
-/** Why a pool with this prefix cannot have this list as `key`, or undefined. */
+/**
+ * Validates a list of address ranges for a pool with this prefix. Returns an error message that names the setting
+ * `key`, or undefined if the list is valid.
+ */
 export function rangesProblem(
   key: string,
   items: readonly string[],

@@ -112,7 +112,7 @@ function tooMany(key: string, count: number): Result<never> {
   );
 }
 
-/** Counts the items of each list without parsing them. */
+/** Refuses the settings if a list has more than `maxUnmerged` items. It counts the items without parsing them. */
 export function checkLengths(typed: readonly Typed[]): Result<void> {
   const lists = new Map<string, number>();
   for (const { key, value = '' } of typed)
@@ -154,7 +154,10 @@ export function parseSettings(
   return ok(values);
 }
 
-/** The value of a field after one more setting. `earlier` is the first setting of the same field, if there was one. */
+/**
+ * Applies one `KEY=VALUE` setting to a pool field whose value so far is `before`, and returns the new value. `earlier`
+ * is the first setting of the same field, if there was one.
+ */
 function nextValue(
   setting: Setting,
   typed: Typed,

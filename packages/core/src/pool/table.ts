@@ -50,7 +50,10 @@ interface Property<Value> extends Syntax<Value> {
   readonly level: number;
   /** The type of the field in the genesis and in JSON. */
   readonly schema: z.ZodType<Value>;
-  /** The value that reports show if neither the pool nor the node sets the property. By default they omit the field. */
+  /**
+   * The value that reports show if neither the pool nor the node sets the property. Without `unset`, reports omit such
+   * a property.
+   */
   readonly unset?: Value | 'default';
   /**
    * Where `pool ls` prints the property: in a column, one line per item, or below the pool if a property of this group
@@ -59,7 +62,10 @@ interface Property<Value> extends Syntax<Value> {
   readonly listed: 'column' | 'lines' | { readonly group: string };
   /** Formats the value in command-line syntax. A list yields one string per item. */
   format(value: Value): readonly string[];
-  /** True if a signed entry may carry the value, whatever its pool. Nodes of all releases must agree on this. */
+  /**
+   * True if the value is within the bounds that apply to every pool, so that a signed entry may carry it. Nodes of all
+   * releases must agree on the result.
+   */
   isInBounds(value: unknown): boolean;
   /**
    * Why this pool cannot have the value, or undefined. It must not depend on other properties, which change

@@ -12,7 +12,8 @@ export const defaultWatermarks: Required<Watermarks> = {
 };
 
 /**
- * Upper limits. A thousand containers make a very large node, and space that one node keeps is unavailable to others.
+ * The upper limits on the free addresses and spare blocks that a node may be set to keep. Even a very large node has
+ * only about a thousand containers, and space that one node keeps is unavailable to others.
  */
 export const highestWatermarks: Required<Watermarks> = {
   lowFree: 65_536,

@@ -9,12 +9,12 @@ type Zones = readonly string[];
 /** The most zones of one pool. */
 export const maxZones = 32;
 
-/** True if a node of this zone may use the pool. The empty string is no zone. */
+/** True if a node of this zone may use the pool. The empty string stands for a node without a zone. */
 export function servesZone(pool: Pick<Pool, 'zone'>, zone: string = ''): boolean {
   return pool.zone === undefined || pool.zone.includes(zone);
 }
 
-/** The number of members in these zones. `counts`: members by zone. */
+/** Returns the total number of members in `zones`, given the number of members in each zone (`counts`). */
 export function countInZones(zones: Zones, counts: ReadonlyMap<string, number>): number {
   return zones.reduce((sum, zone) => sum + (counts.get(zone) ?? 0), 0);
 }

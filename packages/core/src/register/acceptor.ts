@@ -39,8 +39,8 @@ export interface AcceptorState<V, C> {
   /** A reason to stop voting that is not stored yet. It is stored before any queued request is handled. */
   readonly suspected?: string;
   /**
-   * The owner's current start, and the intervals since its last heartbeat. Not stored: it only delays a new start, and
-   * safety does not depend on it.
+   * The boot nonce of the owner's current start, and for how many heartbeat intervals that start has been silent. This
+   * is kept only in memory: it merely delays a new start of the owner, and safety does not depend on it.
    */
   readonly heard?: { readonly bootNonce: string; readonly silent: number };
 }

@@ -51,8 +51,8 @@ const keptStops = 2;
 const markLength = 12;
 
 /**
- * The Stops of each owner's last epochs. They prove to a guardian that missed a reconfiguration what it starts with; no
- * guardian asks about older epochs. `latest` is the owner's latest known epoch.
+ * Keeps the Stops of each register's last few epochs, to seed guardians that missed a reconfiguration. No guardian asks
+ * about older epochs. The methods' parameter `latest` is the register's latest known epoch.
  */
 class KnownStops {
   private readonly network: NetworkId;
@@ -225,8 +225,9 @@ class Book implements RegisterBook {
   }
 
   /**
-   * Applies the certificates that a proven set of guardians backs, then any that waited for the sets which these prove.
-   * True if a new set or seal was learned. A work list keeps long chains off the call stack.
+   * Applies each certificate whose votes come from a proven set of guardians. If a certificate proves the next set, the
+   * certificates that waited for that set are applied too, without recursion because chains can be long. Returns true
+   * if a new set or seal was learned.
    */
   private learn(first: readonly Told[]): boolean {
     let isNew = false;
@@ -277,7 +278,10 @@ class Book implements RegisterBook {
   }
 }
 
-/** The possible guardian sets of epoch 1: the owner alone, with each store id under which it voted here. */
+/**
+ * Returns the possible guardian sets of epoch 1, in which the owner is its own only guardian. There is one set for each
+ * store id under which the owner voted in this certificate.
+ */
 function ownSets({ owner, votes }: Certificate): readonly GuardianSet[] {
   return votes
     .filter(({ guardian }) => guardian.member === owner)

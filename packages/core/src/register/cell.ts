@@ -9,7 +9,7 @@ import type { Ballot } from './types.ts';
 
 /** One version of a register's content. A new version is made from the one before by changes. */
 export interface Cell<V> {
-  /** Counts versions: two decided cells of one version are the same cell. */
+  /** The cell's version number. Two decided cells of a register with the same version are identical. */
   readonly version: number;
   /**
    * Identifies the owner's last write that this cell includes: `nonce/counter` of the ballot that first proposed it.
@@ -25,7 +25,7 @@ export type Digest = string;
 
 /** The content that an acceptor or a proposer signs. */
 export interface Statement {
-  /** A proposer proposes; a guardian promises, and votes. */
+  /** The kind of statement. A proposer signs proposals, and a guardian signs promises and votes. */
   readonly kind: 'proposal' | 'promise' | 'vote';
   readonly owner: MemberId;
   readonly epoch: number;

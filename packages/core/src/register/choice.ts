@@ -29,7 +29,10 @@ export interface Asked {
   readonly asker: MemberId;
 }
 
-/** The promises that count, starting with the one to continue from. Empty if more promises are needed. */
+/**
+ * Selects the promises that the proposer may rely on. The first reports the cell from which the proposer must continue.
+ * Returns an empty list if more promises are needed.
+ */
 export function chosen<R extends Reading>(asked: Asked, all: readonly R[]): readonly R[] {
   const { owner, set } = asked;
   const liars = all.filter(({ accepted }) => isContradicted(owner, accepted, all));
@@ -62,8 +65,8 @@ function isSameCell(one: Proposal, other: Proposal): boolean {
 }
 
 /**
- * True if the requester proposed this cell in another member's register, and no other guardian reports that ballot or a
- * later one. Always false if two quorums may share only one guardian.
+ * True if the promise reports a cell that `asker`, the current proposer, itself proposed in another member's register,
+ * and no other guardian reports that ballot or a later one. Always false if two quorums may share only one guardian.
  */
 export function isOwn(
   { owner, set, asker }: Asked,
@@ -78,8 +81,9 @@ export function isOwn(
 }
 
 /**
- * The latest ballot that a guardian's promise is evidence of. Its own proposal may exist only in its own store, and
- * says nothing about other proposals since the cell that it was based on. In that case, that cell's ballot counts.
+ * Returns the latest ballot for which a guardian's promise is evidence, normally that of the reported cell. If the
+ * guardian proposed that cell itself, returns the ballot of the cell on which it based the proposal. Such a proposal
+ * may exist only in the guardian's own store, and says nothing about other proposals between the two ballots.
  */
 function lastOf({ guardian, accepted: { ballot, from } }: Reading): Ballot {
   return ballot.proposer === guardian.member && from !== undefined ? from : ballot;

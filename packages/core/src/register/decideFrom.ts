@@ -101,7 +101,10 @@ export function isNext<V, C>({ set }: ProposerState<V, C>, { next }: MoveGoal): 
   return next.epoch === set.epoch + 1;
 }
 
-/** Classifies the cell that a write has read: `base` if the write can be proposed on it, otherwise its outcome. */
+/**
+ * Compares a pending write with the cell that the proposer has read. Returns `base` if the write can be proposed on top
+ * of that cell, and otherwise the write's outcome.
+ */
 function recognise<V, C>(
   { owner, member }: ProposerState<V, C>,
   { base, sent }: WriteGoal<C>,
@@ -122,7 +125,10 @@ function stopStep<V, C>(
   return { changes: [], mark: cell.mark, next };
 }
 
-/** Builds a write's step. The owner sets a new mark, so that it recognizes its write after guardians write on top. */
+/**
+ * Returns the changes and the mark for the cell that a write proposes. Only the owner sets a new mark, by which it
+ * recognizes its write even after guardians have written later cells.
+ */
 function writeStep<V, C>(
   { owner, member }: ProposerState<V, C>,
   { changes, sent }: WriteGoal<C>,

@@ -10,7 +10,8 @@ import type { Ballot } from './types.ts';
 
 /**
  * Recomputes a guardian's proposal from its justification. Returns the proposed cell and the ballot of the cell that it
- * is based on, or undefined if the justification is invalid. `kept` is the cell if it was proposed again unchanged.
+ * is based on, or undefined if the justification is invalid. If the guardian proposed an existing cell again unchanged,
+ * pass that cell as `kept`.
  */
 export function grounded<V, C>(
   rules: Rules<V, C>,

@@ -119,7 +119,8 @@ function judgeAccept<V, C>(
   }
   if (sameBallot(ballot, accepted.ballot)) {
     if (digest === accepted.digest) return { record, answer: voteOf(rules, record, accepted) };
-    // Keep the first cell. A guardian that signs a second one under the same ballot is Byzantine.
+    // A guardian that proposes two different cells under one ballot is Byzantine. Refuse the second, and keep the
+    // first.
     if (ballot.proposer !== record.owner) return refused(record, type, 'invalid', ballot);
     return freeze(record, {
       ballot,
@@ -165,7 +166,10 @@ function madeOf<V, C>(
   return made && { ...made, grounds };
 }
 
-/** True if the request names the same previous guardians as the record, and the record's epoch directly follows it. */
+/**
+ * True if the enlist request names the same previous guardians as the acceptor's stored record, and the acceptor's
+ * epoch directly follows theirs.
+ */
 function isSuccession<V, C>(
   { previous, set }: AcceptorRecord<V, C>,
   ask: AskOf<V, C, 'enlist'>,
@@ -192,7 +196,8 @@ function judgeSeed<V, C>(
   if (rules.isTooLarge?.(cell.value)) return refused(record, 'seed', 'invalid');
   const digest = rules.digest(owner, to.epoch, cell);
   const accepted = { ballot: seedBallot, digest, signature: new Uint8Array(0), cell };
-  // Continue from the Stop's counter, so that its proposer's next ballot is within `longestLeap`.
+  // Start at the ballot counter that decided the Stop. Otherwise the proposer's next ballot could be refused for
+  // exceeding the promised counter by more than `longestLeap`.
   const promised = { ...seedBallot, counter: seed.ballot.counter };
   return {
     record: { ...record, set: to, promised, accepted },

@@ -41,7 +41,7 @@ export function proposalOf<V, C>(
   return { kind: 'proposal', owner: record.owner, epoch: record.set.epoch, ballot, digest };
 }
 
-/** This guardian's vote for what it accepted. */
+/** Signs this guardian's vote for an accepted proposal, and returns the answer that carries the vote. */
 export function voteOf<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,

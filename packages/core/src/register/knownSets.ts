@@ -18,7 +18,7 @@ import { guardianKey, newSetText } from './quorum.ts';
 interface Chain {
   /** The proven epochs, in ascending order. An epoch appears once for each of its proven sets. */
   epochs: readonly number[];
-  /** For each element of `epochs`, the numbers of the set's guardians, such as '12 45 7 9'. */
+  /** The guardian set for each element of `epochs`, written as indexes into `KnownSets.keys`, such as '12 45 7 9'. */
   sets: readonly string[];
   /** Cache of the latest epoch's decoded set, which is read often. */
   latest: GuardianSet | undefined;
@@ -92,7 +92,10 @@ export class KnownSets {
     return this.chains.get(owner)?.epochs.at(-1) ?? 0;
   }
 
-  /** The first set of the highest proven epoch. Undefined in epoch 1, before any change of guardians. */
+  /**
+   * Returns the guardians of the owner's highest proven epoch. If several sets are proven, returns the first in sort
+   * order. Returns undefined in epoch 1, before any change of guardians.
+   */
   latest(owner: MemberId): GuardianSet | undefined {
     const chain = this.chains.get(owner);
     const epoch = chain?.epochs.at(-1) ?? 0;
@@ -107,7 +110,7 @@ export class KnownSets {
     });
   }
 
-  /** Adds `by` to the register count of each guardian in the latest set. */
+  /** For each guardian in this register's latest set, adds `by` to the number of registers that it guards. */
   private count({ epochs, sets, isOver }: Chain, by: 1 | -1): void {
     const text = sets[firstFrom(epochs, epochs.at(-1) ?? 0)];
     if (text === undefined || isOver) return;

@@ -46,8 +46,8 @@ function isSame<V, C>({ ballot, digest, from }: Report<V, C>) {
 }
 
 /**
- * Continues once a quorum has promised. If the proposer is a guardian and alone reports a cell that it proposed, it
- * waits for the remaining guardians, until `lonePatience` runs out (`isLate`).
+ * Ends the prepare phase once a quorum has promised. A proposing guardian waits for the remaining promises if only its
+ * own promise reports a cell that it proposed earlier. `isLate` ends that wait, after `lonePatience` retries.
  */
 export function fromPromises<V, C>(
   rules: Rules<V, C>,

@@ -183,7 +183,8 @@ function onTimeout<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Propos
 
 /**
  * Raises an owner's ballot counter by a wide margin after it has lost several rounds. Guardians that read the register
- * raise the counter while the owner backs off. Its pauses only grow, so without this lead it would lose every round.
+ * raise the counter while the owner backs off. The owner's backoff only grows, so without the margin it would lose
+ * every round.
  */
 function withLead<V, C>(state: ProposerState<V, C>): ProposerState<V, C> {
   const isStarved = state.member === state.owner && state.tries > triesBeforeLead;

@@ -16,8 +16,8 @@ export interface DecidedCell<V> {
 }
 
 /**
- * Signed evidence that a guardian collected while proposing in another member's register. Its own acceptor may have the
- * same cell, but under the guardian's own ballot, which does not count without such evidence (see choice.ts).
+ * Signed votes and promises that a guardian collected while proposing in another member's register. The guardian needs
+ * them in later rounds, because its report of a cell that it proposed does not count on its own (see choice.ts).
  */
 export interface Seen<V> {
   /** The last cell that the guardian saw decided, with the votes. */
@@ -73,7 +73,7 @@ export type Phase<V, C> =
       readonly kind: 'accepting';
       readonly held: DecidedCell<V>;
       readonly body: Body<V, C>;
-      /** The cell that the step applies to. Present only if the proposer is not the owner. */
+      /** The cell from which the proposed cell was derived. Present only if the proposer is not the owner. */
       readonly parent?: Cell<V>;
       readonly votes: Readonly<Record<string, Vote>>;
       readonly outbid: readonly string[];
@@ -89,7 +89,7 @@ export interface ProposerState<V, C> {
   readonly member: MemberId;
   /** The random id of this start, which keeps two starts from using the same ballot. */
   readonly bootNonce: string;
-  /** The guardians as far as this proposer knows. Members are never empty. */
+  /** The latest set of guardians that this proposer knows. Its `members` list is never empty. */
   readonly set: GuardianSet;
   /** The highest ballot counter seen or used. */
   readonly highest: number;
@@ -104,13 +104,14 @@ export interface ProposerState<V, C> {
   /** The previous epoch's Stop with its votes, for guardians of `set` that are not seeded yet. */
   readonly seed?: Seed<V>;
   /**
-   * Proven Stops of `set`. If one guardian reports such a Stop or its parent, the proposer moves on without a quorum.
+   * Proofs of the Stops that the current guardians have decided. If one promise reports such a Stop or the cell before
+   * it, the proposer enters the next epoch without waiting for a quorum.
    */
   readonly stops?: readonly StopProof[];
   readonly goal?: Goal<C>;
   /**
-   * The unseeded guardians that were sent the seed (`seeded`), and then the request again (`asked`). Each is sent once
-   * per guardian, until the next round or timeout.
+   * What the proposer last sent to each guardian that answered `unseeded`: the seed (`seeded`), or the repeated request
+   * after it (`asked`). A guardian gets each of the two only once until the next round or timeout.
    */
   readonly helped?: Readonly<Record<string, 'seeded' | 'asked'>>;
   readonly phase: Phase<V, C>;

@@ -10,7 +10,7 @@ export interface Ballot {
   readonly bootNonce: string;
 }
 
-/** One guardian's vote: its signature under ballot and digest. */
+/** One guardian's vote: its signature on a ballot and a cell's digest. */
 export interface Vote {
   readonly guardian: Guardian;
   readonly signature: Uint8Array;
@@ -40,8 +40,9 @@ export interface Versioned {
  */
 export interface RegisterBook {
   /**
-   * Adds a proof. Returns true if it establishes something new; the caller must then recheck uncertified records.
-   * `place.entry` must stay readable: the book decodes rarely needed votes from it instead of keeping them.
+   * Adds a register's certificate or override. Returns true if it proves something new; the caller must then recheck
+   * the records that wait for a proof. `place.entry` must keep returning this entry, because rarely needed votes are
+   * decoded from it on demand.
    */
   add(entry: SignedRegister, place?: Readonly<{ entry: SignedEntry }>): boolean;
   /**
@@ -71,8 +72,8 @@ export interface RegisterBook {
   /** True if the member was force-forgotten, so its register no longer counts. */
   isOverridden(member: MemberId): boolean;
   /**
-   * The latest set of guardians by which a census made a living owner its own only guardian, after it had lost its
-   * quorum.
+   * If a census made this living owner its own only guardian after a lost quorum, returns the resulting guardian set.
+   * After several such censuses, returns the latest set.
    */
   givenBack(owner: MemberId): GuardianSet | undefined;
   /**

@@ -127,8 +127,9 @@ export class Bodies implements Shelf {
   }
 
   /**
-   * Evicts an update's entries from memory after it was stored under the number `stored`. With `isMoved`, entries that
-   * are already evicted point to that number from now on. `placeAt` looks up accepted positions.
+   * Evicts an update's entries from memory, after the database has stored the update under the number `stored`. With
+   * `isMoved`, entries that were evicted earlier are also read from this update from now on. `placeAt` looks up
+   * accepted log positions.
    */
   shelve(
     update: Uint8Array,

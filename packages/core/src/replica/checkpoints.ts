@@ -62,7 +62,10 @@ export function isHarmless(replica: Replica, base: Base): boolean {
   return readOr(() => changesNothing(CoreReplica.coreOf(replica), base), false);
 }
 
-/** The entries that still matter, and that this checkpoint would drop with the logs of retired members. */
+/**
+ * Returns the ids of entries that are still needed, but that this checkpoint would drop because their publishers are
+ * retired.
+ */
 export function strandedBy(replica: Replica, checkpoint: Checkpoint): readonly RecordId[] {
   const core = CoreReplica.coreOf(replica);
   const late = new Set<RecordId>();
@@ -74,8 +77,8 @@ export function strandedBy(replica: Replica, checkpoint: Checkpoint): readonly R
 }
 
 /**
- * True if a base could be a successor of the replica's checkpoint: it cuts no log earlier, and keeps all retired
- * members.
+ * True if a base could succeed the replica's checkpoint. Its generation must be higher, its cut must not be earlier in
+ * any log, and all retired members must stay retired.
  */
 export function continues(
   { checkpoint }: Replica,
@@ -90,8 +93,9 @@ export function continues(
 }
 
 /**
- * Counts current members. A sponsor can admit keys of its own, so it and the members that it admitted count once.
- * Founders are trusted to admit.
+ * Counts how many of these members are admitted independently of each other. A sponsor and the members that it admitted
+ * count as one, because it could have generated their keys. Members that a founder or an authority admitted count
+ * separately.
  */
 export function countIndependent(admissions: Admissions, members: Iterable<MemberId>): number {
   const { authorities, roots } = admissions;
@@ -106,9 +110,9 @@ export function countIndependent(admissions: Admissions, members: Iterable<Membe
 }
 
 /**
- * Verifies what can be verified of a downloaded checkpoint without its history: the signatures of its entries, that a
- * view can start from it, and the votes of a quorum of admitted members. Returns those members, and how many of them
- * are independent.
+ * Verifies a downloaded checkpoint as far as is possible without its history. Its entries must be signed, an ownership
+ * view must be able to start from it, and a quorum of admitted members must have voted for it. Returns those voters and
+ * their `countIndependent`, or undefined if a check fails.
  */
 export function verifiedVoters(
   replica: Replica,

@@ -100,8 +100,9 @@ export class OwnContent implements Content {
   }
 
   /**
-   * The member whose publishing limit a new entry counts against: its writer, if that was ever admitted. Honest members
-   * publish entries that others send them, so a Byzantine member could otherwise exhaust their limit.
+   * Returns the member whose publishing limit a new entry counts against: the writer if it was ever admitted, and
+   * otherwise the publisher. Honest members publish entries that others send them, so always charging the publisher
+   * would let a Byzantine writer exhaust their limit.
    */
   #authorOf({ entry: { writer }, publisher }: Place): MemberId {
     return this.set.ledger.admissions.wasAdmitted(writer) ? writer : publisher;

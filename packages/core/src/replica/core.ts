@@ -28,12 +28,13 @@ export class ReplicaCore {
   readonly #packer: Packer;
   #isFromPast = false;
   /**
-   * The entries that this node has republished, each with its clock. Only positions with no known conflict are listed.
+   * The entries that this node has republished, each with its clock in this node's log. An entry is removed when peers
+   * may have a different entry at that clock, so that it can be republished again.
    */
   readonly #again: Map<RecordId, number>;
   /**
-   * Republished entries that a peer still reported missing. Each gets only one more attempt, or a Byzantine peer could
-   * make this node republish forever.
+   * Republished entries that a peer still reported missing. Each is republished only once more, because a Byzantine
+   * peer could otherwise make this node republish forever.
    */
   readonly #doubted: Set<RecordId>;
 
@@ -59,7 +60,7 @@ export class ReplicaCore {
     return this.#content.log;
   }
 
-  /** An independent copy; `ledger` is new and gets all entries. */
+  /** Creates an independent copy of this state. `ledger` must be empty, and receives all entries. */
   copy(ledger: Ledger): ReplicaCore {
     const stored = { set: EntrySet.copy(this.set, ledger), log: Log.copy(this.log) };
     return new ReplicaCore(this.#packer, new OwnContent(stored), this);
@@ -70,7 +71,10 @@ export class ReplicaCore {
     return { set: EntrySet.sharing(this.set, this.set.ledger), log: Log.copy(this.log) };
   }
 
-  /** The state after a restart from a snapshot, with no prepared updates. `ledger` must already have its entries. */
+  /**
+   * Returns the state after a restart from a snapshot, with no prepared updates. `ledger` must already have the
+   * snapshot's entries.
+   */
   reopened({ set, log }: Stored, ledger: Ledger): ReplicaCore {
     const stored = { set: EntrySet.sharing(set, ledger), log: Log.copy(log) };
     return new ReplicaCore(this.#packer, new OwnContent(stored));

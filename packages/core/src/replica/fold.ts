@@ -23,8 +23,8 @@ import { Log } from './log.ts';
 import { EntrySet } from './set.ts';
 
 /**
- * A member that has departed stays listed for this many generations, so that donors can still read from its register
- * which grants it accepted.
+ * Checkpoints list a departed member for this many generations before they retire it. Meanwhile, donors can still read
+ * from its register which grants it accepted.
  */
 export const retentionGenerations = 4;
 
@@ -95,7 +95,10 @@ export function livingIn({ roster, ledger }: EntrySet): readonly MemberId[] {
     .sort();
 }
 
-/** Members whose registers have a proof. Sorted. */
+/**
+ * Returns the sorted owners of the registers that the previous base lists, or for which `entries` has a certificate or
+ * an override.
+ */
 function registerOwners(previous: Base | undefined, entries: Iterable<SignedEntry>): MemberId[] {
   const owners = new Set(previous?.guardians.keys());
   for (const entry of entries) {

@@ -55,7 +55,7 @@ export function openStructs(
   return ok(places);
 }
 
-/** Decodes a struct from this node's own database. Skips the signatures, which were verified before it was stored. */
+/** Decodes a Yjs item from this node's own database. Skips the signatures, which were verified before it was stored. */
 export function openTrusted({ client, clock, key, value }: Struct): Result<Place, Refused> {
   const envelope = readEnvelope(value);
   const id = idOfKey(key);

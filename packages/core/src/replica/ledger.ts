@@ -34,8 +34,8 @@ export interface Ledger {
   readonly checkpoint?: Checkpoint | undefined;
   readonly proposals?: Proposals | undefined;
   /**
-   * A new ledger of the same cluster, which starts from a checkpoint or from the roots. The base's entries are not
-   * entered yet.
+   * Creates a new ledger of the same cluster, which starts from the checkpoint or, without one, from the genesis. The
+   * caller must then add the entries of the checkpoint's base.
    */
   readonly restart?: ((checkpoint: Checkpoint | undefined) => Ledger) | undefined;
 }
@@ -43,10 +43,10 @@ export interface Ledger {
 /** Options of `createLedger`. */
 export interface LedgerOptions {
   readonly network: NetworkId;
-  /** Records that are active from the start: the genesis document's. */
+  /** The root records, which the genesis implies. They are active from the start. */
   readonly roots: readonly RecordBody[];
   readonly verify: Verify;
-  /** Founders, authorities and pools: the genesis document's. */
+  /** The founders, authorities and pools that the genesis names. */
   readonly trust: TrustRoots & Pick<Genesis, 'pools'>;
 }
 

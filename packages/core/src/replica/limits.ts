@@ -1,5 +1,5 @@
-// How much one update may hold. A replica never makes more and refuses more, so no message of a peer can
-// cost unbounded time or memory. The numbers are part of the protocol: all members must agree on them.
+// The size limits of updates. A replica neither creates nor accepts a larger update, so no message from a peer can cost
+// unbounded time or memory. The limits are part of the protocol: all members must agree on them.
 import { maxEntryBytes } from '../entries/index.ts';
 import type { Volume } from './types.ts';
 

@@ -30,7 +30,10 @@ export class Loading {
     this.#log = log;
   }
 
-  /** Queues these structs, and calls `place` with all that now continue their logs, ordered as in an update. */
+  /**
+   * Queues these Yjs items. Then calls `place` with all queued items that continue their logs without a gap, sorted by
+   * descending client id and then by clock.
+   */
   add(structs: readonly StoredStruct[], place: (next: readonly StoredStruct[]) => void): void {
     const clients = new Set<number>();
     for (const struct of structs) {
@@ -57,7 +60,7 @@ export class Loading {
     }
   }
 
-  /** The number of structs that could not be added to their logs so far. */
+  /** The number of stored Yjs items that could not be added to their logs so far. */
   get left(): number {
     return [...this.#waiting.values()].reduce((sum, { size }) => sum + size, 0);
   }

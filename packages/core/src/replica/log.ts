@@ -28,7 +28,7 @@ export class Log {
   readonly #volumes = new Map<MemberId, Volume>();
   /** The number of logs of each publisher. */
   readonly #counts = new Map<MemberId, number>();
-  /** Two order-independent checksums of all positions, for `mark`. */
+  /** Two order-independent checksums of all filled log positions, which the method `mark` combines. */
   #marks: readonly [number, number] = [0, 0];
   #size = 0;
   /** Cache of `vector()`, cleared when a position is added. */
@@ -45,7 +45,7 @@ export class Log {
     return log;
   }
 
-  /** Logs without positions, which continue after these cuts. */
+  /** Creates empty logs, each of which starts at the first clock that a checkpoint does not cover. */
   static startingAt(cuts: readonly LogCut[]): Log {
     const log = new Log();
     for (const { client, publisher, next } of cuts) {
@@ -72,7 +72,7 @@ export class Log {
     return log.#runs.get(client)?.publisher;
   }
 
-  /** The first clock of this publisher that is missing: 0 for an unknown one. */
+  /** Returns the first missing clock of the log `client`, or 0 if that log is unknown. */
   next(client: number): number {
     return this.#runs.get(client)?.length ?? 0;
   }
@@ -101,7 +101,10 @@ export class Log {
     return 'new';
   }
 
-  /** Counts a new position against the publishing limit of `author`, and a new log against its publisher's. */
+  /**
+   * Counts a new position against the publishing limit of `author`. If the position starts a log, also increments its
+   * publisher's number of logs.
+   */
   count({ publisher, clock, bytes = 0 }: Place, author: MemberId): void {
     if (clock === 0) this.#counts.set(publisher, (this.#counts.get(publisher) ?? 0) + 1);
     const before = this.published(author);

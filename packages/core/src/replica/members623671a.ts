@@ -28,7 +28,10 @@ const entry = z.discriminatedUnion('type', [
     body: z.object({ owner: z.string(), certificate: bytes }),
   }),
 ]);
-/** An override with `next` returns a register to its owner; one without ends it. */
+/**
+ * Parses a certificate or an override into true if it ends its register. A seal does, and so does an override without
+ * `next`. An override with `next` returns the register to its owner.
+ */
 const proof = z.union([
   z.object({ head: z.object({ sealed: z.boolean() }) }).transform(({ head }) => head.sealed),
   z

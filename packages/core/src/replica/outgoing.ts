@@ -14,11 +14,14 @@ export interface Packer {
   /** Validates an entry and returns its id. Throws if peers would reject the entry, which is a bug. */
   idOf(entry: SignedEntry): RecordId;
   /**
-   * The object to retain if a position is accepted: the position itself, or a smaller one that loads the entry on
-   * demand. `first` is the same log's first position, if any.
+   * Returns the object to keep in memory for an accepted log position: `place` itself, or a smaller object that loads
+   * the entry on demand. `first` is the first position of the same log, if any.
    */
   keep(place: Place, first: Place | undefined): Place;
-  /** One update of entries at consecutive clocks from `clock`, as many as its bounds allow, at least one. */
+  /**
+   * Builds one update that puts the entries at consecutive clocks, starting at `clock`. It includes as many entries as
+   * the limits of an update allow, and at least one.
+   */
   pack(clock: number, entries: ReadonlyMap<RecordId, SignedEntry>): Prepared;
 }
 
@@ -29,7 +32,7 @@ interface Prepared {
 }
 
 interface Waiting extends Prepared {
-  /** Ids of all entries passed to `prepare`. They outnumber `places` if they did not fit into one update. */
+  /** The ids of all entries passed to `prepare`, including any that did not fit into this update. */
   readonly asked: readonly RecordId[];
 }
 

@@ -46,7 +46,7 @@ export function createEntryCheck(network: NetworkId, verify: Verify): EntryCheck
   };
 }
 
-/** A replica over plain data. */
+/** Creates a replica for simulations, whose updates are plain objects instead of encoded bytes. */
 export function createPlainReplica(options: PlainReplicaOptions): PlainReplica {
   const check = options.check ?? createEntryCheck(options.network, options.verify);
   const client = clientIdOf(options.member, options.storeId);

@@ -24,7 +24,7 @@ interface Written {
   readonly before: Written | undefined;
 }
 
-/** Verified entries by entry id, with the ledger over the records and proofs among them. */
+/** The verified entries of the replicated set by entry id, and the ledger that is derived from them. */
 export class EntrySet {
   readonly ledger: Ledger;
   readonly roster: Roster;

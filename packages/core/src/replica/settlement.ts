@@ -33,8 +33,8 @@ export interface Settlement {
   /** The resolutions for an authority to sign. Members that must yield add their own signatures automatically. */
   readonly rulings: readonly RulingBody[];
   /**
-   * Conflicts in which a member that is not in `against` would lose addresses that it holds. Do not sign the
-   * resolutions unless this is empty.
+   * Conflicts in which a member would lose addresses that it holds, although the caller did not select it to yield
+   * (`Settling.against`). Do not sign the resolutions unless this list is empty.
    */
   readonly undecided: readonly (readonly [loser: Contender, winner: Contender])[];
 }
@@ -68,8 +68,9 @@ const ranks = ['taken', 'certified', 'against', 'nobody'] as const;
 
 interface Ranked extends Contender {
   /**
-   * The record's priority, highest first: its owner published it (`taken`), guardians voted for it (`certified`), its
-   * owner must yield (`against`), or no trusted member is known to hold it (`nobody`).
+   * The record's priority when a dispute is resolved. From highest to lowest: its owner published it (`taken`),
+   * guardians voted for it (`certified`), its owner must yield (`against`), or no trusted member is known to hold it
+   * (`nobody`).
    */
   readonly rank: (typeof ranks)[number];
 }
@@ -135,7 +136,7 @@ function portions(stands: readonly RecordId[]): readonly (readonly RecordId[])[]
   );
 }
 
-/** The addresses that losing members and the signers of disputes may still hold. */
+/** Indexes the addresses that may still be held by members that lose a dispute, or that caused one. */
 class Others {
   private readonly places = new Map<MemberId, Map<string, readonly Prefix[]>>();
 

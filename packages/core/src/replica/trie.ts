@@ -55,7 +55,7 @@ export function trieAdd<V extends Leaf>(trie: Trie<V>, value: V): Trie<V> {
   return addBelow(trie, 0, value);
 }
 
-/** Values whose ids begin with `prefix`, in the order of ids. Costs nothing for the others. */
+/** Yields the values whose ids begin with `prefix`, sorted by id. The rest of the trie is not visited. */
 export function* trieEntries<V extends Leaf>(trie: Trie<V>, prefix: string = ''): Generator<V> {
   const node = nodeUnder(trie, prefix);
   if (node !== undefined) yield* entriesOf(node);
@@ -154,12 +154,12 @@ function digitAt(id: string, depth: number): number {
   return code < 58 ? code - 48 : code - 87;
 }
 
-/** Puts a hash into `bytes`. */
+/** Writes a branch's hash into the scratch buffer `bytes`, at offset `at`. */
 function writeHash(hash: string, at: number): void {
   for (let byte = 0; byte < idLength; byte += 1) bytes[at + byte] = hash.charCodeAt(byte);
 }
 
-/** Puts the bytes of an id into `bytes`. */
+/** Decodes a hexadecimal entry id into the scratch buffer `bytes`, at offset `at`. */
 function writeId(id: string, at: number): void {
   let wrong = id.length ^ (2 * idLength);
   for (let byte = 0; byte < idLength; byte += 1) {

@@ -154,9 +154,9 @@ export interface Replica {
   /** The length of this node's own log. */
   readonly ownPlaces: number;
   /**
-   * Reports that a peer lacks these entries, although it has the first `places` positions of this node's log. If one
-   * was republished within those, the peer has another entry there, from before a rollback. `republish` may then
-   * publish it once more.
+   * Reports that a peer lacks these entries, although it has the first `places` positions of this node's log. If this
+   * node republished an entry at one of those positions, the peer must have a different entry there, from before a
+   * rollback. `republish` may then publish the missing entry once more.
    */
   doubt(ids: Iterable<RecordId>, places: number): void;
   /** Frees the log positions of all prepared updates that were not received. Call it only if none of them was stored. */

@@ -166,8 +166,8 @@ export class YjsReplica extends CoreReplica {
       [],
     );
     const whole = encodeUpdate([...before, ...keyless]);
-    // Leave out the earlier positions if they make the update larger than `defaultDiffBytes`, which gossip would not
-    // send.
+    // Gossip does not send an update larger than `defaultDiffBytes`. If prepending the log's earlier positions exceeds
+    // that size, send the update without them.
     return whole.length <= defaultDiffBytes ? whole : encodeUpdate(keyless);
   }
 

@@ -1,4 +1,4 @@
-/** Records of ownership as fast-check draws them: most are sound, some are forged, void or contradict each other. */
+/** Generates ownership records with fast-check. Most are valid, and some are forged, invalid or in conflict. */
 import fc from 'fast-check';
 import {
   type Cidr,

@@ -4,7 +4,7 @@
  * @module
  */
 /*
- * Owns: how fast-check draws things, and makes them simpler.
+ * Owns: the fast-check generators of test inputs, and how those inputs shrink.
  * May call: chance, events.
  * Tells by: arbitraries.
  * Never: run a cluster.

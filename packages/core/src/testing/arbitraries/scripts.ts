@@ -69,7 +69,7 @@ export function script(options: ScriptOptions = {}): fc.Arbitrary<Script> {
 }
 
 const kinds: readonly NetFaultKind[] = ['lose', 'duplicate', 'reorder', 'delay', 'staleReplay'];
-/** Network faults are drawn among this many first messages between two nodes. */
+/** Generated network faults affect only the first messages between two nodes, up to this number. */
 const earlyMessages = 60;
 
 function netFault(nodes: number): fc.Arbitrary<NetFault> {

@@ -1,6 +1,6 @@
 /**
- * Seeded randomness. A generator is a function of its seed alone; `mixed` is a function of its arguments
- * alone, so that a decision about one message does not move when another message is taken away.
+ * Seeded randomness. A generator's output depends only on its seed. The hash `mixed` depends only on its arguments, so
+ * removing one message from a run does not change the faults drawn for another.
  */
 import type { Chance } from '../contract/index.ts';
 

@@ -1,4 +1,7 @@
-/** L11: what a node stores depends on the living members and on the pace of replacement, not on the cluster's age. */
+/**
+ * Checks invariant L11: how much a node stores depends on the living members and on how fast members are replaced, not
+ * on the cluster's age.
+ */
 import { type Base, checkpointQuorum, leastVoters } from '../../checkpoint/index.ts';
 import type { SignedEntry } from '../../entries/types.ts';
 import { isStatement } from '../../fence/index.ts';
@@ -102,7 +105,8 @@ function tooLarge({ admissions }: Replica, base: Base, bytes: number): string | 
 }
 
 /**
- * Checks that an idle cluster has made any checkpoint that is due, and that the node stores no entries that it covers.
+ * Checks that an idle cluster has made any checkpoint that is due, and that the node no longer stores the entries that
+ * its checkpoint covers.
  */
 function uncut(node: Machine): string | undefined {
   const { state, replica, disk, cluster } = node;
@@ -123,8 +127,9 @@ function uncut(node: Machine): string | undefined {
 }
 
 /**
- * True if a quorum of the living members is in service, all of them can take a checkpoint, and no dispute is open. Those out of service
- * must also be fewer than half of the last checkpoint's voters.
+ * True if the cluster can decide a checkpoint: a quorum of the living members can vote, all living members have the
+ * required feature level, and no dispute is open. The living members that cannot vote must also make up less than half
+ * of the last checkpoint's voters.
  */
 function canDecide(cluster: World, { present, admissions, view, checkpoint }: Replica): boolean {
   const living = [...present.keys()].filter((member) => admissions.isAdmitted(member));
@@ -147,9 +152,9 @@ function isVoting({ state, member, cluster }: Machine): boolean {
 }
 
 /**
- * True if a proposed checkpoint has votes, but too many of its voters are dead, quarantined or Byzantine without being
- * forgotten. Those voters may have completed its quorum, so no other proposal can replace it, however many members have
- * joined since.
+ * True if a proposed checkpoint has votes, but cannot reach its quorum because of voters that are dead, quarantined or
+ * Byzantine, and not yet forgotten. Their unseen votes may have decided it, so no other proposal can replace it,
+ * however many members have joined since.
  */
 function awaitsDeadVoters({ cluster, replica }: Machine): boolean {
   const mayVote = (member: string): boolean => cluster.nodesOf(member).some(isVoting);

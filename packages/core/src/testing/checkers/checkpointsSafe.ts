@@ -69,7 +69,7 @@ function guardiansOf({ registers }: Knowledge, member: string): string | undefin
   return set && setText(set);
 }
 
-/** S16: a node that knows of a member's removal keeps that knowledge, unless its disk loses writes. */
+/** Checks that a node which knows of a member's removal keeps that knowledge, unless its disk loses writes (S16). */
 export function endedStayEnded(): Checker {
   const known = new Knowledges();
   const nodes = new Map<Machine, { readonly losses: number; readonly ended: Set<string> }>();
@@ -123,7 +123,8 @@ export function oneCheckpoint(): Checker {
 }
 
 /**
- * S18: one Byzantine member cannot make others accept a false checkpoint. Fault events record the ids that they forge.
+ * Checks that one Byzantine member cannot make others accept a forged checkpoint (S18). The simulator's fault events
+ * record the ids of the checkpoints that they forge.
  */
 export function notDeceived(): Checker {
   return {
