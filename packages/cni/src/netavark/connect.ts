@@ -11,9 +11,11 @@ import type { DriverPort } from './port.ts';
 import { type Connection, objectsIn, textIn } from './said.ts';
 
 /**
- * Runs ADD for each plugin in turn. If one fails, runs DEL for it and those before it: Podman does not clean up, and
- * `ptp` would leave an interface with a released address. Skips that if the main plugin fails and the interface may
- * have existed before, because the DEL would disconnect a running container.
+ * Runs ADD for each plugin in turn. If a plugin fails, runs DEL for it and for the plugins before it. Podman does not
+ * clean up, and `ptp` would leave an interface with a released address.
+ *
+ * No DEL runs if the main plugin fails and the interface may have existed before, because that DEL would disconnect a
+ * running container.
  */
 export function setUp(port: DriverPort, connection: Connection, netns: string): Result<JsonObject> {
   const chain = chainOf(connection);

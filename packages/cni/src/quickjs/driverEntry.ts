@@ -1,4 +1,4 @@
-/** Entry of the driver for Podman, an executable like the plugin's: see entry.ts. */
+/** The entry point of the Podman driver's executable. It is built like the plugin's executable: see entry.ts. */
 import * as std from 'quickjs:std';
 import { drive } from '../netavark/driver.ts';
 import { rehearse } from '../netavark/rehearse.ts';

@@ -117,7 +117,8 @@ export const add: Verb = (request) => {
   request.ifUnheard(() => takeBack(port.files, place, attachment.value, held.value));
   const given = held.value.flatMap((one, at) => {
     const pool = now.get(one.pool);
-    // Treat the pools of other zones like fallbacks, so that a configured gateway in one of them is replaced.
+    // Treat the pools of other zones like fallback pools. If the network's configured gateway lies in such a pool, the
+    // result then has the gateway of the address's own pool instead.
     const others = skipped.filter(({ prefix }) => prefix.family === one.address.family);
     const hasOthers = ipam.value.fallbackPools !== undefined || others.length > 0;
     const chain = hasOthers ? chains[at]?.map((wish) => wish.pool).concat(others) : undefined;

@@ -18,13 +18,14 @@ import type { Request } from './request.ts';
 /** The run directory as a verb finds it. */
 export interface Entered {
   readonly place: RunPlace;
-  /** Undefined where no agent has written anything. */
+  /** The content of `agent.json`. Undefined if the file is missing, or is unreadable and the verb does not need it. */
   readonly agent: AgentFile | undefined;
 }
 
 /**
  * Opens the run directory, or returns `absent`. Refuses another layout version, which may store claims elsewhere. A
- * caller that only releases passes `without`, and also accepts older layouts and an unreadable `agent.json`.
+ * caller that only releases addresses sets `agentFile` to `without`, which also accepts older layouts and an unreadable
+ * `agent.json`.
  */
 export function enter(
   { port, config }: Pick<Request, 'port' | 'config'>,

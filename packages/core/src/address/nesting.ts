@@ -21,7 +21,7 @@ export function covers(outer: Prefix, inner: Prefix): boolean {
   return outer.length <= inner.length && contains(outer, inner);
 }
 
-/** True when some address lies in both. */
+/** True if the two prefixes have an address in common. */
 export function overlaps(a: Prefix, b: Prefix): boolean {
   return a.length <= b.length ? contains(a, b) : contains(b, a);
 }

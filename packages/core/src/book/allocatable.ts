@@ -1,4 +1,5 @@
-// Counts the addresses for which `reservedReason` is undefined, without visiting them.
+// Counts the addresses that a pool can allocate, automatically or on request, without iterating over them. The count
+// agrees with `reservedReason`.
 import { bitsOf, overlaps } from '../address/index.ts';
 import { countSpans, type Span, spanOf, withoutSpans } from '../address/spans.ts';
 import type { Prefix } from '../address/types.ts';

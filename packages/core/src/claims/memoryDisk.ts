@@ -79,7 +79,10 @@ export function remove(disk: Disk, path: string, nowMs: number): undefined {
   return undefined;
 }
 
-/** rename(2): onto nothing, onto an empty directory, or a non-directory onto a non-directory. */
+/**
+ * Renames as rename(2) does. A directory can replace only an empty directory, and a non-directory can replace only a
+ * non-directory.
+ */
 export function rename(
   disk: Disk,
   from: string,

@@ -36,7 +36,7 @@ export interface MemoryFiles extends Files {
   with(options: Partial<MemoryFilesOptions>): MemoryFiles;
 }
 
-/** An empty disk. */
+/** Creates an empty in-memory file system. */
 export function createMemoryFiles(options: MemoryFilesOptions): MemoryFiles {
   return viewOf({ root: directory(options.nowMs()), entries: 0 }, options);
 }

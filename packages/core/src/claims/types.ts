@@ -49,7 +49,10 @@ export interface Files {
   symlink(target: string, path: string): FileError;
   unlink(path: string): FileError;
   rename(from: string, to: string): FileError;
-  /** Whole file as text; one that is longer than `maxBytes`, or no plain file, is refused: EINVAL, EISDIR, ELOOP. */
+  /**
+   * Reads a whole file as text. Returns EINVAL, EISDIR or ELOOP if the file is longer than `maxBytes`, or is not a
+   * regular file.
+   */
   readText(path: string, maxBytes: number): { readonly text: string } | FileErrorCode;
   /** Creates or replaces a small file (by rename). */
   writeText(path: string, text: string): FileError;

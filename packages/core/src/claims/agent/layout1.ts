@@ -38,7 +38,8 @@ export function convertLayout1(
       error ??= markBlock(files, place, pool.name, block);
   }
   error ??= markAnswered(files, place) ?? completeRecords(files, place);
-  // Record one more block journal entry than the new database has. The agent then trusts the blocks that it finds.
+  // Set the run directory's count of block journal entries to 1, which is one more than the new database has. The agent
+  // then trusts the blocks that it finds in the run directory.
   error ??= unlessThere(files.symlink('1', notesPath(place)));
   return error ?? writeAgentFile(files, place.root, agent);
 }
@@ -55,7 +56,7 @@ function markAnswered(files: Files, place: RunPlace): FileError {
       const ending =
         unlessThere(beAnswered(files, place, attachment)) ??
         endAdd(files, place, attachment, addOf(claim), 'answered');
-      // A DEL may have removed the attachment meanwhile.
+      // A missing path is not an error, because a DEL may have removed the attachment meanwhile.
       if (ending !== 'answered' && ending !== 'undone' && !isAbsent(ending)) return ending;
     }
   }

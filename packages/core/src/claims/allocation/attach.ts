@@ -48,7 +48,7 @@ export interface AttachContext extends Omit<WishContext, 'newClaim' | 'nameKey' 
   readonly guest?: Guest | undefined;
 }
 
-/** An ADD with its id. */
+/** The context of one attempt at an ADD. `add` is the attempt's unique id. */
 type Claiming = AttachContext & WishContext & { readonly add: string };
 
 /** Allocates one address for each request, in their order: all or none. */

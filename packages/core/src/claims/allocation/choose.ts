@@ -1,11 +1,13 @@
 /**
- * The order in which an ADD chooses an address from a pool and its fallbacks. The plugin, both drivers and the library run this code.
+ * The order in which an ADD chooses an address from a pool and its fallbacks. The plugin, both drivers and the library
+ * run this code.
  *
- * 1. The name's own address, in any of the pools.
+ * 1. The address that is kept for the container's sticky name, in any of the pools.
  * 2. A free address of the first pool, then of each fallback.
  * 3. An address that is kept for another name, in the same order of pools.
  *
- * A requested address replaces all three. A second container of a running name has no name: the first one keeps it.
+ * A requested address replaces all three. If a running container already has the sticky name, it keeps that name, and
+ * the new container is treated as having none.
  */
 import { ok, type Result } from '../../result.ts';
 import type { HeldAddress } from '../layout/entry.ts';

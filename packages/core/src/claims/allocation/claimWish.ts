@@ -179,8 +179,9 @@ function claimResting(
 }
 
 /**
- * Removes the cooldown marker of a claimed address, which would make it look free. In a sticky pool the marker also
- * says how long the address is kept, so `attach` removes it only once it has all addresses.
+ * Removes the cooldown marker of a claimed address, because the marker would make the address look free. Does nothing
+ * in a sticky pool, where the marker also determines how long the address is kept. There, `attach` removes the marker
+ * once the ADD has all its addresses.
  */
 function awake({ files, place }: WishContext, pool: OpenPool, held: HeldAddress): HeldAddress {
   if (!pool.stickyMs) endRest(files, place, held.pool, held.address);

@@ -31,7 +31,7 @@ import { obstacleText, takenBy } from './whyNot.ts';
 interface Own {
   readonly wish: PoolWish;
   readonly line: NameLine;
-  /** The pool's addresses follow names from node to node. */
+  /** True if the pool's sticky addresses move between nodes with their names. */
   readonly follows: boolean;
   readonly isOpen: boolean;
   /**
@@ -73,7 +73,7 @@ export function ownAddress(context: WishContext, chain: readonly PoolWish[]): Ad
   return latestOwn(context, chain)?.line.address;
 }
 
-/** True if a running container of the name has another address than this one. */
+/** True if a running container has this ADD's sticky name, and uses an address other than `address`. */
 export function runsWithAnother(
   context: WishContext,
   chain: readonly PoolWish[],
@@ -99,7 +99,10 @@ function isAllowed({ wish: { pool, excluded }, line: { address } }: Own): boolea
   return reservedReason(pool, blockOf(pool, address), address, excluded) === undefined;
 }
 
-/** The name's most recently used address. It can have several if it once started while its first pool was unusable. */
+/**
+ * Finds the address that the ADD's sticky name used most recently in these pools. A name can have addresses in several
+ * pools, if one of its containers started while the first pool was unusable.
+ */
 function latestOwn(context: WishContext, chain: readonly PoolWish[]): Own | undefined {
   let latest: Own | undefined;
   for (const wish of chain) {
@@ -219,8 +222,11 @@ export function namesChangedPath(place: RunPlace): string {
 }
 
 /**
- * Wakes the agent after the ADD of a name. Returns a test that is true once the agent has listed these addresses for the name, and so
- * has sent them to other nodes. Ignores pools whose addresses do not follow names, and the address of a second container.
+ * Wakes the agent after an ADD with a sticky name. The returned function is true once the agent has listed the
+ * addresses under that name, and so has sent them to other nodes.
+ *
+ * Ignores pools whose sticky addresses do not move between nodes. Also ignores an address that is not bound to the
+ * name, because another running container has that name.
  */
 export function announceName(
   files: Files,

@@ -30,9 +30,10 @@ export function isLauncher(pod: string): boolean {
 }
 
 /**
- * The name under which a pod keeps its address, or undefined if the next pod has another name. KubeVirt generates the name of a VM's pod
- * from `virt-launcher-<vm>-`, so the prefix identifies the VM. A pod whose prefix may have been cut has no name, because it may be one
- * of several VMs.
+ * Returns a pod's sticky name, or undefined if the pod that replaces it will have a different name.
+ *
+ * KubeVirt generates the name of a VM's pod from the prefix `virt-launcher-<vm>-`, so that prefix is the sticky name. A
+ * prefix that Kubernetes may have truncated is not used, because several VMs could share it.
  */
 export function lastingName(pod: string): string | undefined {
   if (!hasGeneratedName(pod)) return pod;

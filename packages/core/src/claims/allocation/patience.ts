@@ -1,8 +1,9 @@
 /**
- * How long an ADD waits at each step of `choose.ts`. The plugin and the library share it, and differ only in how they sleep.
+ * Decides how long an ADD waits for an address before it tries its next choice, such as a fallback pool. The plugin and
+ * the library share this code, and differ only in how they sleep.
  *
- * Guarantee: a wait that ends by time ends only after a search that began when the time was over. On a busy host a search can take
- * seconds, and miss blocks that open meanwhile.
+ * Guarantee: a wait times out only after a search for a free address that began past the deadline. On a busy host a
+ * search can take seconds, and miss blocks that open meanwhile.
  */
 
 import type { RunPlace } from '../layout/paths.ts';
@@ -59,7 +60,7 @@ export class Patience<T extends Ticket> {
   #wokeMs: number;
   #wakes = 0;
 
-  /** `nowMs`: a monotonic clock. */
+  /** Starts the ADD's time limit of `waitMs`. `nowMs` must read a monotonic clock. */
   constructor(host: Host, nowMs: () => number, asker: Asker<T>, waitMs: number) {
     this.asker = asker;
     this.waitMs = waitMs;
@@ -69,7 +70,10 @@ export class Patience<T extends Ticket> {
     this.#wokeMs = this.#beganMs;
   }
 
-  /** Asks the agent for a block. Returns undefined if the ADD should go on to its next choice. */
+  /**
+   * Asks the agent for a block, and returns how the ADD should sleep. Returns undefined if the ADD should stop waiting
+   * and try its next choice, such as a fallback pool.
+   */
   pause(
     place: RunPlace,
     agent: AgentFile | undefined,

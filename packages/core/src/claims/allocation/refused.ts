@@ -14,9 +14,15 @@ export interface Shortage {
   /** The number of addresses in cooldown. The first cooldown ends after `leftMs`. */
   readonly resting: number;
   readonly leftMs: number;
-  /** Addresses of this node that are kept for other names, in a pool whose addresses do not follow names. */
+  /**
+   * How many addresses of this node are kept for other sticky names. They are not counted in a pool whose sticky
+   * addresses move between nodes.
+   */
   readonly kept?: number;
-  /** True while a container on another node uses the name's own address, and the ADD may go on with another. */
+  /**
+   * True if the ADD waits for its sticky address, which a container on another node still uses. After the wait, the ADD
+   * may allocate a different address.
+   */
   readonly isInUse?: boolean;
 }
 

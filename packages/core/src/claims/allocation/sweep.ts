@@ -51,7 +51,10 @@ export interface SweepOptions {
   readonly network?: string;
   /** Wall clock, milliseconds since the epoch. */
   readonly wallMs: number;
-  /** Replaces `wallMs` for a caller that pauses between steps: a cooldown that began meanwhile must not count as over. */
+  /**
+   * Reads the wall clock, and overrides `wallMs`. A caller that pauses during the sweep needs it, so that a cooldown
+   * that began during a pause does not count as expired.
+   */
   readonly readWallMs?: () => number;
 }
 

@@ -1,4 +1,7 @@
-/** Which of a network's pools serve this node. A pool of other zones is skipped, and never causes a second address. */
+/**
+ * Selects those of a network's pools that serve this node's zone. Skipping the other pools never gives a container an
+ * additional address.
+ */
 import { contains } from '../../address/index.ts';
 import { parseRequested } from '../../book/requested.ts';
 import { ok, type Refusal, type Result, refuse } from '../../result.ts';

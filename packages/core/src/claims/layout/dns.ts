@@ -1,4 +1,7 @@
-/** The agent and the drivers agree here on the domain of containers, and on how to tell that it is served. */
+/**
+ * Defines what the agent and the drivers share for DNS: the domain of containers, and the files that show whether the
+ * agent serves it.
+ */
 
 /** Containers have their names in this domain. */
 export const dnsDomain = 'hedgerow.internal';

@@ -98,7 +98,7 @@ export function removeEndings(
   }
 }
 
-/** Removes an attachment that has no claims any more. One that has some stays as it is, which is no error. */
+/** Removes an attachment's directory. If the attachment still has claims, changes nothing and succeeds. */
 export function removeAttachment(files: Files, place: RunPlace, attachment: Attachment): FileError {
   const path = attachmentPath(place, attachment);
   const names = files.readdir(path);

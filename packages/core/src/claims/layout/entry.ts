@@ -16,7 +16,10 @@ import { markResting } from './resting.ts';
 /** The directories that hold blocks, in the order in which a block passes through them. */
 export const areas: readonly Area[] = ['blocks', 'draining'];
 
-/** The search order that finds an entry even if its block moves during the search. */
+/**
+ * The directories to search, in order, for an allocated address. `blocks` is searched twice, because the address's
+ * block may move to `draining` or back during the search.
+ */
 export const lookOrder: readonly Area[] = [...areas, 'blocks'];
 
 /** An address that a claim holds. */

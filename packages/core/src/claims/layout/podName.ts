@@ -27,7 +27,7 @@ export function namePod(
   files.symlink(pod, endingPath(place, attachment, `${add}${mark}`));
 }
 
-/** This placeholder for an ADD's id names the link that lists a container's aliases. */
+/** The link that lists a container's DNS aliases is named like the outcome of an ADD with this made-up id. */
 const aliasesId = 'a'.repeat(16);
 
 /** Stores a container's network aliases, which must contain no spaces. If that fails, only its name resolves. */
@@ -63,7 +63,8 @@ export function podOf(files: Files, place: RunPlace, attachment: Attachment): st
   for (const name of namesIn(files, path)) {
     if (!isEnding(name) || !name.includes(`${mark}.`)) continue;
     const read = files.readlink(`${path}/${name}`);
-    // One ADD id in 65536 also ends in `ffff`, so skip links that record an outcome.
+    // Skip a link whose target is an ADD's outcome, such as `answered`. Links to display names are recognized by the
+    // suffix `ffff`, but one ADD id in 65536 has that suffix too.
     if (typeof read !== 'string' && !endings.has(read.target)) return read.target;
   }
   return undefined;

@@ -78,8 +78,8 @@ export function formatPoolFile(pool: Pool, restMs: number): string {
 }
 
 /**
- * The most exclusions that represent a pool's restrictions to old plugins. Beyond that they are merged into larger
- * prefixes, which exclude more than necessary.
+ * Older plugins ignore a pool's ranges and static area, so `pool.json` expresses those as at most this many excluded
+ * prefixes. A longer list is merged into larger prefixes, which exclude more than necessary.
  */
 const maxWithheld = 128;
 
@@ -127,7 +127,7 @@ function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
  */
 export function poolInZone<P extends Pool>(pool: P, nodeZone: string): P {
   if (pool.zone === undefined) return pool;
-  // The fields that a node does not need are left out, to stay within `maxPoolFileBytes`.
+  // Omit the pool's fields that this node does not need, so that `pool.json` stays within its size limit.
   if (pool.zone.includes(nodeZone)) return { ...pool, zone: undefined };
   return { ...pool, range: undefined, static: undefined, disabled: true, nodeZone };
 }

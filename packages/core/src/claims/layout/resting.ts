@@ -53,7 +53,10 @@ export function endRest(files: Files, place: RunPlace, pool: string, address: Ad
   files.rmdir(path);
 }
 
-/** Removes an owner link that has no cooldown marker, which a race between `markResting` and `endRest` can leave. */
+/**
+ * Removes the link that names an address's last attachment, if the address has no cooldown marker. A race between
+ * `markResting` and `endRest` can leave such a link.
+ */
 export function removeStrayOwner(files: Files, place: RunPlace, pool: string, name: string): void {
   if (!name.endsWith(ownerSuffix)) return;
   const path = `${poolPath(place, pool)}/resting/${name}`;

@@ -76,7 +76,7 @@ export interface SearchArea {
 /** Caches the capacity per block of pools whose blocks all reserve the same number of addresses. */
 const alike = new WeakMap<OpenPool, number>();
 
-/** `usableCount`, cached where all blocks of the pool have the same capacity. */
+/** Counts a block's automatically allocated addresses. Caches the count if it is the same for all blocks. */
 function capacityOf(pool: OpenPool, block: Prefix, excluded: readonly Prefix[]): number {
   if (
     pool.subnet === 'pool' ||
@@ -108,8 +108,10 @@ export function fullnessBy(
 }
 
 /**
- * True if an open block has no address left for this network. With exclusions the count may not decide that, because
- * excluded addresses can be allocated: by another network, or before the pool excluded them.
+ * True if an open block has no address left for this network. `taken` is the number of its allocated addresses.
+ *
+ * If that number is inconclusive, the function lists the block. The number can include excluded addresses, which
+ * another network allocated, or which were allocated before the pool excluded them.
  */
 export function isFull(area: SearchArea, block: Prefix, taken: number): boolean {
   const fullness = fullnessBy(taken, block, area);

@@ -74,9 +74,9 @@ interface PoolNote {
 interface PoolShortage {
   /** The kind of shortage: `full`, `stranded`, `cooldown` or `unreachable`. */
   readonly kind: string;
-  /** When the agent began to ask, in wall-clock milliseconds. */
+  /** When the agent began to ask the other members for a block, in wall-clock milliseconds. */
   readonly checkedMs: number;
-  /** Identifies the exclusions of the container's network. */
+  /** The hash (`wishId`) of the prefixes that the waiting container's network excludes. */
   readonly wish: string;
 }
 

@@ -16,7 +16,7 @@ export interface Host {
   uptimeSeconds(): number;
   /** Effective user id. */
   uid(): number;
-  /** `/proc/sys/kernel/random/boot_id`. */
+  /** Returns the id of the machine's current boot, from `/proc/sys/kernel/random/boot_id`. */
   bootId(): string;
   /** True if a process listens on this Unix socket. It tells an agent that is too busy for heartbeats from one that is not running. */
   isListening?(path: string): boolean;

@@ -1,10 +1,10 @@
 /**
- * `names`: the addresses that a pool keeps for names on any node, as the agent last knew. Only a sticky pool of
- * single-address blocks has this file. It says which address to try and which to leave; the claim's rename still
- * decides which container gets it.
+ * A pool's `names` file lists the sticky addresses of all nodes, as the agent last knew them. Only a sticky pool of
+ * single-address blocks has this file. It tells an ADD which address to try and which to avoid, but the claim's rename
+ * still decides which container gets an address.
  *
- * The first line is the time of the agent's last look at `kept/`. Each further line is `<address> <key> <untilMs>
- * <state> <node>`, and while the owner refuses a handover, the reason.
+ * The first line is the time at which the agent last read this node's bindings in `kept/`. Each further line is
+ * `<address> <key> <untilMs> <state> <node>`. While the owner refuses a handover, its reason ends the line.
  */
 import { bitsOf } from '../../address/index.ts';
 import type { Address } from '../../address/types.ts';
@@ -37,7 +37,7 @@ export interface NameLine {
 
 /** The content of a pool's `names` file, in which the agent lists the sticky addresses of all nodes. */
 export interface NameList {
-  /** The lines cover everything that happened on this node before this wall-clock time. */
+  /** The list of sticky addresses reflects all allocations and releases on this node before this wall-clock time. */
   readonly seenAtMs: number;
   readonly lines: readonly NameLine[];
 }

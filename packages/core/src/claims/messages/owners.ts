@@ -10,7 +10,7 @@ import type { Address, Prefix } from '../../address/types.ts';
 import { poolPath, type RunPlace } from '../layout/paths.ts';
 import type { FileError, Files } from '../types.ts';
 
-/** A node, by name, and a prefix that it has. */
+/** Tells plugins the name of the node that owns a prefix. */
 export interface OwnerHint {
   readonly prefix: Prefix;
   readonly name: string;
@@ -34,7 +34,7 @@ export interface Obstacle {
     | 'refused'
     | 'requester'
     | 'own';
-  /** A clause for the message. It may come from another member. */
+  /** Explains why the block is unavailable, as a clause for an error message. Another member may have written it. */
   readonly detail?: string;
 }
 
@@ -79,8 +79,8 @@ export function ownerHint(
 export type OwnerLine = Readonly<Record<'name' | 'obstacle' | 'detail', string>>;
 
 /**
- * Finds the first owner hint that covers the address. A later agent may write obstacles that this version does not
- * know.
+ * Finds the first owner hint that covers the address. The result's `obstacle`, which says why the block is unavailable,
+ * can be any string, because a newer agent may write values that this version does not know.
  */
 export function ownerLine(
   files: Files,

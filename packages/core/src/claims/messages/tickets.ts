@@ -17,7 +17,7 @@ export function ticketsPath(place: RunPlace): string {
 /** The fields that a ticket's file name encodes. */
 export interface TicketName {
   readonly name: string;
-  /** The file name of its block request in `wanted/`. */
+  /** The file name, in `wanted/`, of the block request that the ticket refers to. */
   readonly wish: string;
   /** When the ADD began to wait, in wall-clock milliseconds. */
   readonly sinceMs: number;
@@ -84,7 +84,8 @@ export class Asker<T extends Ticket> {
     let dueAtMs = this.#dueAtMs.get(name) ?? nowMs;
     if (isNew || nowMs >= dueAtMs) {
       askForBlock(host.files, place, pool.name, asked);
-      // Use the longer interval if the agent itself repeats the request, which it can do only for one with a ticket.
+      // The ADD can repeat its block request less often if the agent retries the request itself. The agent can do that
+      // only for an ADD that has a ticket.
       const isRepeated = ticket && (!requested || wish.isMoving);
       dueAtMs = nowMs + (isRepeated ? renewWishMs : renewMsOf(pool));
       this.#dueAtMs.set(name, dueAtMs);

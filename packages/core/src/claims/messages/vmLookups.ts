@@ -11,7 +11,7 @@ import type { FileError, Files } from '../types.ts';
 export interface VmQuestion {
   /** The question's unique id: up to 32 hex digits. */
   readonly id: string;
-  /** The `nameKey` of the pod's interface. */
+  /** The hash (`nameKey`) of the sticky name of the pod's interface. */
   readonly key: string;
   /** `namespace/pod` without the generated suffix. */
   readonly vm: string;

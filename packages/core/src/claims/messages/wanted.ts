@@ -164,7 +164,10 @@ export interface PoolWish {
   readonly preferred?: Address;
   /** Requests for the pools to try, in order, if this one has no free address. */
   readonly fallbacks?: readonly PoolWish[];
-  /** Set by `attach` while it has other pools to try: an address that is kept for a name will not do. */
+  /**
+   * True if the ADD must not get an address that is kept for another sticky name. `attach` sets it while it has other
+   * pools to try.
+   */
   readonly isFreeOnly?: boolean;
   /**
    * @internal True if `requested` is the container's sticky address, and is moving here from a reachable node without a

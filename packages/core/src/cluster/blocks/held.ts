@@ -30,7 +30,10 @@ export function noteHeld({ state }: Turn, name: string, addresses: readonly Cidr
  */
 const mostPieces = mostHoldings / 2;
 
-/** Commits the reserve blocks that have held addresses: one at a time, so that the estate is measured after each. */
+/**
+ * Commits the reserve blocks that have held addresses. It commits one block at a time, so that it can check the
+ * estate's size limit before each commit.
+ */
 export function heldDue(turn: Turn): void {
   const { state, env } = turn;
   if (state.held.size === 0) return;

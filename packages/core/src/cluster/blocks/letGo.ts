@@ -89,7 +89,10 @@ export function letGoAtStart(turn: Turn): void {
   else learnSeal(turn);
 }
 
-/** Acts on a proof in the replicated set that this node's register is sealed. That needs no guardian to confirm it. */
+/**
+ * Closes all blocks if the replicated set proves that this node's register is sealed. No guardian needs to confirm that
+ * proof.
+ */
 export function learnSeal(turn: Turn): void {
   const { state, env } = turn;
   const { registers } = env.replica;

@@ -88,8 +88,8 @@ function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
   const key = blockKey(pool.name, prefix);
   const { blocks } = sliceOf(state, 'blocks');
   const found = blocks.get(key);
-  // The block is still being withdrawn, from when this node did not own it. Let that finish; it then returns to the
-  // reserve.
+  // The block is still being withdrawn, because this node did not own it earlier. Let the withdrawal finish, after
+  // which the block returns to the reserve.
   if (found?.phase === 'lost') {
     found.phase = 'withdrawing';
     return;
@@ -115,7 +115,8 @@ function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
 }
 
 /**
- * Opens every committed block after a start. Closes disputed ones again at once, since no new record will trigger that.
+ * Opens every committed block after a start. It closes disputed blocks again at once, because the check for disputes
+ * otherwise waits for a new record.
  */
 export function openAll(turn: Turn, durable: Durable): void {
   for (const pool of turn.state.pools.values()) {

@@ -105,8 +105,8 @@ export function isHoldDownExtended(
 }
 
 /**
- * Milliseconds until the pool's first hold-down in `area` can end. Extended ones count only if there is no other.
- * Undefined if there is none.
+ * Returns the milliseconds until the pool's first hold-down in `area` can end, or undefined if it has none there.
+ * Hold-downs that were extended past their deadline are ignored, unless all were extended.
  */
 export function holdDownLeftMs(
   state: NodeState,
@@ -124,7 +124,10 @@ export function holdDownLeftMs(
   return first === undefined ? undefined : Math.max(0, Math.ceil(first - nowMs));
 }
 
-/** When the hold-down of a record would have ended at the previous heir; infinite if that is not known. */
+/**
+ * For a block that this node inherited during its hold-down, returns when the previous heir would have ended that
+ * hold-down. Returns infinity if that time is unknown.
+ */
 function inheritedEndMs({ holdDowns }: State, record: string): number {
   for (const { inherited } of holdDowns.values()) {
     const untilMs = inherited?.get(record);

@@ -37,8 +37,8 @@ export function lend(turn: Turn, { pool, prefix }: Piece, vm?: string): void {
   const check = vm === undefined ? {} : { handover: { role: 'lend', vm } satisfies HandoverRole };
   const effect = { type: 'closeBlock', pool, prefix, ...check } as const;
   if (closes) requestBlock(turn, effect);
-  // Keep the latest request number. This request only checks the VM's address, so the answer to a pending withdrawal
-  // must still count.
+  // The block needs no closing, so this request only checks that the VM has its address. Reuse the number of the
+  // block's latest request, so that the answer to a pending withdrawal is not dropped as superseded.
   else if (vm !== undefined) amendRequest(turn, effect);
 }
 
@@ -72,8 +72,8 @@ export function keepBorrowed(turn: Turn, at: Piece): void {
 }
 
 /**
- * A node that has stopped allocating closes its borrowed blocks to their VMs too. A running pod keeps its address and
- * its promise.
+ * If this node's space is in doubt, closes the blocks that it borrowed for handovers, so that not even their VMs can
+ * claim the addresses. A running pod keeps its address, and its handover stays valid.
  */
 export function closeBorrowed(turn: Turn): void {
   const { state } = turn;
@@ -83,8 +83,8 @@ export function closeBorrowed(turn: Turn): void {
 }
 
 /**
- * Withdraws a borrowed block. This is useful even if the block is missing from the run directory: the answer
- * `withdrawn` then proves that it was not wiped while a pod used it.
+ * Withdraws a block that this node borrowed for a handover. Call it even if the block is missing from the run
+ * directory: the answer `withdrawn` then proves that the block was not wiped while a pod used it.
  */
 export function giveBack(turn: Turn, { pool, prefix }: Piece): void {
   enter(turn, { pool, prefix }, 'lost');

@@ -40,8 +40,8 @@ const inRunDirectory: readonly BlockPhase[] = ['found', 'opening', 'late', 'open
 
 const ways: Readonly<Record<Cause, Way>> = {
   doubt: { from: inRunDirectory, to: 'closed', effects: ['closeBlock'] },
-  // This cause also applies to `closed` blocks, because a block in doubt may turn out to be another member's. Its
-  // allocations must then count as orphaned, and it must not be reused.
+  // A block that turns out to be another member's may already be `closed`, because it was in doubt. `foreign` covers
+  // that phase too, so that the block's allocations count as orphaned and the block is not reused.
   foreign: {
     from: [...inRunDirectory, 'closed', 'lent'],
     to: 'lost',
@@ -68,8 +68,9 @@ export function shut(turn: Turn, cause: Cause, pool: string, prefix: Cidr): void
 }
 
 /**
- * Withdraws the pool's block that has been empty longest. One that was opened for a waiting container must have been
- * open for `openMs`. The last open block stays: it moves only when a requester names it (`isClosable`).
+ * Withdraws the pool's block that has been empty longest. A block that was opened for a waiting container qualifies
+ * only after `openMs`. The last open block stays open, and moves only if another node requests that specific block (see
+ * `isClosable`).
  */
 export function shutEmptiest(turn: Turn, pool: string, openMs: number): void {
   const [first] = emptyOf(turn, pool, openMs).sort((a, b) => a.emptySinceMs - b.emptySinceMs);
@@ -96,8 +97,8 @@ export function shutEmpty(
 const leastOpenMs = 500;
 
 /**
- * True for an open block that may close for another node's container, provided that it is empty. It may be the last
- * one.
+ * True if this open block, provided that it is empty, may be closed and granted for a container on another node. Even
+ * this node's last open block can qualify.
  */
 export function isClosable({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
   const block = state.blocks.get(blockKey(pool, prefix));
@@ -151,8 +152,9 @@ export function isHeld({ held }: State, pool: string, prefix: Cidr): boolean {
 }
 
 /**
- * Another node requests this block. If its address is kept for a sticky name and unused, it closes at once, and is
- * granted on the next request. False if it must stay for a container that waits on this node.
+ * Handles another node's request for this block. If the block's address is kept for a sticky name and unused, withdraws
+ * the block at once, so that it can be granted on the next request. Returns false if a container on this node waits for
+ * the block.
  */
 export function yieldKept(turn: Turn, { pool, prefix }: Piece): boolean {
   const { state } = turn;

@@ -15,7 +15,7 @@ type Shares = ReadonlyMap<MemberId, bigint>;
 
 /** How much of a pool is allocated automatically. */
 export interface Capacity {
-  /** The blocks with and without an automatically allocated address, as merged prefixes. */
+  /** The blocks that have an automatically allocated address, as merged prefixes. `unusable` has the others. */
   readonly usable: readonly Prefix[];
   readonly unusable: readonly Prefix[];
   readonly blocks: number;

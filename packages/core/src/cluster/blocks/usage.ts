@@ -5,8 +5,9 @@ import { type BlockPhase, blockKey, lower, sliceOf, type Turn } from '../state/i
 import { watchStrays } from './letGo.ts';
 
 /**
- * Records how many addresses each block has in use; one that is not listed is empty. Returns the increase since the
- * last count, by pool. A block's first count is left out, because it may include containers from before this start.
+ * Records how many addresses each block has in use. A block that is missing from `usages` is empty. Returns, for each
+ * pool, the increase since the last report. A block's first report adds nothing to that increase, because it may
+ * include containers from before this start.
  */
 export function noteUse(turn: Turn, usages: readonly BlockUsage[]): ReadonlyMap<string, number> {
   const { state, env } = turn;
@@ -26,8 +27,8 @@ export function noteUse(turn: Turn, usages: readonly BlockUsage[]): ReadonlyMap<
 }
 
 /**
- * The run directory reports a block as open. True if it has just opened; false if it merely stays open after an
- * attempted withdrawal.
+ * Handles the run directory's report that a block is open. Returns true if the block has just opened, and false if it
+ * merely stays open after an attempted withdrawal.
  */
 export function noteOpened({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
   const block = sliceOf(state, 'blocks').blocks.get(blockKey(pool, prefix));
@@ -51,7 +52,10 @@ export function noteWiped({ state }: Turn, pool: string, prefix: Cidr): void {
 
 const offering: ReadonlySet<BlockPhase> = new Set(['opening', 'late', 'open']);
 
-/** A withdrawn block is gone from the run directory. True when it is this node's, and may go back to reserve. */
+/**
+ * Handles the report that a withdrawn block has left the run directory. Returns true if this node owns the block and
+ * may return it to the reserve.
+ */
 export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
   const { blocks, blockRequests } = sliceOf(turn.state, 'blocks');
   const key = blockKey(pool, prefix);

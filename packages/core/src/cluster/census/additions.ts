@@ -31,8 +31,8 @@ export function keptAdditions(state: NodeState, { owners }: CensusOf): readonly 
  */
 export function publishAdditions(turn: Turn, { answers, owners, added }: Census): boolean {
   const kept = [...answers.values()].flatMap(({ additions }) => additions);
-  // Take one pool addition per owner, which is all that a register holds at a time. An attacker with a force-forgotten
-  // member's key could otherwise prolong the census forever.
+  // Publish at most one pool addition for each member that is being force-forgotten, since a register holds only one at
+  // a time. An attacker with such a member's key could otherwise prolong the census forever.
   const records = owners
     .filter((owner) => !added.has(owner))
     .flatMap((owner) => {
@@ -46,7 +46,10 @@ export function publishAdditions(turn: Turn, { answers, owners, added }: Census)
   return records.length > 0;
 }
 
-/** True for a valid, unpublished addition that directly follows its owner's current keystone record in the view. */
+/**
+ * True if the record is a valid, unpublished pool addition, and its predecessor is the keystone's current record in the
+ * ownership view.
+ */
 function fits(turn: Turn, record: SignedRecord): boolean {
   const { pool, prefix, owner, predecessors, kind } = record.body;
   const { replica } = turn.env;

@@ -33,8 +33,8 @@ export function contradiction(
 }
 
 /**
- * Finds space of this member that no census answer lists. If the donor is gone, only the published record shows that
- * the member accepted it.
+ * Finds a piece that the ownership view assigns to this member, but that no census answer lists. If the piece's donor
+ * is gone, only the published record shows that the member accepted the piece.
  */
 function unreported(
   view: OwnershipView,

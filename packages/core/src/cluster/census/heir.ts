@@ -69,8 +69,8 @@ export function onGiveUp(turn: Turn, { orders, now, releaseDurable }: GiveUp): v
     return;
   }
   if (isLast(turn, named)) trustAlone(turn);
-  // Leave out departed members whose space has all reached their heirs, unless they were force-forgotten. Naming such a
-  // member is still useful: the census returns their registers to the members that it guarded.
+  // The census need not reclaim from a member that departed without a force-forget and has no space left. An operator
+  // may still name such a member, because the census also restores the registers that lost their quorum with it.
   const { registers } = turn.env.replica;
   const owners = named.filter(
     (each) => !registers.isGone(each) || registers.isOverridden(each) || hasLeftovers(turn, each),
@@ -190,8 +190,8 @@ function goOn(turn: Turn, census: Census, counted: readonly MemberId[]): void {
 }
 
 /**
- * Handles members that cannot write their registers. Starts a round that returns the registers to them or, if that was
- * done, polls them again.
+ * Handles members whose census answers show that they could not yet bar the force-forgotten members. If some have lost
+ * their quorum, starts a round that makes each of those its own only guardian. Otherwise polls them again.
  */
 function wait(
   { state, env }: Turn,
@@ -213,15 +213,18 @@ function startRound(census: Census, stuck: readonly Stuck[]): void {
   census.nextAtMs = 0;
 }
 
-/** Returns its register to each member that has lost its quorum, now that the old epoch can decide nothing more. */
+/**
+ * Publishes the overrides that make each running member without a quorum its own only guardian. The census has already
+ * ensured that the member's old guardians can decide nothing more.
+ */
 function giveBack(turn: Turn, census: Census): void {
   const { state, env } = turn;
   const isGiven = ({ member, epoch }: Stuck): boolean =>
     (env.replica.registers.givenBack(member)?.epoch ?? 0) > epoch;
   const missing = census.stuck.filter((each) => !isGiven(each));
   const overrides = missing.flatMap((each) => consentOf(turn, census, each) ?? []);
-  // Restart the poll if a stuck member has not consented to storing its register alone. It may have moved to other
-  // guardians meanwhile, and would lose the writes that they decided.
+  // Restart the poll if a member that reported a lost quorum has not consented to becoming its own only guardian. It
+  // may have moved to other guardians meanwhile, and would lose the writes that they decided.
   if (overrides.length < missing.length) return startRound(census, []);
   const found = contradiction(env.replica.view, census.stuck, census.answers);
   sliceOf(state, 'census').censuses.contradicted = found?.member;
@@ -289,9 +292,9 @@ export function censusWakeMs({ censuses }: NodeState): number {
   return Math.min(census.nextAtMs, census.deadlineMs);
 }
 
-// Space of a force-forgotten member that appears only later. Example: a grant to it was still in another departed
-// member's register, and is published only now. The heir then repeats the census automatically, under the same rules
-// and signed order.
+// This section handles space of a force-forgotten member that appears after the census. For example, a grant to that
+// member was still in another departed member's register, and is published only now. The heir then repeats the census
+// automatically, under the same rules and signed order.
 
 /**
  * Starts a census if force-forgotten members whose heir is this node still own space. Tries once for each such set of

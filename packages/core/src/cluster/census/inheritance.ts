@@ -18,9 +18,9 @@ import { intend } from '../writes/index.ts';
 const recordsPerWrite = 64;
 
 /**
- * Signs and queues the records that give this node the member's space that no census answer lists. Returns the counter
- * of grants from that member once they are written. Does nothing for a member that was force-forgotten before and has
- * no space left.
+ * Signs and queues the records that give this node a force-forgotten member's space, except what census answers list.
+ * Returns the value that this node's grant counter for that member will have once the records are written. Does nothing
+ * for a member that was force-forgotten before and has no space left.
  */
 export function inheritFrom(
   turn: Turn,
@@ -48,9 +48,11 @@ interface Part {
 }
 
 /**
- * Splits the records into writes, separating those with a hold-down from those without. `now` waives the hold-down,
- * except for space that the member had itself reclaimed: that may still have been in hold-down, which no member can
- * tell any more. A `durable=only` pool has no containers, and so needs no hold-down.
+ * Splits inherited records into register writes, and separates records that need a hold-down from the others.
+ *
+ * `now` waives the hold-down, except for space that the force-forgotten member had itself reclaimed. No member can tell
+ * any more whether that space was still in hold-down. A `durable=only` pool has no containers, and so needs no
+ * hold-down.
  */
 function inWrites({ env }: Turn, records: readonly SignedRecord[], now: boolean): readonly Part[] {
   const rests = ({ body }: SignedRecord): boolean =>

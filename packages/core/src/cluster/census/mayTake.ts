@@ -90,8 +90,8 @@ export function canBeForgotten(turn: Knowledge & Moment, owner: MemberId): boole
 }
 
 /**
- * True for a member that has left or was forgotten, while space is still its own in the view or on its way to it from
- * this node. A census that names it treats it like a member that was never sealed.
+ * True if a departed, unreachable member still owns space in the view, or this node's outbox has a grant to it. A
+ * census treats such a member as if its register had never been sealed.
  */
 export function hasLeftovers({ state, env }: Knowledge, member: MemberId): boolean {
   const { registers, view } = env.replica;
@@ -174,8 +174,8 @@ export function orderFor(orders: readonly GiveUpOrder[], owner: MemberId): GiveU
 }
 
 /**
- * The time allowed for a census, in milliseconds: the minimum, and the time per member, since the heir of a large
- * cluster dials each in every round.
+ * A census may take `eachMs` per member, and at least `leastMs`. The limit grows with the cluster, because the heir in
+ * a large cluster dials every member in each round.
  */
 const leastMs = 45_000;
 const eachMs = 250;
@@ -186,8 +186,8 @@ export function patienceMs({ env }: Knowledge): number {
 }
 
 /**
- * For how many milliseconds after answering a census this node refuses that of another heir. The first has ended by
- * then, so two never overlap.
+ * After answering a census, this node refuses the census of any other heir for this many milliseconds. The first census
+ * has ended by then, so two censuses never overlap.
  */
 export function apartMs(turn: Knowledge): number {
   return (patienceMs(turn) * 4) / 3;

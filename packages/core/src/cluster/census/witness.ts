@@ -42,8 +42,9 @@ type Question = Extract<Message, { type: 'census' }>;
 const reason = 'census';
 
 /**
- * Handles an heir's poll, which is repeated until it is answered. Ignores one without an authority's order. A refusal
- * is immediate; otherwise `countDue` answers later. An answer to this node's own census is returned instead of sent.
+ * Handles a census poll, which the heir repeats until it gets an answer. Ignores a poll without an authority's order.
+ * Sends a refusal at once, and leaves any other answer to `countDue`. If this node is the heir, returns the refusal
+ * instead of sending it.
  */
 export function onCensus(
   turn: Turn,
@@ -121,8 +122,8 @@ function publishAccepted(turn: Turn, donor: MemberId): void {
 }
 
 /**
- * This node's signed statement that it has lost its quorum. The result also has its consent to store the register
- * alone, once the census lists this node in `stuck`.
+ * Builds this node's signed statement, for a census, that it has lost its quorum. If the heir already lists this node
+ * in `stuck`, adds this node's consent to become its own only guardian.
  */
 function ownWord(turn: Turn, stuck: CensusOf['stuck']): Pick<CensusAnswer, 'own' | 'consent'> {
   const { state, env } = turn;
@@ -155,8 +156,8 @@ function fenceAll(turn: Turn, counting: Counting): boolean {
 }
 
 /**
- * Writes to this node's register that it refuses the owners' grants. True once that is stored and no other write is
- * under way.
+ * Bars `owners`, the members being force-forgotten, in this node's register. Returns true once that change is stored
+ * and no other write is under way.
  */
 function shutOut(turn: Turn, owners: readonly MemberId[]): boolean {
   const { state } = turn;

@@ -65,7 +65,7 @@ function endDownload(turn: Turn, { peer }: Download): void {
   slice.lookAtMs = 0;
 }
 
-/** A peer asks for a part of this node's checkpoint. */
+/** Sends a peer the part of this node's checkpoint that it requested. */
 export function onCheckpointRequest(
   turn: Turn,
   from: MemberId,

@@ -22,8 +22,8 @@ import { votingDue } from './vote.ts';
 const overdueIntervals = 4;
 
 /**
- * True if this node announces the feature level of checkpoints. A shell that does not may be unable to perform their
- * effects.
+ * True if this node's feature level includes checkpoints. A shell with a lower level may be unable to perform the
+ * effects that checkpoints need.
  */
 function takesPart({ level = 0 }: NodeState): boolean {
   return level >= checkpointLevel;
@@ -71,7 +71,8 @@ export function checkpointsBeat(turn: Turn): void {
 function watchOverdue(turn: Turn): void {
   const { state, env } = turn;
   const slice = checkpointsOf(turn);
-  // No `overdue` alarm on a node that was removed, or may have been: another alarm already says what to do.
+  // Do not report an overdue checkpoint if this node may have been removed from the cluster. Another alarm already
+  // tells the operator what to do.
   const isWaiting = isDue(turn) && !isSetOutdated(state) && !state.isInDoubt;
   slice.dueSinceMs = isWaiting ? (slice.dueSinceMs ?? env.nowMs) : undefined;
   const limitMs = overdueIntervals * checkpointTuning(state.tuning).checkpointMs;

@@ -1,6 +1,8 @@
 /**
- * Peers tell each other which checkpoint they have. Sets are compared only between peers with the same one, and a
- * `hello` from another generation confirms no start: its sender may have dropped the evidence of a rollback.
+ * Peers tell each other which checkpoint they have, and compare their replicated sets only if it is the same.
+ *
+ * A `hello` from a peer with another checkpoint generation cannot confirm this node's start, because that peer may have
+ * dropped the evidence of a rollback.
  */
 
 import type { MemberId } from '../../crypto/index.ts';
@@ -37,8 +39,8 @@ export function isConnected({ peers, strangers }: NodeState, peer: MemberId): bo
 }
 
 /**
- * Notes the checkpoint id of a `hello` or an anti-entropy message. True if it is not this node's: drop the message
- * then.
+ * Records the checkpoint id in a `hello` or an anti-entropy message. Returns true if the sender's checkpoint differs
+ * from this node's, in which case the caller must drop the message.
  */
 export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message): boolean {
   if (!carriesCheckpointId(message)) return false;
@@ -53,8 +55,8 @@ export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message)
 }
 
 /**
- * A peer says which checkpoint it has. It may have joined after this node's last checkpoint, so the notice proves its
- * membership.
+ * Handles a peer's notice of which checkpoint it has. The notice includes a proof of membership, because the peer may
+ * have joined after this node's last checkpoint.
  */
 export function onCheckpointNotice(turn: Turn, from: MemberId, notice: Notice): void {
   const { replica, nowMs } = turn.env;
@@ -95,8 +97,8 @@ function tell(turn: Turn, peer: MemberId): void {
 }
 
 /**
- * Tells every connected peer that is not known to have this node's checkpoint, and drops the reports of peers that are
- * gone.
+ * Announces this node's checkpoint to each connected peer that is not known to have it. Also discards what disconnected
+ * peers reported about their checkpoints.
  */
 export function tellPeers(turn: Turn): void {
   const { state, env } = turn;

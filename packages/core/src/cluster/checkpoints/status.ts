@@ -44,8 +44,8 @@ export function isDue(known: Knowledge): boolean {
 }
 
 /**
- * Living members that have not announced the feature level of checkpoints. After the first one, sponsors admit no such
- * member.
+ * Lists the current members whose feature level is too low for checkpoints. The list is empty once a checkpoint exists,
+ * because sponsors then admit no such member.
  */
 export function lackingLevel(known: Knowledge): readonly MemberId[] {
   const { checkpoint, levels } = known.env.replica;

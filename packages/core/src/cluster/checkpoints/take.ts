@@ -1,6 +1,6 @@
 /**
- * Taking a checkpoint: it is stored first, and then the replica cuts its logs. After a crash in between, the next start
- * loads it.
+ * Adopts a checkpoint in two steps: the node stores it, and then the replica drops the log entries before its cut.
+ * After a crash between the steps, the next start loads the stored checkpoint.
  */
 
 import type { Checkpoint } from '../../checkpoint/index.ts';
@@ -11,7 +11,10 @@ import { intend } from '../writes/index.ts';
 import { tellPeers } from './notices.ts';
 import { checkpointsOf } from './state.ts';
 
-/** A retired member that keeps publishing delays a checkpoint by at most this many writes. */
+/**
+ * Before it adopts a checkpoint, this node republishes the late entries of retiring members in at most this many
+ * writes. A retiring member that keeps publishing cannot delay the checkpoint any further.
+ */
 const maxRescues = 4;
 
 /**
@@ -33,8 +36,9 @@ function storeDue(turn: Turn): void {
 }
 
 /**
- * Copies to this node's log what a retiring member published after the cut, such as a change of a pool. Otherwise the
- * cut would undo it, and a crash would lose it. True while the checkpoint must wait for that write.
+ * Copies to this node's log the entries that a retiring member published after the checkpoint's cut, such as a change
+ * of a pool. Adopting the checkpoint would otherwise drop those entries, and a crash would lose them. Returns true
+ * while the checkpoint must wait for that write.
  */
 function rescueStranded(turn: Turn): boolean {
   const { state, env } = turn;
@@ -50,7 +54,7 @@ function rescueStranded(turn: Turn): boolean {
   return true;
 }
 
-/** A `persistCheckpoint` effect has ended. */
+/** Handles the result of storing a checkpoint. After a failure, schedules another attempt. */
 export function onCheckpointStored(
   turn: Turn,
   { failure }: Extract<Input, { type: 'checkpointStored' }>,
@@ -65,8 +69,8 @@ export function onCheckpointStored(
 }
 
 /**
- * Cuts the logs once the checkpoint is stored. It waits for the write in flight, whose positions could fall before the
- * cut.
+ * Switches the replica to a checkpoint once that is stored. It first waits for any disk write in flight, because that
+ * write's log positions could fall before the checkpoint's cut.
  */
 export function switchDue(turn: Turn): void {
   const { state, env, effects } = turn;

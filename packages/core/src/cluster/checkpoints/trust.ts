@@ -1,10 +1,11 @@
 /**
- * When a node takes a downloaded checkpoint that it cannot compute, because it has just joined or was off, cut off or
- * restored.
+ * Decides when a node adopts a downloaded checkpoint that it cannot compute itself. That case arises if the node has
+ * just joined, or was powered off, partitioned or restored.
  *
  * The checkpoint must carry the votes of a quorum of admitted members. That is not enough, because a sponsor can admit
- * keys of its own, and the keys of former members still sign. A node with guardians therefore follows a quorum of them.
- * If they do not answer, it needs two independent witnesses that it already knew. Otherwise it waits for an operator.
+ * keys of its own, and the keys of former members still sign. A node with guardians therefore follows a quorum of its
+ * guardians. If they do not answer, two independent members that the node already knew must have voted for the
+ * checkpoint or report having it. Failing that, the node waits for an operator.
  */
 
 import { baseId, type Checkpoint } from '../../checkpoint/index.ts';
@@ -77,8 +78,8 @@ function isBetter(turn: Turn, one: Offered, other: Offered): boolean {
     reports.filter(({ id }) => id === checkpoint.id).length;
   const later = one.checkpoint.generation - other.checkpoint.generation;
   if (rank(one) !== rank(other)) return rank(one) > rank(other);
-  // Keep a downloaded checkpoint that is only waiting out the guardians' time to object, or frequent checkpoints would
-  // restart the wait forever.
+  // Do not replace a downloaded checkpoint while this node waits to see whether its guardians object to it. Frequent
+  // checkpoints would otherwise restart that wait forever.
   return other.unopposedSinceMs === undefined && (peers(one) - peers(other) || later) > 0;
 }
 
@@ -123,7 +124,7 @@ export function isBehind(turn: Turn): boolean {
   return offered !== undefined && isWitnessed(turn, offered);
 }
 
-/** True if a connected peer does not have the offered checkpoint. One that has reported no checkpoint has none. */
+/** True if the peer is connected and has not reported this downloaded checkpoint as its own. */
 function hasAnother(turn: Turn, peer: MemberId, { checkpoint }: Offered): boolean {
   return (
     isConnected(turn.state, peer) && checkpointsOf(turn).reports.get(peer)?.id !== checkpoint.id

@@ -50,7 +50,10 @@ import { isBehind } from './trust.ts';
 /** The delay between two consecutive members' turns to propose a checkpoint, in milliseconds. */
 const turnMs = 5_000;
 
-/** How long a voting round may take before members propose the next one, counted in turns to propose. */
+/**
+ * How long a round of voting on a checkpoint may take before members propose the next round. The unit is the delay
+ * between two members' turns to propose.
+ */
 const patienceTurns = 6;
 
 const never = Number.POSITIVE_INFINITY;
@@ -93,8 +96,9 @@ function publish(turn: Turn, entries: readonly SignedEntry[]): number {
 }
 
 /**
- * The eligible voters of a proposal. Finding them means computing its base, and any key can sign, so the result is
- * undefined unless two of the signing `keys` are members.
+ * Returns the members that may vote on a proposed checkpoint, or undefined unless at least two of the signing `keys`
+ * were admitted. Finding the voters means computing the checkpoint's base, and non-members must not be able to cause
+ * that work.
  */
 function votersIfSigned(
   turn: Turn,
@@ -139,8 +143,9 @@ function knowsHistory({ env }: Turn): boolean {
 }
 
 /**
- * True if a quorum of `voters` satisfies `passes`. Also requires that fewer than half of the previous checkpoint's
- * voters are among those that fail it: otherwise each side of a partition could admit members until it has a quorum.
+ * True if a quorum of a checkpoint's `voters` satisfies `passes`. The voters that do not satisfy it must also include
+ * fewer than half of the previous checkpoint's voters. Without that rule, each side of a partition could admit members
+ * until it has a quorum.
  */
 function isQuorum(
   turn: Turn,
@@ -161,8 +166,8 @@ function areFewPreviousVoters({ env }: Turn, others: ReadonlySet<MemberId>): boo
 
 function isSupported(turn: Turn, proposal: Proposal): boolean {
   const { supporters } = proposal;
-  // Test this part of `isQuorum` first, because it needs no base: a previous voter that is still a member is a voter
-  // of every proposal.
+  // Reject early if half of the previous checkpoint's voters are members that do not support the proposal. `isQuorum`
+  // would find the same, since they are voters of every proposal, but only after the base was computed.
   const silent = new Set(livingMembers(turn).filter((member) => !supporters.has(member)));
   if (!areFewPreviousVoters(turn, silent)) return false;
   const voters = votersIfSigned(turn, proposal, supporters);
@@ -182,8 +187,9 @@ function isVoter(turn: Turn, proposal: Proposal): boolean {
 }
 
 /**
- * True if this node may support the proposal. If this node is locked on an earlier proposal, only the base of `locked`
- * qualifies. That base is not validated again, because a quorum supported it and it may be decided already.
+ * True if this node may support the proposed checkpoint. `locked` is an earlier proposal that a quorum supported and
+ * that binds this node. If it is given, only the same base qualifies. That base is not validated again, because it may
+ * be decided already.
  */
 function isAcceptable(turn: Turn, proposal: Proposal, locked: Proposal | undefined): boolean {
   if (locked !== undefined) return proposal.id === locked.id && isVoter(turn, proposal);
@@ -197,8 +203,9 @@ function isAcceptable(turn: Turn, proposal: Proposal, locked: Proposal | undefin
 }
 
 /**
- * True if every cut of the proposal precedes all entries that some current member has published. Such proposals
- * accumulate while members join, and this test rejects them without computing their bases, which is slow.
+ * True if the proposed checkpoint is too old to include all current members: each of its cuts omits everything that
+ * some member has published. Such proposals accumulate while members join. This test rejects them without the slow
+ * computation of their bases.
  */
 function predatesMember(turn: Turn, { cuts }: Proposal): boolean {
   const { replica } = turn.env;
@@ -246,7 +253,7 @@ function support(turn: Turn, choice: Choice, cut: readonly SignedEntry[]): numbe
   return publish(turn, [...cut, signSupport(env.signer, state.network, choice)]);
 }
 
-/** Proposes the round after `round` when this node's turn has come. Returns when that is. */
+/** Proposes a checkpoint in round `round + 1` if it is this node's turn. Returns the time of the next check. */
 function proposeDue(
   turn: Turn,
   proposals: Proposals,
@@ -258,7 +265,8 @@ function proposeDue(
   if (locked !== undefined && !isVoter(turn, locked)) return giveUpTurn(turn);
   const voters = (locked && votersOf(turn, locked)) ?? livingMembers(turn).toSorted();
   const hasAnswered = (member: MemberId): boolean => proposals.roundOf(member) >= round;
-  // Propose no new round until a quorum has answered the current one. Silent members would not answer that either.
+  // Propose no new round until a quorum has supported or voted in the current round. Members that are silent now would
+  // not answer a new round either.
   if (hasAnswered(state.member) && !isQuorum(turn, voters, hasAnswered)) return giveUpTurn(turn);
   if (!isDue(turn) || !canTake(state)) return giveUpTurn(turn);
   if (!isQuorum(turn, voters, (member) => seemsAlive(turn, member))) return giveUpTurn(turn);
@@ -314,8 +322,10 @@ export function computedFor(turn: Turn, { id, cuts }: Proposal): Computed | unde
 }
 
 /**
- * The voters of a proposal that `computedFor` accepts. They are kept after the base is dropped: counting signatures
- * would otherwise recompute a faulty member's proposals in turn, and displace the base that a quorum supports.
+ * Returns the voters of a proposed checkpoint, or undefined if this node cannot compute its base.
+ *
+ * The voters stay cached after the base is evicted. Counting signatures would otherwise recompute each of a faulty
+ * member's proposals, and evict the base that a quorum supports.
  */
 export function votersOf(turn: Turn, proposal: Proposal): readonly MemberId[] | undefined {
   return checkpointsOf(turn).voters.get(proposal.id) ?? computedFor(turn, proposal)?.base.voters;

@@ -50,7 +50,10 @@ import {
 import { intend, isChangeOnItsWay, putBack, takeOut } from '../writes/index.ts';
 import { checkChange, fold, withJoinedGrants } from './fold.ts';
 
-/** Starts a proposal to the guardians and a persist, as far as the queue needs them and none is in flight. */
+/**
+ * Starts the writes that the queued intents need: a proposal to the guardians, a disk write, or both. At most one of
+ * each kind is in flight.
+ */
 export function flush(turn: Turn): void {
   const { state, env } = turn;
   sliceOf(state, 'commit').proposeAtMs = undefined;
@@ -188,8 +191,8 @@ function updateOf(
 }
 
 /**
- * Defers `republish` intents if the write also publishes new entries, because each kind needs its own update.
- * `hasNews`: the write has new content besides these intents.
+ * Defers the intents that republish existing entries if the write also publishes new entries, because one update cannot
+ * hold both kinds. `hasNews` is true if the write has new content besides `intents`.
  */
 function withoutRepublish(
   turn: Turn,
@@ -233,7 +236,10 @@ function publishAgain(turn: Turn, { entries }: InFlight): void {
   if (lost.length > 0) intend(turn, { kind: 'publish', entries: lost });
 }
 
-/** A disk write failed. It has had no consequences yet, so its changes are retried after a pause. */
+/**
+ * Handles a failed disk write by queuing its changes for a retry after a pause. That is safe, because the node acts on
+ * a write only once it is stored.
+ */
 export function persistFailed(turn: Turn, input: Extract<Input, { type: 'persistFailed' }>): void {
   const { state, env } = turn;
   const own = sliceOf(state, 'commit');
@@ -292,8 +298,8 @@ export function carryOut(
 }
 
 /**
- * Opens the block of a handover, or one with inherited durable addresses. It is committed on arrival or at the end of
- * its hold-down, and its addresses may already be in use.
+ * Opens a block that this node received in a handover, or inherited with durable addresses. Such a block becomes
+ * committed when it arrives or when its hold-down ends, and its addresses may already be in use.
  */
 function openHandedOver(turn: Turn, durable: Durable, { pool: name, prefix }: Piece): void {
   const { state } = turn;
@@ -321,8 +327,8 @@ function openCommitted(
 ): void {
   const { state } = turn;
   if (containing(estateOf(state).holdings, pool, prefixOf(block)) === undefined) return;
-  // Skip a block that an earlier change of the same write has opened. If the shell does not number its answers, the
-  // reducer could not tell the answers to two requests apart.
+  // Do not open the block again if an earlier change of the same write has opened it. With a shell that omits request
+  // numbers, the reducer could not tell the answers to the two requests apart.
   const phase = state.blocks.get(blockKey(pool, block))?.phase;
   if (phase === 'opening' || phase === 'withdrawing') return;
   openBlock(turn, durable, state.pools.get(pool) as Pool, block, true);

@@ -76,8 +76,8 @@ export function fold(turn: Turn, intents: readonly Intent[]): Folded {
 }
 
 /**
- * The kinds of queued changes that batched grants may be moved ahead of. At worst, a commit then finds its block
- * granted and is dropped.
+ * A batch of grants may move ahead of these kinds of changes in the write queue. At worst, a queued `commit` is then
+ * dropped, because its block has been granted.
  */
 const overtakable: readonly Change['kind'][] = ['release', 'commit', 'accept', 'acknowledged'];
 
@@ -149,8 +149,8 @@ function withdrawnDurable(
   return blocks.get(blockKey(pool, holding.prefix))?.phase === 'withdrawn' ? holding : undefined;
 }
 
-// Invariants of a node's estate, checked before and after each change, in production too. A violation is a bug in
-// Hedgerow, and stopping is better than allocating an address twice.
+// This section checks the invariants of a node's estate before and after each change, in production too. A violation is
+// a bug in Hedgerow, and stopping is better than allocating an address twice.
 
 /**
  * Throws if the current estate or `next` violates an invariant. The message says which: in the first case something
@@ -178,8 +178,8 @@ function problemOf(state: NodeState, estate: Estate): Refusal | undefined {
     // Skip unknown pools: one that was just added is not in the replicated set yet, and one that lost to a conflicting
     // addition never will be. No block opens in them.
     if (pool === undefined) continue;
-    // Check only the family, because the pool may have just grown beyond its known prefix. Plugins skip a block outside
-    // the prefix that they know.
+    // Check only that the holding has its pool's address family, because the pool may have just grown beyond the prefix
+    // that this node knows. Plugins skip a block outside the prefix that they know.
     if (prefixOf(pool.prefix).family !== prefix.family) {
       return { code: 'S3', message: `${holding.prefix} is in no pool` };
     }

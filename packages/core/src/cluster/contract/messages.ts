@@ -19,7 +19,7 @@ import type { Update, Vector } from '../../replica/types.ts';
 export interface FreeHint {
   /** Blocks of the pool that the donor has in reserve (a count, capped at 2^53 - 1). */
   readonly left: number;
-  /** Up to three members that the donor believes to have more. */
+  /** Up to three members that the donor believes to have more space in the pool than it has. */
   readonly better: readonly MemberId[];
 }
 
@@ -86,7 +86,10 @@ export type Message =
       };
       /** The first entries of the sender's log, which prove its membership. Founders need none. */
       readonly proof?: Update;
-      /** The sender's cluster is small and fully connected, so a joining node need not wait for its replicated set. */
+      /**
+       * Present if the cluster is small and fully connected. A joining receiver then need not wait for its first sync
+       * of the replicated set.
+       */
       readonly isSmall?: true;
       /** Asks the receiver to send its `hello` again, because the first may have been lost. */
       readonly asks?: true;
@@ -94,8 +97,8 @@ export type Message =
       readonly checkpoint?: string;
     }
   /**
-   * Requests space from a donor. The requester stores nothing, and may repeat it. `length` is the wanted prefix length;
-   * for 128, see `oneAddress`.
+   * Requests space from a donor. The requester stores nothing, and may repeat the request. `length` is the wanted
+   * prefix length. A starved requester sends 128: see `oneAddress`.
    */
   | {
       readonly type: 'request';
@@ -109,15 +112,16 @@ export type Message =
       /** How many grants the requester has accepted from this donor. */
       readonly inCounter: number;
       /**
-       * If the donor claimed more acknowledged grants than the requester knows of, this field repeats the donor's
-       * number. That proves the requester's rollback. A low `inCounter` alone does not, because the request may be old.
+       * The number of grants that the donor says this requester has acknowledged, sent back if the requester knows of
+       * fewer. It proves to the donor that the requester was rolled back. A low `inCounter` alone is no proof, because
+       * the request may be old.
        */
       readonly denies?: number;
       /** Requests this specific block instead of any space. */
       readonly block?: Cidr;
       /**
-       * With `block`: a container waits for it. If it is open and unused, the donor closes it and grants it without
-       * another request.
+       * Present if a container waits for the requested `block`. If that block is open and unused, the donor closes and
+       * grants it without another request.
        */
       readonly isWaiting?: true;
       /** With `isWaiting`: the container requests an address of this block, so no other block would do. */
@@ -127,7 +131,7 @@ export type Message =
        * request.
        */
       readonly batch?: 'more' | 'last';
-      /** The requester can accept no grant of an earlier generation from this donor. */
+      /** The lowest checkpoint generation of a grant that the requester can accept from this donor. */
       readonly floor?: number;
     }
   /**
@@ -153,7 +157,7 @@ export type Message =
       readonly generation?: number;
       readonly record: SignedRecord;
       readonly counter: number;
-      /** Present if the grant fulfils the promise of a handover. */
+      /** Present if the grant completes a handover, by moving the VM's address to the target. */
       readonly promisedTo?: HandoverTarget;
       /** Present if a leaving donor passes on a block with durable addresses. */
       readonly durableKeys?: string;
@@ -175,8 +179,8 @@ export type Message =
       readonly cause?: string;
     }
   /**
-   * The recipient has accepted all grants up to `counter`. `update` is its published entry, for the donor to spread.
-   * `isLeaving`: the recipient is leaving, so the donor grants it no more.
+   * Tells a donor that the recipient has accepted all its grants up to `counter`. `update` has the entry that the
+   * recipient published, for the donor to spread. `isLeaving` tells the donor to grant the recipient no more space.
    */
   | {
       readonly type: 'ack';
@@ -206,7 +210,7 @@ export type Message =
       readonly hashes: readonly string[];
       readonly checkpoint?: string;
     }
-  /** Ids of the sender's entries that start with the hex digits of `slice`. */
+  /** For anti-entropy, lists the ids of the sender's entries that start with the hex digits in `slice`. */
   | {
       readonly type: 'syncIds';
       readonly slice: string;
@@ -254,13 +258,13 @@ export type Message =
    */
   | { readonly type: 'stillHeard'; readonly owner: MemberId }
   /**
-   * To a block's owner, once per heartbeat: containers of an earlier member on the sender's machine still use it, so
-   * its hold-down must continue.
+   * Tells a block's owner to extend the block's hold-down, because containers of an earlier member on the sender's
+   * machine still use the block. It is sent once per heartbeat.
    */
   | { readonly type: 'stillUsed'; readonly pool: string; readonly prefix: Cidr }
   /**
-   * To the guardians of `owner`: how long its blocks remain in hold-down. `record` is the first 16 digits of a
-   * holding's record id.
+   * Tells the guardians of `owner` how long that member's blocks remain in hold-down. `record` is the first 16 digits
+   * of a holding's record id.
    */
   | {
       readonly type: 'holdDown';
@@ -275,8 +279,8 @@ export type Message =
   /** The guardian's answer to an `errand`. */
   | { readonly type: 'errandDone'; readonly owner: MemberId; readonly result: ErrandResult }
   /**
-   * To every remaining member: these owners are being force-forgotten, so report your space. Safe to repeat. `orders`
-   * has at least one per owner, with the sender as the heir.
+   * Asks a remaining member to report its space, because the members in `owners` are being force-forgotten. For each of
+   * those, `orders` has an authority's order that names the sender as the heir. The message is safe to repeat.
    */
   | ({ readonly type: 'census'; readonly orders: readonly GiveUpOrder[] } & CensusOf)
   | ({ readonly type: 'censusAnswer' } & CensusAnswer)
@@ -335,11 +339,15 @@ export interface NameBinding extends Piece {
 
 /** A request that a member forwards to a guardian, about a register that it does not guard itself. */
 export type Errand =
-  /** Read the register. `accepted`: the sender has accepted the owner's transfers up to this counter. */
+  /**
+   * Asks the guardian to read the owner's register. `accepted` is the number of the last transfer that the sender has
+   * accepted from that owner.
+   */
   | { readonly want: 'read'; readonly accepted: number }
   /**
-   * Forget the owner, for an operator on the sender. `now` skips the hold-down. `anyway`: proceed even if this guardian
-   * cannot accept the space yet, because no other could either.
+   * Asks the guardian to forget the register's owner, on behalf of an operator on the sender. `now` skips the
+   * hold-down. `anyway` tells the guardian to proceed even if it cannot accept the space yet, because no other guardian
+   * could either.
    */
   | {
       readonly want: 'forget';
@@ -377,8 +385,8 @@ export interface CensusOf {
    */
   readonly owners: readonly MemberId[];
   /**
-   * Running members that lose their quorum with the `owners`, which were their guardians. Each one's current epoch
-   * ends.
+   * The running members that have lost their quorum, because their guardians are being force-forgotten. The census ends
+   * the current epoch of their registers.
    */
   readonly stuck: readonly Stuck[];
 }
@@ -402,11 +410,11 @@ export interface Dealings {
 
 /** A pool addition in a guardian's copy of the register of a member that is being force-forgotten. */
 export interface KeptAddition {
-  /** The record of the keystone that names the pool, signed by the owner. */
+  /** The keystone's new record, which names the added pool. The keystone's owner has signed it. */
   readonly record: SignedRecord;
   /**
-   * The epoch and ballot in which the guardian accepted the addition. If guardians report several, the latest wins,
-   * since it builds on all decided writes.
+   * The epoch and ballot in which the guardian accepted the pool addition. If guardians report different additions, the
+   * latest wins, because it builds on all decided writes.
    */
   readonly epoch: number;
   readonly ballot: Ballot;
@@ -429,23 +437,32 @@ export const mostHoldings = 3584;
 
 /** One member's answer to a census. Everything that it reports is already stored. */
 export interface CensusAnswer extends CensusOf {
-  /** True once the sender's register refuses the owners' grants, so none of their space can reach it any more. */
+  /** True once the sender has barred the members being force-forgotten, so that it can accept none of their space. */
   readonly isShut: boolean;
   /**
-   * Present if the sender has lost its own quorum, because too many of its guardians are among the owners or have
+   * Present if the sender has lost its own quorum, because too many of its guardians are being force-forgotten or have
    * departed.
    */
   readonly own?: Stuck;
-  /** The sender's consent to store its register alone, once `stuck` lists its `own`. See `signConsent`. */
+  /**
+   * The sender's signed consent to become its own only guardian (see `signConsent`). It is present once the census
+   * lists the sender among the members that have lost their quorum.
+   */
   readonly consent?: Uint8Array;
   readonly held: readonly Piece[];
   /** The sender's unacknowledged grants. */
   readonly leaving: readonly (Piece & { readonly to: MemberId })[];
-  /** Possibly unpublished pool additions, from the sender's copies of the owners' registers. */
+  /**
+   * Pool additions that the members being force-forgotten may not have published. They come from the sender's copies of
+   * those members' registers.
+   */
   readonly additions: readonly KeptAddition[];
-  /** The sender's grant counters that involve a `stuck` member. */
+  /** The sender's grant counters with the members that have lost their quorum, or all if it has lost its own. */
   readonly dealings: readonly Dealings[];
-  /** A hash of the member list and of the space of `owners` and `stuck`, according to the sender's replicated set. */
+  /**
+   * A hash of the member list, and of the space of the members that are being force-forgotten or have lost their
+   * quorum. The sender computes it from its replicated set.
+   */
   readonly owned: string;
   /** Why the sender refuses to take part. The census then fails. */
   readonly problem?: string;

@@ -6,7 +6,7 @@ import { defaultWatermarks } from '../../pool/watermarks.ts';
 export interface Tuning {
   /** A node opens a block or requests space when its open blocks of a pool have fewer free addresses than this. */
   readonly lowFree: number;
-  /** Withdraw empty blocks while more free committed addresses than this remain without them. */
+  /** A node withdraws an empty block if its other open blocks of the pool have at least this many free addresses. */
   readonly highFree: number;
   /** A block must have been empty for this long before it is withdrawn. */
   readonly withdrawAfterMs: number;
@@ -96,8 +96,8 @@ export const defaultTuning: Tuning = {
 };
 
 /**
- * The given values over the defaults, with `restMs` folded into `forgetRestMs`. A caller that spreads the public
- * defaults passes both names, so a name that has the default value does not override the other.
+ * Fills in the default of each missing tunable, and merges the deprecated `restMs` into `forgetRestMs`. A caller that
+ * spreads the public defaults passes both fields, so a field that has its default value does not override the other.
  */
 export function completeTuning({ restMs, ...given }: Partial<Tuning> = {}): Tuning {
   const tuning = { ...defaultTuning, ...given };

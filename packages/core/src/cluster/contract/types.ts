@@ -27,11 +27,11 @@ export interface Env {
   /** Monotonic milliseconds. Timeouts and pacing only: safety never depends on it. */
   readonly nowMs: number;
   /**
-   * The wall clock, in milliseconds since the epoch. Only offline blocks need it: without it, they never open
-   * unconfirmed.
+   * The wall clock, in milliseconds since the epoch. Only offline blocks need it. If it is missing, they do not open
+   * before this start is confirmed.
    */
   readonly wallMs?: number;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed random number in [0, 1). */
   readonly random: () => number;
   readonly signer: Signer;
   readonly verify: Verify;
@@ -63,12 +63,15 @@ export interface OfflineMarks {
 
 /** An input to the reducer: a message, a tick, a local request, or the result of an effect. */
 export type Input =
-  /** The shell starts the node on what it read from its database. */
+  /** Starts the node with the state that the shell has read from its database. */
   | {
       readonly type: 'start';
       readonly register: Versioned;
       readonly bootNonce: string;
-      /** The registers that this node stores as a guardian, and epoch 1 of its own once that has moved to guardians. */
+      /**
+       * The copies of registers that this node stores as a guardian. Once other members guard this node's own register,
+       * the list also has that register's first epoch.
+       */
       readonly acceptors?: readonly AcceptorRecord<Estate>[];
       /**
        * The boot nonces of this state directory's earlier starts, whether or not they reached the register: guardians
@@ -85,12 +88,13 @@ export type Input =
       readonly isAlone?: boolean;
       /** The node was told to `leave` before this start, and goes on with it. */
       readonly isLeaving?: boolean;
-      /** Blocks that lie in the run directory, whoever put them there. Default: none. */
+      /** The blocks that are in the run directory at startup, even if this member does not own them. Default: none. */
       readonly found?: readonly BlockUsage[];
       /** How many blocks of each pool to keep open for use after a reboot without a quorum. Default: 0. */
       readonly offlineBlocks?: number;
       /**
-       * Makes `offlineBlocks` an upper limit: the node keeps as many as its containers need, and none of a small pool.
+       * If true, `offlineBlocks` is only an upper limit. The node keeps as many offline blocks as its containers need,
+       * and none in a small pool.
        */
       readonly fitsOfflineBlocks?: boolean;
       /**
@@ -100,20 +104,26 @@ export type Input =
       readonly offlineMarks?: OfflineMarks;
       /** The table of sticky names that the shell stored after the last `names` event. Default: empty. */
       readonly names?: readonly NameBinding[];
-      /** True if the shell sends hold-down probes, so that only a `probed` input ends a hold-down. Not stable. */
+      /**
+       * True if the shell sends hold-down probes, so that only a `probed` input ends a hold-down. This field is not a
+       * stable API.
+       */
       readonly probesHoldDowns?: boolean;
     }
-  /** The addresses that answered a probe of a holding in hold-down. Not stable. */
+  /** Reports which addresses of a holding answered a hold-down probe. This input is not a stable API. */
   | ({
       readonly type: 'probed';
       readonly answered: readonly string[];
       readonly failure?: string;
     } & Piece)
-  /** This node has had no quorum for `afterMs`, so the others may have forgotten it. Not stable. */
+  /**
+   * Reports that this node has had no quorum for `afterMs`, so other members may have forgotten it. This input is not a
+   * stable API.
+   */
   | { readonly type: 'isolated'; readonly afterMs: number }
   /**
-   * Reports the used and released addresses, at the wall-clock time `atMs`, of all pools whose addresses follow sticky
-   * names between nodes. The shell sends it when they change. Not stable.
+   * Reports the used and released addresses at the wall-clock time `atMs`, for all pools whose sticky addresses move
+   * between nodes. The shell sends this input when those addresses change. It is not a stable API.
    */
   | {
       readonly type: 'namesSeen';
@@ -121,13 +131,22 @@ export type Input =
       readonly atMs: number;
       readonly questions?: readonly VmQuestion[];
     }
-  /** An operator removes this kept address's sticky binding. Not stable: programs call `Agent.dropName`. */
+  /**
+   * An operator removes the binding of this sticky address. This input is not a stable API: programs call
+   * `Agent.dropName`.
+   */
   | { readonly type: 'dropName'; readonly pool: string; readonly prefix: Cidr }
   /** A `persistOffline` effect has ended. With a `failure`, it left the database as it was. */
   | { readonly type: 'offlineStored'; readonly failure?: string }
-  /** A `persistCheckpoint` effect has ended. With a `failure`, it left the database as it was. Not stable. */
+  /**
+   * Reports the result of a `persistCheckpoint` effect. After a `failure`, the database is unchanged. This input is not
+   * a stable API.
+   */
   | { readonly type: 'checkpointStored'; readonly failure?: string }
-  /** An operator confirms the checkpoint that this node has downloaded and cannot confirm itself. Not stable. */
+  /**
+   * An operator confirms the checkpoint that this node has downloaded and cannot confirm itself. This input is not a
+   * stable API.
+   */
   | { readonly type: 'takeCheckpoint'; readonly id: string }
   /** A `persistAcceptor` effect is durable. Each is answered by either this input or `acceptorPersistFailed`. */
   | { readonly type: 'acceptorPersisted'; readonly owner: MemberId; readonly epoch: number }
@@ -143,8 +162,8 @@ export type Input =
       readonly releaseDurable?: number | undefined;
     }
   /**
-   * An operator force-forgets members that were lost together, by a census. Each needs an order that names this node as
-   * the heir. Ends in an event `forgotten` for each.
+   * An operator force-forgets members that were lost together. Each member needs an authority's order that names this
+   * node as the heir. The reducer runs a census, and then emits a `forgotten` event for each member.
    */
   | {
       readonly type: 'giveUp';
@@ -154,8 +173,8 @@ export type Input =
       readonly orders: readonly [GiveUpOrder, ...(readonly GiveUpOrder[])];
     }
   /**
-   * Changes of durable addresses. The stored register shows the outcome. Not stable: programs call
-   * `Agent.allocateDurable`.
+   * Requests changes of durable addresses. The shell reads the outcome from the stored register. This input is not a
+   * stable API: programs call `Agent.allocateDurable`.
    */
   | { readonly type: 'durable'; readonly changes: readonly DurableChange[] }
   /**
@@ -189,19 +208,22 @@ export type Input =
   | {
       readonly type: 'announce';
       readonly body: Omit<MemberBody, 'network' | 'member' | 'sequence'>;
-      /** The feature level of this agent, published once. Not stable. */
+      /** This agent's feature level, which the node publishes once. This field is not a stable API. */
       readonly level?: number;
     }
   /** Signed entries to publish, about membership, pools or dispute resolutions. */
   | { readonly type: 'membership'; readonly entries: readonly ClusterEntry[] }
-  /** A step in the migration of a pool from another allocator. Not stable: programs call `Agent.migrate`. */
+  /**
+   * Requests a step in the migration of a pool from another allocator. This input is not a stable API: programs call
+   * `Agent.migrate`.
+   */
   | { readonly type: 'migration'; readonly pool: string; readonly step: FenceStep }
   /** Reports the usage of all non-empty blocks. The shell sends it when the usage changes, at most once a second. */
   | { readonly type: 'usage'; readonly blocks: readonly BlockUsage[] }
   /**
-   * All addresses of a pool that this host keeps from its plugins because other machines use them, merged. It replaces
-   * the last such input, and is not stored. `held`: those that are live on this host without a claim; their blocks stay
-   * with this node.
+   * Reports, as merged prefixes, all addresses of a pool that this host withholds because other machines use them.
+   * `held` lists the held addresses, whose blocks stay with this node. The input replaces the pool's previous report,
+   * and is not stored.
    */
   | {
       readonly type: 'withheld';
@@ -210,13 +232,13 @@ export type Input =
       readonly held?: readonly Cidr[];
     }
   /**
-   * An ADD found no free address in this pool and waits. `count`: how many wait with the same request, default 1. `vm`:
-   * the launcher pod that wants `requested`, see `vmOf`.
+   * Reports that an ADD found no free address in this pool, and waits. `count` is the number of ADDs that wait with the
+   * same request (default: 1). `vm` identifies the VM whose pod needs the `requested` address: see `vmOf`.
    */
   | ({ readonly type: 'wanted'; readonly count?: number; readonly vm?: string } & SpaceWish)
   /**
    * Answers a `closeBlock` effect that lends a block for a handover. `isUsedByVm` means that the block is closed, and
-   * that a pod of the migrating VM has its address. Not stable.
+   * that a pod of the migrating VM has its address. This input is not a stable API.
    */
   | {
       readonly type: 'lent';
@@ -226,9 +248,11 @@ export type Input =
       readonly isUsedByVm: boolean;
     }
   /**
-   * A block is open in the run directory. In each answer about a block, `request` is that of the latest effect that the
-   * shell has begun for it, or 0 if there is none. The reducer drops a `published` or `withdrawn` that a later effect
-   * has superseded. A shell that omits `request` must not delay effects on blocks.
+   * Reports that a block is open in the run directory.
+   *
+   * Each effect on a block has a request number. In every report about a block, `request` is the number of the latest
+   * effect that the shell has begun for it, or 0 if there is none. The reducer drops a `published` or `withdrawn` input
+   * that a later effect has superseded. A shell that omits `request` must not delay effects on blocks.
    */
   | {
       readonly type: 'published';
@@ -256,8 +280,8 @@ export type Input =
       readonly lost: 'block' | 'entries' | 'notes';
     }
   /**
-   * An operator confirmed that no running container has an address of a wiped block, and the run directory has stored
-   * that. A `withdrawn` follows for each such block once it is empty.
+   * An operator has confirmed that no running container has an address of a wiped block, and the confirmation is stored
+   * in the run directory. The shell then sends a `withdrawn` input for each wiped block once it is empty.
    */
   | { readonly type: 'lossAccepted' }
   /**
@@ -280,7 +304,7 @@ export type ClusterEvent =
   | { readonly type: 'pools'; readonly pools: readonly Pool[] }
   /** The migration fences may have changed. Plugins must have them before the next effect is carried out. */
   | { readonly type: 'fences' }
-  /** The addresses that are kept for names have changed. Tell plugins soon, and store the table when convenient. */
+  /** The table of sticky names has changed. The shell should tell plugins soon, and may store the table later. */
   | { readonly type: 'names' }
   /**
    * The replicated set now continues from this stored checkpoint, so the shell may replace its stored updates with a
@@ -306,10 +330,11 @@ export type ClusterEvent =
   | { readonly type: 'left' };
 
 /**
- * What a node does. The shell carries effects out **in order**, one step's before the next step's.
+ * An action that the reducer requests. The shell performs effects **in order**, and those of one step before those of
+ * the next.
  *
- * Contract: whatever follows from a `persist` (a send, a publication, a block in the run directory)
- * is emitted only by the step that got its `persisted`. A shell that fails a persist reports
+ * Contract: an effect that depends on a `persist`, such as sending a message, publishing an entry or opening a block,
+ * is emitted only by the step that handles the matching `persisted` input. If a `persist` fails, the shell reports
  * `persistFailed` and changes nothing.
  */
 export type Effect =
@@ -331,8 +356,8 @@ export type Effect =
    */
   | { readonly type: 'dropAcceptor'; readonly owner: MemberId; readonly epoch: number }
   /**
-   * Durably replaces the record of the offline blocks. Answered by `offlineStored`. Occurs only on a node that has or
-   * had some.
+   * Durably replaces the record of the offline blocks. The shell answers with `offlineStored`. Only a node that has or
+   * had offline blocks emits this effect.
    */
   | { readonly type: 'persistOffline'; readonly marks: OfflineMarks }
   /**
@@ -340,10 +365,16 @@ export type Effect =
    * feature level 2.
    */
   | { readonly type: 'persistCheckpoint'; readonly bytes: Uint8Array }
-  /** Entries received from others: store when convenient; losing them costs one anti-entropy round. */
+  /**
+   * Stores entries that were received from peers. The shell may delay the write, because one round of anti-entropy
+   * restores lost entries.
+   */
   | { readonly type: 'storeLater'; readonly update: Update }
   | { readonly type: 'send'; readonly to: MemberId; readonly message: Message }
-  /** Gossips a stored update. `Replica.sent` builds the message from it and `since`. */
+  /**
+   * Gossips a stored update. The shell builds the message with `Replica.sent`, which may add this node's earlier
+   * entries from the clock `since` on.
+   */
   | { readonly type: 'gossip'; readonly update: Update; readonly since: number }
   /**
    * Stay connected to these members, or to all if undefined. Any other member is dialled when there is a message for
@@ -358,9 +389,9 @@ export type Effect =
    */
   | { readonly type: 'ignore' }
   /**
-   * Creates a block's directory in the run directory, at most once per boot. Answered by `published` or `wiped`.
-   * `isNew`: it was in reserve until this write, so no container has an address of it, whatever the run directory has
-   * lost.
+   * Creates a block's directory in the run directory, at most once per boot. The shell answers with `published` or
+   * `wiped`. `isNew` means that the block has just left the reserve, so no container can have one of its addresses,
+   * even if the run directory was wiped.
    */
   | {
       readonly type: 'publishBlock';
@@ -409,7 +440,7 @@ export type Phase = 'joining' | 'ready' | 'isolated' | 'quarantined' | 'leaving'
 /** A waiting code: something that the node cannot do yet, with a message that says why. */
 export interface Waiting {
   readonly code: string;
-  /** Which of the code's causes applies, and the values in the message: see docs/reference/diagnostics.md. */
+  /** The cause within the waiting code. `args` has the values in its message. See docs/reference/diagnostics.md. */
   readonly cause?: string;
   readonly args?: Readonly<Record<string, unknown>>;
   readonly pool?: string;
@@ -446,7 +477,7 @@ export interface Alarm {
      * guards.
      */
     | 'abstains';
-  /** Which of the code's causes applies, and the values in the message: see docs/reference/diagnostics.md. */
+  /** The cause within the alarm's code. `args` has the values in its message. See docs/reference/diagnostics.md. */
   readonly cause?: string;
   readonly args?: Readonly<Record<string, unknown>>;
   /** The other member that the alarm concerns, if any. */

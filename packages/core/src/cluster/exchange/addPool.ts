@@ -29,8 +29,9 @@ export function addWanted(turn: Turn): void {
 }
 
 /**
- * This node's holding that contains the keystone. Undefined while it is disputed or the view shows another record for
- * it, because an earlier addition or the grant that brought it here is not in the replicated set yet.
+ * Returns this node's holding that contains the keystone. Returns undefined while the keystone is disputed, or the view
+ * shows a different record for it. The records differ until the last pool addition, or the grant that brought the
+ * keystone here, is in the replicated set.
  */
 function holdingOfKeystone({ state, env }: Turn): Holding | undefined {
   const keystone = keystoneOf(state.genesis);

@@ -48,8 +48,8 @@ const maxAskedInStock = 3;
 const maxAskedInCrowd = 32;
 
 /**
- * Unconnected donors with plenty of space are preferred only for this many first requests of a round: they may be off,
- * and a container is waiting.
+ * A round of requests for space prefers unconnected donors with plenty of space only until it has asked this many
+ * donors. An unconnected donor may be powered off, which would delay a waiting container.
  */
 const maxFarFirst = 2;
 
@@ -252,9 +252,10 @@ function learn(demand: Demand, from: MemberId, { hint, message, reason }: Refusa
 }
 
 /**
- * Ends the round, because a grant in this pool was accepted. If many consecutive grants have not helped an ADD that
- * excludes addresses, backs off as after a failure: other members need those blocks and request them back, at one
- * record per transfer.
+ * Ends the pool's round of requests for space, because this node has accepted a grant.
+ *
+ * If many consecutive grants have not helped an ADD that excludes addresses, the node backs off as after a failed
+ * round. Other members need those blocks and request them back, and each transfer costs a record.
  */
 export function roundSucceeded(turn: Turn, pool: string): void {
   const demand = demandOf(turn.state, pool);
@@ -268,7 +269,7 @@ export function roundSucceeded(turn: Turn, pool: string): void {
   demand.pausesAll = false;
 }
 
-/** Asks the next donor where one did not answer in time. */
+/** Asks the next donor for space in each pool whose current donor has not answered in time. */
 export function roundsDue(turn: Turn): void {
   const { state, env } = turn;
   for (const [name, demand] of sliceOf(state, 'exchange').demands) {
@@ -319,7 +320,7 @@ export function donorGone({ state, env }: Turn, member: MemberId): void {
   }
 }
 
-// How this node answers a donor that suspects it of a rollback.
+// This section answers a donor that suspects that this node was rolled back.
 
 /**
  * Handles a donor's claim that the two nodes' grant counters disagree. Example: the donor says that 7 grants were
@@ -344,8 +345,9 @@ function answerDoubt(turn: Turn, from: MemberId, message: Refusal): boolean {
 }
 
 /**
- * Rereads this node's register, once for each claim of a donor, and returns true when the read has finished. Other
- * members may have completed one of this node's writes while it was cut off, so the donor may know more than it does.
+ * Rereads this node's register, once each time that a donor disputes the grant counters. Returns true when the read has
+ * finished. The donor may know more than this node, because other members may have completed one of this node's writes
+ * while it was partitioned.
  */
 function readAgain(turn: Turn, from: MemberId, isNoMore: boolean): boolean {
   const { proposing, isRead } = turn.state.register;

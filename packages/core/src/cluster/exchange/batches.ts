@@ -105,8 +105,8 @@ function isAwaited({ sought }: State, member: MemberId): boolean {
 }
 
 /**
- * When a donor must remove a batch's acknowledged grants from its outbox, so that it does not resend them. No container
- * waits for that write, and the guardians are busy with the burst until then.
+ * Returns the deadline by which a donor must remove a batch's acknowledged grants from its outbox, to avoid resending
+ * them. The donor postpones that write, because no container waits for it and the guardians are busy with the burst.
  */
 export function acknowledgedDueMs({ partners, tuning }: State, to: MemberId): number {
   return (partners.get(to)?.batch?.atMs ?? -Infinity) + tuning.resendMs;
@@ -120,8 +120,10 @@ export function isBatched({ partners }: State, intent: Intent): intent is BlockG
 }
 
 /**
- * Joins the batched grants of adjacent blocks, and puts them before the other writes. A grant stays as it is if its
- * block is not in the reserve of `usable`, or goes to an earlier requester, so that its refusal names that block.
+ * Merges the batched grants of adjacent blocks, and moves them ahead of the other intents.
+ *
+ * A grant is not merged if its block is outside the reserve of `usable`, or goes to an earlier requester. Such a grant
+ * will be refused, and the refusal must name the requested block.
  */
 export function joinGrants(state: State, usable: Estate, intents: readonly Intent[]): Intent[] {
   const groups = new Map<string, [BlockGrant, ...BlockGrant[]]>();
