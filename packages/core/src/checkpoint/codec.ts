@@ -51,7 +51,10 @@ export function checkpointOf(base: Base, round: number, votes: Checkpoint['votes
   return { id: baseId(base), generation: base.generation, base, round, votes, bytes };
 }
 
-/** Encodes the part of a checkpoint that precedes the round and the votes. */
+/**
+ * Encodes the start of a checkpoint, which depends only on its base. The caller appends the number of the voting round
+ * and the votes.
+ */
 function headOf(base: Base): Uint8Array {
   const entries = Array.from(base.entries.values(), encodeEntry);
   return concat(fiveItems, encode(tag), encode(fieldsOf(base)), encode(entries));

@@ -70,7 +70,10 @@ export interface DurableBinding {
   readonly offset: string;
 }
 
-/** Creates or removes the durable binding of an address in an open block, or adds the name to an existing binding. */
+/**
+ * Creates or removes the durable binding of an address in an open block. `nameDurable` adds the readable name to a
+ * binding that has only the name's hash.
+ */
 export interface DurableChange extends DurableBinding {
   readonly kind: 'bindDurable' | 'unbindDurable' | 'nameDurable';
   /** The escaped name, which the register stores if it has room. Needs feature level 4. */

@@ -63,7 +63,7 @@ export interface Step<C> {
   readonly next?: GuardianSet;
 }
 
-/** The cell after a step, or undefined when one of its changes does not apply. A Stop has no successor. */
+/** Applies `step` to `cell`, and returns the next version. Returns undefined if a change fails or `cell` is a Stop. */
 export function successor<V, C>(
   rules: Rules<V, C>,
   cell: Cell<V>,

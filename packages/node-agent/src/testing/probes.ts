@@ -17,7 +17,7 @@ export const probedHoldDownMs: number = 90_000;
 
 const retryMs = 10_000;
 const apartMs = 400_000;
-/** The number of nodes that a partition action can name, counted from the first. */
+/** Only this many nodes, from index 0, can be cut off, because a partition stores its nodes as bits of one number. */
 const maxNamed = 52;
 
 /** Waits for a node with containers that the cluster can lose, cuts it off from the other agents, and forgets it. */

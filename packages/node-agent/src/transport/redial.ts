@@ -115,8 +115,9 @@ function pauseAfterMs(fault: DialFault, failures: number, cutOffFrom: number): n
   return Math.min(doubledMs, redialMs, cutOffFrom === 0 ? redialMs : alonePauseMs * cutOffFrom);
 }
 
-/** The pause before redialling a lost connection, and the extra pause of the member that dials second. */
+/** This node waits this long before it redials a lost connection. */
 const againPauseMs = 200;
+/** Of two members, the one with the higher id waits this much longer, so that they rarely both dial. */
 const secondPauseMs = 1500;
 /** The limit on concurrent dials. */
 const maxDials = 8;

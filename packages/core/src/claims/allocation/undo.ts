@@ -52,7 +52,10 @@ export function undoClaim(
   return isAbsent(last) ? undefined : last;
 }
 
-/** Removes `<claim>.new`. The ADD creates at most one link in it, so the loop needs only one retry. */
+/**
+ * Removes the temporary directory that an ADD prepares for a claim. If that ADD still runs, it may create its link
+ * there meanwhile. It does so only once, so the retries are bounded.
+ */
 function destroyPrepared(files: Files, path: string, claim: string): FileError {
   for (let round = 0; ; round++) {
     const error = files.rmdir(path);

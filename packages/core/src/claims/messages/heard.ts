@@ -11,7 +11,10 @@ const silenceSeconds = 15;
 
 type Clock = Pick<Host, 'bootId' | 'uptimeSeconds'>;
 
-/** True while the agent writes heartbeats, even if it has not confirmed its blocks. */
+/**
+ * True if the agent has recently updated its timestamp in the run directory. That does not imply that this node may
+ * allocate, which `checkHeard` decides.
+ */
 export function isRunning(clock: Clock, agent: AgentFile | undefined): boolean {
   const silent = silentSeconds(clock, agent);
   return silent !== undefined && silent <= silenceSeconds;

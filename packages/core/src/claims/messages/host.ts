@@ -28,7 +28,7 @@ export interface Host {
  * - `other-layout`: a version with another layout created it.
  * - `io`: it cannot be read.
  * - `not-started`: no agent has been ready since the machine booted.
- * - `silent`: the agent has not confirmed its blocks for too long.
+ * - `silent`: too much time has passed since the agent confirmed that this node owns its open blocks.
  * - `unknown-pool`: there is no such pool.
  */
 export type HostRefusal = Refusal<

@@ -25,8 +25,8 @@ export function noteHeld({ state }: Turn, name: string, addresses: readonly Cidr
 }
 
 /**
- * The limit on holdings up to which this node commits blocks with held addresses, since each commit splits the reserve.
- * Further blocks with held addresses stay in reserve, but this node still does not grant them.
+ * Once the estate has more holdings than this, the node stops opening blocks for held addresses, because each one
+ * splits the reserve further. Such blocks then stay in reserve, but the node still does not grant them.
  */
 const mostPieces = mostHoldings / 2;
 

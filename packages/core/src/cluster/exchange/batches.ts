@@ -71,7 +71,10 @@ function dueMs(
   }
 }
 
-/** The earliest deadline of the incomplete batches that have a queued grant. */
+/**
+ * Returns the time until which this donor may postpone its queued grants. It waits up to `grantWaitMs` for the rest of
+ * a requester's batch of requests, and for the requested blocks to close. The earliest time of all requesters applies.
+ */
 function grantsDueMs(state: State, intents: readonly Intent[]): number {
   const deadlines = intents
     .filter((each) => isBatched(state, each))

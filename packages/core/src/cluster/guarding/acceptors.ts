@@ -173,7 +173,10 @@ function mayBeDropped({ env }: Turn, owner: MemberId, epoch: number): boolean {
   return registers.isGone(owner) ? proven >= epoch : proven > epoch;
 }
 
-/** Retries an owner's `enlist` request that was waiting for the proof that has just arrived. */
+/**
+ * Retries an `enlist` request that arrived before this node could verify the owner's current guardians. It runs when a
+ * proof of that owner's guardians arrives.
+ */
 export function answerEarly(turn: Turn, owner: MemberId): void {
   const ask = takeEarly(turn, owner);
   if (ask !== undefined) onAsk(turn, owner, ask);

@@ -111,8 +111,9 @@ export function onKeptRefused(
 }
 
 /**
- * Counts the sticky addresses that this node is fetching as a last resort. It must not fetch too many: a surplus
- * address would go to the next container, even if a free address exists by then.
+ * Counts the addresses kept for other sticky names that this node is requesting because it found no free one. The
+ * caller requests at most one per waiting container: a surplus one would go to the next container, even if a free
+ * address exists by then.
  */
 function fetching({ state, env }: Turn, names: Names, { name }: Pool): number {
   return [...names.awaited].filter(

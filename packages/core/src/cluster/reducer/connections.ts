@@ -145,7 +145,8 @@ export function onHello(turn: Turn, from: MemberId, message: Hello): void {
   if (message.network !== turn.state.network) return;
   if (message.asks) greet(turn, from);
   learnCounters(turn, from, message);
-  // Keep waiting if another peer is already sending its set, which may be large.
+  // In a small cluster, a joining node need not wait for its first sync. It still waits if a peer is already sending
+  // its replicated set, which may be large.
   if (message.isSmall && turn.state.diffFrom === undefined) endNew(turn);
   compareWith(turn, from, message.hash);
 }

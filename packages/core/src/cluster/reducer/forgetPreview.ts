@@ -28,7 +28,7 @@ interface ForgetPreview {
   readonly forceWith: readonly MemberId[];
   /** This is false if only the member's own disk stores its register. */
   readonly hasGuardians: boolean;
-  /** A guardian may count the member as running for this many more milliseconds. */
+  /** A guardian may refuse the `forget` for this many more milliseconds, because of recent contact with the member. */
   readonly contactLeftMs: number;
 }
 

@@ -16,8 +16,8 @@ import type { Alarm } from '../contract/index.ts';
 import { estateOf, type PeerCounters, type Turn } from '../state/index.ts';
 
 /**
- * True if a member reports more grants in either direction, or a later serial of durable allocations, than this node's
- * register has.
+ * True if the counters that `from` reports are ahead of this node's estate, which suggests a rollback. They count the
+ * grants in each direction, and the changes of this node's durable allocations.
  */
 export function contradicts(
   { state, env }: Turn,

@@ -249,7 +249,7 @@ export interface PublicSlices {
     readonly partners: Map<MemberId, Partner>;
     /** The donors whose grants this node has deferred. A donor may stay listed after its last grant was accepted. */
     readonly waitingFrom: Set<MemberId>;
-    /** A request or a grant waits until this node can accept space. */
+    /** True if this node has postponed requesting space or accepting a grant, because it cannot accept space yet. */
     isExchangeDeferred?: boolean;
     /** Until when space is scarce, by pool. */
     readonly scarceUntilMs: Map<string, number>;

@@ -4,9 +4,10 @@ import type { Machine, World } from '../contract/index.ts';
 import { hasNoQuorum, isLost, isRetiredIn } from '../truth/index.ts';
 
 /**
- * The first thing that keeps the cluster from full service, or undefined. In full service every running member can write its
- * register and has the guardians that it should, and no space is left with a member whose machines are off. The limits that excuse other liveness
- * checkers do not apply, because they all wait for an operator.
+ * Describes the first problem that keeps the cluster from full service, or returns undefined. In full service, every
+ * running member can write its register and has the guardians that it needs, and no permanently stopped member has
+ * space. Other liveness checkers tolerate states that only an operator can repair. This one does not, because the run
+ * simulates that operator.
  */
 export function outOfService(cluster: World): string | undefined {
   for (const node of cluster.nodes) {

@@ -68,8 +68,9 @@ function votesOf({ acceptors }: NodeState): ReadonlyMap<string, unknown> {
 }
 
 /**
- * True if `key` names the node's own register, which the node has begun to guard since `votes` was read. That happens
- * when the register first gets guardians, and can coincide with any input.
+ * True if `key` names the node's own register, and is missing from the earlier snapshot `votes`. A node starts to guard
+ * its own register when that first gets guardians. This can happen on any input, so a forged message need not be the
+ * cause.
  */
 function isNewOwn(
   { acceptors, member }: NodeState,

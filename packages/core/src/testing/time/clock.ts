@@ -1,4 +1,4 @@
-/** The clock of one node: a linear function of virtual time, whose offset and rate faults can change. */
+/** A node's clock is a linear function of virtual time. Faults can change its offset and its rate. */
 
 /** Monotonic milliseconds as a node sees them. */
 export class Clock {

@@ -156,8 +156,8 @@ async function look(parts: Parts): Promise<Answer> {
     ...pools.map((pool) => holdStrays(parts, pool)),
   ]);
   await parts.tasks.kernel.look();
-  // Also report pools whose import is unfinished. This node's periodic check may already have found a stray address
-  // there, and the resulting fence statement may not have reached the operator yet.
+  // An unfinished import also keeps the migration open, even if this check found no stray address. The periodic check
+  // may have found one first, and the operator may not have received that fence statement yet.
   const running = pools.filter((pool, at) => found[at] || isImporting(parts, pool));
   return [unseen.slice(0, maxUnseen), running];
 }
