@@ -86,7 +86,7 @@ const parts: Readonly<Record<string, Part>> = {
   },
   scale: {
     file: 'scale.ts',
-    what: '15 and 150 agents, replaced and restarted, as root, in 20 GB. Two cores are saturated at about 80',
+    what: '15 and 150 agents, replaced and restarted, as root, in 24 GB: 50 minutes on two cores',
   },
   floor: { file: 'floor.ts', what: "the share of Hedgerow's own code in a start: two minutes" },
   bytes: { file: 'bytes.ts', what: 'bytes of a register: seconds' },
