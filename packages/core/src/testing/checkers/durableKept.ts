@@ -89,7 +89,7 @@ function conflict(given: Answer, user: Machine): string | undefined {
   const what = `${addressOf(given)} is durable on ${node.name}, and is allocated again on ${user.name}`;
   const isCloned = cluster.nodesOf(user.member).length > 1;
   const wasRestored = [...cluster.wentBack.values()].some(({ store }) =>
-    store.includes(user.member),
+    store.startsWith(`${user.member}/`),
   );
   // Excuse the duplicate if the allocating node was rolled back and its disk lists the block as an offline block. That
   // disk may be from before the durable allocation, or from before the block passed to the node with the binding.
