@@ -127,7 +127,7 @@ A step ends when every agent is ready and has allocated ${addressesPerRound} mor
 An operation is retried for ${patienceMs / 1000} s. Then it counts as failed, and the step ends without it. Memory is the median at the end of a step.
 All agents share the machine's CPUs, so elapsed times grow with their number. CPU is the mean over the agents, and includes their idle work during the step.
 Every agent verifies and stores every member's entries, and a step of a larger cluster changes more members, so one row divides by their number.
-The idle figures of both clusters are taken together, after the last step.
+The idle figures of both clusters are taken together, soon after the last step. On two cores, 150 agents are still busy then, so those rows overstate their idle cost.
 
 Machine: ${machine(filesRoot)};
 ${conditions}.

@@ -139,7 +139,7 @@ function churn(report: string): string | undefined {
   const { rows, link, machine } = sourceOf(report, title);
   const columns = Object.keys(rows[0] ?? {}).filter((column) => column !== 'measure');
   const lines = valuesOf(rows, 'measure')
-    .filter((measure) => /until all allocate|CPU|failed|idle/.test(measure))
+    .filter((measure) => /until all allocate|CPU|failed|restarted: resident/.test(measure))
     .map((measure) => [measure, ...columns.map((column) => cellOf(rows, column, { measure }))]);
   return `## Scale, on real agents
 
