@@ -56,8 +56,8 @@ export class Log {
   }
 
   /**
-   * The number of positions in all logs. This method and the next two are static, because new instance methods would
-   * change a released type.
+   * The number of positions in a `Log`, which holds the logs of all publishers. This method and the next two are static,
+   * because new instance methods would change a released type.
    */
   static sizeOf(log: Log): number {
     return log.#size;

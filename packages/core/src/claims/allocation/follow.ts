@@ -213,7 +213,7 @@ function whyNotFollowed(
   }
 }
 
-/** How long an ADD waits for the agent to list a new name. Milliseconds. */
+/** How long an ADD with a sticky name waits for the agent to record the binding and send it to other nodes. Milliseconds. */
 export const listNameMs = 250;
 
 /** A directory by which an ADD wakes the agent. No pool has this name, so it is not a request for a block. */

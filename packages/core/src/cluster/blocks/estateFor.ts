@@ -102,8 +102,8 @@ export function allowedFor(
 }
 
 /**
- * Filters out disputed space. Also filters out space that another member's containers use on this machine, whatever
- * pool and block size that member had.
+ * Returns the holdings without disputed space, and without space that another member's containers use on this machine,
+ * whatever pool and block size that member had.
  */
 function uncertain(all: Holdings, state: NodeState, view: OwnershipView): Holdings {
   let holdings = all;

@@ -1,7 +1,6 @@
 /**
  * Owns: this node's blocks in the run directory, their hold-downs, and the effects of disputes and their resolutions.
  * May call: writes.
- * Tells by: nothing.
  * Never: open a block without the proof of a durable write, unless it is an offline block.
  */
 

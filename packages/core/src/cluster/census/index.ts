@@ -1,7 +1,7 @@
 /**
  * Owns: force-forgets: who must answer a census, this node's answer, and what the heir takes.
  * May call: blocks, guarding, members, recovery, register, replication, writes.
- * Tells by: the event `forgotten`.
+ * Notifies: the agent, with the event `forgotten`.
  * Never: take anything before every remaining member has answered.
  */
 export {

@@ -1,7 +1,7 @@
 /**
  * Owns: proposing checkpoints, voting on them, downloading and taking them.
  * May call: blocks, guarding, members, register, writes.
- * Tells by: the internal event `checkpoint`.
+ * Notifies: other modules, with the internal event `checkpoint`.
  * Never: change a register because of a checkpoint.
  */
 export { onCheckpointPart, onCheckpointRequest } from './download.ts';

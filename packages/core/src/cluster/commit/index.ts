@@ -1,7 +1,7 @@
 /**
  * Owns: the only write path from the queue to the register and the disk, and the consequences of each write.
  * May call: blocks, exchange, register, replication, writes.
- * Tells by: the effect `persist`, and the proof `Durable`.
+ * Emits: the effect `persist`. Once the write is stored, it passes the proof `Durable` to the modules that act on it.
  * Never: act on a write that is not stored.
  */
 export { flush, persisted, persistFailed } from './commit.ts';

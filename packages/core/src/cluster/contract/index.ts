@@ -1,7 +1,6 @@
 /**
  * Owns: the types of the reducer's inputs, effects, messages and tuning.
- * May call: nobody.
- * Tells by: nothing.
+ * May call: no other module.
  * Never: decide anything.
  */
 export {

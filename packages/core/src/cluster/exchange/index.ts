@@ -1,7 +1,6 @@
 /**
  * Owns: requesting, granting and accepting space.
  * May call: blocks, guarding, members, register, replication, writes.
- * Tells by: nothing.
  * Never: open a block.
  */
 export { deferIfUnable, endDeferral, whyNotAccepting } from './ability.ts';

@@ -1,7 +1,6 @@
 /**
  * Owns: the registers that this node guards, and the proofs about registers.
  * May call: blocks, members, replication, writes.
- * Tells by: nothing.
  * Never: answer before the state that it reports is stored.
  */
 export {

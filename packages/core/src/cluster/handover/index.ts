@@ -1,7 +1,7 @@
 /**
  * Owns: the handover of a VM's address during a live migration, as the holder and as the target.
  * May call: blocks, guarding, members, supply, writes.
- * Tells by: the event `names`.
+ * Notifies: the agent, with the event `names`.
  * Never: cancel a promised handover because the target is silent.
  */
 export { handoversDue, handoversWakeMs, onHandover, waitingForHandovers } from './due.ts';

@@ -1,7 +1,6 @@
 /**
  * Owns: which members are reachable, the last contact with each, and this node's announcement.
  * May call: writes.
- * Tells by: nothing.
  * Never: conclude from silence that an address is free.
  */
 export { announce, onAnnounce, onMembership } from './announce.ts';

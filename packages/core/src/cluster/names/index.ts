@@ -1,7 +1,7 @@
 /**
  * Owns: the cluster-wide table of sticky names and their addresses, for pools of single-address blocks.
  * May call: members, supply.
- * Tells by: the event `names`.
+ * Notifies: the agent, with the event `names`.
  * Never: decide who owns an address. A wrong or missing binding can lose a name's address, but cannot duplicate it.
  */
 export { onKeptRefused } from './awaited.ts';

@@ -1,7 +1,7 @@
 /**
  * Owns: the choice of the members that this node stays connected to.
  * May call: members, guarding.
- * Tells by: the effect `peers`.
+ * Emits: the effect `peers`.
  * Never: decide what is sent over a connection.
  */
 export { peersChanged, peersDue } from './peers.ts';

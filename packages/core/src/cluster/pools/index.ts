@@ -1,7 +1,7 @@
 /**
  * Owns: the pool properties that this node applies.
- * May call: nobody.
- * Tells by: the event and the internal event `pools`.
+ * May call: no other module.
+ * Notifies: the agent with the event `pools`, and other modules with the internal event of that name.
  * Never: add a pool. The keystone's owner does that, in the module `exchange`.
  */
 export { poolsDue } from './poolsDue.ts';

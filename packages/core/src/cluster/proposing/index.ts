@@ -1,7 +1,7 @@
 /**
  * Owns: running a proposer for any register, with its timeouts and retries.
  * May call: guarding.
- * Tells by: the outcome, returned to the calling module.
+ * Returns: the proposer's outcome, to the calling module.
  * Never: know what the change is for.
  */
 export {

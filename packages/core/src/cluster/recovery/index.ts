@@ -1,7 +1,7 @@
 /**
  * Owns: the remaining work on the registers of silent and departed members.
  * May call: exchange, guarding, members, proposing, register, replication, writes.
- * Tells by: the event `forgotten`.
+ * Notifies: the agent, with the event `forgotten`.
  * Never: take space without a decision of its owner's guardians.
  */
 export { dropRecovery, dropRetired, guardiansKnown, longestPauseMs } from './cases.ts';

@@ -1,7 +1,7 @@
 /**
  * Owns: routing inputs to modules, the order of a step, timers, and status reports.
  * May call: all rooms.
- * Tells by: the effects of a step.
+ * Returns: the effects of a step.
  * Never: decide anything itself.
  */
 

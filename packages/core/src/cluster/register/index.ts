@@ -1,7 +1,7 @@
 /**
  * Owns: this node's own register: reading it at startup, choosing its guardians, and adopting other members' writes.
  * May call: blocks, guarding, members, proposing, replication, writes.
- * Tells by: the internal event `guardians`.
+ * Notifies: other modules, with the internal event `guardians`.
  * Never: overwrite a value that it has not read.
  */
 

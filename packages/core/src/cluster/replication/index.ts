@@ -1,7 +1,7 @@
 /**
  * Owns: receiving entries into the replicated set, gossip and anti-entropy.
  * May call: members, writes.
- * Tells by: the internal events `proof`, `members`, `records`, `joined`.
+ * Notifies: other modules, with the internal events `proof`, `members`, `records` and `joined`.
  * Never: let an entry's validity depend on what this node happens to know.
  */
 

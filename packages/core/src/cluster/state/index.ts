@@ -1,7 +1,7 @@
 /**
  * Owns: the types of a node's state and of a running step, the alarms, and the unanswered on-demand dials.
  * May call: contract.
- * Tells by: the event `alarm`.
+ * Notifies: the agent, with the event `alarm`.
  * Never: change another module's slice.
  */
 

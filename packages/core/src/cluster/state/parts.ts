@@ -221,7 +221,7 @@ export interface Demand {
    * True if the pause follows an urgent round of requests for space. It then delays urgent rounds as well as refills.
    */
   pausesAll: boolean;
-  /** The number of consecutive grants that arrived for an ADD that excludes addresses. */
+  /** How many grants in a row arrived for a waiting ADD that excludes addresses. Above a limit, request rounds pause. */
   inVain: number;
   /** Each donor's answer in the last round of requests: its remaining reserve, and why it refused. */
   answers: Map<MemberId, DonorAnswer>;

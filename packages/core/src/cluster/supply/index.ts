@@ -1,7 +1,7 @@
 /**
  * Owns: how much spare space this node keeps, the search for a waiting container's address, and its offline blocks.
  * May call: blocks, exchange, members, register, writes.
- * Tells by: the effect `persistOffline`.
+ * Emits: the effect `persistOffline`.
  * Never: request space that its reserve can supply.
  */
 export { offlineCount } from './offlineCount.ts';

@@ -27,7 +27,7 @@ const patienceMs = 5_000;
 /** The end of offline allocation by the wall clock, or why there is none. */
 export type OfflineTerm =
   | { readonly state: 'valid' | 'expired'; readonly untilMs: number }
-  /** The clock shows an earlier time than it did before, so the age of the confirmation is unknown. */
+  /** The wall clock went back, so the node cannot tell how long ago its guardians last confirmed what it owns. */
   | { readonly state: 'clock-behind'; readonly seenAtMs: number }
   | { readonly state: 'unconfirmed' };
 

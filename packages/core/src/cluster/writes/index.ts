@@ -1,7 +1,6 @@
 /**
  * Owns: the queue of pending writes, and queries about the writes in progress.
- * May call: nobody.
- * Tells by: nothing.
+ * May call: no other module.
  * Never: perform a write: only commit does.
  */
 export {

@@ -6,7 +6,6 @@
 /*
  * Owns: the fast-check generators of test inputs, and how those inputs shrink.
  * May call: chance, events.
- * Tells by: arbitraries.
  * Never: run a cluster.
  */
 export { address, type PoolOptions, type PrefixOptions, pool, pools, prefix } from './addresses.ts';

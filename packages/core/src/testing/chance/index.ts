@@ -1,7 +1,6 @@
 /**
  * Owns: seeded randomness, the table of faults, and what becomes of single messages.
  * May call: contract.
- * Tells by: what is returned.
  * Never: draw from anything but the seed.
  */
 export { listedFates, randomFates } from './fates.ts';

@@ -1,7 +1,7 @@
 /**
  * Owns: the checkers of the invariants.
  * May call: truth, machine; the world by its interface.
- * Tells by: returning a description of the violation.
+ * Returns: a description of the violation.
  * Never: change a machine.
  */
 export { allCheckers } from './all.ts';

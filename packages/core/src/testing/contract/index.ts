@@ -1,7 +1,6 @@
 /**
  * Owns: the interfaces of machines and the world, and the types of scripts, fault events, checkers and options.
  * May call: no other module.
- * Tells by: nothing.
  * Never: have side effects.
  */
 export type { Armed, Container, Containers, Memory, Neglect, StartWords } from './agent.ts';

@@ -1,7 +1,7 @@
 /**
  * Owns: all events: faults, Byzantine behaviour, operator commands and containers.
  * May call: machine, truth, chance; the world by its interface.
- * Tells by: returning a short description of what happened.
+ * Returns: a short description of what happened.
  * Never: draw randomness outside an action's arguments, so that runs can be replayed.
  */
 export { action, actionText } from './action.ts';

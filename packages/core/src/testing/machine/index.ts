@@ -1,7 +1,7 @@
 /**
  * Owns: a machine: the agent's process around the real reducer, its disk, run directory and containers.
  * May call: chance, time, shelf; the world by its interface.
- * Tells by: the world's `News`.
+ * Notifies: the simulation, through the callbacks of `News`.
  * Never: let anything out of an agent that was killed.
  */
 export { firstWallMs, wallMsOf } from './confirmation.ts';

@@ -1,7 +1,7 @@
 /**
  * Owns: running a script to its outcome, and shrinking a failing script.
  * May call: chance, checkers, events, machine, truth, world.
- * Tells by: the outcome.
+ * Returns: the run's outcome.
  * Never: let a run depend on anything but its script and its options.
  */
 export { type Checked, type CheckOptions, check, type Preset } from './check.ts';

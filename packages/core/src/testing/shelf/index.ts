@@ -1,7 +1,6 @@
 /**
  * Owns: copies of the replicated set that nodes with equal entries share.
  * May call: no other module.
- * Tells by: nothing.
  * Never: let a node read an entry that has not reached it.
  */
 export { SharedReplica } from './sharedReplica.ts';

@@ -1,7 +1,8 @@
 /**
- * Owns: true ownership, which members still count, the losses that guardians survive, and the documented limits.
+ * Owns: the facts that checkers judge by: who really owns what, whether a member is off, forgotten or retired, which
+ * failures a register must survive, and which outcomes the documented limits of the guarantee excuse.
  * May call: contract.
- * Tells by: the world's `News`: a register changed, or is no longer linearizable.
+ * Notifies: the simulation, through the callbacks of `News`, when a register changes or is no longer linearizable.
  * Never: trust a node's belief about ownership: only stored state counts.
  */
 export { changedHoldings, isCounterDropped, newEntries } from './changes.ts';

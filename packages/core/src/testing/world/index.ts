@@ -1,7 +1,7 @@
 /**
  * Owns: all machines, the network between them, the time that passes, and the history of a run.
  * May call: machine, truth, chance, time, shelf.
- * Tells by: the hooks of checkers.
+ * Notifies: the checkers, by calling their hooks.
  * Never: look into an agent: that is for checkers.
  */
 export { checkScript, mustBe, mustKnow, optionNames } from './checkRun.ts';
