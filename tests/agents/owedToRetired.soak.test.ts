@@ -80,7 +80,10 @@ it('a force-forget reclaims a grant to a retired member', { timeout: 900_000 }, 
     (await advice()).some(({ action }) => action === 'force-forget'),
   );
   const commands = [expect.stringContaining(member)];
-  expect(await advice()).toMatchObject([{ action: 'force-forget', members: [member], commands }]);
+  expect(await advice()).toMatchObject([
+    { action: 'power-off', members: [member] },
+    { action: 'force-forget', members: [member], commands },
+  ]);
   const key = join((await cluster.optionsOf('alder')).stateDir, 'authority.key');
   const words = [member, '--unsafe', '--now', '--yes', '--authority-key', key];
   const { code, stderr } = await birch.cli('forget', ...words);
