@@ -284,6 +284,8 @@ function delayText({
 }: AddressDetail): string | undefined {
   if (holdDownExtended)
     return 'it is in an extended hold-down, because containers of its forgotten owner may still run; see `hedgerow status`';
+  if (holdDownLeftMs === 0)
+    return 'it is in hold-down until its owner has probed it, because its previous owner was forgotten; see `hedgerow status`';
   if (holdDownLeftMs !== undefined)
     return `it is in hold-down for another ${timeText(holdDownLeftMs)}, because its previous owner was forgotten`;
   if (keptLeftMs !== undefined)

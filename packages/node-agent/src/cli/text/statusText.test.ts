@@ -207,6 +207,7 @@ test('a pool says that it is disabled, or when its hold-down ends', () => {
   expect(textOf({ holdings, holdDownLeftMs: 82_800_000 })).toMatch(
     /hold-down +1 address\n.* usable in 23 h/,
   );
+  expect(textOf({ holdings, holdDownLeftMs: 0 })).toContain('usable once this node has probed');
 });
 
 test('an address in hold-down says so, and for how long', () => {
@@ -215,6 +216,9 @@ test('an address in hold-down says so, and for how long', () => {
   const detail = { address: '10.0.0.9', pool: 'default', block, owner, holdDownLeftMs: 600_000 };
   expect(addressText({ ...detail, blockState: 'absent' })).toMatch(
     /not open\n.*this node.*\n.*no container.*\n.*in hold-down for another 10 min/,
+  );
+  expect(addressText({ ...detail, blockState: 'absent', holdDownLeftMs: 0 })).toContain(
+    'in hold-down until its owner has probed it',
   );
 });
 

@@ -190,7 +190,8 @@ function guardianText({ guardians }: Status, colour: boolean): string {
 
 function holdDownEnd(leftMs: number, isExtended = false): string {
   if (isExtended) return 'it is extended for as long as containers of that member may still run';
-  if (leftMs === 0) return 'the first wait for the hold-down probe, which needs a quorum';
+  if (leftMs === 0)
+    return 'the first are usable once this node has probed them. That takes 1 to 2 min per 4,096 addresses, and pauses without a quorum';
   return `the first are usable in ${timeText(leftMs)} at the earliest`;
 }
 
