@@ -20,7 +20,8 @@ async function agentOf(release: string, changed: Record<string, unknown> = {}) {
   const posted: string[] = [];
   const server = createServer(({ url = '', method }, response) => {
     if (method === 'POST') posted.push(url);
-    const answer = method === 'GET' && { ...node.answers, ...changed }[url.split('?')[0] ?? ''];
+    const isQuery = method === 'GET' || url === '/v1/durable/find';
+    const answer = isQuery && { ...node.answers, ...changed }[url.split('?')[0] ?? ''];
     response.statusCode = answer ? 200 : 404;
     response.end(JSON.stringify(answer || { code: 'not-found', message: `There is no ${url}.` }));
   });

@@ -55,6 +55,8 @@ const settings: Readonly<Record<string, unknown>> = {
   'export-table': 120,
   'hold-down-probe': 'off',
   'preserve-source': 'on',
+  forwarding: 'on',
+  dns: 'on',
   'leak-collection': 'off',
   'probe-addresses': 'on',
   http: '127.0.0.1:4801',
@@ -155,10 +157,23 @@ async function operate(first: TestNode, home: string, { hedgerow }: ReleaseBuild
   return { passphrase, files: packTree(folder) };
 }
 
+/** Allocates durable addresses in an ordinary pool and in the name log. Returns what the second node lists afterwards. */
+async function allocateDurable(first: TestNode, second: TestNode): Promise<Recording['durable']> {
+  await first.json('pool', 'add', 'shared=10.48.0.0/24,durable=only', '--yes');
+  for (const name of ['laptop', 'released', 'phone'])
+    await until(`${name} has an address`, () => first.json('addr', 'add', name, '--pool=shared'));
+  await first.json('addr', 'rm', 'released');
+  await until('the VM has an address', () => second.json('addr', 'add', 'vm', '--pool=added'));
+  const { stdout } = await second.cli('addr', 'export');
+  return JSON.parse(stdout);
+}
+
 async function answersOf(agent: AgentProcess): Promise<Record<string, unknown>> {
   const asked = isFirst ? paths.slice(0, 3) : paths;
   const answers = asked.map(async (name) => [`/v1/${name}`, await agent.ask(`/v1/${name}`)]);
-  return Object.fromEntries(await Promise.all(answers));
+  const find = '/v1/durable/find';
+  const shared = isFirst ? {} : { [find]: await agent.ask(find, { pools: ['shared'] }) };
+  return { ...Object.fromEntries(await Promise.all(answers)), ...shared };
 }
 
 async function startCluster(build: ReleaseBuild, home: string) {
@@ -187,6 +202,7 @@ async function record(): Promise<object> {
   const later = isFirst
     ? {}
     : { sealedAuthority: await operate(first, home, build), direct: await recordMessages(build) };
+  const durable = isFirst ? undefined : await allocateDurable(first, cluster[1]?.node as TestNode);
   const containers = await Promise.all(cluster.map(({ node }) => startContainers(build, node)));
   for (const { agent } of isFirst ? [] : cluster)
     await until('there is a checkpoint', async () => !!(await agent.status()).checkpoint?.id);
@@ -208,7 +224,7 @@ async function record(): Promise<object> {
   }));
   const config = await recordConfig(build, home);
   const bootId = currentBootId();
-  return { release, recordedAtMs: Date.now(), bootId, token, config, ...later, nodes };
+  return { release, recordedAtMs: Date.now(), bootId, token, config, ...later, durable, nodes };
 }
 
 const cleanup = createCleanup();

@@ -40,6 +40,8 @@ export interface Recording {
   readonly config: { readonly text: string; readonly read: object };
   /** Missing in 623671a, which had no authority key. */
   readonly sealedAuthority?: { readonly passphrase: string; readonly files: StoredTree };
+  /** The durable addresses that the second node exported. Missing before 0.3.0. */
+  readonly durable?: readonly object[] | undefined;
   /** Encoded messages of each type, in base64. Missing in 623671a, whose protocol no later release speaks. */
   readonly direct?: { readonly version: number; readonly messages: readonly string[] };
 }

@@ -150,6 +150,16 @@ describe.each(openable)('the release $release', (recording) => {
       }
     });
 
+    if (recording.durable !== undefined)
+      it('has the same durable addresses, in an ordinary pool and in the name log', async () => {
+        const found = await until('a quorum answers', async () =>
+          must(await (agents[1] as Agent).findDurable()),
+        );
+        expect(found.allocations).toHaveLength(3);
+        for (const each of recording.durable ?? [])
+          expect(found.allocations).toContainEqual(expect.objectContaining(each));
+      });
+
     it('agrees on every node who owns each live address', () => {
       for (const { name, containers } of recording.nodes) {
         const owners = containers

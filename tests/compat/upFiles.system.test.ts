@@ -14,36 +14,58 @@ afterAll(() => cleanup.run());
 
 const needs = { root: true, netns: true, binaries: ['ip', 'nft', 'iptables', 'ptp'] };
 
-describe.skipIf(requires(needs)).each(readdirSync(upRecordingsDir))('the files in %s', (name) => {
-  /** Runs the script on a host that has the files, and the firewall rules that they set at boot. */
-  function withFiles(script: string) {
-    const copy = createHome(cleanup);
-    unpackTree(JSON.parse(readFileSync(join(upRecordingsDir, name), 'utf8')), copy);
-    const boot = "$(sed -n 's/^ExecStart=//p' /etc/systemd/system/hedgerow-forwarding.service)";
-    return onUpHost(thisBuild.hedgerow, `cp -rP ${copy}/* /; ${boot}; ${script}`);
-  }
+const isSkipped = requires(needs);
+const forwardingUnit = '/etc/systemd/system/hedgerow-forwarding.service';
 
+/** Runs the script on a host that has the recorded files, and any firewall rules that they set at boot. */
+function withFiles(name: string, script: string) {
+  const copy = createHome(cleanup);
+  unpackTree(JSON.parse(readFileSync(join(upRecordingsDir, name), 'utf8')), copy);
+  const boot = `[ ! -e ${forwardingUnit} ] || $(sed -n 's/^ExecStart=//p' ${forwardingUnit})`;
+  return onUpHost(thisBuild.hedgerow, `cp -rP ${copy}/* /; ${boot}; ${script}`);
+}
+
+describe.skipIf(isSkipped).each(readdirSync(upRecordingsDir))('the files in %s', (name) => {
   it('are rewritten by up, which keeps their options and replaces their rules', async () => {
-    const { stdout, stderr } = await withFiles(`
+    const { stdout, stderr } = await withFiles(
+      name,
+      `
       hedgerow up ${upFlags} --pool default=10.46.0.0/16 --name birch >&2
-      hedgerow status --json; iptables-save; ip6tables-save`);
+      hedgerow status --json; iptables-save; ip6tables-save`,
+    );
     expect(stderr).not.toContain('you wrote or edited');
     expect(stdout).toMatch(/"zone": ?"rack-2"/);
     expect(stdout).toMatch(/10\.46\.0\.0.*MASQUERADE/);
     expect(stdout).not.toMatch(/10\.45\.0\.0|fd00:45:/);
   });
 
+  it('are removed by down, with their rules', async () => {
+    const { stdout } = await withFiles(
+      name,
+      `hedgerow down ${upFlags} >&2
+      find /etc/hedgerow /etc/cni /etc/systemd/system /opt/cni ! -type d
+      (iptables-save; ip6tables-save) | sed -n '/^-A/p'`,
+    );
+    expect(stdout).toBe('/etc/systemd/system/hedgerow.service\n/opt/cni/bin/hedgerow-ipam\n');
+  });
+});
+
+describe.skipIf(isSkipped)('the files of a release with forwarding.sh', () => {
+  const name = 'cab37533.json';
   const startAgent = `hedgerow init --pool default=10.45.0.0/16 --pool six=fd00:45::/64 >&2
     systemctl start hedgerow; hedgerow status --wait ready >&2`;
 
   it('hand their rules to the agent, which keeps their order and adds isolation', async () => {
-    const { stdout } = await withFiles(`
+    const { stdout } = await withFiles(
+      name,
+      `
       rules() { (iptables-save; ip6tables-save) | grep '^-A'; }
       taken() { while rules | grep 'comment hedgerow ' >&2; do sleep 0.2; done; }
       iptables -I FORWARD -p sctp -j DROP; iptables -A FORWARD -j REJECT
       rules; echo; ${startAgent}
       taken; rules; echo
-      sh /etc/hedgerow/forwarding.sh; taken; rules; echo`);
+      sh /etc/hedgerow/forwarding.sh; taken; rules; echo`,
+    );
     const [before, ...after] = stdout
       .replace(/comment hedgerow\S*/g, '')
       .trim()
@@ -55,16 +77,12 @@ describe.skipIf(requires(needs)).each(readdirSync(upRecordingsDir))('the files i
   });
 
   it('stay in charge if the script is edited', async () => {
-    const { stdout } = await withFiles(`echo '# mine' >>/etc/hedgerow/forwarding.sh; ${startAgent}
-      hedgerow up ${upFlags} >&2; iptables-save; cat /etc/hedgerow/forwarding.sh`);
+    const { stdout } = await withFiles(
+      name,
+      `echo '# mine' >>/etc/hedgerow/forwarding.sh; ${startAgent}
+      hedgerow up ${upFlags} >&2; iptables-save; cat /etc/hedgerow/forwarding.sh`,
+    );
     expect(stdout).toMatch(/^-A POSTROUTING .*comment hedgerow .*# mine/ms);
     expect(stdout).not.toMatch(/comment hedgerow\w/);
-  });
-
-  it('are removed by down, with their rules', async () => {
-    const { stdout } = await withFiles(`hedgerow down ${upFlags} >&2
-      find /etc/hedgerow /etc/cni /etc/systemd/system /opt/cni ! -type d
-      (iptables-save; ip6tables-save) | sed -n '/^-A/p'`);
-    expect(stdout).toBe('/etc/systemd/system/hedgerow.service\n/opt/cni/bin/hedgerow-ipam\n');
   });
 });
