@@ -163,7 +163,7 @@ export const census: readonly Regression[] = [
       {
         file: 'cluster/recovery/endGrants.ts',
         search: 'if (!isRetired(turn.env.replica, entry.to)) return false;',
-        replace: 'if (!isForgottenThere(turn, member, entry)) return false;',
+        replace: 'if (!isForgottenThere(turn, estate.member, entry)) return false;',
       },
     ],
     test: ['cluster/recovery/endGrants.test.ts', 'completes a take-back'],
