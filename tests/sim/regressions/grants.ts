@@ -349,4 +349,16 @@ export const grants: readonly Regression[] = [
     ],
     test: ['cluster/exchange/ability.test.ts', 'requests space only once it has stopped waiting'],
   },
+  {
+    name: 'outdatedOffersRequested',
+    says: 'a search requests offered blocks that other nodes have taken, and waits for each until its containers fail',
+    patches: [
+      {
+        file: 'cluster/supply/search.ts',
+        search: 'isOwner(turn, donor, pool.name, block)',
+        replace: 'true',
+      },
+    ],
+    test: ['cluster/supply/search.test.ts', 'skips an offered block'],
+  },
 ];

@@ -62,6 +62,18 @@ it('an owner does not deny reserve whose record it has not stored yet', () => {
 
 const none = { reserve: [], idle: [], moving: 0, cooling: 0, cooldownMs: 0, stranded: 0, held: 0 };
 
+/** Lets a container wait until the node surveys the owners, and returns the survey's id. */
+function beginSurvey(node: TestNode): number {
+  node.does({ type: 'wanted', pool: pool.name });
+  node.clock.nowMs += 100;
+  const [id = -1] = node
+    .take({ type: 'tick' })
+    .flatMap((each) =>
+      each.type === 'send' && each.message.type === 'survey' ? [each.message.id] : [],
+    );
+  return id;
+}
+
 it.each<[string, Partial<Stock>, string]>([
   ['has nothing', {}, 'full'],
   ['owns less than the view says', { owned: 65_472 }, 'requesting'],
@@ -71,15 +83,28 @@ it.each<[string, Partial<Stock>, string]>([
 ])('if the only owner %s, the node reports %j as %s', (_, stock, cause) => {
   const node = running({ member: 'new' });
   node.meets(founder);
-  node.does({ type: 'wanted', pool: pool.name });
-  node.clock.nowMs += 100;
-  const [id = -1] = node
-    .take({ type: 'tick' })
-    .flatMap((each) =>
-      each.type === 'send' && each.message.type === 'survey' ? [each.message.id] : [],
-    );
+  const id = beginSurvey(node);
   node.hears(founder, { type: 'stock', pool: pool.name, id, ...none, owned: 65_536, ...stock });
   expect(node.waiting.find(({ code }) => code === 'space')?.cause).toBe(cause);
+});
+
+it('skips an offered block that another node has taken meanwhile', () => {
+  const node = running({ member: 'new' });
+  node.meets(founder);
+  node.meets('b');
+  const id = beginSurvey(node);
+  const [first, taken, last] = ['10.0.1.0/26', '10.0.2.0/26', '10.0.3.0/26'] as const;
+  const stock = { ...none, owned: 65_536, reserve: [first], idle: [taken, last] };
+  node.hears(founder, { type: 'stock', pool: pool.name, id, ...stock });
+  const requested = () => [...node.turn().state.sought.values()].map((each) => each.block);
+  expect(requested()).toEqual([first]);
+
+  node.learns(granted(taken, 'b'));
+  const refusal = { type: 'refusal', pool: pool.name, reason: 'no-reserve', message: '' } as const;
+  node.hears(founder, { ...refusal, block: first });
+  expect(requested()).toEqual([last]);
+  node.hears(founder, { ...refusal, block: last });
+  expect(requested()).toEqual([]);
 });
 
 it.each([

@@ -258,6 +258,11 @@ function request(
   }
   const count = batchOf(state, pool, env.nowMs) - coming;
   const isBatched = count >= leastBatch;
+  // Drop the offers of blocks that another node has taken meanwhile. A request would go to that node, and the search
+  // would wait for the donor's answer until it times out.
+  survey.offers = survey.offers.filter(({ donor, block }) =>
+    isOwner(turn, donor, pool.name, block),
+  );
   sortOffers(survey.offers, slow, count);
   const chosen: Survey['offers'] = [];
   while (chosen.length < count) {
