@@ -1,5 +1,6 @@
 // Each exemption of a checker, beside the nearest case that the checker must still report.
 import { describe, expect, it } from 'vitest';
+import { prefixOf } from '../../address/index.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
 import type { Machine } from '../contract/index.ts';
 import { tellForget } from '../events/index.ts';
@@ -12,6 +13,7 @@ import { givenByOwner } from './givenByOwner.ts';
 import { handedOver } from './handedOver.ts';
 import { notFenced } from './notFenced.ts';
 import { ownedOnce } from './ownerCounts.ts';
+import { served } from './served.ts';
 import { TakenBlocks } from './takenBlocks.ts';
 
 function stage(size: number): { cluster: Cluster; one: SimNode; other: SimNode } {
@@ -137,4 +139,19 @@ it.each([
   const machines = { original: other, clone: cluster.place(other.signer, other.disk.copy()) };
   for (const name of off) bury(machines[name], 'die');
   expect(hasNoQuorum(cluster, one.member)).toBe(isLost);
+});
+
+it.each([
+  { fenced: 'all', isReported: false },
+  { fenced: 'one address', isReported: true },
+])('L2, with $fenced of the reserve fenced after a migration', ({ fenced, isReported }) => {
+  const { cluster, one } = stage(2);
+  const pool = one.state?.pools.get('default') ?? { prefix: '' };
+  const reserve = prefixOf(
+    estateOf(one).holdings.find(({ use }) => use === 'reserve')?.prefix ?? '',
+  );
+  const prefix = fenced === 'all' ? prefixOf(pool.prefix) : { ...reserve, length: 32 };
+  const fences = new Map([['default', { state: 'ended', fenced: [prefix] }]]);
+  Object.assign(one.state ?? {}, { fences, wanted: new Set(['default']) });
+  expect(served().settled?.(cluster) !== undefined).toBe(isReported);
 });

@@ -3,7 +3,7 @@ import { covers, prefixOf, sizeOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { allowedFor } from '../../cluster/blocks/index.ts';
 import { awaitsConfirmation } from '../../cluster/register/index.ts';
-import { blockKey, type NodeState } from '../../cluster/state/index.ts';
+import { blockKey, fencedIn, type NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Checker, World } from '../contract/index.ts';
@@ -26,7 +26,7 @@ export function served(): Checker {
         for (const pool of cluster.poolNames) {
           if (!state.wanted.has(pool) || state.fences?.get(pool)?.state === 'open') continue;
           if (isOutside(node, pool)) continue;
-          const donor = reserveSomewhere(cluster, pool, node.member);
+          const donor = reserveSomewhere(cluster, pool, state);
           if (donor === undefined || hasNoQuorum(cluster, node.member)) continue;
           if (hasNoGuardians(cluster, node.member) || hasItsShare(cluster, state, pool)) continue;
           if (isLastUnconfirmed(cluster, state)) continue;
@@ -74,7 +74,7 @@ function unopened(cluster: World): string | undefined {
   return undefined;
 }
 
-function reserveSomewhere(cluster: World, pool: string, asker: string): string | undefined {
+function reserveSomewhere(cluster: World, pool: string, asker: NodeState): string | undefined {
   for (const { name, member, state } of cluster.nodes) {
     if (state === undefined || state.quarantined || cluster.liars.has(member)) continue;
     if (state.isLeaving) continue;
@@ -83,10 +83,10 @@ function reserveSomewhere(cluster: World, pool: string, asker: string): string |
     const reserve = cluster.registers
       .of(member)
       .flatMap((estate) => ofUse(allowedFor('automatic', state, estate).holdings, pool, 'reserve'))
-      .filter(({ prefix }) => !isAllKept(state, pool, prefix))
+      .filter(({ prefix }) => !isAllKept(state, pool, prefix) && !isFenced(asker, pool, prefix))
       .find(({ prefix }) => !cluster.isTainted(pool, prefix) && !hasStrays(state, prefix));
     if (reserve === undefined || hasNoQuorum(cluster, member)) continue;
-    if (!givesWhatIsThere(cluster, member, asker))
+    if (!givesWhatIsThere(cluster, member, asker.member))
       return `${name} has ${reserve.prefix} in reserve`;
   }
   return undefined;
@@ -101,6 +101,11 @@ function isAllKept({ names }: NodeState, pool: string, prefix: Cidr): boolean {
     (each) => each.pool === pool && covers(prefixOf(prefix), prefixOf(each.prefix)),
   );
   return kept.length >= sizeOf(prefixOf(prefix));
+}
+
+/** True if the node must not allocate any address of the prefix, because an ended migration still holds them. */
+function isFenced(state: NodeState, pool: string, prefix: Cidr): boolean {
+  return fencedIn(state, pool).some((fenced) => covers(fenced, prefixOf(prefix)));
 }
 
 /** True if containers of an earlier membership on this machine hold the whole prefix: see the alarm `strays`. */
