@@ -146,7 +146,8 @@ function churn(report: string): string | undefined {
 ${table(['<measure', ...columns], lines)}
 
 [Method](${link}): all agents share one machine's CPUs, so elapsed times grow with their number. Their files are in memory.
-A duplicate address fails the run.
+Every agent verifies and stores every member's entries, so its CPU grows with the number of changed members.
+The large cluster was still busy during the idle sample, so that row is an upper bound. A duplicate address fails the run.
 Machine: ${machine}.`;
 }
 
