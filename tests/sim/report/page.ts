@@ -32,7 +32,7 @@ export function runSection(commit: string, results: readonly SeedResult[]): read
     counts('checkpoints', 'checkpoints', 'count'),
     '',
     'Some faults provoke [stated limits](../../../docs/explanation/safety.md) on purpose. The checkers exempt what such a',
-    'limit affects, and count it. The row S1 counts all duplicate addresses, and the rows below it count them by limit.',
+    'limit affects, and count it. The row S1 counts duplicate addresses of containers, in all and by limit, and S21 those of durable names.',
     'A row without an invariant counts the times that a liveness check skipped the register that the row describes.',
     '',
     counts('excused', 'exemption', 'times'),
