@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { sectionAt } from './anchors.ts';
 
-/** The links of the releases from 0.1.2 to 0.2.1 below `docs/`, each with phrases of the steps that it must lead to. */
+/** The links of the releases from 0.1.2 to 0.3.0 below `docs/`, each with phrases of the steps that it must lead to. */
 const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/cni-runtimes.md': ['.conflist', 'hedgerow install --bin-dir'],
   'how-to/install.md': ['npm install -g', 'apt install'],
@@ -62,6 +62,18 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'runbooks/full-pool.md#addresses-in-hold-down': ['`hold-down`', 'hedgerow addr release'],
   'runbooks/held-addresses.md': ['`held`', 'hedgerow addr release'],
   'runbooks/held-addresses.md#the-agent-is-blind': ['`blind`', '--ignore-blind'],
+  'how-to/host-networking.md#other-machines-on-the-lan': ['--probe-addresses'],
+  'how-to/membership.md#authority-keys': ['hedgerow authority create'],
+  'how-to/membership.md#forget-dead-members-automatically': ['--forget-after'],
+  'how-to/membership.md#operators': ['--role'],
+  'how-to/membership.md#replace-a-dead-host': ['hedgerow up', 'hedgerow forget'],
+  'how-to/names.md#limits': ['64 members'],
+  'how-to/pools.md#a-pool-that-overlaps-a-host-network': ['another prefix'],
+  'how-to/pools.md#give-each-rack-its-own-pool': ['zone='],
+  'how-to/pools.md#keep-a-vms-address-when-it-moves': ['sticky='],
+  'how-to/upgrade.md': ['apt install'],
+  'runbooks/host-setup.md': ['hedgerow doctor'],
+  'runbooks/lost-quorum.md#names-of-durable-pools': ['durable=only'],
 };
 
 it.each(Object.entries(released))('docs/%s leads to its steps', (link, phrases) => {
