@@ -113,3 +113,69 @@ it('a dead guardian of a dead owner is replaced even if all running members are 
   expect(cluster.violation).toBe(undefined);
   expect(owners.filter(isGuarded).map(({ name }) => name)).toEqual([]);
 });
+
+it('a reconfiguration whose owner died is finished when one of the next guardians dies', () => {
+  const cluster = clusterOf(9, 8, { tuning });
+  const owner = at(cluster, 1);
+  const before = guardiansOf(owner);
+  cluster.addNode().start();
+  runUntil(cluster, () => cluster.registers.setsOf(owner.member).length === 2, minute);
+  const added = guardiansOf(owner).find((node) => !before.includes(node)) as SimNode;
+  die(owner);
+  die(added);
+  wait(cluster, 3 * minute);
+  expect(guardiansOf(owner).map(({ isUp }) => isUp)).toEqual(Array(6).fill(true));
+  expect(cluster.violation).toBe(undefined);
+});
+
+it.each([9, 12, 13, 20])('any two of %i members may die at once', (size) => {
+  const cluster = clusterOf(3, size);
+  expect(cluster.nodes.map((node) => guardiansOf(node).length)).toEqual(Array(size).fill(6));
+  for (const node of guardiansOf(at(cluster, 0)).slice(0, 2)) die(node);
+  expect(living(cluster).filter((node) => !opensBlock(node))).toEqual([]);
+  expect(cluster.violation).toBe(undefined);
+});
+
+it('a joining node among 8 running and 16 dead members has guardians within 10 s', () => {
+  const cluster = clusterOf(4, 8, { tokenPlaces: 4 });
+  const waited: number[] = [];
+  for (let round = 1; round <= 16; round += 1) {
+    const newcomer = cluster.addNode(at(cluster, 0));
+    const sinceMs = cluster.nowMs;
+    newcomer.start();
+    while (guardiansOf(newcomer).length < 4 && cluster.nowMs < sinceMs + minute) wait(cluster, 500);
+    waited.push(cluster.nowMs - sinceMs);
+    wait(cluster, minute);
+    die(at(cluster, round));
+    wait(cluster, 9 * minute);
+  }
+  expect(Math.max(...waited)).toBeLessThanOrEqual(10_000);
+  expect(cluster.violation).toBe(undefined);
+});
+
+it.each([9, 18])('%i members survive the outage of each of three zones in turn', (size) => {
+  const cluster = clusterOf(5, size, { zones: 3 });
+  for (const zone of new Set(cluster.nodes.map((node) => node.zone))) {
+    const down = cluster.nodes.filter((node) => node.zone === zone);
+    for (const node of down) node.crash('test', false);
+    wait(cluster, 10 * minute);
+    expect(
+      living(cluster)
+        .filter((node) => !opensBlock(node))
+        .map(({ name }) => name),
+    ).toEqual([]);
+    for (const node of down) node.start();
+    wait(cluster, 13 * minute);
+    const zonesOf = (node: SimNode): string =>
+      guardiansOf(node)
+        .map((each) => each.zone)
+        .sort()
+        .join();
+    expect(new Set(cluster.nodes.map(zonesOf)).size).toBe(1);
+    expect(new Set(guardiansOf(at(cluster, 0)).map((each) => each.zone)).size).toBe(3);
+  }
+  const moves = movesOf(cluster.nodes);
+  wait(cluster, 20 * minute);
+  expect(movesOf(cluster.nodes)).toBe(moves);
+  expect(cluster.violation).toBe(undefined);
+});
