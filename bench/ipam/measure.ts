@@ -10,7 +10,7 @@ export const callers = 64;
 export const singles = 100;
 
 /** The cost of one allocation, summed over the members and the callers. */
-export interface Cost {
+interface Cost {
   readonly cpuMs: number;
   readonly writtenKb: number;
   readonly perSecond: number;
@@ -18,7 +18,7 @@ export interface Cost {
 }
 
 /** The costs at one number of names. */
-export interface Costs {
+interface Costs {
   readonly concurrent: Cost;
   readonly alone: Cost;
 }

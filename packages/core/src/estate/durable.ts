@@ -33,7 +33,7 @@ export function escapeName(name: string): string {
 }
 
 /** Returns the `key:offset` entries of one block. */
-export function entriesOf({ durableKeys }: Bound): readonly string[] {
+function entriesOf({ durableKeys }: Bound): readonly string[] {
   return durableKeys?.split(' ') ?? [];
 }
 

@@ -218,7 +218,7 @@ describe('outdated proposals', () => {
     const cached = vi.spyOn(checkpointsOf(node.turn()).computed, 'set');
     cluster.down('a', 'b', 'c', 'd');
     node.learns(...entries);
-    expect(node.replica.proposals.all()).toHaveLength(6);
+    expect(node.replica.proposals?.all()).toHaveLength(6);
     cluster.pass(600_000);
     return cached.mock.calls.length;
   }

@@ -100,7 +100,8 @@ it('skips an offered block that another node has taken meanwhile', () => {
   expect(requested()).toEqual([first]);
 
   node.learns(granted(taken, 'b'));
-  const refusal = { type: 'refusal', pool: pool.name, reason: 'no-reserve', message: '' } as const;
+  const why = { reason: 'no-reserve', message: '', hint: { left: 0, better: [] } } as const;
+  const refusal = { type: 'refusal', pool: pool.name, ...why } as const;
   node.hears(founder, { ...refusal, block: first });
   expect(requested()).toEqual([last]);
   node.hears(founder, { ...refusal, block: last });
