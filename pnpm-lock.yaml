@@ -48,7 +48,7 @@ importers:
   packages/cni:
     dependencies:
       '@hedgerow/core':
-        specifier: 0.2.1
+        specifier: 0.3.0
         version: link:../core
 
   packages/core:
@@ -73,7 +73,7 @@ importers:
   packages/node-agent:
     dependencies:
       '@hedgerow/core':
-        specifier: 0.2.1
+        specifier: 0.3.0
         version: link:../core
       yjs:
         specifier: 13.6.33
