@@ -113,7 +113,10 @@ function record({ name, says, equivalent }: Mutant, found: Kill): void {
   // Shrinking takes most of the time, so a run without it keeps the last length.
   const last = found.seed === undefined ? undefined : before.find((each) => each.name === name);
   const events = found.events ?? last?.events;
-  known.set(name, { name, says, equivalent, ...found, events, commit, mutant: undefined });
+  // A stack trace has only the paths of temporary files.
+  const message = found.message?.split('\n    at ')[0];
+  const result = { name, says, equivalent, ...found, message, events, commit };
+  known.set(name, { ...result, mutant: undefined });
   const results = mutants.flatMap((each) => known.get(each.name) ?? []);
   const text = `${JSON.stringify(results, undefined, 2)}\n`;
   writeFileSync(RESULTS, text);
