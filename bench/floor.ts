@@ -1,13 +1,16 @@
-// How much of an agent's start is Hedgerow's own code: the rest is a floor for tuning that code.
+// How much of an agent's start, and of a burst in a small pool, is Hedgerow's own code: the rest is a floor for tuning that code.
 //   npm run bench -- --only floor [--nodes 20] [--write]
-import { readdirSync, readFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import type { Profiler } from 'node:inspector';
 import { SourceMap } from 'node:module';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { createHome, createNode, type TestNode } from '../tests/support/testNode.ts';
+import { createHome, createNode, type TestNode, thisBuild } from '../tests/support/testNode.ts';
 import { type Started, start } from './agents.ts';
+import { createCaller, mustSucceed } from './cni/caller.ts';
+import { foundCluster } from './cni/cluster.ts';
 import { circumstances, createSection, machine } from './page.ts';
 
 const { values } = parseArgs({
@@ -29,25 +32,75 @@ function partOf({ callFrame: { url, lineNumber, columnNumber } }: Profiler.Profi
     : own;
 }
 
-/** The share of the busy samples that each part has, over all profiles in a directory. */
-function sharesIn(folder: string): (part: string) => string {
-  const nodes = readdirSync(folder)
-    .flatMap(
-      (name): Profiler.ProfileNode[] => JSON.parse(readFileSync(join(folder, name), 'utf8')).nodes,
-    )
-    .filter(({ callFrame }) => callFrame.functionName !== '(idle)');
-  const hits = (some: readonly Profiler.ProfileNode[]): number =>
-    some.reduce((sum, { hitCount = 0 }) => sum + hitCount, 0);
-  return (part) =>
-    `${((100 * hits(nodes.filter((each) => partOf(each) === part))) / hits(nodes)).toFixed(0)} %`;
+/** A span of the monotonic clock, which profiles use too. Microseconds. */
+type Span = readonly [fromUs: number, toUs: number];
+
+function nowUs(): number {
+  return Number(process.hrtime.bigint() / 1000n);
 }
 
-async function profiled(node: TestNode, folder: string, intervalUs: number): Promise<Started> {
+/** Returns the running function of each busy sample in a span. */
+function busySamples(profile: Profiler.Profile, [fromUs, toUs]: Span): Profiler.ProfileNode[] {
+  const { nodes, samples = [], timeDeltas = [] } = profile;
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  const busy: Profiler.ProfileNode[] = [];
+  let atUs = profile.startTime;
+  for (const [at, id] of samples.entries()) {
+    atUs += timeDeltas[at] ?? 0;
+    const node = byId.get(id);
+    if (node === undefined || node.callFrame.functionName === '(idle)') continue;
+    if (atUs >= fromUs && atUs <= toUs) busy.push(node);
+  }
+  return busy;
+}
+
+/** The share of the busy samples that each part has, over all profiles in a directory. */
+function sharesIn(folder: string, span: Span = [0, Infinity]): (part: string) => string {
+  const parts = readdirSync(folder)
+    .flatMap((name) => busySamples(JSON.parse(readFileSync(join(folder, name), 'utf8')), span))
+    .map(partOf);
+  return (part) =>
+    `${((100 * parts.filter((each) => each === part).length) / parts.length).toFixed(0)} %`;
+}
+
+/** Makes the programs that `work` starts write a profile into `folder` when they exit. */
+async function profiling<T>(
+  folder: string,
+  intervalUs: number,
+  work: () => Promise<T>,
+): Promise<T> {
   process.env['NODE_OPTIONS'] =
     `--cpu-prof --cpu-prof-interval=${intervalUs} --cpu-prof-dir=${folder}`;
-  const started = await start(node);
+  const result = await work();
   delete process.env['NODE_OPTIONS'];
-  return started;
+  return result;
+}
+
+function profiled(node: TestNode, folder: string, intervalUs: number): Promise<Started> {
+  return profiling(folder, intervalUs, () => start(node));
+}
+
+/** Profiles the bursts of `smallPool.ts`, and returns their span. */
+async function profileBursts(folder: string): Promise<Span> {
+  const base = mkdtempSync('/dev/shm/hedgerow-');
+  cleanup.add(base, () => rmSync(base, { recursive: true }));
+  const caller = await createCaller(cleanup, base);
+  const pools = [0, 1, 2].map((at) => `p${at}=10.244.${at}.0/26,block=32`);
+  const agents = await profiling(folder, 5_000, async () => {
+    const { founder, grow } = await foundCluster(cleanup, caller, thisBuild, ...pools);
+    return [founder, ...(await grow(12))];
+  });
+  const plugin = caller.install(thisBuild.hedgerowIpam);
+  const fromUs = nowUs();
+  for (const [at, { place }] of agents.slice(-pools.length).entries()) {
+    const ipam = { type: 'hedgerow-ipam', runDir: place.runDir, pools: [`p${at}`] };
+    const job = { kind: 'burst', verb: 'ADD', prefix: 'b', count: 50, limitMs: 40_000 } as const;
+    mustSucceed('a burst', await caller.run({ ...job, programs: [caller.program(plugin, ipam)] }));
+    await sleep(1_500);
+  }
+  const toUs = nowUs();
+  for (const agent of agents) await agent.stop();
+  return [fromUs, toUs];
 }
 
 const cleanup = createCleanup();
@@ -67,16 +120,19 @@ try {
     all.push(await profiled(node, together, 10_000));
   }
   for (const { agent } of all) await agent.stop();
-  const columns = [sharesIn(alone), sharesIn(together)];
+  const bursts = join(home, 'bursts');
+  const span = await profileBursts(bursts);
+  const columns = [sharesIn(alone), sharesIn(together), sharesIn(bursts, span)];
   section.print(`\`npm run bench -- --only floor\` samples the main thread of agents, from their start until they are ready and have been stopped.
+The last column covers only the three [bursts in a small pool](#a-burst-in-a-small-pool), on all 12 agents.
 A sample counts for the function that is running; idle samples are left out. The last two rows are the floor for tuning Hedgerow's code:
 only fewer messages, signatures or dependencies lower them. Samples measure elapsed time, so waiting for the disk or a core counts too.
 
 Machine: ${machine(home)};
 ${conditions}.
 
-| | one node | a cluster of ${values.nodes} |
-| --- | ---: | ---: |`);
+| | one node | a cluster of ${values.nodes} | a burst in a small pool |
+| --- | ---: | ---: | ---: |`);
   for (const part of [own, dependencies, runtime])
     section.print(`| ${part} | ${columns.map((share) => share(part)).join(' | ')} |`);
 } finally {

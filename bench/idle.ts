@@ -18,7 +18,12 @@ export interface IdleCost {
  * minute is only a trial, and waits no longer than it measures.
  */
 export function settle(idleSeconds: number, settleSeconds = 120): Promise<void> {
-  return sleep((idleSeconds < 60 ? idleSeconds : settleSeconds) * 1000);
+  return sleep(settleMs(idleSeconds, settleSeconds));
+}
+
+/** How long `settle` waits. */
+export function settleMs(idleSeconds: number, settleSeconds = 120): number {
+  return (idleSeconds < 60 ? idleSeconds : settleSeconds) * 1000;
 }
 
 /** Samples `read` for so many seconds, and returns the mean rate of CPU time and the median memory. Call `settle` first. */

@@ -27,6 +27,8 @@ const cleanup = createCleanup();
 const baseline = '0.2.0';
 /** The last writes and records of a burst have spread after this time. */
 const settleMs = 1_500;
+/** After a cluster has formed, its agents collect their garbage within this time. That is no cost of a burst. */
+const quietMs = 45_000;
 /** For each round, how many nodes owned a part of the pool before it. */
 const owners: number[] = [];
 
@@ -39,32 +41,42 @@ async function ownedBy(agent: AgentProcess, pool: string): Promise<number> {
   return holdings.reduce((sum, { prefix }) => sum + 2 ** (32 - Number(prefix.split('/')[1])), 0);
 }
 
-async function measureHedgerow(
-  caller: Caller,
-  allocator: string,
-  programs: Programs,
-): Promise<Measured> {
+/** One build's cluster, and what its rounds have measured so far. */
+interface Subject {
+  readonly allocator: string;
+  readonly agents: readonly AgentProcess[];
+  readonly plugin: string;
+  readonly bursts: Bursts[];
+  usedMs: number;
+  moved: number;
+}
+
+async function form(caller: Caller, allocator: string, programs: Programs): Promise<Subject> {
   progress(`${allocator}: forming a cluster of ${nodes}`);
   const pools = Array.from({ length: extent.rounds }, (_, at) => `p${at}=${prefixOf(at)},block=32`);
   const { founder, grow } = await foundCluster(cleanup, caller, programs, ...pools);
   const agents = [founder, ...(await grow(nodes))];
   const plugin = caller.install(programs.hedgerowIpam);
+  return { allocator, agents, plugin, bursts: [], usedMs: 0, moved: 0 };
+}
+
+async function measureRound(caller: Caller, subject: Subject, round: number): Promise<void> {
+  const { allocator, agents, plugin, bursts } = subject;
+  const agent = agents.at(round - extent.rounds) as AgentProcess;
   const cpuMs = (): number => agents.reduce((sum, { pid }) => sum + usageOf(pid).cpuMs, 0);
-  const bursts: Bursts[] = [];
-  let [usedMs, moved] = [0, 0];
-  for (const [round, agent] of agents.slice(-extent.rounds).entries()) {
-    const pool = `p${round}`;
-    const owned = await Promise.all(agents.map((each) => ownedBy(each, pool)));
-    owners.push(owned.filter((addresses) => addresses > 0).length);
-    const ipam = { type: 'hedgerow-ipam', runDir: agent.place.runDir, pools: [pool] };
-    const network = async () => caller.program(plugin, ipam);
-    const [ownedBefore, beforeMs] = [await ownedBy(agent, pool), cpuMs()];
-    bursts.push(...(await measureBursts(caller, allocator, network, { ...extent, rounds: 1 })));
-    await sleep(settleMs);
-    usedMs += cpuMs() - beforeMs;
-    moved += (await ownedBy(agent, pool)) - ownedBefore;
-  }
-  await Promise.all(agents.map((agent) => agent.kill()));
+  const pool = `p${round}`;
+  const owned = await Promise.all(agents.map((each) => ownedBy(each, pool)));
+  owners.push(owned.filter((addresses) => addresses > 0).length);
+  const ipam = { type: 'hedgerow-ipam', runDir: agent.place.runDir, pools: [pool] };
+  const network = async () => caller.program(plugin, ipam);
+  const [ownedBefore, beforeMs] = [await ownedBy(agent, pool), cpuMs()];
+  bursts.push(...(await measureBursts(caller, allocator, network, { ...extent, rounds: 1 })));
+  await sleep(settleMs);
+  subject.usedMs += cpuMs() - beforeMs;
+  subject.moved += (await ownedBy(agent, pool)) - ownedBefore;
+}
+
+function summaryOf({ allocator, bursts, usedMs, moved }: Subject): Measured {
   const sumOf = (key: 'failed' | 'unfinished' | 'duplicates'): number =>
     bursts.reduce((sum, each) => sum + each[key], 0);
   return {
@@ -93,9 +105,13 @@ try {
   const caller = await createCaller(cleanup, base);
   const peer = options.whereabouts ? await measureWhereabouts(caller, options.whereabouts) : [];
   const released = await buildOfVersion(baseline);
-  const own = await measureHedgerow(caller, ours, thisBuild);
-  const old = await measureHedgerow(caller, `${ours} ${baseline}`, released);
-  const all: readonly Measured[] = [own, old, ...peer];
+  const today = await form(caller, ours, thisBuild);
+  const old = await form(caller, `${ours} ${baseline}`, released);
+  await sleep(quietMs);
+  for (let round = 0; round < extent.rounds; round += 1)
+    for (const subject of [today, old]) await measureRound(caller, subject, round);
+  const own = summaryOf(today);
+  const all: readonly Measured[] = [own, summaryOf(old), ...peer];
   const rows = all.map(({ allocator, rounds, failed, unfinished, duplicates, cpuMsPerMove }) => [
     allocator,
     ...[rounds.length, failed, unfinished, duplicates].map(count),
@@ -110,6 +126,7 @@ try {
   const section = createSection('A burst in a small pool');
   section.print(`${size} ADDs start at once on one of ${nodes} nodes (\`npm run bench -- --only small --whereabouts PATH\`). Each round has an unused /26 of single-address blocks,
 spread over at least ${Math.min(...owners)} owners, so the node must collect addresses from the others.
+The clusters of both builds run side by side and take turns, from ${quietMs / 1000} s after they have formed.
 The agents share this machine, so the free CPU time sets the floor. The CPU is that of all agents, from the first ADD until ${settleMs / 1000} s after the last.
 Times are milliseconds; the timing and the set-up are those of the [other bursts](#bursts).
 

@@ -1,5 +1,5 @@
 // A cluster of real agents whose members are replaced and restarted, with a check that no address is in use twice.
-import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '../../packages/core/src/index.ts';
@@ -125,14 +125,22 @@ export class Fleet {
   }
 
   copyLogs(directory: string): void {
-    for (const name of readdirSync(this.#home))
-      if (name.endsWith('.log')) cpSync(join(this.#home, name), join(directory, name));
+    for (const name of this.#logNames()) cpSync(join(this.#home, name), join(directory, name));
+  }
+
+  /** The size of all agents' logs. */
+  logBytes(): number {
+    return this.#logNames().reduce((sum, name) => sum + statSync(join(this.#home, name)).size, 0);
   }
 
   /** Kills all agents. No operation is tried after that. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     await Promise.all(this.#created.map((member) => member.kill()));
+  }
+
+  #logNames(): readonly string[] {
+    return readdirSync(this.#home).filter((name) => name.endsWith('.log'));
   }
 
   #oldestThird(): readonly Member[] {

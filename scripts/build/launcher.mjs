@@ -58,6 +58,9 @@ export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-1}"
 export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_:-65536}"
 # The program keeps its compiled code there, if the directory belongs to the user who runs it.
 export NODE_HEDGEROW_CACHE="$cache"
+# A starting agent fills about 25 MB of heap, and keeps most of it. V8 would collect all of it on the way, and again once the agent is idle.
+heap=
+[ "\${1-}" != agent ] || heap=--initial-old-space-size=40
 `;
 
 /**
@@ -83,6 +86,6 @@ if [ ! -x "$node" ]; then
   }
 fi
 cache=$here/../lib/cache
-${LAUNCHER_ENVIRONMENT}exec "$node" ${NODE_FLAGS} "$bundle" "$@"
+${LAUNCHER_ENVIRONMENT}exec "$node" ${NODE_FLAGS} $heap "$bundle" "$@"
 `;
 }

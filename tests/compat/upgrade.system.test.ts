@@ -12,6 +12,7 @@ import { Workload } from './workload.ts';
 
 /** The last release, and the last one with the previous direct protocol. The soak tier adds the older ones. */
 const releases = [
+  'e56d9ee1',
   'c46d6a8b',
   ...sample(['cab37533', 'e8c07f81', '43d9bbca', '45f18412'], Number.MAX_SAFE_INTEGER),
 ];

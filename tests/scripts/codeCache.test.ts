@@ -16,7 +16,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { NODE_FLAGS } from '../../scripts/build/launcher.mjs';
+import { LAUNCHER_ENVIRONMENT, NODE_FLAGS } from '../../scripts/build/launcher.mjs';
 import { root } from '../../scripts/setup/paths.mjs';
 import { requires } from '../support/requires.ts';
 
@@ -152,4 +152,11 @@ it("starts Node with flags under which V8 accepts the code cache of Node's own m
   const accepts = (flags: string): boolean => run(flags.split(' ')) === run();
   // The V8 of Node 24 ignores the size of the semi-space. An older one may not.
   expect(accepts(NODE_FLAGS)).toBe(accepts('--max-semi-space-size=2'));
+});
+
+it("resets the flag for the agent's heap, so that V8's other flags are as without it", () => {
+  install('console.log(String(process.getBuiltinModule("v8").cachedDataVersionTag()))');
+  const flag = /heap=(--\S+)/.exec(LAUNCHER_ENVIRONMENT)?.[1] ?? 'no such flag';
+  expect(run([flag], [], 'agent')).toMatch(/^\d+$/);
+  expect(run([flag], [], 'agent')).toBe(run([], [], 'agent'));
 });

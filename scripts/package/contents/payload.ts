@@ -125,7 +125,7 @@ for folder in /lib/${triplet} /usr/lib/${triplet} /lib64 /usr/lib64 /usr/lib; do
 done
 [ -z "$missing" ] || export LD_LIBRARY_PATH="$own/libraries\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
 cache=/var/cache/hedgerow
-${LAUNCHER_ENVIRONMENT}exec "$own/node" ${NODE_FLAGS} "$own/$program.mjs" "$@"
+${LAUNCHER_ENVIRONMENT}exec "$own/node" ${NODE_FLAGS} $heap "$own/$program.mjs" "$@"
 `;
 }
 

@@ -64,10 +64,12 @@ function plainOf(part: unknown): unknown {
   if (typeof part !== 'object' || part === null) return part;
   if (part instanceof Uint8Array) return { base64: Buffer.from(part).toString('base64') };
   if (Array.isArray(part)) return part.map(plainOf);
-  const fields = Object.entries(part);
-  return Object.fromEntries(
-    fields.map(([key, value]) => [key, key === 'holdings' ? value : plainOf(value)]),
-  );
+  const plain: Record<string, unknown> = { ...part };
+  for (const key of Object.keys(plain)) {
+    const value = plain[key];
+    if (typeof value === 'object' && key !== 'holdings') plain[key] = plainOf(value);
+  }
+  return plain;
 }
 
 /** Decodes what `toText` wrote, checking the checksum and each field. Codes: `register-sum`, `register-malformed`. */

@@ -167,7 +167,8 @@ export class Libp2pTransport implements Transport {
         this.#log('debug', `gossiped ${update.length} bytes to ${reached.size} peers`);
         // A peer that has just connected has not subscribed to gossip yet, so send it the update directly.
         const deaf = this.#sessions.open().filter((peer) => !reached.has(peer));
-        for (const peer of deaf) this.send(peer, { type: 'syncUpdate', update, more: false });
+        const message: Message = { type: 'syncUpdate', update, more: false };
+        for (const peer of deaf) this.send(peer, message);
       },
       (error: Error) => this.#log('warn', `gossip failed: ${error.message}`),
     );

@@ -9,6 +9,7 @@ import type { Connection, PeerId, Stream } from '@libp2p/interface';
 import type { Libp2p } from 'libp2p';
 import type { DirectVersion, DirectVersions } from './directVersions.ts';
 import { explainDial, otherVersion } from './failures.ts';
+import { createFramer, type Framer } from './framer.ts';
 import { type Gate, strangerMs } from './gate.ts';
 import { readMessages } from './inbox.ts';
 import { askJoin } from './joinExchange.ts';
@@ -101,11 +102,13 @@ export class Sessions {
   readonly #sessions = new Map<MemberId, Session>();
   /** The supported versions by protocol name. They are offered in this order, newest first. */
   readonly #versions: ReadonlyMap<string, DirectVersion>;
+  readonly #frameOf: Framer;
   #stopped = false;
 
   constructor(options: SessionOptions, handlers: SessionHandlers) {
     this.#options = options;
     this.#handlers = handlers;
+    this.#frameOf = createFramer(options.squeezer);
     const { network, versions } = options;
     this.#versions = new Map(versions.map((each) => [directProtocol(network, each.version), each]));
   }
@@ -133,9 +136,8 @@ export class Sessions {
     const { outbox, spoken } = this.#sessions.get(to) ?? {};
     if (outbox === undefined || spoken === undefined) return 'absent';
     try {
-      const bytes = spoken.encode(message);
-      if (bytes === undefined) return 'unspoken';
-      const frame = this.#options.squeezer.squeeze(bytes);
+      const frame = this.#frameOf(message, spoken);
+      if (frame === undefined) return 'unspoken';
       if (!outbox.push(frame, urgentTypes.has(message.type))) return 'slow';
       this.#options.traffic.sent(frame.length, to);
       return 'queued';

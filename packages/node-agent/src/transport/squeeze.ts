@@ -11,9 +11,6 @@ const [plain, deflated] = [0, 1];
 /** The size in bytes below which a message is not worth compressing. */
 const leastBytes = 384;
 
-/** The size limit of a message whose compressed frame is cached for reuse. */
-const maxCachedBytes = 16 * 1024;
-
 /**
  * The highest accepted compression ratio, so that a small frame cannot cost the receiver much memory and time. A
  * message that compresses better is sent uncompressed.
@@ -43,8 +40,6 @@ function detached(returned: unknown): ZlibResult {
 /** Compresses and decompresses frames with the dictionary of one cluster. */
 export class Squeezer {
   readonly #dictionary: Uint8Array;
-  /** The latest message that was compressed. A node often sends the same one to several peers in a row. */
-  #latest: { readonly bytes: Buffer; readonly frame: Uint8Array } | undefined;
 
   constructor(network: NetworkId) {
     this.#dictionary = commonWords(network);
@@ -53,13 +48,6 @@ export class Squeezer {
   /** Returns the frame for a message, which is compressed if that is worthwhile. */
   squeeze(bytes: Uint8Array): Uint8Array {
     if (bytes.length < leastBytes) return framed(plain, bytes);
-    if (this.#latest?.bytes.equals(bytes)) return this.#latest.frame;
-    const frame = this.#deflate(bytes);
-    if (bytes.length <= maxCachedBytes) this.#latest = { bytes: Buffer.from(bytes), frame };
-    return frame;
-  }
-
-  #deflate(bytes: Uint8Array): Uint8Array {
     const dictionary = this.#dictionary;
     const options = { ...pace, dictionary, info: true, ...room(bytes.length) };
     const small = detached(deflateRawSync(bytes, options)).buffer;

@@ -28,6 +28,7 @@ import {
   type StopProof,
   type Versioned,
 } from '../../register/index.ts';
+import type { Message } from '../contract/index.ts';
 import { keptKey, rulesOf } from '../guarding/index.ts';
 import { deliver, estateOf, type Proposing, type Turn } from '../state/index.ts';
 
@@ -225,7 +226,12 @@ function take(
   isNew: boolean,
 ): Ended {
   proposing.proposer = step.state;
-  for (const { to, message } of step.effects) deliver(turn, to, { type: 'register', ask: message });
+  // Guardians that get the same request get the same message object, so that the transport encodes it once.
+  let message: Extract<Message, { type: 'register' }> | undefined;
+  for (const { to, message: ask } of step.effects) {
+    if (message?.ask !== ask) message = { type: 'register', ask };
+    deliver(turn, to, message);
+  }
   if (step.state.goal === undefined) proposing.timeoutAtMs = undefined;
   else if (isNew || proposing.timeoutAtMs === undefined) {
     proposing.timeoutAtMs = turn.env.nowMs + proposing.pauseMs * (0.75 + turn.env.random() / 2);

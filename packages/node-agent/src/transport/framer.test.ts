@@ -1,0 +1,49 @@
+import type { Message } from '@hedgerow/core/cluster';
+import { describe, expect, it, vi } from 'vitest';
+import { directVersions } from './directVersions.ts';
+import { createFramer } from './framer.ts';
+import { Squeezer } from './squeeze.ts';
+
+const squeezer = new Squeezer(`sha256:${'7e'.repeat(32)}`);
+const [newest] = directVersions;
+const request: Message = {
+  type: 'request',
+  pool: 'default',
+  length: 32,
+  needed: true,
+  inCounter: 0,
+  block: '10.0.0.1/32',
+  batch: 'last',
+};
+
+function messageIn(frame: Uint8Array | undefined) {
+  const decoded = newest.decode(squeezer.unsqueeze(frame as Uint8Array, 1 << 20) as Uint8Array);
+  return decoded.ok ? decoded.value : decoded.error;
+}
+
+describe('the framer', () => {
+  it('encodes a message once for several peers, and the next message anew', () => {
+    const version = { ...newest, encode: vi.fn(newest.encode) };
+    const frameOf = createFramer(squeezer);
+    const next: Message = { ...request, inCounter: 1 };
+    const frames = [request, request, next].map((message) => frameOf(message, version));
+    expect(frames.map(messageIn)).toEqual([request, request, next]);
+    expect(version.encode).toHaveBeenCalledTimes(2);
+  });
+
+  it('gives each peer the frame of its own protocol version', () => {
+    const frameOf = createFramer(squeezer);
+    const older = directVersions.find(({ version }) => version === 12) ?? newest;
+    expect(messageIn(frameOf(request, newest))).toHaveProperty('batch');
+    expect(messageIn(frameOf(request, older))).not.toHaveProperty('batch');
+    expect(frameOf(request, { ...newest, encode: () => undefined })).toBeUndefined();
+  });
+
+  it('does not keep a long message', () => {
+    const version = { ...newest, encode: vi.fn(newest.encode) };
+    const frameOf = createFramer(squeezer);
+    const long: Message = { type: 'syncUpdate', update: new Uint8Array(20_000), more: false };
+    expect(frameOf(long, version)).toEqual(frameOf(long, version));
+    expect(version.encode).toHaveBeenCalledTimes(2);
+  });
+});
