@@ -13,7 +13,10 @@ interface Part {
 /** What one measures, and how long that takes on two idle processors. */
 const parts: Readonly<Record<string, Part>> = {
   cni: { file: 'cni.ts', what: 'the plugin beside release 0.1.2 and its peers: five minutes' },
-  small: { file: 'smallPool.ts', what: '50 ADDs at once in a small pool of 12 nodes: two minutes' },
+  small: {
+    file: 'smallPool.ts',
+    what: '50 ADDs at once in a small pool of 12 nodes: three minutes',
+  },
   account: { file: 'account.ts', what: 'the calls and CPU of one write and one grant: a minute' },
   singles: { file: 'singleBlocks.ts', what: '100 and 1,000 single-address blocks: four minutes' },
   held: {
@@ -88,7 +91,14 @@ const parts: Readonly<Record<string, Part>> = {
     file: 'scale.ts',
     what: '15 and 150 agents, replaced and restarted, as root, in 24 GB: 50 minutes on two cores',
   },
-  floor: { file: 'floor.ts', what: "the share of Hedgerow's own code in a start: two minutes" },
+  idle: {
+    file: 'idleBySize.ts',
+    what: 'idle agents in clusters of 15 and 150, as root, in 24 GB: 20 to 40 minutes on two cores',
+  },
+  floor: {
+    file: 'floor.ts',
+    what: "the share of Hedgerow's own code in a start and a burst: four minutes",
+  },
   bytes: { file: 'bytes.ts', what: 'bytes of a register: seconds' },
 };
 
@@ -118,7 +128,7 @@ Options of dns: --runs 10, --idle 600
 Options of repair: --runs 5
 Options of docker: --runs 300
 Options of weight: --runs 9, --nodes 20, --idle 60
-Options of scale: --nodes 15,150, --idle 60, --logs DIRECTORY (for the agents' logs)
+Options of scale and idle: --nodes 15,150, --idle 60, --logs DIRECTORY (for the agents' logs)
 Options of page: --nodes 5, --seconds 20`;
 
 const args = process.argv.slice(2);

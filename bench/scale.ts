@@ -2,10 +2,9 @@
 //   npm run bench -- --only scale [--nodes 15,150] [--idle 60] [--logs DIRECTORY] [--write]
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { idleCostOfAgents, settleMs } from './idle.ts';
+import { idleCostOfAgents, settle } from './idle.ts';
 import { circumstances, createSection, machine, progress } from './page.ts';
 import {
   addressesPerRound,
@@ -26,7 +25,6 @@ const { values } = parseArgs({
   },
 });
 const idleSeconds = Number(values.idle);
-const quietLimitMs = 360_000;
 if (process.getuid?.() !== 0)
   throw new Error('This benchmark gives each agent a PID namespace. Run it as root.');
 
@@ -68,26 +66,12 @@ async function measureStep(
   record(subject, `${name}: addresses in use, all distinct`, fleet.addressCount());
 }
 
-/** Waits until the agents have logged nothing for a while, or for `quietLimitMs`. Returns a sentence for the report. */
-async function untilQuiet({ fleet }: Subject): Promise<string> {
-  const [beganMs, quietMs] = [performance.now(), settleMs(idleSeconds)];
-  let [bytes, changedMs] = [fleet.logBytes(), beganMs];
-  while (performance.now() - changedMs < quietMs) {
-    if (changedMs - beganMs > quietLimitMs)
-      return `The large one was still logging ${quietLimitMs / 1000} s after the last step, so they are upper bounds.`;
-    await sleep(2_000);
-    const now = fleet.logBytes();
-    if (now !== bytes) [bytes, changedMs] = [now, performance.now()];
-  }
-  const busySeconds = ((changedMs - beganMs) / 1000).toFixed(0);
-  return `The large one logged its last line ${busySeconds} s after the last step, and the sample began ${quietMs / 1000} s later.`;
-}
-
 async function measureIdle(subject: Subject): Promise<void> {
   const { fleet } = subject;
+  await settle(idleSeconds);
   const { cpuMsPerMinute, residentMb } = await idleCostOfAgents(fleet.pids(), idleSeconds);
-  record(subject, 'idle agent, CPU in ms per minute', cpuMsPerMinute);
-  record(subject, 'idle agent, resident MB', residentMb);
+  record(subject, 'afterwards: CPU in ms per minute', cpuMsPerMinute);
+  record(subject, 'afterwards: resident MB', residentMb);
 }
 
 const conditions = circumstances();
@@ -112,7 +96,6 @@ async function finish(): Promise<void> {
 
 for (const signal of ['SIGINT', 'SIGTERM'])
   process.on(signal, () => void finish().finally(() => process.exit(1)));
-let quietness: string;
 try {
   for (const subject of subjects) {
     const { fleet, size } = subject;
@@ -121,7 +104,6 @@ try {
     await measureStep(subject, 'a third replaced', third, () => fleet.replaceThird());
     await measureStep(subject, 'a third restarted', third, () => fleet.restartThird());
   }
-  quietness = await untilQuiet(subjects.at(-1) as Subject);
   await Promise.all(subjects.map(measureIdle));
 } finally {
   await finish();
@@ -145,7 +127,7 @@ A step ends when every agent is ready and has allocated ${addressesPerRound} mor
 An operation is retried for ${patienceMs / 1000} s. Then it counts as failed, and the step ends without it. Memory is the median at the end of a step.
 All agents share the machine's CPUs, so elapsed times grow with their number. CPU is the mean over the agents, and includes their idle work during the step.
 Every agent verifies and stores every member's entries, and a step of a larger cluster changes more members, so one row divides by their number.
-The idle figures of both clusters are taken together. ${quietness}
+The last two rows are taken in both clusters together, two minutes after the last step. On two cores, 150 agents are still busy then; [their idle cost](#idle-cost-by-cluster-size) is measured separately.
 
 Machine: ${machine(filesRoot)};
 ${conditions}.

@@ -21,7 +21,7 @@ export function summaryOf(report: string): string {
 These figures come from [the full report](${reportLink}), which has the command and set-up of every run. The runs used different
 machines and builds, so compare figures only within one run.
 
-${[peers, agent, library, repair, churn, scale].flatMap((part) => part(report) ?? []).join('\n\n')}
+${[peers, agent, library, repair, churn, idle, scale].flatMap((part) => part(report) ?? []).join('\n\n')}
 `;
 }
 
@@ -139,7 +139,9 @@ function churn(report: string): string | undefined {
   const { rows, link, machine } = sourceOf(report, title);
   const columns = Object.keys(rows[0] ?? {}).filter((column) => column !== 'measure');
   const lines = valuesOf(rows, 'measure')
-    .filter((measure) => /until all allocate|CPU|failed|restarted: resident/.test(measure))
+    .filter((measure) =>
+      /until all allocate|CPU per agent|failed|restarted: resident/.test(measure),
+    )
     .map((measure) => [measure, ...columns.map((column) => cellOf(rows, column, { measure }))]);
   return `## Scale, on real agents
 
@@ -147,7 +149,17 @@ ${table(['<measure', ...columns], lines)}
 
 [Method](${link}): all agents share one machine's CPUs, so elapsed times grow with their number. Their files are in memory.
 Every agent verifies and stores every member's entries, so its CPU grows with the number of changed members.
-The large cluster was still busy during the idle sample, so that row is an upper bound. A duplicate address fails the run.
+A duplicate address fails the run.
+Machine: ${machine}.`;
+}
+
+function idle(report: string): string {
+  const { rows, link, machine } = sourceOf(report, 'Idle cost by cluster size');
+  const columns = Object.keys(rows[0] ?? {});
+  const lines = rows.map((row) => columns.map((column) => cellOf([row], column)));
+  return `${table(['<measure', ...columns.slice(1)], lines)}
+
+[Method](${link}): a separate run forms both clusters, with checkpoints off, and waits until the agents are quiet.
 Machine: ${machine}.`;
 }
 

@@ -50,6 +50,8 @@ export class Fleet {
   readonly duplicates: string[] = [];
   readonly #cleanup: Cleanup;
   readonly #size: number;
+  /** Further flags of every agent. */
+  readonly #flags: readonly string[];
   readonly #home = mkdtempSync(join(filesRoot, 'hedgerow-scale-'));
   /** Includes the members that have departed. */
   readonly #created: Member[] = [];
@@ -61,9 +63,10 @@ export class Fleet {
   readonly #tokens: string[] = [];
   #isStopped = false;
 
-  constructor(cleanup: Cleanup, size: number) {
+  constructor(cleanup: Cleanup, size: number, flags: readonly string[] = []) {
     this.#cleanup = cleanup;
     this.#size = size;
+    this.#flags = flags;
     cleanup.add(this.#home, () => rmSync(this.#home, { recursive: true, force: true }));
   }
 
@@ -217,7 +220,7 @@ export class Fleet {
     let ready = 0;
     const start = async (member: Member): Promise<void> => {
       this.#members.add(member);
-      if (await this.#retry('start', member, () => member.start()))
+      if (await this.#retry('start', member, () => member.start(this.#flags)))
         progress(`${member.name} is ready, ${++ready} of ${wave.length}`);
     };
     await Promise.all(wave.map(start));

@@ -36,12 +36,12 @@ export class Member {
   }
 
   /** Starts the agent, and waits until its log says that it is ready. */
-  async start(): Promise<void> {
+  async start(flags: readonly string[]): Promise<void> {
     const log = (): Buffer => readFileSync(this.node.place.logFile, { flag: 'a+' });
     const offset = log().length;
     this.#earlierCpuMs = this.#usage.cpuMs;
     this.#exitCode = undefined;
-    this.#agent = this.node.start();
+    this.#agent = this.node.start(...flags);
     void this.#agent.ended.then((code) => {
       this.#exitCode = code;
     });

@@ -198,8 +198,8 @@ function excess(command: Command): string {
   const expected = command.registeredArguments.length;
   const extra = command.args.slice(expected).join(' ');
   if (command.commands.length > 0) return unknownCommand(command, extra);
-  const takes = expected === 0 ? 'no arguments' : `only ${argumentsOf(command)}`;
-  return `${nameOf(command)} takes ${takes}, but also got "${extra}".`;
+  if (expected === 0) return `${nameOf(command)} takes no arguments, but got "${extra}".`;
+  return `${nameOf(command)} takes only ${argumentsOf(command)}, but also got "${extra}".`;
 }
 
 function argumentsOf({ registeredArguments }: Command): string {

@@ -39,11 +39,14 @@ describe('the framer', () => {
     expect(frameOf(request, { ...newest, encode: () => undefined })).toBeUndefined();
   });
 
-  it('does not keep a long message', () => {
-    const version = { ...newest, encode: vi.fn(newest.encode) };
+  it('returns one frame for equal answers to a sync, however long', () => {
     const frameOf = createFramer(squeezer);
-    const long: Message = { type: 'syncUpdate', update: new Uint8Array(20_000), more: false };
-    expect(frameOf(long, version)).toEqual(frameOf(long, version));
-    expect(version.encode).toHaveBeenCalledTimes(2);
+    const answer = (byte: number): Message => {
+      return { type: 'syncUpdate', update: new Uint8Array(256 * 1024).fill(byte), more: false };
+    };
+    const [first, equal, other] = [1, 1, 2].map((byte) => frameOf(answer(byte), newest));
+    expect(equal).toBe(first);
+    expect(other?.includes(2)).toBe(true);
+    expect(other).not.toBe(first);
   });
 });

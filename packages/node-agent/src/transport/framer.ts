@@ -1,24 +1,31 @@
-// Turns the reducer's messages into frames. A node often sends one message to several peers in a row, such as a write
-// to its guardians, so the latest frame is reused.
+// Turns the reducer's messages into frames, and reuses the latest frame for an equal message.
+//
+// A node often sends one message to several peers in a row, such as a write to its guardians. A peer can also request
+// the same large answer again and again, which is then compressed only once.
 import type { Message } from '@hedgerow/core/cluster';
 import type { DirectVersion } from './directVersions.ts';
 import type { Squeezer } from './squeeze.ts';
 
-/** The size limit, in bytes, of a message that stays in memory for reuse. */
-const maxReusedBytes = 16 * 1024;
-
 /** Returns the frame of a message, or undefined if the version cannot express it. Throws what `encode` throws. */
 export type Framer = (message: Message, version: DirectVersion) => Uint8Array | undefined;
 
-/** Creates a framer. It recognizes a repeated message by identity, which is safe because messages are immutable. */
+interface Framed {
+  readonly message: Message;
+  readonly version: DirectVersion;
+  readonly bytes: Uint8Array;
+  readonly frame: Uint8Array;
+}
+
+/** Creates a framer. It does not encode the same message object twice in a row, because messages are immutable. */
 export function createFramer(squeezer: Squeezer): Framer {
-  let latest: { message: Message; version: DirectVersion; frame: Uint8Array } | undefined;
+  let latest: Framed | undefined;
   return (message, version) => {
     if (latest?.message === message && latest.version === version) return latest.frame;
     const bytes = version.encode(message);
     if (bytes === undefined) return undefined;
-    const frame = squeezer.squeeze(bytes);
-    if (bytes.length <= maxReusedBytes) latest = { message, version, frame };
+    const frame =
+      latest && Buffer.compare(latest.bytes, bytes) === 0 ? latest.frame : squeezer.squeeze(bytes);
+    latest = { message, version, bytes, frame };
     return frame;
   };
 }

@@ -140,6 +140,17 @@ test('who owns a whole pool that is full does not look for others', () => {
   ]);
 });
 
+test('a founder that is still opening its blocks reports no shortage', () => {
+  const { state, replica } = grown(1).nodes[0] as SimNode;
+  if (state === undefined || replica === undefined) throw new Error('it does not run');
+  const [block] = state.blocks.values();
+  if (block === undefined) throw new Error('it has no block');
+  const low = { ...state, wanted: new Set([block.pool]) };
+  const blocks = new Map(state.blocks).set('next', { ...block, phase: 'opening' });
+  expect(waitingOf(low, { replica, nowMs: 0 })).toMatchObject([{ code: 'space' }]);
+  expect(waitingOf({ ...low, blocks }, { replica, nowMs: 0 })).toEqual([]);
+});
+
 test('a node is not ready until its first block is open in the run directory', () => {
   const { state } = running().turn();
   const opening = [...state.blocks].map(

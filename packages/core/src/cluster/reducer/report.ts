@@ -47,7 +47,7 @@ import {
   watermarksOf,
   withLiveCount,
 } from '../state/index.ts';
-import { isCrumbled, isServingOffline } from '../supply/index.ts';
+import { isCommitting, isCrumbled, isServingOffline } from '../supply/index.ts';
 import { isPassedOver, waitingForStart } from './starting.ts';
 
 /** The node's current phase, such as `joining` or `ready`. */
@@ -276,6 +276,8 @@ function waitingForSpace(
     return [waitingInVain(state, pool, latest, latest.shortage, env?.nowMs)];
   const owners = env?.replica.view.shares(name);
   const ownsAll = owners?.size === 1 && owners.has(state.member);
+  // A node that is opening another block of its own pool lacks no space.
+  if (ownsAll && free > 0 && isCommitting(stateOf(state), name)) return [];
   const isUsedUp = ownsAll && free === 0 && env !== undefined;
   const holdDown = isUsedUp && waitingForHoldDown(state, pool, latest?.excluded ?? [], env.nowMs);
   if (holdDown) return [holdDown];

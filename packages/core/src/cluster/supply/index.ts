@@ -24,4 +24,5 @@ export {
   onWithdrawn,
   withdrawDue,
 } from './watermarks.ts';
+export { isCommitting } from './wishes.ts';
 export { zonesDue } from './zones.ts';
