@@ -128,6 +128,7 @@ try {
 spread over at least ${Math.min(...owners)} owners, so the node must collect addresses from the others.
 The clusters of both builds run side by side and take turns, from ${quietMs / 1000} s after they have formed.
 The agents share this machine, so the free CPU time sets the floor. The CPU is that of all agents, from the first ADD until ${settleMs / 1000} s after the last.
+Three rounds are few: the ratio of CPU differs by up to 0.15 between runs.
 Times are milliseconds; the timing and the set-up are those of the [other bursts](#bursts).
 
 Machine: ${where}.
