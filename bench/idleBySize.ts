@@ -88,8 +88,8 @@ try {
 A duplicate address or a failed operation fails the run.
 ${quietness} Figures are medians over the agents.
 
-Checkpoints are off, so the agents hold every entry. The first checkpoint is due at about 120 members. Every agent then computes it, and verifies the votes of all others.
-With 60 agents on each core of a slow machine, that delays them until they lose their connections, and further nodes wait more than five minutes to join.
+Checkpoints are off, so the agents hold every entry. With checkpoints on, the first one is due at about 120 members, and every agent computes it and verifies the votes of all others.
+On two slow cores, a cluster stalled at that size: its agents lost their connections, and joining nodes were not ready after five minutes. The checkpoint is the likely cause.
 
 Machine: ${machine(filesRoot)};
 ${conditions}.

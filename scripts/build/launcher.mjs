@@ -58,7 +58,7 @@ export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-1}"
 export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_:-65536}"
 # The program keeps its compiled code there, if the directory belongs to the user who runs it.
 export NODE_HEDGEROW_CACHE="$cache"
-# A starting agent fills about 25 MB of heap, and keeps most of it. V8 would collect all of it on the way, and again once the agent is idle.
+# A joining agent needs about 25 MB of heap. With V8's default limit, it would run a full garbage collection that frees little.
 heap=
 [ "\${1-}" != agent ] || heap=--initial-old-space-size=40
 `;

@@ -46,7 +46,7 @@ describe('the framer', () => {
     };
     const [first, equal, other] = [1, 1, 2].map((byte) => frameOf(answer(byte), newest));
     expect(equal).toBe(first);
-    expect(other?.includes(2)).toBe(true);
-    expect(other).not.toBe(first);
+    const message = messageIn(other);
+    expect(Buffer.compare(message.update, answer(2).update)).toBe(0);
   });
 });

@@ -73,7 +73,7 @@ describe('the shell', () => {
     expect(reports).toEqual([false, true, false, false]);
   });
 
-  it('counts gossip as routine only if the node merely stores it', () => {
+  it('counts gossip as routine only if a large cluster merely stores it', () => {
     const idle = vi.fn();
     const { shell } = shellWith([], { idle });
     const isRoutine = (...effects: Effect[]): unknown => {
@@ -81,9 +81,9 @@ describe('the shell', () => {
       shell.dispatch({ type: 'gossip', from: 'x', update });
       return idle.mock.lastCall?.[0];
     };
+    expect(isRoutine({ type: 'storeLater', update })).toBe(false);
+    Object.assign(shell.state, { stayConnectedTo: new Map() });
     expect(isRoutine({ type: 'storeLater', update })).toBe(true);
-    expect(isRoutine({ type: 'event', event: { type: 'ownership', records: [] } })).toBe(true);
-    expect(isRoutine({ type: 'event', event: { type: 'members', members: [] } })).toBe(false);
     expect(isRoutine({ type: 'storeLater', update }, send)).toBe(false);
   });
 

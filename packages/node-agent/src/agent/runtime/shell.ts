@@ -109,7 +109,7 @@ export class Shell {
     try {
       for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
         const { effects } = step(this.state, next, this.#env);
-        isRoutine &&= isVoting(next) || isMerelyStored(next, effects);
+        isRoutine &&= isVoting(next) || isDistantNews(this.state, next, effects);
         if (next === awaited) found = effects;
         for (const effect of effects) this.#run(effect, ports);
         this.#inputs.unshift(...this.#answers.splice(0));
@@ -177,14 +177,10 @@ function isVoting(input: Input): boolean {
   return message.type === 'register' && message.ask.type === 'accept' && message.ask.owner === from;
 }
 
-/** True for gossip that this node only stores, such as a transfer between two other members. */
-function isMerelyStored(input: Input, effects: readonly Effect[]): boolean {
-  if (input.type !== 'gossip') return false;
-  return effects.every((effect) =>
-    effect.type === 'event'
-      ? effect.event.type === 'ownership'
-      : effect.type === 'storeLater' || effect.type === 'wake',
-  );
+/** True for gossip in a large cluster that this node only stores. Such gossip grows with the number of members. */
+function isDistantNews(state: NodeState, input: Input, effects: readonly Effect[]): boolean {
+  if (input.type !== 'gossip' || state.stayConnectedTo === undefined) return false;
+  return effects.every(({ type }) => type === 'storeLater' || type === 'wake');
 }
 
 function persist(effect: Extract<Effect, { type: 'persist' }>, ports: ShellPorts): Input {
