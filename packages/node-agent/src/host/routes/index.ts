@@ -1,4 +1,4 @@
-export { thisKernel } from './access.ts';
+export { type KernelAccess, thisKernel } from './access.ts';
 export { isPodBridge, onlyRouted, routeProblems } from './desired.ts';
 export { desiredState, emptyState, unmanagedState } from './desiredState.ts';
 export { diversion, dnsPort } from './dnsRules.ts';

@@ -1,16 +1,11 @@
 /** The `LocalNode` of this machine, built from the functions behind `init`, `join`, `status` and `leave`. */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import { ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import { authorityKeyPath, liveHolders, memberIn } from '../../../agent/index.ts';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
-import {
-  clearKernel,
-  differencesFrom,
-  type PartName,
-  publishedState,
-} from '../../../host/routes/index.ts';
+import { clearKernel } from '../../../host/routes/index.ts';
 import { checkUnused, damagedState, moveState, openState, setAside } from '../../../store/index.ts';
 import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';
 import { answers } from '../../../support/sockets.ts';
@@ -26,6 +21,7 @@ import { leaveCluster } from '../departures.ts';
 import { foundCluster } from '../init.ts';
 import { joinIfNeeded, memberHere } from '../join.ts';
 import type { Caller } from '../types.ts';
+import { waitForForwarding } from './forwardingWait.ts';
 
 /** Returns the `LocalNode` for this machine. `timeout`, such as `2m`, limits each wait for the agent. */
 export function realNode({ config, io }: Caller, timeout: string): LocalNode {
@@ -67,48 +63,10 @@ export function realNode({ config, io }: Caller, timeout: string): LocalNode {
       await waitFor(async () => ok(await isRunning()), Boolean, timeoutMs);
     },
     waitUntilReady: (options) => waitUntilReady(run, timeout, options),
-    waitForForwarding: () => waitForForwarding(run),
+    waitForForwarding: () => waitForForwarding(run, timeoutMs),
     removeRouting: (cluster) => clearKernel(cluster, poolsIn(run)),
     archive: (directory) => archive(config, directory),
   };
-}
-
-/**
- * How long `up` waits for the agent's firewall rules. It exceeds the interval at which the agent checks the kernel,
- * because some hosts deliver no kernel events.
- */
-const forwardingWaitMs = 40_000;
-const forwardingParts: readonly PartName[] = [
-  'IPv4 firewall rules',
-  'IPv6 firewall rules',
-  'firewalld policy',
-  'forwarding settings',
-];
-
-async function waitForForwarding(runDir: string): Promise<Result<unknown>> {
-  const checked = await waitFor(
-    async () => ok(await checkForwarding(runDir)),
-    (result) => result.ok,
-    forwardingWaitMs,
-  );
-  return checked.ok ? checked.value : checked;
-}
-
-async function checkForwarding(runDir: string): Promise<Result<void>> {
-  const published = publishedState(runDir);
-  if (published?.state.firewall === undefined)
-    return refuse(
-      'install',
-      'The agent does not manage forwarding: it runs with earlier options or another version. Restart it, and repeat "hedgerow up".',
-    );
-  const differences = await differencesFrom(published.state);
-  const missing = differences.find(({ part }) => forwardingParts.includes(part));
-  if (missing === undefined) return ok(undefined);
-  const why = published.failures[missing.part] ?? missing.failure ?? 'see "hedgerow doctor"';
-  return refuse(
-    'install',
-    `The agent has not written the ${missing.part}: ${why}. Fix this, and repeat "hedgerow up".`,
-  );
 }
 
 async function lastMember({ state, run }: Config): Promise<Result<Member | undefined>> {

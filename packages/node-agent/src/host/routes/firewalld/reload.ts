@@ -18,9 +18,10 @@ const listOptions: Readonly<Record<string, string>> = {
 /** Reloads firewalld, and adds to its zones what they lost. Rejects with the first failure, after it has tried every item. */
 export async function reloadFirewalld(kernel: KernelAccess): Promise<void> {
   const before = zoneItems(await firewallCmd(kernel, ['--list-all-zones']));
-  await firewallCmd(kernel, ['--reload']);
-  const after = zoneItems(await firewallCmd(kernel, ['--list-all-zones']));
   const errors: unknown[] = [];
+  // Go on after a failure. On a busy host the command can time out while firewalld completes the reload.
+  await firewallCmd(kernel, ['--reload']).catch((error) => errors.push(error));
+  const after = zoneItems(await firewallCmd(kernel, ['--list-all-zones']));
   for (const [zone, kept] of after) {
     for (const option of before.get(zone) ?? []) {
       if (kept.includes(option)) continue;
