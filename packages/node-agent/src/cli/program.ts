@@ -110,7 +110,9 @@ function asGroup(group: Command): Command {
       checkCommand(group, typed);
       if (typed !== undefined) throw new WrongUsage(group, unknownOption(group, typed));
       group.outputHelp({ error: true });
-      throw new WrongUsage(group, `${nameOf(group)} needs a command.`);
+      const problem =
+        group.parent === null ? 'No command was given.' : `${nameOf(group)} needs a command.`;
+      throw new WrongUsage(group, problem);
     });
 }
 
