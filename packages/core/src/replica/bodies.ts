@@ -81,6 +81,12 @@ class Unreadable extends Error {}
  */
 const mostRecent = 4;
 
+/** The entries of a stored update, by key. */
+interface CachedUpdate {
+  readonly stored: number;
+  readonly values: ReadonlyMap<string, Uint8Array>;
+}
+
 /** A run of consecutive Yjs items in one log. */
 interface Run {
   readonly client: number;
@@ -93,8 +99,11 @@ export class Bodies implements Shelf {
   readonly #doc: Doc;
   readonly #root: YMap<Uint8Array>;
   readonly #readAgain: ReadAgain | undefined;
-  /** Cache of recently read updates by their number, least recently used first. */
-  readonly #recent = new Map<number, ReadonlyMap<string, Uint8Array>>();
+  /**
+   * Cache of recently read updates, most recently used first. It must not be a `Map`: V8 links each discarded hash table
+   * to its successor, so every evicted update would stay in memory until a full garbage collection.
+   */
+  #recent: readonly CachedUpdate[] = [];
 
   /** `readAgain` reads evicted entries from disk. Without it, all entries stay in memory. */
   constructor(doc: Doc, readAgain: ReadAgain | undefined) {
@@ -139,7 +148,7 @@ export class Bodies implements Shelf {
     const structs = this.#readAgain === undefined ? undefined : decodeUpdate(update);
     if (!structs?.ok) return;
     // Drop any cached update with this number, because the store reuses numbers after a compaction.
-    this.#recent.delete(stored);
+    this.#recent = this.#recent.filter((cached) => cached.stored !== stored);
     /** The consecutive structs of one log that were just removed from the map. */
     let run = { client: 0, clock: 0, length: 0 };
     for (const { client, clock, key, value } of structs.value) {
@@ -180,12 +189,11 @@ export class Bodies implements Shelf {
   }
 
   #valuesOf(stored: number): ReadonlyMap<string, Uint8Array> {
-    const values = this.#recent.get(stored) ?? this.#read(stored);
-    this.#recent.delete(stored);
-    this.#recent.set(stored, values);
-    const [oldest] = this.#recent.keys();
-    if (this.#recent.size > mostRecent && oldest !== undefined) this.#recent.delete(oldest);
-    return values;
+    const cached = this.#recent.find((each) => each.stored === stored);
+    const update = cached ?? { stored, values: this.#read(stored) };
+    const others = this.#recent.filter((each) => each !== update);
+    this.#recent = [update, ...others].slice(0, mostRecent);
+    return update.values;
   }
 
   #read(stored: number): ReadonlyMap<string, Uint8Array> {
