@@ -23,7 +23,7 @@ test('updates that were read from disk need no full garbage collection', () => {
     storeId: 's',
     verify: fakeVerify,
     ledger: freshLedger(),
-    readAgain: (stored) => largeCopy(updates[stored]),
+    readAgain: (stored) => largeCopy(updates[stored] as Uint8Array),
   });
   for (const [stored, update] of updates.entries()) {
     replica.receive(update);

@@ -1,5 +1,9 @@
+import type { Message } from '@hedgerow/core/cluster';
+import { encodeMessage } from '@hedgerow/core/codec';
+import { lpStream, streamPair } from '@libp2p/utils';
 import { expect, it } from 'vitest';
-import { FairPace } from './inbox.ts';
+import { FairPace, readMessages } from './inbox.ts';
+import { Squeezer } from './squeeze.ts';
 
 it('a peer that keeps the node busy for long gets a fifth of its time', () => {
   let nowMs = 0;
@@ -14,4 +18,27 @@ it('a peer that keeps the node busy for long gets a fifth of its time', () => {
   const begunMs = nowMs;
   for (busyMs = 0; busyMs < 10_000; busyMs += 100) nowMs += work();
   expect(busyMs / (nowMs - begunMs)).toBeCloseTo(0.2, 1);
+});
+
+it('reads nothing from a peer while its admission is undecided, and loses nothing that it sent', async () => {
+  const [outgoing, incoming] = await streamPair();
+  const squeezer = new Squeezer('sha256:00');
+  const frames = lpStream(outgoing);
+  const ack = (counter: number): Message => ({ type: 'ack', counter });
+  const send = (message: Message) => frames.write(squeezer.squeeze(encodeMessage(message)));
+  const admission = Promise.withResolvers<undefined>();
+  const delivered: Message[] = [];
+  const reading = readMessages(incoming, Promise.resolve(true), squeezer, (message) =>
+    delivered.push(message) === 1 ? admission.promise : undefined,
+  );
+  await send(ack(1));
+  await expect.poll(() => delivered).toHaveLength(1);
+  expect(incoming.readStatus).toBe('paused');
+  await send(ack(2));
+  await send(ack(3));
+  await outgoing.close();
+  await expect.poll(() => incoming.remoteWriteStatus).toBe('closed');
+  admission.resolve(undefined);
+  expect(await reading).toBeUndefined();
+  expect(delivered).toEqual([1, 2, 3].map(ack));
 });

@@ -52,9 +52,9 @@ export async function readMessages(
         stream.abort(new Error(fault));
         return fault;
       }
-      const whyNot = typeof told === 'object' ? await told : told;
+      const whyNot = typeof told === 'object' ? await whilePaused(stream, told) : told;
       if (whyNot === undefined) {
-        await letWait(stream, waitMs);
+        if (waitMs > 0) await whilePaused(stream, sleep(waitMs, undefined, { ref: false }));
         await shareTurn(frame.length);
         continue;
       }
@@ -135,10 +135,10 @@ export class FairPace {
   }
 }
 
-/** Pauses reading from the stream for `ms`. */
-async function letWait(stream: Stream, ms: number): Promise<void> {
-  if (ms === 0) return;
-  stream.pause();
-  await sleep(ms, undefined, { ref: false });
-  if (stream.status === 'open') stream.resume();
+/** Pauses reading from the stream until `work` resolves, so that what the peer sends meanwhile queues at its own end. */
+async function whilePaused<T>(stream: Stream, work: Promise<T>): Promise<T> {
+  if (stream.readStatus === 'readable') stream.pause();
+  const result = await work;
+  if (stream.readStatus === 'paused') stream.resume();
+  return result;
 }
