@@ -63,4 +63,12 @@ it('a node shows its pods by name and is well; once it has left, its agent has e
   );
   const again = await b.cli('agent');
   expect(again.stderr).toMatch(/This node has left its cluster/);
+
+  expect(await b.cli('rejoin', token)).toMatchObject({ code: 0 });
+  expect((await b.cli('status')).stderr).not.toMatch(/rejoin/);
+  const early = await b.cni('ADD', 'early', { waitMs: 0 });
+  expect(early.ok).toBe(false);
+  expect(JSON.stringify(early.answer)).not.toMatch(/rejoin/);
+  await b.start().untilReady();
+  expect((await b.cni('ADD', 'returned')).ok).toBe(true);
 });

@@ -62,6 +62,7 @@ export interface RefusalArguments {
   'agent-down': {
     'not-running': Socket;
     failed: Socket & Detail;
+    left: Detail;
     'no-permission': Socket;
     ended: None;
   };
@@ -261,7 +262,9 @@ export const refusals: Catalogue<RefusalArguments> = {
       'not-running': ({ socket }) =>
         `No agent runs here: nothing answers on ${socket}. On a new host, run "hedgerow up". Otherwise start it with "systemctl start hedgerow" ("hedgerow agent" without the service), or ${orOtherDirectory}.`,
       failed: ({ socket, detail }) =>
-        `No agent runs here: nothing answers on ${socket}. The last agent reported: ${detail.replace(/\.?$/, '.')} If this node should run, deal with that first. Then start the agent with "systemctl start hedgerow" ("hedgerow agent" without the service), or ${orOtherDirectory}.`,
+        `No agent runs here: nothing answers on ${socket}. The last agent reported: ${detail.replace(/\.?$/, '.')} Resolve that and start it with "systemctl start hedgerow" ("hedgerow agent" without the service), or ${orOtherDirectory}.`,
+      left: ({ detail }) =>
+        `No agent runs here. The last agent reported: ${detail} Get the token from \`hedgerow token create\` on an operator node, and start the agent after the rejoin.`,
       'no-permission': ({ socket }) =>
         `Only the agent's user may use ${socket}. Run this as that user.`,
       ended: () => 'The agent stopped, which ended its event stream.',

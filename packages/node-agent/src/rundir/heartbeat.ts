@@ -66,6 +66,25 @@ const startingReason = 'the agent is starting';
 /** The reasons that every agent writes when it starts and stops. They do not explain why an agent is down. */
 export const ordinaryReasons: readonly string[] = [stoppedReason, startingReason];
 
+/**
+ * Removes the reasons that a stopped agent left in agent.json. Call it once its member is replaced, because they would
+ * still tell the user to rejoin. The time limits for plugins stay as they are.
+ */
+export function clearReasons(files: Files, root: string): void {
+  const last = readAgentFile(files, root);
+  if (typeof last === 'string' || !last.ok || last.value.ready) return;
+  const pools = Object.entries(last.value.pools).map(([name, { reason: _, ...flags }]) => [
+    name,
+    flags,
+  ]);
+  // Ignore a failure, because the next agent writes the file again.
+  writeAgentFile(files, root, {
+    ...last.value,
+    reasons: [stoppedReason],
+    pools: Object.fromEntries(pools),
+  });
+}
+
 const beatSeconds = 10;
 /**
  * The agent writes agent.json at least this many times in half of the hold-down. Plugins stop allocating after that

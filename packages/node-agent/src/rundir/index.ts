@@ -4,7 +4,7 @@ export { auditSteps } from './allocationAudit.ts';
 export { AllocationLog } from './allocationLog.ts';
 export { readBlockNotes } from './blockNotes.ts';
 export { DurableAddresses } from './durable.ts';
-export type { Readiness } from './heartbeat.ts';
+export { clearReasons, type Readiness } from './heartbeat.ts';
 export type { AddressPlace } from './holder.ts';
 export { createLoss, type Loss } from './loss.ts';
 export { nodeFiles } from './nodeFiles.ts';

@@ -206,8 +206,11 @@ export const rejoin: CommandSpec = {
       tell: (why) => io.err(`Cannot join yet, retrying for ${wait}: ${why}`),
       waitMs: waitMs.value,
     });
-    if (born.ok && damaged !== undefined) io.err(`warning: ${damagedText(damaged)}`);
-    return born.ok ? sayJoined(context, born.value) : born;
+    if (!born.ok) return born;
+    const { clearReasons, nodeFiles } = await import('../../rundir/index.ts');
+    clearReasons(nodeFiles, runDir);
+    if (damaged !== undefined) io.err(`warning: ${damagedText(damaged)}`);
+    return sayJoined(context, born.value);
   },
 };
 

@@ -56,5 +56,5 @@ function planOptions(command: Command): void {
       'do not call or set up docker, podman, containerd or nomad (repeatable)',
       collect,
     )
-    .option('--timeout <time>', 'how long to wait for the agent, such as 30s or 5m', '2m');
+    .option('--timeout <time>', 'how long each step waits for the agent, such as 30s or 5m', '2m');
 }
