@@ -88,8 +88,8 @@ try {
 A duplicate address or a failed operation fails the run.
 ${quietness} Figures are medians over the agents.
 
-Checkpoints are off, so the agents hold every entry. With checkpoints on, the first one is due at 110 to 120 members, and costs every agent about 3 s of CPU at the same time.
-Agents that share two cores then block for up to 80 s, and lose their connections. On AMD EPYC cores they recovered, and that wave of joins took 4.4 times as long as the one before.
+Checkpoints are off, so the agents hold every entry. With checkpoints on, the first one is due at 110 to 130 members, and costs every agent about 3 s of CPU at the same time.
+Agents that share two cores then block for up to 85 s, and lose their connections. In two runs on AMD EPYC cores they recovered, but a node that joined meanwhile took up to seven minutes to become ready.
 On cores of half that speed, joining nodes were not ready after five minutes.
 
 Machine: ${machine(filesRoot)};
