@@ -19,9 +19,9 @@ import type { Pool, Properties, PropertyName } from '../pool/types.ts';
 /**
  * The level of this build. 0 is release 0.1.1. 1 adds migration fences, further pool properties and growing pools; 2
  * adds checkpoints; 3 adds handovers and the zones of pools; 4 adds `durable=only` pools, and durable addresses that
- * outlive their node.
+ * outlive their node; 5 adds values and updates of the names in such pools.
  */
-export const featureLevel = 4;
+export const featureLevel = 5;
 
 /** The feature level needed to read a register that records a handover. */
 export const handoverLevel = 3;
