@@ -3,6 +3,7 @@
  * slice, however many scans are under way. Slices are counted, not timed, so a busy machine cuts them in the same places.
  */
 import { setImmediate as immediate } from 'node:timers/promises';
+import { realTimers, type Timers } from './timers.ts';
 
 /** Work that may be interrupted at each `yield`. Anything may change there, including the run directory. */
 export type Steps<T> = Generator<void, T>;
@@ -112,12 +113,15 @@ function* addRows(rows: readonly unknown[], add: (text: string) => void): Steps<
 }
 
 /** Coalesces the calls within one turn of the event loop into one later call of `action`. */
-export function oncePerTurn(action: () => void): () => void {
+export function oncePerTurn(
+  action: () => void,
+  soon: Timers['soon'] = realTimers.soon,
+): () => void {
   let isDue = false;
   return () => {
     if (isDue) return;
     isDue = true;
-    setImmediate(() => {
+    soon(() => {
       isDue = false;
       action();
     });

@@ -16,13 +16,17 @@ import {
   type NameTableReader,
 } from '@hedgerow/core/internal/nameLog';
 import type { State } from '../../store/index.ts';
+import { realTimers, type Timers } from '../../support/timers.ts';
 import { nextTurn, oncePerTurn } from '../../support/turns.ts';
 import { nameLogView, type ViewSources } from './nameLogView.ts';
 import { durablePools } from './poolKinds.ts';
 import type { Shell } from './shell.ts';
 
 interface Needs extends ViewSources {
-  readonly state: State;
+  readonly state: {
+    readonly key: Pick<State['key'], 'member'>;
+    readonly store: Pick<State['store'], 'storeId' | 'persistNameLog'>;
+  };
   readonly shell: Pick<Shell, 'state'>;
 }
 
@@ -82,9 +86,10 @@ export class SharedNames {
   readonly #node: Needs;
   readonly #log: NameLog;
   readonly #calls = new Map<number, Call>();
-  readonly #flushSoon = oncePerTurn(() => this.#guarded(() => this.#flush()));
+  readonly #timers: Timers;
+  readonly #flushSoon: () => void;
   #ports: Ports | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: ReturnType<Timers['every']> | undefined;
   #viewedMs = 0;
   #lastStatus = '';
   #needed: readonly MemberId[] = [];
@@ -92,19 +97,23 @@ export class SharedNames {
   #isStopped = false;
   #onMayLeave: (() => void) | undefined;
 
-  private constructor(node: Needs, loader: NameLogLoader) {
+  /** The agent calls `open`. The simulator passes its own timers, and a repeatable id of this start. */
+  constructor(
+    node: Needs,
+    loader: NameLogLoader,
+    timers: Timers = realTimers,
+    start: string = randomBytes(8).toString('hex'),
+  ) {
     const { key, store } = node.state;
-    const identity = {
-      member: key.member,
-      store: store.storeId,
-      start: randomBytes(8).toString('hex'),
-    };
+    const identity = { member: key.member, store: store.storeId, start };
+    this.#timers = timers;
+    this.#flushSoon = oncePerTurn(() => this.#guarded(() => this.#flush()), timers.soon);
     this.#node = node;
     this.#log = new NameLog(identity, loader, nameLogView(node, false), node.env.nowMs);
   }
 
   /** Loads the stored replica in slices. Codes: `storage-...`. */
-  static async open(node: Needs): Promise<Result<SharedNames>> {
+  static async open(node: Needs & { readonly state: State }): Promise<Result<SharedNames>> {
     const loader = new NameLogLoader();
     let after = '';
     for (;;) {
@@ -146,7 +155,7 @@ export class SharedNames {
   stop(): void {
     this.#isStopped = true;
     this.#ports = undefined;
-    clearInterval(this.#timer);
+    this.#timer?.stop();
     for (const call of this.#calls.values()) call.end(refusalOf('stopped'));
   }
 
@@ -155,7 +164,7 @@ export class SharedNames {
     if (this.#ports === undefined || durablePools(this.#node).length === 0) return;
     this.#viewedMs = this.#node.env.nowMs;
     this.#log.setView(nameLogView(this.#node, this.#isLeaving));
-    this.#timer ??= setInterval(() => this.#guarded(() => this.#tick()), tickMs);
+    this.#timer ??= this.#timers.every(tickMs, () => this.#guarded(() => this.#tick()));
     this.#flushSoon();
   }
 
@@ -170,28 +179,32 @@ export class SharedNames {
    * Submits a command to the name log, and waits for its result. Codes: those of the name log, `not-ready`, `aborted`,
    * `unconfirmed` and `stopped`.
    */
-  async call(
+  call(command: NameCommand, patience: Patience = {}): Promise<Outcome> {
+    return new Promise((resolve) => this.submit(command, patience, resolve));
+  }
+
+  /** Like `call`, but passes the result to a callback, because the simulator cannot wait for a promise. */
+  submit(
     command: NameCommand,
-    { waitMs = defaultWaitMs, signal }: Patience = {},
-  ): Promise<Outcome> {
-    if (this.#ports === undefined) return refusalOf('stopped');
-    if (signal?.aborted) return refusalOf('aborted');
-    if (!this.#isRunning) return refusalOf('not-ready');
+    { waitMs = defaultWaitMs, signal }: Patience,
+    resolve: (outcome: Outcome) => void,
+  ): void {
+    if (this.#ports === undefined) return resolve(refusalOf('stopped'));
+    if (signal?.aborted) return resolve(refusalOf('aborted'));
+    if (!this.#isRunning) return resolve(refusalOf('not-ready'));
     const number = this.#log.call(command);
     this.#flushSoon();
-    return new Promise((resolve) => {
-      // Listen on a derived signal, because Node warns if many calls add listeners to the same one.
-      const own = signal && AbortSignal.any([signal]);
-      const abort = (): void => this.#cancel(number, 'aborted');
-      const end = (outcome: Outcome): void => {
-        own?.removeEventListener('abort', abort);
-        this.#calls.delete(number);
-        resolve(outcome);
-      };
-      own?.addEventListener('abort', abort);
-      const untilMs = this.#node.env.nowMs + waitMs;
-      this.#calls.set(number, { untilMs, isRead: command.type === 'read', end });
-    });
+    // Listen on a derived signal, because Node warns if many calls add listeners to the same one.
+    const own = signal && AbortSignal.any([signal]);
+    const abort = (): void => this.#cancel(number, 'aborted');
+    const end = (outcome: Outcome): void => {
+      own?.removeEventListener('abort', abort);
+      this.#calls.delete(number);
+      resolve(outcome);
+    };
+    own?.addEventListener('abort', abort);
+    const untilMs = this.#node.env.nowMs + waitMs;
+    this.#calls.set(number, { untilMs, isRead: command.type === 'read', end });
   }
 
   /**
@@ -249,7 +262,7 @@ export class SharedNames {
     if (changes.length > 0) this.#ports?.onChanges(changes);
     for (const { call, outcome } of answers) this.#calls.get(call)?.end(outcome);
     // Write to disk in the next turn, after the messages were sent, so that this node and its peers write in parallel.
-    if (writes.size > 0) setImmediate(() => this.#guarded(() => this.#write(writes)));
+    if (writes.size > 0) this.#timers.soon(() => this.#guarded(() => this.#write(writes)));
   }
 
   /**
@@ -266,7 +279,7 @@ export class SharedNames {
     if (stored.ok) {
       this.#log.stored();
       this.#flushSoon();
-    } else setTimeout(() => this.#guarded(() => this.#write(rows)), retryMs).unref();
+    } else this.#timers.after(retryMs, () => this.#guarded(() => this.#write(rows)));
   }
 
   /** Runs `work` unless the replica has stopped. An exception stops the replica, but not the program that embeds it. */
