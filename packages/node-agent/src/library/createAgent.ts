@@ -1,10 +1,10 @@
 /** Starts an embedded agent together with the servers that its options ask for. */
-import { mkdirSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { createOutlet } from '../agent/runtime/outlet.ts';
 import type { ApiServer } from '../api/server.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
+import { mkdirDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 import { nextTurn } from '../support/turns.ts';
 
@@ -50,7 +50,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
 async function serveApi(runDir: string, agent: Agent): Promise<Result<ApiServer>> {
   try {
     // Create the run directory for the socket, because an agent that serves no containers has not created it.
-    mkdirSync(runDir, { recursive: true, mode: 0o700 });
+    mkdirDurably(runDir, 0o700);
   } catch (error) {
     return refuse(
       'socket',

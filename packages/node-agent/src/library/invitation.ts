@@ -6,15 +6,13 @@
  * is valid.
  */
 import { randomBytes } from 'node:crypto';
-import { existsSync, renameSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { encodeEntry, signAdmission } from '@hedgerow/core/entries';
 import type { Agent } from '../contract/agent.ts';
 import { type AgentKey, loadAuthorityKey, signerOf, writeKey } from '../identity/keys/index.ts';
 import { decodeToken, maxTokenTtlMs, voucherBytes, voucherFor } from '../identity/token/index.ts';
 import { authorityKeyPath } from '../store/index.ts';
-import { fileErrorText } from '../support/fileErrorText.ts';
-import { syncDirectory } from '../support/files.ts';
 
 /** A replica's state directory, and the encoded genesis that it stores. */
 export interface Membership {
@@ -63,19 +61,7 @@ export function parseInvitation(text: string): Result<Invitation> {
 /** Stores the authority key, unless the directory has one. Code: `key-io`. */
 export function storeAuthorityKey(stateDir: string, key: AgentKey): Result<void> {
   const path = authorityKeyPath(stateDir);
-  if (existsSync(path)) return ok(undefined);
-  // Write a temporary file first, so that a crash leaves no partial key that the next start would keep.
-  const draft = `${path}.new`;
-  try {
-    rmSync(draft, { force: true });
-    const written = writeKey(draft, key);
-    if (!written.ok) return written;
-    renameSync(draft, path);
-    syncDirectory(stateDir);
-    return written;
-  } catch (error) {
-    return refuse('key-io', `The key could not be written to ${path}: ${fileErrorText(error)}.`);
-  }
+  return existsSync(path) ? ok(undefined) : writeKey(path, key);
 }
 
 function damaged(): Result<never> {

@@ -1,10 +1,10 @@
 // Creates a new member's database atomically: it is built under a temporary name, synced, and then linked into place.
 import { randomBytes } from 'node:crypto';
-import { closeSync, linkSync, openSync, readdirSync, rmSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { createDurably, linkDurably, removeDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
-import { syncDirectory } from '../support/files.ts';
 import { connect, durably, guarded, type Stored, storageRefusal } from './database.ts';
 import { writeMeta } from './meta.ts';
 import { registerRow } from './registerRow.ts';
@@ -20,8 +20,7 @@ export function createStore(directory: string, contents: NewStore): Result<void>
   try {
     const built = buildStore(draft, contents);
     if (!built.ok) return built;
-    linkSync(draft, path);
-    syncDirectory(directory);
+    linkDurably(draft, path);
     return ok(undefined);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
@@ -41,7 +40,7 @@ export function createStore(directory: string, contents: NewStore): Result<void>
 }
 
 function buildStore(draft: string, contents: NewStore): Stored<void> {
-  closeSync(openSync(draft, 'wx', 0o600));
+  createDurably(draft, '', 0o600);
   const opened = guarded(draft, () => connect(draft));
   if (!opened.ok) return opened;
   const database = opened.value;
@@ -61,6 +60,6 @@ function buildStore(draft: string, contents: NewStore): Stored<void> {
 function removeDraft(draft: string): void {
   const directory = dirname(draft);
   for (const name of readdirSync(directory)) {
-    if (name.startsWith(basename(draft))) rmSync(join(directory, name), { force: true });
+    if (name.startsWith(basename(draft))) removeDurably(join(directory, name));
   }
 }

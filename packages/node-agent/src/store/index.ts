@@ -1,4 +1,3 @@
-export { syncDirectory } from '../support/files.ts';
 export { createStore } from './createStore.ts';
 export { durably, openDatabase } from './database.ts';
 export { newStoreId } from './meta.ts';

@@ -1,12 +1,12 @@
 // Moves a member's state: to another directory, or aside if it is damaged.
 
-import { existsSync, linkSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { loadKey } from '../identity/keys/index.ts';
+import { linkDurably, mkdirDurably, removeDurably, renameDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
-import { syncDirectory } from '../support/files.ts';
 import { checkUnused, draftKeyPath, finishKey, keyPath, openState } from './state.ts';
 import { prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath } from './store.ts';
@@ -28,16 +28,13 @@ export function moveState(from: string, to: string): Result<void> {
   if (!unused.ok) return unused;
   const [leaving, coming] = [draftKeyPath(from, member), draftKeyPath(to, member)];
   try {
-    rmSync(coming, { force: true });
+    removeDurably(coming);
     // Give the key its temporary name in both directories. A key with that name is ignored unless the database is in
     // the same directory, so renaming the database moves the whole state atomically.
-    renameSync(keyPath(from), leaving);
-    linkSync(leaving, coming);
-    syncDirectory(to);
-    renameSync(databasePath(from), databasePath(to));
-    syncDirectory(to);
-    syncDirectory(from);
-    rmSync(leaving);
+    renameDurably(keyPath(from), leaving);
+    linkDurably(leaving, coming);
+    renameDurably(databasePath(from), databasePath(to));
+    removeDurably(leaving);
   } catch (error) {
     return refuse(
       'state-io',
@@ -76,12 +73,10 @@ export function damagedState(directory: string): DamagedState | undefined {
 export function setAside(directory: string, { folder }: DamagedState): Result<void> {
   const database = databasePath(directory);
   try {
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    mkdirDurably(folder, 0o700);
     for (const path of [database, `${database}-wal`, `${database}-journal`, keyPath(directory)]) {
       if (!existsSync(path)) continue;
-      renameSync(path, join(folder, basename(path)));
-      syncDirectory(folder);
-      syncDirectory(directory);
+      renameDurably(path, join(folder, basename(path)));
     }
     return ok(undefined);
   } catch (error) {

@@ -1,11 +1,11 @@
 // A member's state: its key and its database. One without the other is refused as lost, and never treated as a fresh
 // start, because a member that forgot its grants would allocate addresses that are live elsewhere.
-import { existsSync, renameSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type AgentKey, createKey, loadKey, writeKey } from '../identity/keys/index.ts';
-import { syncDirectory } from '../support/files.ts';
+import { removeDurably, renameDurably } from '../support/disk.ts';
 import { createStore } from './createStore.ts';
 import { checkStateDirectory, checkStatePath, prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath, openStore, type StoreOptions } from './store.ts';
@@ -58,11 +58,11 @@ export function createState(directory: string, key: AgentKey, contents: NewStore
   const unused = checkUnused(directory);
   if (!unused.ok) return unused;
   const draft = draftKeyPath(directory, key.member);
-  rmSync(draft, { force: true });
+  removeDurably(draft);
   const written = writeKey(draft, key);
   const created = written.ok ? createStore(directory, contents) : written;
   if (created.ok) return finishKey(directory, key.member);
-  rmSync(draft, { force: true });
+  removeDurably(draft);
   return created;
 }
 
@@ -123,8 +123,7 @@ function ownKey(directory: string, member: MemberId): Result<AgentKey> {
 /** Renames the draft key to its final path. Code: `state-io`. */
 export function finishKey(directory: string, member: MemberId): Result<void> {
   try {
-    renameSync(draftKeyPath(directory, member), keyPath(directory));
-    syncDirectory(directory);
+    renameDurably(draftKeyPath(directory, member), keyPath(directory));
     return ok(undefined);
   } catch (error) {
     return refuse('state-io', `The key could not be put in place: ${(error as Error).message}.`);
@@ -165,5 +164,5 @@ export function hasPreparedKey(directory: string): boolean {
 
 /** Deletes the prepared key, once it has become the member's or is no longer needed. */
 export function forgetPreparedKey(directory: string): void {
-  rmSync(preparedKeyPath(directory), { force: true });
+  removeDurably(preparedKeyPath(directory));
 }

@@ -6,7 +6,6 @@ import {
   constants,
   existsSync,
   lstatSync,
-  mkdirSync,
   readdirSync,
   type Stats,
   statSync,
@@ -14,6 +13,7 @@ import {
 import { dirname, join } from 'node:path';
 import { geteuid, getgroups } from 'node:process';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
+import { mkdirDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 
 /** Why a state directory cannot be used. */
@@ -45,7 +45,7 @@ const remedies: Readonly<Record<string, string>> = {
  */
 export function prepareStateDirectory(path: string): Result<void, Refusal<StateDirectoryFault>> {
   try {
-    mkdirSync(path, { recursive: true, mode: 0o700 });
+    mkdirDurably(path, 0o700);
     closeEmpty(path);
   } catch (error) {
     const { code = '', message } = causeOf(path, error as NodeJS.ErrnoException);

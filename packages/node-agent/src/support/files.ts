@@ -1,5 +1,5 @@
-// File operations that several parts share.
-import { closeSync, fsyncSync, openSync, readdirSync, readFileSync } from 'node:fs';
+// Reads of files that several parts share.
+import { readdirSync, readFileSync } from 'node:fs';
 
 /** The text of a file that may be absent or unreadable, such as one in /proc. Empty in that case. */
 export function textOrEmpty(path: string): string {
@@ -16,15 +16,5 @@ export function namesIn(folder: string): readonly string[] {
     return readdirSync(folder).sort();
   } catch {
     return [];
-  }
-}
-
-/** Makes a directory's new and renamed entries durable. */
-export function syncDirectory(directory: string): void {
-  const file = openSync(directory, 'r');
-  try {
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
   }
 }

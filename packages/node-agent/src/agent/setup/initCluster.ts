@@ -1,6 +1,6 @@
 /** Creates a cluster, with its first member and its authority key. A failure leaves nothing behind. */
 import { randomBytes } from 'node:crypto';
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkOptions, type OptionKinds, ok, type Result } from '@hedgerow/core';
 import { formatPrefix, parseCidr, subtract } from '@hedgerow/core/address';
@@ -25,6 +25,7 @@ import {
   prepareStateDirectory,
 } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
+import { removeDurably } from '../../support/disk.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import { type Born, beBorn, bornIn } from './born.ts';
 
@@ -113,7 +114,7 @@ export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Resu
     options.isMigrating === true ? fencesAtBirth(signerOf(key.value), genesis.value) : [];
   const born = beBorn(stateDir, key.value, { genesis: genesis.value, psk, dial: [], proof });
   if (born.ok) return ok({ ...born.value, authorityKey: path });
-  if (!former.ok) rmSync(path, { force: true });
+  if (!former.ok) removeDurably(path);
   return born;
 }
 
@@ -170,7 +171,7 @@ export function foundAside(options: InitOptions): Result<Founded> {
   const unused = checkUnused(stateDir);
   if (!unused.ok) return unused;
   const aside = foundingPath(stateDir);
-  rmSync(aside, { recursive: true, force: true });
+  removeDurably(aside, { recursive: true });
   return initCluster({ ...options, stateDir: aside });
 }
 
@@ -188,6 +189,6 @@ export function settleFounding(stateDir: string, network: NetworkId): Result<Bor
   const moved = isTheOne ? moveState(aside, stateDir) : ok(undefined);
   const here = bornIn(stateDir);
   if (!moved.ok && !(here.ok && here.value !== undefined)) return moved;
-  rmSync(aside, { recursive: true, force: true });
+  removeDurably(aside, { recursive: true });
   return isTheOne ? here : ok(undefined);
 }

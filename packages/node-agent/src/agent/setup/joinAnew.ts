@@ -1,6 +1,6 @@
 /** Replaces an ended member with a new one, once no container uses its addresses. */
 
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
@@ -16,6 +16,7 @@ import { machineNamespaces, namespaceState } from '../../host/leaks/index.ts';
 import { decodeToken } from '../../identity/token/index.ts';
 import { nodeFiles, readBootId } from '../../rundir/index.ts';
 import { checkUnused, damagedState, moveState, openState, setAside } from '../../store/index.ts';
+import { removeDurably } from '../../support/disk.ts';
 import { listed } from '../../support/text.ts';
 import { endOf, type MemberEnd } from '../runtime/memberEnd.ts';
 import { type Born, bornIn } from './born.ts';
@@ -86,7 +87,7 @@ export async function joinAnew(options: JoinOptions): Promise<Result<Born>> {
   if (!read.ok) return read;
   // An earlier attempt may have been admitted, and killed before it moved its state into place.
   const isReady = before.value?.network === read.value.invitation.network;
-  if (before.value !== undefined && !isReady) rmSync(aside, { recursive: true, force: true });
+  if (before.value !== undefined && !isReady) removeDurably(aside, { recursive: true });
   const born = isReady ? ok(before.value) : await joinCluster({ ...options, stateDir: aside });
   if (!born.ok) return born;
   const made = archive(stateDir);
@@ -98,7 +99,7 @@ function archive(stateDir: string): Result<void> {
   const damaged = damagedState(stateDir);
   if (damaged !== undefined) return setAside(stateDir, damaged);
   const former = join(stateDir, 'former');
-  rmSync(former, { recursive: true, force: true });
+  removeDurably(former, { recursive: true });
   return moveState(stateDir, former);
 }
 
@@ -113,7 +114,7 @@ export function finishReplacing(stateDir: string): Result<void> {
   const born = bornIn(aside);
   const moved = born.ok && born.value !== undefined ? moveState(aside, stateDir) : born;
   if (!moved.ok) return moved;
-  rmSync(aside, { recursive: true, force: true });
+  removeDurably(aside, { recursive: true });
   return ok(undefined);
 }
 

@@ -1,5 +1,5 @@
 /** Joins an existing cluster through a sponsor. */
-import { existsSync, rmdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import {
   checkOptions,
   type OptionKinds,
@@ -28,6 +28,7 @@ import {
   prepareKey,
 } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
+import { rmdirDurably } from '../../support/disk.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import type { JoinQuestion } from '../../transport/index.ts';
 import { type Born, beBorn } from './born.ts';
@@ -145,7 +146,7 @@ function remember(stateDir: string): () => void {
   const [wasThere, hadKey] = [existsSync(stateDir), hasPreparedKey(stateDir)];
   return () => {
     if (!hadKey) forgetPreparedKey(stateDir);
-    if (!wasThere && existsSync(stateDir)) rmdirSync(stateDir);
+    if (!wasThere && existsSync(stateDir)) rmdirDurably(stateDir);
   };
 }
 

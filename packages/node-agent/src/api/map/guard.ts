@@ -3,10 +3,11 @@
  * send requests through a browser that has the token, and that no request changes anything.
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { writeDurably } from '../../support/disk.ts';
 
 /** The parts of a request that access control checks. */
 interface Asked {
@@ -92,7 +93,7 @@ export function readToken(stateDir: string): Result<string> {
   }
   const token = randomBytes(tokenBytes).toString('base64url');
   try {
-    writeFileSync(path, `${token}\n`, { mode: 0o600, flag: 'wx' });
+    writeDurably(path, `${token}\n`, 0o600);
     return ok(token);
   } catch (error) {
     return unusable(path, error);

@@ -1,11 +1,12 @@
 /**
  * `hedgerow install` puts programs and a network file where a container runtime finds them. `uninstall` removes them.
  */
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
+import { removeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { say } from '../answer.ts';
@@ -104,7 +105,7 @@ const uninstall: CommandSpec = {
         continue;
       }
       try {
-        rmSync(to);
+        removeDurably(to);
       } catch (error) {
         return refuse(
           'install',

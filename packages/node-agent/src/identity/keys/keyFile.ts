@@ -2,9 +2,10 @@
 // because anyone who has it can grant away this node's addresses.
 
 import { createCipheriv, createDecipheriv, randomBytes, scryptSync } from 'node:crypto';
-import { lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { lstatSync, readFileSync } from 'node:fs';
 import { geteuid } from 'node:process';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
+import { createDurably, writeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { type AgentKey, keyFromBytes, keyToBytes } from './agentKey.ts';
 
@@ -50,37 +51,27 @@ const maxKeyBytes = 1024;
  * Codes: `key-exists`, `key-io`.
  */
 export function writeKey(path: string, key: AgentKey): Result<void> {
-  return writeNew(path, keyToBytes(key));
-}
-
-/**
- * Encrypts an authority's key file with a passphrase, or changes the passphrase. Replaces the file atomically. Codes:
- * `key-exists`, `key-io`.
- */
-export function sealKey(path: string, key: AgentKey, passphrase: string): Result<void> {
-  const next = `${path}.new`;
-  // Remove any temporary file that an interrupted attempt left.
-  rmSync(next, { force: true });
-  const written = writeNew(next, seal(keyToBytes(key), passphrase));
-  if (!written.ok) return written;
   try {
-    renameSync(next, path);
-    return ok(undefined);
-  } catch (error) {
-    rmSync(next, { force: true });
-    return refuse('key-io', `${path} could not be replaced: ${fileErrorText(error)}.`);
-  }
-}
-
-function writeNew(path: string, bytes: Uint8Array): Result<void> {
-  try {
-    writeFileSync(path, bytes, { flag: 'wx', mode: 0o600, flush: true });
+    createDurably(path, keyToBytes(key), 0o600);
     return ok(undefined);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') {
       return refuse('key-exists', `A key already exists at ${path}. It is never overwritten.`);
     }
     return refuse('key-io', `The key could not be written to ${path}: ${fileErrorText(error)}.`);
+  }
+}
+
+/**
+ * Encrypts an authority's key file with a passphrase, or changes the passphrase. Replaces the file atomically. Code:
+ * `key-io`.
+ */
+export function sealKey(path: string, key: AgentKey, passphrase: string): Result<void> {
+  try {
+    writeDurably(path, seal(keyToBytes(key), passphrase), 0o600);
+    return ok(undefined);
+  } catch (error) {
+    return refuse('key-io', `${path} could not be replaced: ${fileErrorText(error)}.`);
   }
 }
 

@@ -3,11 +3,11 @@
  * host, so they cannot be claims. It requests them only once, so they are stored in a file that survives a reboot.
  */
 
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
-import { syncDirectory } from '../../support/files.ts';
+import { mkdirDurably, writeDurably } from '../../support/disk.ts';
 
 /**
  * The gateways and auxiliary addresses that Docker networks reserve. An entry is a canonical address, a space and the
@@ -83,13 +83,10 @@ function readAddresses(path: string): Result<readonly string[]> {
 
 /** Replaces the file atomically and durably. */
 function write(path: string, kept: ReadonlySet<string>): Result<undefined> {
-  const next = `${path}.new`;
   try {
-    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    mkdirDurably(dirname(path), 0o700);
     const text = [...kept].map((address) => `${address}\n`).join('');
-    writeFileSync(next, text, { mode: 0o600, flush: true });
-    renameSync(next, path);
-    syncDirectory(dirname(path));
+    writeDurably(path, text, 0o600);
     return ok(undefined);
   } catch (error) {
     const why = (error as Error).message;

@@ -3,7 +3,7 @@
  * network is left, so the migration cannot end before that. The state directory remembers which networks this node has
  * imported.
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, type Prefix, prefixOf } from '@hedgerow/core/address';
@@ -11,6 +11,7 @@ import { coversAll } from '@hedgerow/core/internal/fence';
 import { spanOf, spansOverlap } from '@hedgerow/core/internal/pool';
 import type { Allocator } from '../../allocator/index.ts';
 import { single } from '../../support/addresses.ts';
+import { mkdirDurably, removeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readText } from './documents.ts';
 import { type ClusterState, migrationOf } from './fence.ts';
@@ -56,7 +57,7 @@ export function recordImport(
 /** Stores JSON in a private folder of the state directory. Codes: `io`, `install`. */
 export function writeRecord(site: Site, path: string, record: object): Result<void> {
   try {
-    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    mkdirDurably(dirname(path), 0o700);
   } catch (error) {
     return refuse('io', `Cannot create ${dirname(path)}: ${fileErrorText(error)}.`);
   }
@@ -66,7 +67,7 @@ export function writeRecord(site: Site, path: string, record: object): Result<vo
 /** Removes the record of a network's import, for `--undo`. Code: `io`. */
 export function forgetImport(site: Site, name: string): Result<void> {
   try {
-    return ok(rmSync(recordPath(site, name), { force: true }));
+    return ok(removeDurably(recordPath(site, name)));
   } catch (error) {
     return refuse('io', `Cannot remove ${recordPath(site, name)}: ${fileErrorText(error)}.`);
   }

@@ -2,12 +2,13 @@
  * Returns a network to its old allocator, at any stage of an import or after the migration has ended. The range is fenced first, the
  * old allocator learns the addresses in use second, and the network's file is restored last, so a killed undo can be run again.
  */
-import { mkdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { mergePrefixes, prefixOf } from '@hedgerow/core/address';
 import type { MigrationStep } from '../../contract/migrations.ts';
 import { single } from '../../support/addresses.ts';
+import { mkdirDurably, removeDurably, renameDurably, writeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { withoutServerFields } from './appliable.ts';
 import { rememberedRanges } from './dockerSource.ts';
@@ -258,12 +259,12 @@ async function fillHostLocal(
       interface: 'eth0',
     }));
   try {
-    mkdirSync(folder, { recursive: true });
+    mkdirDurably(folder, 0o755);
     for (const each of before.value.held)
       if (!here.has(each.address) && locate(each).sandboxes.length === 0)
-        rmSync(join(folder, each.address), { force: true });
+        removeDurably(join(folder, each.address));
     for (const each of [...held, ...unleased])
-      writeFileSync(join(folder, each.address), ownerFile(each));
+      writeDurably(join(folder, each.address), ownerFile(each), 0o644);
     return ok(undefined);
   } catch (error) {
     return refuse('io', `Cannot write to ${folder}: ${fileErrorText(error)}.`);
@@ -300,7 +301,7 @@ function makeAppliable({ placeFile }: Site, path: string): Result<void> {
 
 function restore(conf: string): Result<void> {
   try {
-    renameSync(keptPath(conf), conf);
+    renameDurably(keptPath(conf), conf);
     return ok(undefined);
   } catch (error) {
     return refuse('io', `Cannot restore ${conf} from ${keptPath(conf)}: ${fileErrorText(error)}.`);

@@ -3,7 +3,7 @@
  * key. The new database is built in a folder of the state directory, and replaces the old one by one rename. An import
  * that is killed before that starts again from nothing.
  */
-import { closeSync, existsSync, linkSync, openSync, readSync, renameSync, rmSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
@@ -26,8 +26,8 @@ import {
   openState,
   prepareKey,
   type Store,
-  syncDirectory,
 } from '../../store/index.ts';
+import { linkDurably, removeDurably, renameDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { checkFounding, type Division } from './divide.ts';
 import { type NodeExport, prefixesIn } from './nodeExport.ts';
@@ -116,7 +116,7 @@ async function importNode(
   const converted = convertRunDirectory(node.place, exported);
   if (!converted.ok) return converted;
   const staging = join(node.stateDir, 'importing');
-  rmSync(staging, { recursive: true, force: true });
+  removeDurably(staging, { recursive: true });
   try {
     const prepared = prepareKey(staging, node.key);
     const born = prepared.ok ? await beBorn(staging) : prepared;
@@ -125,7 +125,7 @@ async function importNode(
     const replaced = filled.ok ? replaceDatabase(staging, node) : filled;
     return replaced.ok ? ok({ ...summary, network: born.value.network }) : replaced;
   } finally {
-    rmSync(staging, { recursive: true, force: true });
+    removeDurably(staging, { recursive: true });
   }
 }
 
@@ -200,13 +200,11 @@ function replaceDatabase(staging: string, { stateDir, database }: OldNode): Resu
     // Leave WAL mode, but keep the lock. SQLite finds the write-ahead log by file name, and would apply the old log to
     // the new database.
     database.exec('PRAGMA journal_mode = MEMORY');
-    rmSync(keptPath(stateDir), { force: true });
-    linkSync(path, keptPath(stateDir));
+    removeDurably(keptPath(stateDir));
+    linkDurably(path, keptPath(stateDir));
     if (existsSync(authorityKeyPath(staging)))
-      renameSync(authorityKeyPath(staging), authorityKeyPath(stateDir));
-    syncDirectory(stateDir);
-    renameSync(databasePath(staging), path);
-    syncDirectory(stateDir);
+      renameDurably(authorityKeyPath(staging), authorityKeyPath(stateDir));
+    renameDurably(databasePath(staging), path);
     return ok(undefined);
   } catch (error) {
     return refuse(

@@ -1,7 +1,8 @@
 /** Stores which runs of Podman containers the last shutdown interrupted, one per line. */
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { removeDurably, writeDurably } from '../../support/disk.ts';
 
 const fileName = 'podman-running';
 
@@ -22,11 +23,8 @@ export function readRecord(stateDir: string): Result<readonly string[]> {
 export function writeRecord(stateDir: string, runs: readonly string[]): Result<undefined> {
   const path = join(stateDir, fileName);
   try {
-    if (runs.length === 0) rmSync(path, { force: true });
-    else {
-      writeFileSync(`${path}.new`, runs.join('\n'), { mode: 0o600, flush: true });
-      renameSync(`${path}.new`, path);
-    }
+    if (runs.length === 0) removeDurably(path);
+    else writeDurably(path, runs.join('\n'), 0o600);
     return ok(undefined);
   } catch (error) {
     return refuse(

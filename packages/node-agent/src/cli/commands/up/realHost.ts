@@ -1,8 +1,9 @@
 /** The `Host` that this process runs on. */
-import { existsSync, lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, lstatSync, readlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { addressesSeen } from '../../../host/leaks/index.ts';
+import { mkdirDurably, removeDurably, symlinkDurably } from '../../../support/disk.ts';
 import { namesIn, textOrEmpty } from '../../../support/files.ts';
 import { readInputText } from '../../../support/inputFile.ts';
 import { runProgram } from '../../../support/programs.ts';
@@ -35,7 +36,7 @@ export function realHost(caller: Caller, timeout: string, programMs = 120_000): 
     readConfig: (path) => readFileConfig(path, false),
     readNetworkFile: (path) => readInputText(path, 'network file'),
     write,
-    remove: (path) => rmSync(path, { force: true }),
+    remove: (path) => removeDurably(path),
   };
 }
 
@@ -64,9 +65,8 @@ function contentAt(path: string): Content | undefined {
 }
 
 function write(path: string, content: Content): Result<void> {
-  mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
+  mkdirDurably(dirname(path), 0o755);
   if (typeof content === 'string') return placeFile(path, Buffer.from(content), 0o644);
-  rmSync(path, { force: true });
-  symlinkSync(content.link, path);
+  symlinkDurably(content.link, path);
   return ok(undefined);
 }

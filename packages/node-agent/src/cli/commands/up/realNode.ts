@@ -1,5 +1,5 @@
 /** The `LocalNode` of this machine, built from the functions behind `init`, `join`, `status` and `leave`. */
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { ok, type Result } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
@@ -7,6 +7,7 @@ import { authorityKeyPath, liveHolders, memberIn } from '../../../agent/index.ts
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
 import { clearKernel } from '../../../host/routes/index.ts';
 import { checkUnused, damagedState, moveState, openState, setAside } from '../../../store/index.ts';
+import { mkdirDurably, removeDurably, renameDurably } from '../../../support/disk.ts';
 import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';
 import { answers } from '../../../support/sockets.ts';
 import { acrossRestart, waitFor } from '../../ask.ts';
@@ -95,10 +96,10 @@ async function containerNames(runDir: string): Promise<readonly string[]> {
  * interruption the next `down` still finds the member and repeats this step.
  */
 function archive({ run, state }: Config, directory: string): Result<unknown> {
-  rmSync(run, { recursive: true, force: true });
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  removeDurably(run, { recursive: true });
+  mkdirDurably(directory, 0o700);
   const key = authorityKeyPath(state);
-  if (existsSync(key)) renameSync(key, authorityKeyPath(directory));
+  if (existsSync(key)) renameDurably(key, authorityKeyPath(directory));
   const damaged = damagedState(state);
   return damaged ? setAside(state, { ...damaged, folder: directory }) : moveState(state, directory);
 }
