@@ -29,7 +29,7 @@ export interface IpamOptions
   readonly stateDir: string;
   /** The name by which `remove` and `status` know this replica. Default: the host name. */
   readonly name?: string | undefined;
-  /** The pools of a new cluster, such as `vpn=10.8.0.0/20`. Each gets `durable=only`. A later change only causes a warning. */
+  /** The pools of a new cluster, such as `vpn=10.8.0.0/20`. Each gets `durable=only`. `setPool` changes them later. */
   readonly pools?: readonly string[] | undefined;
   /**
    * Founds a cluster if the state directory is empty, `join` is absent, and none of `peers` answers. Set it only for the first start
@@ -106,7 +106,7 @@ export interface IpamList {
 
 /** The options that all calls about addresses accept. */
 export interface IpamScope {
-  /** The names of pools. Default: all `durable=only` pools of the cluster. */
+  /** The names of pools. Default: all `durable=only` pools, but `allocate` takes no new address from a disabled one. */
   readonly pools?: readonly string[] | undefined;
   /** Ends the wait with `aborted`, or with `unconfirmed` if a change may still take effect. */
   readonly signal?: AbortSignal | undefined;
@@ -128,7 +128,7 @@ export interface IpamRequest extends IpamScope {
 export interface Ipam extends AsyncDisposable {
   /** The member id of this replica. */
   readonly id: string;
-  /** The underlying agent, for its status, members, alarms and pool changes. */
+  /** The underlying agent, for its status, members, alarms and pools. */
   readonly agent: Agent;
   /** Returns the name's address in each pool, and allocates those that it lacks. A name has 1 to 256 bytes of UTF-8. */
   allocate(
@@ -158,6 +158,11 @@ export interface Ipam extends AsyncDisposable {
     data: string | Uint8Array,
     options?: DurableImportOptions,
   ): Promise<IpamResult<DurableImportReport>>;
+  /**
+   * Adds the pool that `spec` defines, such as `vpn=10.8.0.0/19`. If it exists, the call widens it to that prefix, or sets the
+   * properties that `spec` lists. It is safe to repeat. Other replicas learn of the change a moment later.
+   */
+  setPool(spec: string, options?: Pick<IpamScope, 'signal'>): Promise<IpamResult<void>>;
   /**
    * Returns the secret with which new replicas `join` for `ttlMs` (default: 24 hours). They receive this replica's authority key, so
    * that each can invite and remove replicas.

@@ -11,9 +11,11 @@ import type {
   IpamScope,
 } from '../contract/ipam.ts';
 import { checkHolderName } from '../support/holderNames.ts';
+import { allocateSkippingDisabled } from './defaultPools.ts';
 import { aborted, closed, removed, withKeyAdvice, withPublicCode } from './errors.ts';
 import { becomeOperator, createInvitation, type Membership } from './invitation.ts';
 import { removeReplica } from './removeReplica.ts';
+import { setPool } from './setPool.ts';
 import { watchChanges } from './watchChanges.ts';
 
 const scopeKinds = { pools: 'a list of texts?', signal: 'an AbortSignal?' } as const;
@@ -61,6 +63,12 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
       const pools = selectPools(agent, options);
       return pools.ok ? ok(watchChanges(agent, closing.signal, options)) : withPublicCode(pools);
     },
+    async setPool(spec, options = {}) {
+      const given = check(options, { signal: 'an AbortSignal?' });
+      if (!given.ok) return withPublicCode(given);
+      const signal = AbortSignal.any([closing.signal, options.signal ?? closing.signal]);
+      return withPublicCode(await setPool(agent, membership, spec, signal));
+    },
     async invite(options = {}) {
       const given = check(options, { ttlMs: 'a number?' });
       return withPublicCode(
@@ -105,13 +113,11 @@ function addressMethods(
       inPools(options, kinds.allocate, async (pools) => {
         const fallbacks = checkFallbacks(agent, options);
         if (!fallbacks.ok) return fallbacks;
-        const { signal, ...request } = options;
-        const allocated = agent.allocateDurable({
-          ...request,
-          ...(signal && { signal }),
-          name,
-          pools,
-        });
+        const { signal, ...rest } = options;
+        const request = { ...rest, ...(signal && { signal }), name, pools };
+        const allocated = options.pools
+          ? agent.allocateDurable(request)
+          : allocateSkippingDisabled(agent, request);
         return allocated as Named<readonly [IpamAllocation, ...IpamAllocation[]]>;
       }),
     lookup: (name, options = {}) =>
@@ -172,7 +178,7 @@ function selectPools(agent: Agent, { pools }: IpamScope): Result<readonly string
   if (all.length === 0)
     return refuse(
       'unknown-pool',
-      'This cluster has no durable=only pool. Add one with "hedgerow pool add NAME=PREFIX,durable=only".',
+      'This cluster has no durable=only pool. Add one with setPool("NAME=PREFIX").',
     );
   if (pools?.length === 0)
     return refuse('bad-option', '`pools` must name at least one pool. Omit it to use all.');

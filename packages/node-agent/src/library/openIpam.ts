@@ -1,8 +1,5 @@
 /** Founds, joins or reopens a replica, whichever its state directory needs. */
-import { isDeepStrictEqual } from 'node:util';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { decodeGenesis } from '@hedgerow/core/membership';
-import type { Pool } from '@hedgerow/core/pool';
 import { endOf } from '../agent/runtime/memberEnd.ts';
 import type { Agent } from '../contract/agent.ts';
 import type { Ipam, IpamOptions, IpamResult } from '../contract/ipam.ts';
@@ -14,6 +11,7 @@ import { joinOrFound } from './firstStart.ts';
 import { ipamHandle } from './handle.ts';
 import { becomeOperator, type Membership } from './invitation.ts';
 import { type Settings, settingsOf } from './options.ts';
+import { warnOfPools } from './poolSpecs.ts';
 
 /** A new replica waits this many milliseconds to become part of the quorum. */
 const firstStartMs = 60_000;
@@ -54,7 +52,7 @@ async function open(options: IpamOptions): Promise<Result<Ipam>> {
   becomeOperator(agent, membership.value);
   warnOfCreate(agent, options);
   if (isNew && options.name) warnOfNamesakes(agent, options.name);
-  warnOfPools(membership.value, pools);
+  warnOfPools(agent, membership.value.genesis, options.pools ?? []);
   return ok(ipamHandle(agent, membership.value));
 }
 
@@ -103,19 +101,6 @@ function warnOfNamesakes(agent: Agent, ownName: string): void {
     process.emitWarning(
       `openIpam: another replica is also named "${name}". If this one replaces it, call remove('${member}'). Until then, it counts as a replica that is down.`,
       { code: 'HEDGEROW_NAME' },
-    );
-  }
-}
-
-/** Warns of each pool in the options that the cluster was not founded with. */
-function warnOfPools(membership: Membership, pools: readonly Pool[]): void {
-  const genesis = decodeGenesis(membership.genesis);
-  if (!genesis.ok) return;
-  for (const pool of pools) {
-    if (genesis.value.pools.some((each) => isDeepStrictEqual(each, pool))) continue;
-    process.emitWarning(
-      `openIpam: \`pools\` applies only to a new cluster, and this one was not founded with that definition of "${pool.name}". Remove the option, and change pools with "hedgerow pool".`,
-      { code: 'HEDGEROW_POOLS' },
     );
   }
 }

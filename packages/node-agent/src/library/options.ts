@@ -1,7 +1,6 @@
 /** Checks all options of `openIpam` before it changes anything. */
 import { resolve } from 'node:path';
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
-import { parseNewPools } from '@hedgerow/core/internal/newPools';
 import type { Pool } from '@hedgerow/core/pool';
 import { checkExactly } from '../agent/operations/guard.ts';
 import { checkAgentOptions, tuningNames } from '../agent/setup/checkOptions.ts';
@@ -10,6 +9,7 @@ import type { IpamOptions } from '../contract/ipam.ts';
 import { parseAgentAddress } from '../transport/agentAddress.ts';
 import { withPublicCode } from './errors.ts';
 import { type Invitation, parseInvitation } from './invitation.ts';
+import { parseDurablePools } from './poolSpecs.ts';
 
 /** The parsed options of `openIpam`. */
 export interface Settings {
@@ -46,14 +46,8 @@ export function settingsOf(options: IpamOptions): Result<Settings> {
   const { pools: specs = [], join, create, cluster, signal, name, ...forAgent } = options;
   const agent = agentOptionsOf({ ...forAgent, ...(name !== undefined && { name }) });
   if (!agent.ok) return agent;
-  const pools = parseNewPools(
-    specs.map((spec) => (/,\s*durable=/.test(spec) ? spec : `${spec},durable=only`)),
-  );
-  if (!pools.ok) {
-    // Parse the pools again without the added `durable=only`, so that the error quotes what the caller wrote.
-    const written = parseNewPools(specs);
-    return withPublicCode(written.ok ? pools : written, 'bad-pool');
-  }
+  const pools = parseDurablePools(specs);
+  if (!pools.ok) return pools;
   // Treat an empty `join` as absent. Templates pass an unset variable that way, and reopening needs no invitation.
   const invitation = join ? parseInvitation(join) : ok(undefined);
   if (!invitation.ok) return withPublicCode(invitation, 'cannot-join');

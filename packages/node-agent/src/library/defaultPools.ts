@@ -1,0 +1,32 @@
+/** Chooses the pools of an `allocate` that names none. */
+import type { Result } from '@hedgerow/core';
+import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
+import type { Agent } from '../contract/agent.ts';
+import type { DurableAllocation, DurableRequest } from '../contract/durable.ts';
+import type { PoolReport } from '../contract/pools.ts';
+
+/** Allocates in the request's pools, except the disabled ones in which the name has no address. */
+export async function allocateSkippingDisabled(
+  agent: Agent,
+  request: DurableRequest,
+): Promise<Result<readonly DurableAllocation[]>> {
+  const { name, signal, requested = [] } = request;
+  // A refused request changes nothing, and one for a name that has all its addresses succeeds even in disabled pools.
+  const inAll = await agent.allocateDurable(request);
+  if (inAll.ok || inAll.error.code !== 'no-space') return inAll;
+  const disabled = agent
+    .pools()
+    .filter((pool) => pool.durable && pool.disabled && !requested.some((each) => isIn(pool, each)))
+    .map((pool) => pool.name);
+  if (disabled.length === 0) return inAll;
+  const found = await agent.findDurable({ name, pools: disabled, signal });
+  if (!found.ok) return found;
+  const held = found.value.allocations.map(({ pool }) => pool);
+  const pools = request.pools.filter((pool) => held.includes(pool) || !disabled.includes(pool));
+  return pools.length === 0 ? inAll : agent.allocateDurable({ ...request, pools });
+}
+
+function isIn({ prefix }: PoolReport, requested: string): boolean {
+  const address = parseAddress(requested.replace(/\/.*/, ''));
+  return address.ok && contains(prefixOf(prefix), address.value);
+}

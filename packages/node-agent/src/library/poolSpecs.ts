@@ -1,0 +1,61 @@
+/** Reads the pool definitions that a program passes, and compares them with the pools of its cluster. */
+import { isDeepStrictEqual } from 'node:util';
+import { must, type Result } from '@hedgerow/core';
+import { parseNewPools } from '@hedgerow/core/internal/newPools';
+import { fixedKeys, splitSettings } from '@hedgerow/core/internal/pool';
+import { decodeGenesis } from '@hedgerow/core/membership';
+import type { Pool } from '@hedgerow/core/pool';
+import type { Agent } from '../contract/agent.ts';
+import type { PoolReport } from '../contract/pools.ts';
+import { withPublicCode } from './errors.ts';
+
+/** Adds `durable=only` to a definition that lacks it. */
+export function withDurable(spec: string): string {
+  return /,\s*durable=/.test(spec) ? spec : `${spec},durable=only`;
+}
+
+/** Parses definitions as those of `durable=only` pools. Code: `bad-pool`. */
+export function parseDurablePools(specs: readonly string[]): Result<readonly Pool[]> {
+  const pools = parseNewPools(specs.map(withDurable));
+  if (pools.ok) return pools;
+  // Parse the pools again without the added `durable=only`, so that the error quotes what the caller wrote.
+  const written = parseNewPools(specs);
+  return withPublicCode(written.ok ? pools : written, 'bad-pool');
+}
+
+/** The settings of a valid definition that can change later, as `Agent.planPool` takes them. */
+export function changeableIn(spec: string): readonly string[] {
+  const [head = '', ...tail] = spec.split(',');
+  const [, addresses = ''] = head.split('=');
+  const settings = addresses.includes('-') ? [`range=${addresses.split('/')[0]}`, ...tail] : tail;
+  return splitSettings(settings)
+    .filter(({ key }) => !fixedKeys.includes(key.toLowerCase()))
+    .map(({ key, sign = '', value }) => `${key}${sign}=${value}`);
+}
+
+/** True if the cluster's pool has the prefix of this definition, or has grown from it. */
+export function hasHadPrefix(current: PoolReport, { prefix }: Pool): boolean {
+  return current.prefix === prefix || current.grownFrom?.includes(prefix) === true;
+}
+
+/** Warns of each valid definition that describes neither a pool at the founding nor a present one. */
+export function warnOfPools(agent: Agent, genesis: Uint8Array, specs: readonly string[]): void {
+  const founded = must(decodeGenesis(genesis)).pools;
+  for (const spec of specs) {
+    const [pool] = must(parseDurablePools([spec])) as readonly [Pool];
+    if (founded.some((each) => isDeepStrictEqual(each, pool))) continue;
+    if (isInEffect(agent, pool, changeableIn(spec))) continue;
+    process.emitWarning(
+      `openIpam: \`pools\` applies only to a new cluster, and this one lacks that definition of "${pool.name}". To apply it, call setPool('${spec}').`,
+      { code: 'HEDGEROW_POOLS' },
+    );
+  }
+}
+
+function isInEffect(agent: Agent, pool: Pool, settings: readonly string[]): boolean {
+  const current = agent.pools().find(({ name }) => name === pool.name);
+  if (current === undefined || !hasHadPrefix(current, pool)) return false;
+  if (settings.length === 0) return true;
+  const plan = agent.planPool(pool.name, settings, agent.authorities().authorities[0]?.key ?? '');
+  return !plan.ok && plan.error.code === 'same';
+}

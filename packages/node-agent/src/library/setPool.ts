@@ -1,0 +1,122 @@
+/** Adds, grows and changes `durable=only` pools with a replica's authority key. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { covers, prefixOf } from '@hedgerow/core/address';
+import type { Signer } from '@hedgerow/core/crypto';
+import { encodeEntry, signAddition, signProperties } from '@hedgerow/core/entries';
+import { namesBlock } from '@hedgerow/core/internal/pool';
+import type { Pool } from '@hedgerow/core/pool';
+import type { Agent } from '../contract/agent.ts';
+import type { AdditionPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
+import { signerOf } from '../identity/keys/index.ts';
+import { aborted } from './errors.ts';
+import { becomeOperator, type Membership } from './invitation.ts';
+import { changeableIn, hasHadPrefix, parseDurablePools, withDurable } from './poolSpecs.ts';
+
+/** How long a call waits for the replica that adds space, and how often it checks. */
+const [patienceMs, pollMs] = [30_000, 50];
+
+interface Call {
+  readonly agent: Agent;
+  readonly signer: Signer;
+  readonly signal: AbortSignal;
+}
+
+/** See `Ipam.setPool`. */
+export async function setPool(
+  agent: Agent,
+  membership: Membership,
+  spec: string,
+  signal: AbortSignal,
+): Promise<Result<void>> {
+  if (typeof spec !== 'string')
+    return refuse('bad-pool', 'Pass the pool as a string, such as "vpn=10.8.0.0/19".');
+  const parsed = parseDurablePools([spec]);
+  if (!parsed.ok) return parsed;
+  if (signal.aborted) return aborted();
+  const key = becomeOperator(agent, membership);
+  if (!key.ok) return key;
+  if (key.value === undefined)
+    return refuse(
+      'not-allowed',
+      'This replica has no authority key, so it cannot change pools. Use a replica that has one.',
+    );
+  const call = { agent, signer: signerOf(key.value), signal };
+  const [pool] = parsed.value as readonly [Pool];
+  const current = agent.pools().find(({ name }) => name === pool.name);
+  if (current !== undefined) return changePool(call, current, pool, spec);
+  return addSpace(call, () => agent.planAddition(withDurable(spec), call.signer.member));
+}
+
+async function changePool(
+  call: Call,
+  current: PoolReport,
+  pool: Pool,
+  spec: string,
+): Promise<Result<void>> {
+  const { agent, signer } = call;
+  const isResized = namesBlock(spec) && pool.blockLength !== current.blockLength;
+  if (!current.durable || isResized || pool.subnet !== current.subnet)
+    return refuse(
+      'bad-pool',
+      `Pool ${pool.name} exists with another \`durable\`, \`block\` or \`subnet\`, which cannot change. Add a pool with another name.`,
+    );
+  const plan = planProperties(call, pool.name, spec);
+  // An earlier prefix is no error, so that a program can repeat its calls after the pool has grown further.
+  if (hasHadPrefix(current, pool)) {
+    if (!plan.ok) return plan;
+    if (plan.value === undefined) return ok(undefined);
+    return agent.publishMembership([encodeEntry(signProperties(signer, plan.value.change))]);
+  }
+  if (!covers(prefixOf(pool.prefix), prefixOf(current.prefix)))
+    return refuse(
+      'bad-pool',
+      `Pool ${pool.name} can only grow, and ${pool.prefix} does not contain its prefix ${current.prefix}. Add a pool with another name.`,
+    );
+  // Between the growth and the change, a replica could allocate an address that the change excludes.
+  if (!plan.ok || plan.value !== undefined)
+    return refuse(
+      'bad-pool',
+      `One call cannot both grow pool ${pool.name} and change its properties. Call setPool('${pool.name}=${pool.prefix}') first.`,
+    );
+  return addSpace(call, () => agent.planGrowth(pool.name, pool.prefix, signer.member));
+}
+
+/** Plans the change to the properties that `spec` lists. Returns undefined if the pool already has them. */
+function planProperties(
+  { agent, signer }: Call,
+  name: string,
+  spec: string,
+): Result<PoolPlan | undefined> {
+  const changes = changeableIn(spec);
+  if (changes.length === 0) return ok(undefined);
+  const plan = agent.planPool(name, changes, signer.member);
+  return !plan.ok && plan.error.code === 'same' ? ok(undefined) : plan;
+}
+
+/** Publishes the request for a new or wider pool, and waits until `plan` finds nothing left to do. */
+async function addSpace(
+  { agent, signer, signal }: Call,
+  plan: () => Result<AdditionPlan>,
+): Promise<Result<void>> {
+  const timeout = AbortSignal.timeout(patienceMs);
+  let waits: string | undefined;
+  while (!signal.aborted && !timeout.aborted) {
+    const next = plan();
+    if (next.ok) {
+      if (waits === undefined && !next.value.isAsked) {
+        const request = encodeEntry(signAddition(signer, next.value.addition));
+        const published = agent.publishMembership([request]);
+        if (!published.ok) return published;
+      }
+      waits = next.value.waits;
+    } else if (next.error.code === 'same') return ok(undefined);
+    // A replica that has just joined announces its version in a moment.
+    else if (next.error.code !== 'version-unknown') return next;
+    await sleep(pollMs);
+  }
+  if (waits !== undefined)
+    return refuse('unconfirmed', `The change of the pool stays requested, and waits ${waits}.`);
+  if (signal.aborted) return aborted();
+  return refuse('not-ready', 'A replica has never announced its version. Start it, or remove it.');
+}
