@@ -9,8 +9,8 @@ afterEach(async () => {
 });
 
 /** Serves the state that `state` has at each question; returns the port. */
-async function serve(state: () => Status['state']): Promise<number> {
-  const agent = { status: () => ({ ...testAgent.status(), state: state() }) };
+async function serve(state: () => Status['state'], more: Partial<Status> = {}): Promise<number> {
+  const agent = { status: () => ({ ...testAgent.status(), ...more, state: state() }) };
   const started = await startHealth('127.0.0.1:0', agent);
   if (!started.ok) throw new Error(started.error.message);
   closing.push(started.value.close);
@@ -43,6 +43,17 @@ test('a node whose host refuses routes is not ready, and says no more', async ()
   if (!started.ok) throw new Error(started.error.message);
   closing.push(started.value.close);
   expect(await ask(started.value.port, '/readyz')).toBe('503 ready, and this host refuses routes');
+});
+
+test.each([
+  ['serving', 0, '200 ready'],
+  ['no-quorum', 0, '503 names: no-quorum'],
+  ['lost', 0, '503 names: lost'],
+  ['no-quorum', 1, '200 ready'],
+] as const)('a name log in %s beside %i container pools gives %s', async (state, count, answer) => {
+  const pools = Array(count).fill({ name: 'default' });
+  const port = await serve(() => 'ready', { pools, sharedNames: { state, voters: [], pools: [] } });
+  expect(await ask(port, '/readyz')).toBe(answer);
 });
 
 test('strangers learn nothing else', async () => {

@@ -4,6 +4,7 @@
  */
 import { createServer } from 'node:http';
 import { ok, type Result } from '@hedgerow/core';
+import type { Status } from '../contract/status.ts';
 import type { AgentHandle } from './handle.ts';
 import { endpointOf, listenOn } from './listen.ts';
 import type { Metrics } from './metrics.ts';
@@ -14,7 +15,7 @@ import type { ApiServer } from './server.ts';
  *
  * - `/healthz` is 200 whenever the process responds.
  * - `/readyz` is 200 if the node is ready or isolated and its host accepts the routes to other nodes, else 503 with its
- *   state.
+ *   state. A node that has only `durable=only` pools also needs a name log that serves calls.
  * - `/metrics` exists only if `metrics` is given.
  */
 export async function startHealth(
@@ -48,8 +49,18 @@ function answer(
 ): { readonly status: number; readonly text: string } {
   if (path === '/healthz') return { status: 200, text: 'ok' };
   if (path !== '/readyz') return { status: 404, text: 'not found' };
-  const { state, waiting } = agent.status();
+  const status = agent.status();
+  const { state, waiting } = status;
   const isRefused = waiting.some(({ code }) => code === 'route-refused');
   if (isRefused) return { status: 503, text: `${state}, and this host refuses routes` };
-  return { status: state === 'ready' || state === 'isolated' ? 200 : 503, text: state };
+  if (state !== 'ready' && state !== 'isolated') return { status: 503, text: state };
+  const problem = nameLogProblem(status);
+  return problem ? { status: 503, text: `names: ${problem}` } : { status: 200, text: state };
+}
+
+/** Why a node without containers cannot serve names. Containers do not depend on the name log. */
+function nameLogProblem({ pools, sharedNames, waiting }: Status): string | undefined {
+  if (sharedNames === undefined || pools.length > 0) return undefined;
+  if (waiting.some(({ code, cause }) => code === 'names' && cause === 'storage')) return 'storage';
+  return sharedNames.state === 'serving' ? undefined : sharedNames.state;
 }

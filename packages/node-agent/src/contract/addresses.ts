@@ -210,7 +210,7 @@ export interface AddressMethods {
   listAddresses(): Promise<readonly AddressReport[]>;
   /** How many addresses each pod holds, for pods whose names the runtime supplied. */
   podUse(): Promise<readonly PodUse[]>;
-  /** Counts this node's addresses in each pool. It asks no other member. */
+  /** Counts this node's addresses in each pool, and all addresses of a `durable=only` pool. It asks no other member. */
   poolCounts(): Promise<readonly PoolCounts[]>;
   /** Everything that this node knows about an address. Refuses a string that is not an address. */
   showAddress(address: string): Result<AddressDetail>;

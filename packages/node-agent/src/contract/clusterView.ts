@@ -47,8 +47,8 @@ export interface PoolTotals {
   readonly cooldown: string;
   readonly heldDown: string;
   /**
-   * The number of addresses that are fenced, used by a host, in use without an allocation, in a closed block, or in a
-   * disabled pool.
+   * The number of addresses that are fenced, used by a host, in use without an allocation, in a closed block, in a
+   * disabled pool, or beyond the limit on names of a `durable=only` pool.
    */
   readonly withheld: string;
   /** The number of addresses that can be allocated, including those in the static area. */

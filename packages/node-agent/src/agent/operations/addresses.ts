@@ -27,6 +27,7 @@ import type { Tasks } from '../runtime/tasks.ts';
 import { locate, ownerIn, showAddress, showBlock } from './addressViews.ts';
 import { type Binding, flagsOf, stopped } from './guard.ts';
 import { poolCounts } from './localTotals.ts';
+import { sharedCounts } from './sharedCounts.ts';
 
 /** The methods of background tasks that the release of an address calls. */
 interface Watchers {
@@ -49,7 +50,7 @@ export function addressMethods(
     addresses: () => runDirectory.addresses(),
     listAddresses: () => runDirectory.listAddresses(),
     podUse: () => runDirectory.podUse(),
-    poolCounts: () => inTurns(poolCounts(parts)),
+    poolCounts: async () => [...(await inTurns(poolCounts(parts))), ...(await sharedCounts(parts))],
     async collectGarbage(options?: unknown) {
       const { dryRun = false } = must(flagsOf<{ dryRun?: boolean }>([options], { dryRun: flag }));
       return runDirectory.collect(dryRun);

@@ -130,7 +130,7 @@ export async function findShared(parts: Needs, query: SharedQuery): Promise<Resu
   if (pools.length === 0) return ok({ allocations: [], stale: false });
   const waitMs = allowStale ? staleAfterMs : undefined;
   const read = await parts.sharedNames.call({ type: 'read' }, { signal, waitMs });
-  if (!read.ok && !(allowStale && read.error.code === 'not-ready')) return read;
+  if (!read.ok && !(allowStale && ['not-ready', 'storage'].includes(read.error.code))) return read;
   const stale = !read.ok;
   // Select from all pools before yielding, so that the answer shows one moment.
   const selected = pools.map((pool) => matching(parts, pool, query));

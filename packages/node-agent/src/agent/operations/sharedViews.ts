@@ -1,8 +1,7 @@
 /** Shows the names of `durable=only` pools in the reports that also show containers. */
-import { must, ok, type Result } from '@hedgerow/core';
-import { type Address, formatAddress, parseAddress, sizeOf } from '@hedgerow/core/address';
+import { ok, type Result } from '@hedgerow/core';
+import { type Address, formatAddress, sizeOf } from '@hedgerow/core/address';
 import { blockOf, bookPool, explainReserved, reservedReason } from '@hedgerow/core/book';
-import { countAllocatable } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail } from '../../contract/addresses.ts';
 import type {
@@ -18,6 +17,7 @@ import { eachInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import { namedIn } from '../status/peers.ts';
+import { tallyShared } from './sharedCounts.ts';
 import { findShared } from './sharedNames.ts';
 
 type Needs = Pick<Parts, 'env' | 'sharedNames'>;
@@ -81,11 +81,8 @@ export async function sharedPage(parts: Needs, text: string): Promise<Result<Add
 export async function sharedTotals(parts: Needs, pool: Pool): Promise<PoolTotals> {
   const book = bookPool(pool);
   const bindings = parts.sharedNames.table.list(pool.name);
-  let unused = countAllocatable(book, book.prefix);
-  await eachInTurns(bindings, (binding) => {
-    const address = must(parseAddress(binding.address));
-    if (reservedReason(book, blockOf(book, address), address) === undefined) unused -= 1n;
-  });
+  const tally = await tallyShared(pool, bindings);
+  const free = tally.free + tally.static;
   const size = sizeOf(book.prefix);
   return {
     pool: pool.name,
@@ -94,9 +91,9 @@ export async function sharedTotals(parts: Needs, pool: Pool): Promise<PoolTotals
     kept: '0',
     cooldown: '0',
     heldDown: '0',
-    withheld: pool.disabled ? `${unused}` : '0',
-    free: pool.disabled ? '0' : `${unused}`,
-    neverAllocatable: `${size - unused - BigInt(bindings.length)}`,
+    withheld: `${tally.withheld}`,
+    free: `${free}`,
+    neverAllocatable: `${size - free - tally.withheld - BigInt(bindings.length)}`,
     unknown: '0',
     missing: parts.sharedNames.status()?.state === 'serving' ? [] : [noQuorum(parts)],
   };

@@ -73,6 +73,8 @@ const unanswered = {
     'This node reaches no quorum of the members that store the names of this pool. Nothing was changed. "hedgerow status" shows why.',
   unconfirmed:
     'No quorum has confirmed the change yet, and it may still take effect. Repeat the request; "hedgerow status" shows what this node waits for.',
+  storage:
+    'This node cannot write its database, because its disk is full or failing. A change may still take effect. Free space in the state directory, then repeat the request.',
   aborted: 'The caller stopped waiting; nothing was changed.',
   stopped: 'This agent was stopped. A change that it had sent may still take effect.',
 } as const;
@@ -177,7 +179,7 @@ export class SharedNames {
 
   /**
    * Submits a command to the name log, and waits for its result. Codes: those of the name log, `not-ready`, `aborted`,
-   * `unconfirmed` and `stopped`.
+   * `unconfirmed`, `storage` and `stopped`.
    */
   call(command: NameCommand, patience: Patience = {}): Promise<Outcome> {
     return new Promise((resolve) => this.submit(command, patience, resolve));
@@ -228,7 +230,8 @@ export class SharedNames {
     const call = this.#calls.get(number);
     const mayApply = this.#log.cancel(number);
     const outcome = mayApply && !call?.isRead ? 'unconfirmed' : code;
-    call?.end(refuse(outcome, unanswered[outcome] + this.#unreachableText()));
+    if (code === 'not-ready' && this.storageProblem !== undefined) call?.end(refusalOf('storage'));
+    else call?.end(refuse(outcome, unanswered[outcome] + this.#unreachableText()));
   }
 
   /** Returns a sentence that names the unreachable members for which the name log waits, or '' if there are none. */

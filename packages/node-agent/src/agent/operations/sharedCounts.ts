@@ -1,0 +1,68 @@
+/** Counts the addresses of `durable=only` pools. An address is free only while the limit on names leaves room for it. */
+import { must } from '@hedgerow/core';
+import { parseAddress } from '@hedgerow/core/address';
+import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
+import { maxNames, type NameBinding } from '@hedgerow/core/internal/nameLog';
+import { countAllocatable, inSpans, prefixesOf } from '@hedgerow/core/internal/pool';
+import type { Pool } from '@hedgerow/core/pool';
+import type { PoolCounts } from '../../contract/addresses.ts';
+import { eachInTurns } from '../../support/turns.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { durablePools } from '../runtime/poolKinds.ts';
+
+interface Tally {
+  /** The addresses that new names can get automatically. */
+  readonly free: bigint;
+  /** The further addresses that they can get on request. */
+  readonly static: bigint;
+  /** The unallocated addresses beyond the limit on names, or all of them in a disabled pool. */
+  readonly withheld: bigint;
+  /** `free`, and the allocated addresses whose release would add to it. */
+  readonly capacity: bigint;
+}
+
+const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);
+
+/** Counts the unallocated addresses of a pool that has these bindings. */
+export async function tallyShared(
+  pool: Pool,
+  bindings: readonly Pick<NameBinding, 'address'>[],
+): Promise<Tally> {
+  const book = bookPool(pool);
+  const automatic = countAllocatable(book, book.prefix, book.statics?.flatMap(prefixesOf));
+  const unused = { automatic, all: countAllocatable(book, book.prefix) };
+  await eachInTurns(bindings, (binding) => {
+    const address = must(parseAddress(binding.address));
+    if (reservedReason(book, blockOf(book, address), address) !== undefined) return;
+    unused.all -= 1n;
+    if (!inSpans(book.statics, address)) unused.automatic -= 1n;
+  });
+  const limit = pool.disabled ? 0 : maxNames;
+  const available = least(unused.all, BigInt(Math.max(0, limit - bindings.length)));
+  const free = least(unused.automatic, available);
+  return {
+    free,
+    static: available - free,
+    withheld: unused.all - available,
+    capacity: least(automatic, BigInt(limit)),
+  };
+}
+
+/** The counts of each whole `durable=only` pool, according to this replica. */
+export function sharedCounts(parts: Pick<Parts, 'env' | 'sharedNames'>): Promise<PoolCounts[]> {
+  return Promise.all(
+    durablePools(parts).map(async (pool) => {
+      const bindings = parts.sharedNames.table.list(pool.name);
+      const tally = await tallyShared(pool, bindings);
+      return {
+        pool: pool.name,
+        used: bindings.length,
+        free: Number(tally.free),
+        reserve: 0,
+        static: Number(tally.static),
+        withheld: Math.min(Number(tally.withheld), Number.MAX_SAFE_INTEGER),
+        capacity: Number(tally.capacity),
+      };
+    }),
+  );
+}

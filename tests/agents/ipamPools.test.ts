@@ -1,0 +1,126 @@
+// A program changes the pools of its replicas, and monitors them.
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Ipam, type IpamOptions, must, openIpam } from '@hedgerow/node-agent';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { freePort } from '../support/freePort.ts';
+import { requires } from '../support/requires.ts';
+import { fillUp, mountSmallDisk } from '../support/smallDisk.ts';
+import { createHome } from '../support/testNode.ts';
+
+const cleanup = createCleanup();
+let home = '';
+beforeEach(() => {
+  home = createHome(cleanup);
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  return cleanup.run();
+});
+
+async function open(name: string, options: Partial<IpamOptions>): Promise<Ipam> {
+  const listen = ['/ip4/127.0.0.1/tcp/0'];
+  const ipam = must(await openIpam({ stateDir: join(home, name), name, listen, ...options }));
+  cleanup.add(name, ipam.close);
+  return ipam;
+}
+
+const found = (...pools: string[]) => open('a', { create: true, pools });
+const refused = (code: string) => ({ ok: false, error: { code } });
+const poolsOf = async (ipam: Ipam, name: string) =>
+  must(await ipam.allocate(name)).map(({ pool }) => pool);
+
+async function monitored(...pools: string[]) {
+  const http = `127.0.0.1:${await freePort()}`;
+  const ipam = await open('a', { create: true, pools, http });
+  return { ipam, get: async (path: string) => (await fetch(`http://${http}${path}`)).text() };
+}
+
+it('grows and adds pools from any replica, also from two at once', async () => {
+  const a = await found('vpn=10.218.0.0/30');
+  const b = await open('b', { join: must(await a.invite()) });
+  must(await b.allocate('first'));
+  expect(await b.allocate('second')).toMatchObject(refused('no-space'));
+  must(await b.setPool('vpn=10.218.0.0/24'));
+  (await Promise.all([a, b].map((each) => each.setPool('six=fd00:8::/64')))).map(must);
+  expect(await poolsOf(b, 'second')).toEqual(['vpn', 'six']);
+  must(await a.setPool('vpn=10.218.0.0/30'));
+  expect(a.agent.pools()[0]?.prefix).toBe('10.218.0.0/24');
+
+  await a.close();
+  const waiting = b.setPool('vpn=10.218.0.0/23');
+  await b.close();
+  expect(await waiting).toMatchObject(refused('unconfirmed'));
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  await open('a', { pools: ['vpn=10.218.0.0/24', 'six=fd00:8::/64,gateway=none'] });
+  expect(warn.mock.calls.map(([text]) => text)).toEqual([expect.stringContaining("setPool('six=")]);
+});
+
+it('refuses a pool that it cannot set as written, and changes nothing', async () => {
+  const a = await found('vpn=10.218.0.0/24');
+  const before = a.agent.pools();
+  for (const spec of [
+    'vpn',
+    undefined as never,
+    'vpn=10.218.0.0/25',
+    'vpn=fd00::/64',
+    'more=10.218.0.0/23',
+    'vpn=10.218.0.0/24,gatway=none',
+    'vpn=10.218.0.0/23,exclude=10.218.1.7',
+  ])
+    expect(await a.setPool(spec), spec).toMatchObject(refused('bad-pool'));
+  expect(a.agent.pools()).toEqual(before);
+});
+
+it('sets the range of a pool that is written as one', async () => {
+  const a = await found('vpn=10.218.0.0/24');
+  must(await a.setPool('vpn=10.218.0.100-10.218.0.200/24'));
+  expect(must(await a.allocate('laptop'))[0].address).toBe('10.218.0.100');
+});
+
+it('skips disabled pools by default, and still returns the addresses that a name has there', async () => {
+  const a = await found('old=10.218.0.0/24');
+  must(await a.allocate('early'));
+  must(await a.setPool('old=10.218.0.0/24,disabled=true'));
+  expect(await a.allocate('late')).toMatchObject(refused('no-space'));
+  must(await a.setPool('new=10.219.0.0/24'));
+  must(await a.setPool('spare=10.220.0.0/24,disabled=true'));
+  expect(await poolsOf(a, 'late')).toEqual(['new']);
+  expect(await poolsOf(a, 'early')).toEqual(['old', 'new']);
+  for (const options of [{ pools: ['old', 'new'] }, { requested: ['10.218.0.9'] }])
+    expect(await a.allocate('other', options)).toMatchObject(refused('no-space'));
+  expect(must(await a.release('early'))).toHaveLength(2);
+  must(await a.setPool('old=10.218.0.0/24,disabled=false'));
+  expect(await poolsOf(a, 'late')).toEqual(['old', 'new']);
+});
+
+it('counts the limit on names in its totals and metrics', async () => {
+  const { ipam, get } = await monitored('six=fd00:8::/64');
+  must(await ipam.allocate('laptop'));
+  expect(must(await ipam.agent.poolTotals())).toMatchObject([{ inUse: '1', free: '65535' }]);
+  const metrics = await get('/metrics');
+  expect(metrics).toContain('hedgerow_pool_capacity_addresses{pool="six"} 65536\n');
+  expect(metrics).toContain('hedgerow_pool_addresses{pool="six",use="free"} 65535\n');
+});
+
+it('is not ready without a quorum', async () => {
+  const { ipam, get } = await monitored('vpn=10.218.0.0/24');
+  const b = await open('b', { join: must(await ipam.invite()) });
+  await expect.poll(() => get('/readyz')).toBe('ready\n');
+  await b.close();
+  await expect.poll(() => get('/readyz')).toBe('names: no-quorum\n');
+});
+
+it.skipIf(requires({ root: true }))('answers `storage` while its disk is full', async () => {
+  await mountSmallDisk(cleanup, home, '8m');
+  const { ipam, get } = await monitored('vpn=10.218.0.0/24');
+  const early = must(await ipam.allocate('early'));
+  const ballast = fillUp(home);
+  await expect.poll(() => ipam.allocate('late', { waitMs: 500 })).toMatchObject(refused('storage'));
+  expect(await get('/readyz')).toBe('names: storage\n');
+  expect(must(await ipam.list({ allowStale: true })).allocations[0]).toMatchObject(early[0]);
+  rmSync(ballast);
+  must(await ipam.allocate('late'));
+  expect(await get('/readyz')).toBe('ready\n');
+});
