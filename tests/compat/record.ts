@@ -112,6 +112,22 @@ async function recordMessages({ tree }: ReleaseBuild): Promise<NonNullable<Recor
   return { version: Number(protocols.directProtocol('').split('/').at(-1)), messages: encoded };
 }
 
+/** The longest message of each type that the release's replicas send in a few simulated runs. */
+async function recordNameLogMessages({ tree }: ReleaseBuild): Promise<readonly string[]> {
+  const { World } = await import(join(tree, 'tests/sim/nameLog/world.ts'));
+  const { simulateNameLog } = await import(join(tree, 'tests/sim/nameLog/simulate.ts'));
+  const { decodeMessage } = await import(join(tree, 'packages/core/src/nameLog/wire.ts'));
+  const longest = new Map<string, Uint8Array>();
+  const { transmit } = World.prototype;
+  World.prototype.transmit = function (from: unknown, to: string, bytes: Uint8Array) {
+    const { type } = decodeMessage(bytes);
+    if (bytes.length > (longest.get(type)?.length ?? 0)) longest.set(type, bytes);
+    transmit.call(this, from, to, bytes);
+  };
+  for (const seed of [2, 4, 5]) simulateNameLog(seed);
+  return [...longest.values()].map((bytes) => Buffer.from(bytes).toString('base64'));
+}
+
 /** The pools that an operator added, by the number of the container that uses one. */
 const laterPools: Readonly<Record<number, string>> = { 2: 'added', 3: 'lan' };
 
@@ -201,7 +217,11 @@ async function record(): Promise<object> {
   const first = cluster[0]?.node as TestNode;
   const later = isFirst
     ? {}
-    : { sealedAuthority: await operate(first, home, build), direct: await recordMessages(build) };
+    : {
+        sealedAuthority: await operate(first, home, build),
+        direct: await recordMessages(build),
+        nameLogMessages: await recordNameLogMessages(build),
+      };
   const durable = isFirst ? undefined : await allocateDurable(first, cluster[1]?.node as TestNode);
   const containers = await Promise.all(cluster.map(({ node }) => startContainers(build, node)));
   for (const { agent } of isFirst ? [] : cluster)

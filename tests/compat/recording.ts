@@ -44,6 +44,8 @@ export interface Recording {
   readonly durable?: readonly object[] | undefined;
   /** Encoded messages of each type, in base64. Missing in 623671a, whose protocol no later release speaks. */
   readonly direct?: { readonly version: number; readonly messages: readonly string[] };
+  /** One encoded message of each type of the name log, in base64. Missing before 0e8b7175. */
+  readonly nameLogMessages?: readonly string[];
 }
 
 /** Where recordings are. */

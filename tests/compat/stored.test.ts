@@ -7,6 +7,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { must } from '@hedgerow/core';
 import { type Agent, createAgent, joinCluster } from '@hedgerow/node-agent';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { decodeMessage } from '../../packages/core/src/nameLog/wire.ts';
 import { loadConfig } from '../../packages/node-agent/src/cli/config/index.ts';
 import { loadAuthorityKey } from '../../packages/node-agent/src/identity/keys/index.ts';
 import { databasePath, openState } from '../../packages/node-agent/src/store/index.ts';
@@ -85,6 +86,18 @@ it.each(openable)('speaks the direct protocol of $release, byte for byte', ({ di
     );
   }
 });
+
+it.each(recordings.filter(({ nameLogMessages }) => nameLogMessages))(
+  'reads every field of the name log messages of $release',
+  ({ nameLogMessages = [] }) => {
+    expect(nameLogMessages.length).toBeGreaterThanOrEqual(11);
+    for (const text of nameLogMessages) {
+      const bytes = Buffer.from(text, 'base64');
+      const json = bytes.subarray(bytes.indexOf('{"')).toString();
+      expect(decodeMessage(new Uint8Array(bytes))).toMatchObject(JSON.parse(json));
+    }
+  },
+);
 
 describe.each(openable)('the release $release', (recording) => {
   it.each(recording.nodes)(

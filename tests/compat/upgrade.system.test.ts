@@ -10,12 +10,13 @@ import { createHome, createNode, type TestNode, thisBuild } from '../support/tes
 import { until } from '../support/until.ts';
 import { Workload } from './workload.ts';
 
-/** The last release, and the last one with the previous direct protocol. The soak tier adds the older ones. */
+/** The last release, and the last one with each of the two previous direct protocols. The soak tier adds the others. */
 const releases = [
-  'e56d9ee1',
+  '0e8b7175',
   'c46d6a8b',
-  ...sample(['cab37533', 'e8c07f81', '43d9bbca', '45f18412'], Number.MAX_SAFE_INTEGER),
+  ...sample(['cab37533', 'e56d9ee1', 'e8c07f81', '43d9bbca', '45f18412'], Number.MAX_SAFE_INTEGER),
 ];
+const withNameLog = ['0e8b7175', 'e56d9ee1'];
 /** Small, so that a node must ask the others for space. Four of the 128 addresses are reserved. */
 const pool = 'default=10.87.0.0/25,block=29,rest=0s';
 const usable = 124;
@@ -52,6 +53,28 @@ describe.each(releases)('a cluster of %s', (release) => {
       await Promise.all([b, c].map((node) => node.join(token).then(() => start(node))));
       await untilGuarded();
 
+      const hasNameLog = withNameLog.includes(release);
+      if (hasNameLog) await a.json('pool', 'add', 'shared=10.88.0.0/24,durable=only', '--yes');
+      const names = new Map<string, string>();
+      const addName = async (node: TestNode, name: string) => {
+        const [allocation] = await until(`${name} has an address`, () =>
+          node.json<{ address: string }[]>('addr', 'add', name, '--pool=shared'),
+        );
+        return allocation?.address ?? '';
+      };
+
+      /** Every node adds a name to the name log, and finds one of the oldest at its address. */
+      async function useNameLog() {
+        for (const [at, node] of (hasNameLog ? nodes : []).entries()) {
+          const name = `peer-${names.size}`;
+          names.set(name, await addName(node, name));
+          const older = `peer-${Math.max(0, at - 1)}`;
+          expect(await addName(node, older)).toBe(names.get(older));
+        }
+        expect(new Set(names.values()).size).toBe(names.size);
+      }
+
+      await useNameLog();
       const workload = new Workload();
       const oldest = await Promise.all(nodes.map((node) => workload.start(node, 4)));
 
@@ -70,6 +93,7 @@ describe.each(releases)('a cluster of %s', (release) => {
           if (first !== 'hedgerow') await start(node);
           await untilGuarded();
         });
+        await useNameLog();
       }
 
       /** A node that holds over half of the pool has space that the last such node had. */
@@ -90,7 +114,7 @@ describe.each(releases)('a cluster of %s', (release) => {
       await stretch(c);
       await upgrade(c, 'hedgerow');
 
-      const durable = await a.json('addr', 'add', 'peer');
+      const durable = await a.json('addr', 'add', 'peer', '--pool=default');
       expect(await a.cli('leave', '--release-durable', '2')).toMatchObject({
         code: 1,
         stderr: expect.stringContaining('--release-durable 1'),
