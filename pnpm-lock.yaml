@@ -6,6 +6,10 @@ settings:
 
 packageExtensionsChecksum: sha256-KJ41fgAIwRAl23oMXcOmGkY+KOUpjp3rd8tzXBuJLfk=
 
+patchedDependencies:
+  '@libp2p/peer-store@12.0.39': e867c01b361f8d72031e51066b8b8e05077ea2aed545a3787544a1bf0870e8b7
+  '@libp2p/utils@7.4.9': 48217efacb5f7185176f72c6a1f8babcab7c5675cf772f943f4521b75a9d6cf8
+
 importers:
 
   .:
@@ -99,7 +103,7 @@ importers:
         version: 11.0.30
       '@libp2p/utils':
         specifier: 7.4.9
-        version: 7.4.9
+        version: 7.4.9(patch_hash=48217efacb5f7185176f72c6a1f8babcab7c5675cf772f943f4521b75a9d6cf8)
       '@libp2p/yamux':
         specifier: 8.0.3
         version: 8.0.3
@@ -3248,7 +3252,7 @@ snapshots:
       '@libp2p/interface': 3.5.0
       '@libp2p/interface-internal': 3.3.1
       '@libp2p/peer-id': 6.0.20
-      '@libp2p/utils': 7.4.9
+      '@libp2p/utils': 7.4.9(patch_hash=48217efacb5f7185176f72c6a1f8babcab7c5675cf772f943f4521b75a9d6cf8)
       '@multiformats/multiaddr': 13.0.3
       denque: 2.1.0
       it-length-prefixed: 11.0.1
@@ -3286,7 +3290,7 @@ snapshots:
   '@libp2p/multistream-select@7.0.37':
     dependencies:
       '@libp2p/interface': 3.5.0
-      '@libp2p/utils': 7.4.9
+      '@libp2p/utils': 7.4.9(patch_hash=48217efacb5f7185176f72c6a1f8babcab7c5675cf772f943f4521b75a9d6cf8)
       it-length-prefixed: 11.0.1
       uint8arraylist: 3.0.2
       uint8arrays: 6.1.1
@@ -3298,7 +3302,7 @@ snapshots:
       '@libp2p/crypto': 5.2.2
       '@libp2p/interface': 3.5.0
       '@libp2p/peer-id': 6.0.20
-      '@libp2p/utils': 7.4.9
+      '@libp2p/utils': 7.4.9(patch_hash=48217efacb5f7185176f72c6a1f8babcab7c5675cf772f943f4521b75a9d6cf8)
       '@noble/ciphers': 2.4.0
       '@noble/curves': 2.4.0
       '@noble/hashes': 2.4.0
@@ -3311,7 +3315,7 @@ snapshots:
     dependencies:
       '@libp2p/interface': 3.5.0
       '@libp2p/peer-id': 6.0.20
-      '@libp2p/utils': 7.4.9
+      '@libp2p/utils': 7.4.9(patch_hash=48217efacb5f7185176f72c6a1f8babcab7c5675cf772f943f4521b75a9d6cf8)
       multiformats: 14.0.5
 
   '@libp2p/peer-id@6.0.20':
@@ -3333,7 +3337,7 @@ snapshots:
       uint8arraylist: 3.0.2
       uint8arrays: 6.1.1
 
-  '@libp2p/peer-store@12.0.39':
+  '@libp2p/peer-store@12.0.39(patch_hash=e867c01b361f8d72031e51066b8b8e05077ea2aed545a3787544a1bf0870e8b7)':
     dependencies:
       '@libp2p/crypto': 5.2.2
       '@libp2p/interface': 3.5.0
@@ -3353,7 +3357,7 @@ snapshots:
   '@libp2p/tcp@11.0.30':
     dependencies:
       '@libp2p/interface': 3.5.0
-      '@libp2p/utils': 7.4.9
+      '@libp2p/utils': 7.4.9(patch_hash=48217efacb5f7185176f72c6a1f8babcab7c5675cf772f943f4521b75a9d6cf8)
       '@multiformats/multiaddr': 13.0.3
       '@multiformats/multiaddr-matcher': 3.0.2
       main-event: 1.0.5
@@ -3361,7 +3365,7 @@ snapshots:
       progress-events: 1.1.0
       uint8arraylist: 3.0.2
 
-  '@libp2p/utils@7.4.9':
+  '@libp2p/utils@7.4.9(patch_hash=48217efacb5f7185176f72c6a1f8babcab7c5675cf772f943f4521b75a9d6cf8)':
     dependencies:
       '@chainsafe/is-ip': 2.1.0
       '@chainsafe/netmask': 2.0.0
@@ -3391,7 +3395,7 @@ snapshots:
   '@libp2p/yamux@8.0.3':
     dependencies:
       '@libp2p/interface': 3.5.0
-      '@libp2p/utils': 7.4.9
+      '@libp2p/utils': 7.4.9(patch_hash=48217efacb5f7185176f72c6a1f8babcab7c5675cf772f943f4521b75a9d6cf8)
       race-signal: 2.0.2
       uint8arraylist: 3.0.2
 
@@ -4358,8 +4362,8 @@ snapshots:
       '@libp2p/multistream-select': 7.0.37
       '@libp2p/peer-collections': 7.0.37
       '@libp2p/peer-id': 6.0.20
-      '@libp2p/peer-store': 12.0.39
-      '@libp2p/utils': 7.4.9
+      '@libp2p/peer-store': 12.0.39(patch_hash=e867c01b361f8d72031e51066b8b8e05077ea2aed545a3787544a1bf0870e8b7)
+      '@libp2p/utils': 7.4.9(patch_hash=48217efacb5f7185176f72c6a1f8babcab7c5675cf772f943f4521b75a9d6cf8)
       '@multiformats/dns': 1.0.15
       '@multiformats/multiaddr': 13.0.3
       '@multiformats/multiaddr-matcher': 3.0.2

@@ -18,3 +18,9 @@ packageExtensions:
       "@hedgerow/node-agent": workspace:*
 # The root's `prepare` script is for npm, and runs pnpm itself.
 ignoreScripts: true
+patchesDir: scripts/patches
+patchedDependencies:
+  # The peer store sorts only to compare records. The first `localeCompare` of a process loads ICU's collation tables.
+  "@libp2p/peer-store@12.0.39": scripts/patches/@libp2p__peer-store@12.0.39.patch
+  # The decoders would throw an exception, with its stack trace, at the end of every chunk and for every length over one byte.
+  "@libp2p/utils@7.4.9": scripts/patches/@libp2p__utils@7.4.9.patch

@@ -1,6 +1,5 @@
 // The esbuild options that the bundles of the agent and of its library share.
 
-import { readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { root } from '../setup/paths.mjs';
@@ -88,37 +87,6 @@ const loadedAtFirstUse = {
   },
 };
 
-/** Each has a file of a dependency, a text in it, and the replacement. */
-const patches = [
-  // The peer store sorts only to compare records. The first `localeCompare` of a process loads ICU's collation tables.
-  [/peer-store.dist.src.utils.to-peer-pb\.js$/, 'a.localeCompare(b)', '(a > b) - (a < b)'],
-  // The decoder would find the end of every chunk by an exception, with its stack trace.
-  [
-    /utils.dist.src.length-prefixed-decoder\.js$/,
-    'while (true)',
-    'while (this.buffer.byteLength > 0)',
-  ],
-  // The reader would likewise throw for every frame whose length takes more than one byte. An overlong length must still reach its check.
-  [
-    /utils.dist.src.stream-utils\.js$/,
-    'lengthBuffer.append(buf);',
-    `lengthBuffer.append(buf);
-    if (decodeLength === varint.decode && buf.get(0) > 127 && lengthBuffer.byteLength <= maxLengthLength) continue;`,
-  ],
-];
-
-const withPatches = {
-  name: 'with patches',
-  setup({ onLoad }) {
-    for (const [filter, text, replacement] of patches)
-      onLoad({ filter }, ({ path }) => {
-        const source = readFileSync(path, 'utf8');
-        if (!source.includes(text)) throw new Error(`${path} lacks "${text}": update its patch.`);
-        return { contents: source.replaceAll(text, replacement) };
-      });
-  },
-};
-
 export const common = {
   bundle: true,
   platform: 'node',
@@ -133,12 +101,5 @@ export const common = {
   minifySyntax: true,
   lineLimit: 160,
   logLevel: 'warning',
-  plugins: [
-    oneLanguage,
-    withNativeCrypto,
-    loadedAtFirstUse,
-    withPatches,
-    withBuildVersion,
-    builtinsWhenUsed,
-  ],
+  plugins: [oneLanguage, withNativeCrypto, loadedAtFirstUse, withBuildVersion, builtinsWhenUsed],
 };
