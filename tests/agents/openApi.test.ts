@@ -79,10 +79,12 @@ it('every route answers as the document says', async () => {
 
   await call('GET /v1/pools/change', { pool: 'default', set: 'rest=1m', writer });
   await call('GET /v1/pools/growth', { pool: 'default', prefix: '10.70.0.0/15', writer });
-  const pool = 'named=10.72.0.0/24,block=32,sticky=10m';
-  const { addition } = await call('GET /v1/pools/addition', { pool, writer });
-  const entry = Buffer.from(encodeEntry(signAddition(signer, addition))).toString('base64');
-  await call('POST /v1/members', { entries: [entry] });
+  async function addPool(pool: string): Promise<void> {
+    const { addition } = await call('GET /v1/pools/addition', { pool, writer });
+    const entry = Buffer.from(encodeEntry(signAddition(signer, addition))).toString('base64');
+    await call('POST /v1/members', { entries: [entry] });
+  }
+  await addPool('named=10.72.0.0/24,block=32,sticky=10m');
 
   const allocator = must(openAllocator({ runDir, network: 'pods' }));
   const wish = { attachment: 'web', pools: ['named'], pod: 'lab/web', stickyName: 'lab/web' };
@@ -108,6 +110,19 @@ it('every route answers as the document says', async () => {
   await call('GET /v1/durable');
   await call('POST /v1/durable/find', { name: 'a/b' });
   await call('POST /v1/durable/release', { name: 'a/b' });
+  const peer = { name: 'peer', value: { owner: 'sales' } };
+  await expect(call('POST /v1/durable', { ...peer, pools: ['named'] })).rejects.toThrow(
+    /stores values/,
+  );
+  await addPool('vpn=10.73.0.0/24,durable=only');
+  const stored = await until('the name log serves', () =>
+    call('POST /v1/durable', { ...peer, pools: ['vpn'] }),
+  );
+  expect(stored).toMatchObject([peer]);
+  const change = { name: 'peer', newName: 'moved', value: null, ifRevision: stored[0]?.revision };
+  expect(await call('POST /v1/durable/update', change)).toMatchObject([
+    { name: 'moved', value: null },
+  ]);
   await call('GET /v1/run-dir/loss');
   await call('POST /v1/run-dir/loss', { ignoreBlind: true });
 

@@ -16,7 +16,8 @@ export type OptionKind =
   | 'an object'
   | 'a text or an object'
   | 'an AbortSignal'
-  | 'a function';
+  | 'a function'
+  | 'any value';
 
 const isOfKind: Readonly<Record<OptionKind, (value: unknown) => boolean>> = {
   'a text': isText,
@@ -29,6 +30,7 @@ const isOfKind: Readonly<Record<OptionKind, (value: unknown) => boolean>> = {
   // Checked by shape, because core has no `AbortSignal` global for `instanceof`.
   'an AbortSignal': (value) => isObject(value) && 'aborted' in value,
   'a function': (value) => typeof value === 'function',
+  'any value': (value) => value !== undefined,
 };
 
 /** The required type of each option. A type marked with `?` is optional. */

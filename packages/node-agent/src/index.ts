@@ -52,6 +52,7 @@ export type {
   DurableQuery,
   DurableRequest,
   DurableSelector,
+  DurableUpdate,
 } from './contract/durable.ts';
 export type {
   DurableConflict,
@@ -71,6 +72,7 @@ export type {
   IpamRequest,
   IpamResult,
   IpamScope,
+  IpamUpdate,
 } from './contract/ipam.ts';
 export type { EntryCode, JournalEntry } from './contract/journal.ts';
 export type { Log } from './contract/log.ts';

@@ -72,7 +72,7 @@ export const nameLog: readonly Mutant[] = [
   bySeeds(
     'logTakenIgnored',
     'a requested address is bound although it has a name',
-    'nameLog/execute.ts',
+    'nameLog/workspace.ts',
     'if (holder === undefined) return',
     'return',
   ),

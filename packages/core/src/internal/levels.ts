@@ -6,4 +6,5 @@ export {
   growthLevel,
   levelOfEntry,
   levelOfPool,
+  valueLevel,
 } from '../membership/levels.ts';

@@ -12,4 +12,12 @@ export type {
   NameRequest,
   NameTableReader,
 } from '../nameLog/index.ts';
-export { maxNames, maxRequests, NameLog, NameLogLoader } from '../nameLog/index.ts';
+export {
+  isSameValue,
+  maxNames,
+  maxRequests,
+  maxValueBytes,
+  NameLog,
+  NameLogLoader,
+  withSortedKeys,
+} from '../nameLog/index.ts';

@@ -32,6 +32,9 @@ export const durableLevel = 3;
 /** The feature level needed to read durable names in a register, and transfers that carry durable addresses. */
 export const inheritanceLevel = 4;
 
+/** The feature level needed to read the values and revisions in the name log. */
+export const valueLevel = 5;
+
 /** The feature level that an agent needs to use checkpoints. */
 export const checkpointLevel = 2;
 

@@ -1,7 +1,7 @@
 /** Advances a replica's table by a decided entry or a snapshot, and reports the bindings that changed. */
 import { collectAnswers } from './calls.ts';
 import { type Download, type Replica, stepDown } from './replica.ts';
-import { type Entry, entryWeight, type Position, votersIn } from './rows.ts';
+import { bindingOf, type Entry, entryWeight, type Position, votersIn } from './rows.ts';
 import type { Table } from './table.ts';
 import type { NameBinding, NameChange } from './types.ts';
 
@@ -59,7 +59,7 @@ function remember(replica: Replica, entry: Entry): void {
   }
 }
 
-/** Reports each binding that `table` has and `other` lacks. */
+/** Reports each binding that `table` has and `other` lacks. A new value or revision releases nothing. */
 function reportMissing(
   replica: Replica,
   type: NameChange['type'],
@@ -67,10 +67,14 @@ function reportMissing(
   other: Table,
 ): void {
   for (const { byAddress } of table.pools.values())
-    for (const row of byAddress.values())
-      if (other.byAddress(row.pool, row.address)?.name !== row.name) report(replica, type, row);
+    for (const row of byAddress.values()) {
+      const twin = other.byAddress(row.pool, row.address);
+      const isUpdated = twin?.revision !== row.revision || twin?.value !== row.value;
+      if (twin?.name !== row.name || (type === 'allocated' && isUpdated))
+        report(replica, type, row);
+    }
 }
 
 function report(replica: Replica, type: NameChange['type'], binding: NameBinding): void {
-  replica.changes.push({ type, pool: binding.pool, address: binding.address, name: binding.name });
+  replica.changes.push({ type, ...bindingOf(binding) });
 }

@@ -1,6 +1,6 @@
 /** The entry that a leader is composing. Each command sees the earlier ones, and the table stays unchanged. */
 import type { AddressText } from '../address/types.ts';
-import type { AddressRow, Row } from './rows.ts';
+import type { AddressRow, BoundRow, Row } from './rows.ts';
 import type { Table } from './table.ts';
 import type { NameBinding } from './types.ts';
 
@@ -12,19 +12,28 @@ export class Draft {
   readonly changes: AddressRow[] = [];
   readonly cursors: Map<string, AddressText> = new Map();
   isUnverified: boolean;
+  /** The last revision that a name got. */
+  revision: number;
   readonly #addresses = new Map<string, AddressRow>();
-  readonly #names = new Map<string, NameBinding | undefined>();
+  readonly #names = new Map<string, BoundRow | undefined>();
   readonly #counts = new Map<string, number>();
 
   constructor(table: Table, index: number) {
     this.table = table;
     this.index = index;
     this.isUnverified = table.isUnverified;
+    this.revision = table.revision;
   }
 
-  byName(pool: string, name: string): NameBinding | undefined {
+  byName(pool: string, name: string): BoundRow | undefined {
     const key = `${pool} ${name}`;
     return this.#names.has(key) ? this.#names.get(key) : this.table.byName(pool, name);
+  }
+
+  /** The name's rows in all pools. */
+  rowsOf(name: string): readonly BoundRow[] {
+    const pools = new Set([...this.table.pools.keys(), ...this.#counts.keys()]);
+    return [...pools].flatMap((pool) => this.byName(pool, name) ?? []);
   }
 
   byAddress(pool: string, address: AddressText): NameBinding | undefined {
@@ -67,6 +76,7 @@ export class Draft {
     for (const [pool, address] of this.cursors) rows.push({ kind: 'cursor', pool, address });
     if (this.isUnverified !== this.table.isUnverified)
       rows.push({ kind: 'unverified', isSet: this.isUnverified });
+    if (this.revision !== this.table.revision) rows.push({ kind: 'revision', last: this.revision });
     return rows;
   }
 }

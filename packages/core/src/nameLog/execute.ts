@@ -8,15 +8,11 @@ import type { BookPool } from '../book/types.ts';
 import { must, ok, type Result, refuse } from '../result.ts';
 import { chooseAddress } from './choose.ts';
 import type { Draft } from './draft.ts';
+import { bindingOf } from './rows.ts';
 import type { NameBinding, NameCommand, NameOutcome, NameRefusal, NameRequest } from './types.ts';
-
-/** The draft entry that commands change, and the pool settings that they must respect. */
-export interface Workspace {
-  readonly draft: Draft;
-  readonly pools: ReadonlyMap<string, BookPool>;
-  /** The most names in one pool. */
-  readonly limit: number;
-}
+import { update } from './update.ts';
+import { isSameValue } from './values.ts';
+import { checkUnbound, refuseDisabled, unbind, type Workspace } from './workspace.ts';
 
 type Command<Type> = Extract<NameCommand, { type: Type }>;
 type Choice = Result<NameBinding, NameRefusal>;
@@ -24,6 +20,7 @@ type Choice = Result<NameBinding, NameRefusal>;
 /** Adds a command's changes to the draft. A refused command adds none. */
 export function execute(space: Workspace, command: NameCommand): NameOutcome {
   if (command.type === 'allocate') return allocate(space, command);
+  if (command.type === 'update') return update(space, command);
   if (command.type === 'release') return release(space, command);
   if (command.type === 'suspend') space.draft.isUnverified = true;
   if (command.type === 'resume') space.draft.isUnverified = false;
@@ -36,7 +33,8 @@ function allocate(space: Workspace, { requests, exclude = [] }: Command<'allocat
   const before = draft.changes.length;
   const bindings: NameBinding[] = [];
   for (const request of requests) {
-    const choice = existing(draft, request) ?? bind(space, request, excluded);
+    const choice =
+      otherValue(draft, request) ?? existing(draft, request) ?? bind(space, request, excluded);
     if (!choice.ok) {
       draft.rollBack(before);
       return choice;
@@ -46,12 +44,34 @@ function allocate(space: Workspace, { requests, exclude = [] }: Command<'allocat
   return ok(bindings);
 }
 
+/** Refuses a value that an existing name lacks, so that a second caller neither overwrites the first nor seems to. */
+function otherValue(draft: Draft, { name, value }: NameRequest): Choice | undefined {
+  if (value === undefined) return undefined;
+  const [held] = draft.rowsOf(name);
+  if (held === undefined || isSameValue(held.value, value)) return undefined;
+  return refuse(
+    'has-other',
+    `${quote(name)} already exists without this value; update the name to change its value`,
+  );
+}
+
+/** The value and the revision of a new binding. A name that has an address in another pool keeps both. */
+function contentOf(
+  { draft, allReadValues }: Workspace,
+  { name, value }: NameRequest,
+): Pick<NameBinding, 'value' | 'revision'> {
+  const [held] = draft.rowsOf(name);
+  if (held) return { value: held.value, revision: held.revision };
+  // The sender of a value has checked the members' feature levels.
+  const hasRevisions = draft.revision > 0 || value !== undefined || allReadValues?.();
+  return hasRevisions ? { value, revision: ++draft.revision } : {};
+}
+
 function existing(draft: Draft, { name, pools, address }: NameRequest): Choice | undefined {
   const all = pools.flatMap((pool) => draft.byName(pool, name) ?? []);
   const held = all.find((each) => each.address === address) ?? all[0];
   if (held === undefined) return undefined;
-  if (address === undefined || address === held.address)
-    return ok({ pool: held.pool, address: held.address, name });
+  if (address === undefined || address === held.address) return ok(bindingOf(held));
   return refuse(
     'has-other',
     `${quote(name)} already has ${held.address} in pool ${held.pool}; release it before you request ${address}`,
@@ -66,7 +86,12 @@ function bind(space: Workspace, request: NameRequest, excluded: readonly Prefix[
     if (address !== undefined && !contains(pool.prefix, must(parseAddress(address)))) continue;
     const free = freeAddress(space, pool, address, excluded);
     if (free.ok) {
-      const binding = { pool: pool.name, address: free.value, name };
+      const binding = bindingOf({
+        pool: pool.name,
+        address: free.value,
+        name,
+        ...contentOf(space, request),
+      });
       space.draft.put({ kind: 'bound', ...binding });
       return ok(binding);
     }
@@ -87,21 +112,13 @@ function freeAddress(
   requested: AddressText | undefined,
   excluded: readonly Prefix[],
 ): Result<AddressText, NameRefusal> {
-  if (pool.isDisabled)
-    return refuse('disabled', `pool ${pool.name} is disabled; enable it, or use another pool`);
+  if (pool.isDisabled) return refuseDisabled(pool.name);
   if (draft.count(pool.name) >= limit)
     return refuse(
       'limit',
       `pool ${pool.name} has reached its limit of ${limit} names; release some, or add another pool`,
     );
-  if (requested !== undefined) {
-    const holder = draft.byAddress(pool.name, requested);
-    if (holder === undefined) return ok(requested);
-    return refuse(
-      'taken',
-      `${requested} is allocated to ${quote(holder.name)}; release it, or request another address`,
-    );
-  }
+  if (requested !== undefined) return checkUnbound(draft, pool.name, requested);
   if (draft.isUnverified)
     return refuse(
       'unverified',
@@ -119,20 +136,8 @@ function release(space: Workspace, { pools, name, address }: Command<'release'>)
     const held =
       name === undefined ? draft.byAddress(pool, address ?? '') : draft.byName(pool, name);
     if (held === undefined || (address !== undefined && held.address !== address)) continue;
-    trimReleased(space, pool);
-    draft.put({ kind: 'released', pool, address: held.address, index: draft.index });
-    released.push({ pool, address: held.address, name: held.name });
+    unbind(space, held);
+    released.push(bindingOf(held));
   }
   return ok(released);
-}
-
-/**
- * Deletes the row of the oldest released address if the pool already has `limit` such rows. That address then counts
- * as never used.
- */
-function trimReleased({ draft, limit }: Workspace, pool: string): void {
-  const { released } = draft.table.pool(pool);
-  if (released.size < limit) return;
-  for (const address of released.keys())
-    if (!draft.hasChanged(pool, address)) return draft.put({ kind: 'unused', pool, address });
 }

@@ -3,7 +3,7 @@
  * `docs/explanation/protocol/name-log.md`.
  * @module
  */
-export { maxNames, maxRequests } from './limits.ts';
+export { maxNames, maxRequests, maxValueBytes } from './limits.ts';
 export { NameLog } from './nameLog.ts';
 export { NameLogLoader } from './storage.ts';
 export type {
@@ -19,3 +19,4 @@ export type {
   NameRequest,
   NameTableReader,
 } from './types.ts';
+export { isSameValue, withSortedKeys } from './values.ts';

@@ -52,7 +52,8 @@ function nextRows(replica: Replica, leader: Leader): readonly Row[] {
   if (voters) return [{ kind: 'voters', voters, index }];
   if (leader.batches.size === 0) return [];
   const draft = new Draft(replica.storage.table, index);
-  const space = { draft, pools: replica.view.pools, limit: replica.sizes.names };
+  const { pools, allReadValues } = replica.view;
+  const space = { draft, pools, allReadValues, limit: replica.sizes.names };
   const sessions: Row[] = [];
   let size = 0;
   for (const [member, batch] of leader.batches) {

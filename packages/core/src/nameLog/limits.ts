@@ -4,8 +4,10 @@
 export const maxNames: number = 65_536;
 /** The most requests in one command, and in one forwarded batch. */
 export const maxRequests: number = 128;
-/** The most requests in one entry. With the longest names, such an entry still fits in one frame. */
-export const maxEntryRequests: number = 256;
+/** The most requests in one entry. With the longest names and values, such an entry still fits in one frame. */
+export const maxEntryRequests: number = 128;
+/** The most bytes in the JSON text of a name's value. */
+export const maxValueBytes: number = 1024;
 /** The number of voters in a cluster that has enough members. */
 export const maxVoters: number = 5;
 

@@ -57,6 +57,7 @@ export type Message<Type = Body['type']> = Header & Extract<Body, { type: Type }
  */
 export function sizeOf(command: NameCommand): number {
   if (command.type === 'release') return command.pools.length;
+  if (command.type === 'update') return command.poolCount;
   if (command.type !== 'allocate') return 1;
   const exclusions = Math.floor((command.exclude?.length ?? 0) / 64);
   return command.requests.reduce(

@@ -8,8 +8,11 @@ interface InPool {
   readonly address: AddressText;
 }
 
-/** An address that a name holds. */
-export type BoundRow = NameBinding & { readonly kind: 'bound' };
+/** An address that a name holds. It has a `renameId` if a rename was its last change. */
+export type BoundRow = NameBinding & {
+  readonly kind: 'bound';
+  readonly renameId?: string | undefined;
+};
 /** A free address, with the index of the entry that released it. */
 export type ReleasedRow = InPool & { readonly kind: 'released'; readonly index: number };
 /** The state of one address. `unused` deletes its row. */
@@ -32,7 +35,8 @@ export interface Position {
 
 /**
  * One row of the table. A `cursor` row has the address that a pool last allocated automatically. The `authors` row has
- * the position of each recent author's first entry.
+ * the position of each recent author's first entry. The `revision` row has the last revision of any name. A replica
+ * below feature level 5 cannot decode that row, so it stops following instead of storing names without their values.
  */
 export type Row =
   | AddressRow
@@ -40,6 +44,7 @@ export type Row =
   | (InPool & { readonly kind: 'cursor' })
   | { readonly kind: 'voters'; readonly voters: readonly Voter[]; readonly index: number }
   | { readonly kind: 'authors'; readonly firsts: readonly Position[] }
+  | { readonly kind: 'revision'; readonly last: number }
   | { readonly kind: 'unverified'; readonly isSet: boolean };
 
 /** One step of the history: rows that replace those with the same keys, in order. */
@@ -60,10 +65,23 @@ export function keyOf(row: Row): string {
   return 'address' in row ? `address ${row.pool} ${row.address}` : row.kind;
 }
 
-/** The size of a row, where one binding counts as 1. */
+/** The fields of a row that callers see. */
+export function bindingOf({ pool, address, name, value, revision }: NameBinding): NameBinding {
+  return { pool, address, name, ...(value && { value }), ...(revision && { revision }) };
+}
+
+/** The size of a row, in units of at most 2 kB in a message. A binding counts as 1, and its value as 1 more. */
 export function weightOf(row: Row): number {
+  if (row.kind === 'bound') return bindingsWeight([row]);
   if (row.kind !== 'session') return 1;
-  return row.outcomes.reduce((sum, each) => sum + Math.max(1, each.ok ? each.value.length : 0), 1);
+  return row.outcomes.reduce(
+    (sum, each) => sum + Math.max(1, each.ok ? bindingsWeight(each.value) : 0),
+    1,
+  );
+}
+
+function bindingsWeight(bindings: readonly NameBinding[]): number {
+  return bindings.reduce((sum, { value }) => sum + (value === undefined ? 1 : 2), 0);
 }
 
 /** The size of an entry, in the unit of `weightOf`. */

@@ -2,7 +2,7 @@
 import type { AddressText } from '../address/types.ts';
 import type { MemberId } from '../crypto/types.ts';
 import { PoolTable } from './poolTable.ts';
-import { keyOf, type Position, type Row, type SessionRow } from './rows.ts';
+import { type BoundRow, keyOf, type Position, type Row, type SessionRow } from './rows.ts';
 import type { NameBinding, NameTableReader, Voter } from './types.ts';
 
 /** The names of all pools with `durable=only`, and the log's own rows. */
@@ -16,6 +16,7 @@ export class Table implements NameTableReader {
   votersIndex: number = 0;
   authors: readonly Position[] = [];
   isUnverified: boolean = false;
+  revision: number = 0;
   /** The rows that are not in `pools`, by key. */
   readonly #others = new Map<string, Row>();
 
@@ -27,6 +28,7 @@ export class Table implements NameTableReader {
     if (row.kind === 'cursor') this.cursors.set(row.pool, row.address);
     if (row.kind === 'session') this.sessions.set(row.member, row);
     if (row.kind === 'authors') this.authors = row.firsts;
+    if (row.kind === 'revision') this.revision = row.last;
     if (row.kind === 'unverified') this.isUnverified = row.isSet;
     if (row.kind === 'voters') {
       this.voters = row.voters;
@@ -49,7 +51,7 @@ export class Table implements NameTableReader {
     return rows;
   }
 
-  byName(pool: string, name: string): NameBinding | undefined {
+  byName(pool: string, name: string): BoundRow | undefined {
     return this.pools.get(pool)?.byName.get(name);
   }
 

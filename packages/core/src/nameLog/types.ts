@@ -4,11 +4,15 @@ import type { BookPool } from '../book/types.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { Refusal, Result } from '../result.ts';
 
-/** A name with its address in one pool. */
+/** A name with its address in one pool. All bindings of a name have the same value and revision. */
 export interface NameBinding {
   readonly pool: string;
   readonly address: AddressText;
   readonly name: string;
+  /** The caller's data, as JSON text. */
+  readonly value?: string | undefined;
+  /** Numbers the name's creation or last update. It is absent, and counts as 0, if that preceded feature level 5. */
+  readonly revision?: number | undefined;
 }
 
 /** A request for one address. */
@@ -20,17 +24,36 @@ export interface NameRequest {
    * The specific address to allocate, in canonical form. The caller checks that it is neither reserved nor excluded.
    */
   readonly address?: AddressText | undefined;
+  /** The value of a new name. An existing name must already have it. */
+  readonly value?: string | undefined;
+}
+
+/** Changes an existing name in all its pools. */
+export interface NameUpdate {
+  readonly type: 'update';
+  readonly name: string;
+  /** In how many pools the name may have an address. It reserves room in the entry. */
+  readonly poolCount: number;
+  readonly newName?: string | undefined;
+  /** Equal for a rename and its repetitions, and for no other command. */
+  readonly renameId?: string | undefined;
+  readonly value?: string | undefined;
+  /** New addresses, at most one per pool. The caller checks that they are neither reserved nor excluded. */
+  readonly moves?: readonly Pick<NameBinding, 'pool' | 'address'>[] | undefined;
+  readonly ifRevision?: number | undefined;
 }
 
 /**
  * One atomic, linearizable operation.
  * - `allocate` serves all requests or none, and returns their bindings in order.
+ * - `update` makes all its changes or none, and returns the name's bindings.
  * - `release` returns the bindings that it removed, which match all given fields.
  * - `read` returns nothing. After its answer, the local table has every change that was decided before the call.
  * - `recover` is a `read` that also permits a census which may lose changes.
  * - `suspend` stops automatic allocation, because changes may have been lost, and `resume` permits it again.
  */
 export type NameCommand =
+  | NameUpdate
   | {
       readonly type: 'allocate';
       readonly requests: readonly NameRequest[];
@@ -44,15 +67,25 @@ export type NameCommand =
     }
   | { readonly type: 'read' | 'recover' | 'suspend' | 'resume' };
 
-/** Why a command changed nothing. With `has-other`, the name has an address other than the requested one. */
+/** Why a command changed nothing. With `has-other`, the name has an address or a value other than the requested one. */
 export type NameRefusal = Refusal<
-  'bad-request' | 'taken' | 'has-other' | 'outside' | 'disabled' | 'full' | 'limit' | 'unverified'
+  | 'bad-request'
+  | 'taken'
+  | 'has-other'
+  | 'outside'
+  | 'disabled'
+  | 'full'
+  | 'limit'
+  | 'unverified'
+  | 'unknown-name'
+  | 'name-taken'
+  | 'wrong-revision'
 >;
 
 /** The result of a command. */
 export type NameOutcome = Result<readonly NameBinding[], NameRefusal>;
 
-/** A decided change of the table. */
+/** A decided change of the table. A binding that gets a new revision is `allocated` again. */
 export interface NameChange extends NameBinding {
   readonly type: 'allocated' | 'released';
 }
@@ -79,6 +112,8 @@ export interface NameLogView {
   readonly pools: ReadonlyMap<string, BookPool>;
   /** True if the first owner of a `durable=only` pool has departed. The table may have been lost with that member. */
   readonly isCreatorGone: boolean;
+  /** Returns true if every member can read values and revisions. Default: false. */
+  readonly allReadValues?: () => boolean;
   /** True while this node wants to leave. */
   readonly isLeaving: boolean;
 }
@@ -95,6 +130,8 @@ export interface NameLogOutput {
 
 /** A replica's copy of the table. It has only decided changes, but it may be stale unless a `read` precedes its use. */
 export interface NameTableReader {
+  /** The last revision that a name got. Once it is above 0, every replica needs feature level 5. */
+  readonly revision: number;
   byName(pool: string, name: string): NameBinding | undefined;
   byAddress(pool: string, address: AddressText): NameBinding | undefined;
   /** The pool's bindings, in no particular order. */

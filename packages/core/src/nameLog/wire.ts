@@ -6,15 +6,19 @@ import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { formatAddress, parseAddress } from '../address/index.ts';
 import { counter, member, nonce, pool, prefix } from '../codec/fields.ts';
-import { maxRequests, maxVoters } from './limits.ts';
+import { maxRequests, maxValueBytes, maxVoters } from './limits.ts';
 import { type Body, batchSize, type Header, type Message, sizeOf } from './messages.ts';
 import type { Row } from './rows.ts';
 import type { NameCommand } from './types.ts';
+import { isJson } from './values.ts';
 
 const name = z.string().min(1).max(256);
 const id = z.string().max(96);
 const address = z.string().refine(isCanonical, 'not a canonical address');
 const pools = z.array(pool).min(1);
+const json = z.string().max(maxValueBytes).refine(isJson, 'not JSON').optional();
+const renameId = z.string().max(22).optional();
+const binding = z.object({ pool, address, name, value: json, revision: counter.optional() });
 const position = z.object({ index: counter, author: id });
 const code = z.enum([
   'bad-request',
@@ -25,10 +29,13 @@ const code = z.enum([
   'full',
   'limit',
   'unverified',
+  'unknown-name',
+  'name-taken',
+  'wrong-revision',
 ]);
 
 const outcome = z.discriminatedUnion('ok', [
-  z.object({ ok: z.literal(true), value: z.array(z.object({ pool, address, name })) }),
+  z.object({ ok: z.literal(true), value: z.array(binding) }),
   z.object({ ok: z.literal(false), error: z.object({ code, message: z.string() }) }),
 ]);
 
@@ -38,7 +45,7 @@ const voters = z
   .max(maxVoters + 1);
 
 const row: z.ZodType<Row> = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('bound'), pool, address, name }),
+  binding.extend({ kind: z.literal('bound'), renameId }),
   z.object({ kind: z.literal('released'), pool, address, index: counter }),
   z.object({ kind: z.literal('unused'), pool, address }),
   z.object({ kind: z.literal('cursor'), pool, address }),
@@ -51,6 +58,7 @@ const row: z.ZodType<Row> = z.discriminatedUnion('kind', [
   }),
   z.object({ kind: z.literal('voters'), voters, index: counter }),
   z.object({ kind: z.literal('authors'), firsts: z.array(position) }),
+  z.object({ kind: z.literal('revision'), last: counter }),
   z.object({ kind: z.literal('unverified'), isSet: z.boolean() }),
 ]);
 
@@ -59,8 +67,18 @@ const entry = position.extend({ rows: z.array(row) });
 const command: z.ZodType<NameCommand> = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('allocate'),
-    requests: z.array(z.object({ name, pools, address: address.optional() })).min(1),
+    requests: z.array(z.object({ name, pools, address: address.optional(), value: json })).min(1),
     exclude: z.array(prefix).optional(),
+  }),
+  z.object({
+    type: z.literal('update'),
+    name,
+    poolCount: z.int().min(1),
+    newName: name.optional(),
+    renameId,
+    value: json,
+    moves: z.array(z.object({ pool, address })).optional(),
+    ifRevision: counter.optional(),
   }),
   z.object({
     type: z.literal('release'),

@@ -5,6 +5,7 @@ import type {
   DurableList,
   DurableQuery,
   DurableSelector,
+  DurableUpdate,
 } from '../contract/durable.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 
@@ -14,12 +15,17 @@ interface Request {
   readonly requested?: readonly string[] | undefined;
   readonly fallbackPools?: Readonly<Record<string, readonly string[]>> | undefined;
   readonly adopt?: boolean | undefined;
+  readonly value?: unknown;
 }
 
 /** The routes for durable allocations. */
 export interface DurableRoutes {
   'GET /v1/durable': Route<Nothing, readonly DurableAllocation[]>;
   'POST /v1/durable': Route<Request, readonly DurableAllocation[]>;
+  'POST /v1/durable/update': Route<
+    Omit<DurableUpdate, 'signal' | 'waitMs'>,
+    readonly DurableAllocation[]
+  >;
   'POST /v1/durable/find': Route<Omit<DurableQuery, 'signal'>, DurableList>;
   'POST /v1/durable/release': Route<Omit<DurableSelector, 'signal'>, readonly DurableAllocation[]>;
 }
@@ -43,15 +49,30 @@ export const durable: Handlers<DurableRoutes> = {
       requested: z.array(text).optional(),
       fallbackPools: z.record(text, z.array(text)).optional(),
       adopt: z.boolean().optional(),
+      value: z.unknown().optional(),
     }),
-    run: (agent, { name, pools, requested = [], fallbackPools, adopt }) =>
+    run: (agent, { name, pools, requested = [], fallbackPools, adopt, value }) =>
       agent.allocateDurable({
         name,
         pools,
         requested,
         ...(fallbackPools && { fallbackPools }),
         ...(adopt && { adopt }),
+        ...(value !== undefined && { value }),
       }),
+  },
+  'POST /v1/durable/update': {
+    id: 'updateDurable',
+    summary:
+      'Change the value, the name or the addresses of a name in the durable=only pools, atomically',
+    input: z.strictObject({
+      name: text,
+      newName: text.optional(),
+      value: z.unknown().optional(),
+      requested: z.array(text).optional(),
+      ifRevision: z.number().optional(),
+    }),
+    run: (agent, update) => agent.updateDurable(update),
   },
   'POST /v1/durable/find': {
     id: 'findDurable',

@@ -47,6 +47,12 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
     'allocateDurable',
     [{ name: 'a/b', pools: ['lan'], requested: [] }],
   ],
+  [
+    'POST /v1/durable/update',
+    { name: 'a', value: null },
+    'updateDurable',
+    [{ name: 'a', value: null }],
+  ],
   ['POST /v1/durable/find', { name: 'a/b' }, 'findDurable', [{ name: 'a/b' }]],
   ['POST /v1/durable/release', { name: 'a/b' }, 'releaseDurable', [{ name: 'a/b' }]],
   [

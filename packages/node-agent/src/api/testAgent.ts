@@ -137,6 +137,7 @@ export const testAgent: AgentHandle = {
   allocateDurable: async () => ok([]),
   releaseDurable: async () => ok([]),
   listDurable: async () => ok([]),
+  updateDurable: async () => ok([]),
   findDurable: async () => ok({ allocations: [], stale: false }),
   exportDurable: async () => ok('[]'),
   importDurable: async () => ok({ added: 0, unchanged: 0 }),

@@ -10,7 +10,7 @@ import type { CheckpointMethods } from './checkpoints.ts';
 import type { ClusterViewMethods } from './clusterView.ts';
 import type { DepartureMethods } from './departures.ts';
 import type { DisputeMethods } from './disputes.ts';
-import type { DurableEvent, DurableMethods } from './durable.ts';
+import type { DurableEvent, DurableMethods, DurableUpdateMethods } from './durable.ts';
 import type { DurableFileMethods } from './durableFiles.ts';
 import type { JournalEntry } from './journal.ts';
 import type { Log } from './log.ts';
@@ -142,6 +142,7 @@ export interface Agent
     AddressMethods,
     ClusterViewMethods,
     DurableMethods,
+    DurableUpdateMethods,
     DurableFileMethods,
     TokenMethods,
     MemberMethods,

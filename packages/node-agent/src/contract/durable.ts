@@ -18,6 +18,25 @@ export interface DurableRequest extends AddressWish {
   readonly fallbackPools?: Readonly<Record<string, readonly string[]>>;
   /** Records a device that already uses the `requested` addresses. Default: false. */
   readonly adopt?: boolean;
+  /** Up to 1,024 bytes of JSON to store with a new name in `durable=only` pools. An existing name without this value is refused with `held`. */
+  readonly value?: unknown;
+}
+
+/** The argument of `Agent.updateDurable`. It needs `newName`, `value` or `requested`. */
+export interface DurableUpdate {
+  readonly name: string;
+  /** The name that takes over the addresses and the value. It must not exist. */
+  readonly newName?: string | undefined;
+  /** Replaces the whole value. Its JSON may have up to 1,024 bytes. */
+  readonly value?: unknown;
+  /** New addresses, each of which replaces the name's address in the same pool. */
+  readonly requested?: readonly string[] | undefined;
+  /** Changes the name only if it still has this `revision`. */
+  readonly ifRevision?: number | undefined;
+  /** How long to wait for a quorum, in milliseconds. Default: 9,000. */
+  readonly waitMs?: number | undefined;
+  /** Ends the wait with `aborted`, or with `unconfirmed` if the change may still take effect. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Selects the durable allocations that match all given fields. `name` or `address` is required. */
@@ -42,7 +61,7 @@ export interface DurableList {
   readonly stale: boolean;
 }
 
-/** A change of a durable allocation that this node has learned of. */
+/** A change of a durable allocation that this node has learned of. An updated allocation is `allocated` again. */
 export interface DurableEvent extends DurableAllocation {
   readonly type: 'allocated' | 'released';
 }
@@ -54,6 +73,10 @@ export interface DurableAllocation extends Allocation {
    * for it again.
    */
   readonly name?: string;
+  /** The name's JSON value, if it has one. */
+  readonly value?: unknown;
+  /** Present in a `durable=only` pool. It grows with each update of the name. */
+  readonly revision?: number;
   /** Present in a list that no quorum confirmed. The name may have been released since. */
   readonly stale?: true;
 }
@@ -81,4 +104,13 @@ export interface DurableMethods {
    * call. Codes: `not-ready`, `aborted`, `unknown-pool`, `bad-name`, `bad-request`.
    */
   findDurable(query?: DurableQuery): Promise<Result<DurableList>>;
+}
+
+/** The agent's methods that only `durable=only` pools support. */
+export interface DurableUpdateMethods {
+  /**
+   * Changes a name's value, its addresses or the name itself, in all `durable=only` pools at once, and returns its allocations.
+   * Codes: those of `allocateDurable`, `bad-value`, `unknown-name`, `name-taken` and `wrong-revision`.
+   */
+  updateDurable(update: DurableUpdate): Promise<Result<readonly DurableAllocation[]>>;
 }

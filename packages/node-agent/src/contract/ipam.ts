@@ -48,6 +48,7 @@ export interface IpamOptions
 export type IpamErrorCode =
   | 'bad-option'
   | 'bad-name'
+  | 'bad-value'
   | 'bad-request'
   | 'bad-pool'
   | 'bad-file'
@@ -56,6 +57,9 @@ export type IpamErrorCode =
   | 'taken'
   | 'reserved'
   | 'held'
+  | 'unknown-name'
+  | 'name-taken'
+  | 'wrong-revision'
   | 'conflict'
   | 'no-space'
   | 'limit'
@@ -90,9 +94,13 @@ export type IpamResult<T> = Result<T, IpamError>;
 /** An address and the name that holds it. */
 export interface IpamAllocation extends Allocation {
   readonly name: string;
+  /** The name's JSON value, if it has one. It is the same in all pools. */
+  readonly value?: unknown;
+  /** Grows when the name is updated, or is released and allocated again. It is the same in all pools. */
+  readonly revision: number;
 }
 
-/** A change that `Ipam.watch` reports. */
+/** A change that `Ipam.watch` reports. An update reports each binding that it ends as `released`, then all of the name's as `allocated`. */
 export interface IpamChange extends IpamAllocation {
   readonly type: 'allocated' | 'released';
 }
@@ -122,6 +130,24 @@ export interface IpamRequest extends IpamScope {
   readonly adopt?: boolean;
   /** How long to wait for a quorum, in milliseconds. The default leaves time to recover from a replica's failure. */
   readonly waitMs?: number;
+  /** Up to 1,024 bytes of JSON to store with a new name. An existing name without this value is refused with `held`. */
+  readonly value?: unknown;
+}
+
+/** The options of `Ipam.update`. It needs `name`, `value` or `requested`, and keeps what is omitted. */
+export interface IpamUpdate {
+  /** The name that takes over the addresses and the value. It must not exist. */
+  readonly name?: string | undefined;
+  /** Replaces the whole value. Its JSON may have up to 1,024 bytes. */
+  readonly value?: unknown;
+  /** New addresses, each of which replaces the name's address in the same pool. */
+  readonly requested?: readonly string[] | undefined;
+  /** Changes the name only if it still has this `revision`. */
+  readonly ifRevision?: number | undefined;
+  /** How long to wait for a quorum, in milliseconds. Default: 9,000. */
+  readonly waitMs?: number | undefined;
+  /** Ends the wait with `aborted`, or with `unconfirmed` if the change may still take effect. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** A running replica. Every replica answers for every name, and sees all changes that were confirmed before the call. */
@@ -134,6 +160,14 @@ export interface Ipam extends AsyncDisposable {
   allocate(
     name: string,
     options?: IpamRequest,
+  ): Promise<IpamResult<readonly [IpamAllocation, ...IpamAllocation[]]>>;
+  /**
+   * Changes a name's value, its addresses or the name itself, in all its pools at once, and returns its allocations.
+   * Codes: those of `allocate`, `unknown-name`, `name-taken` and `wrong-revision`.
+   */
+  update(
+    name: string,
+    options: IpamUpdate,
   ): Promise<IpamResult<readonly [IpamAllocation, ...IpamAllocation[]]>>;
   /** Returns the name's addresses, or an empty list. */
   lookup(name: string, options?: IpamScope): Promise<IpamResult<readonly IpamAllocation[]>>;

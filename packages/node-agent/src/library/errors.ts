@@ -6,6 +6,7 @@ import type { IpamErrorCode, IpamResult } from '../contract/ipam.ts';
 export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
   'bad-option': ['relative-path'],
   'bad-name': [],
+  'bad-value': [],
   'bad-request': ['two-in-one-pool'],
   'bad-pool': ['pools-overlap'],
   'bad-file': [],
@@ -14,6 +15,9 @@ export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
   taken: [],
   reserved: ['excluded'],
   held: [],
+  'unknown-name': [],
+  'name-taken': [],
+  'wrong-revision': [],
   conflict: [],
   'no-space': [],
   limit: [],

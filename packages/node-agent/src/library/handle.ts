@@ -28,6 +28,15 @@ const kinds = {
     adopt: 'true or false?',
     fallbackPools: 'an object?',
     waitMs: 'a number?',
+    value: 'any value?',
+  },
+  update: {
+    name: 'a text?',
+    value: 'any value?',
+    requested: 'a list of texts?',
+    ifRevision: 'a number?',
+    waitMs: 'a number?',
+    signal: 'an AbortSignal?',
   },
   list: { ...scopeKinds, allowStale: 'true or false?' },
   export: { ...scopeKinds, format: 'a text?' },
@@ -91,7 +100,7 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
 function addressMethods(
   agent: Agent,
   check: typeof checkExactly,
-): Pick<Ipam, 'allocate' | 'lookup' | 'release' | 'list' | 'export' | 'import'> {
+): Pick<Ipam, 'allocate' | 'update' | 'lookup' | 'release' | 'list' | 'export' | 'import'> {
   const isRemoved = trackRemoval(agent);
 
   /** Checks a call's options, and runs it on the pools that they select. */
@@ -105,7 +114,9 @@ function addressMethods(
     if (options.signal?.aborted) return aborted();
     if (isRemoved()) return removed();
     const pools = selectPools(agent, options);
-    return withPublicCode(pools.ok ? await call(pools.value) : pools);
+    const outcome = pools.ok ? await call(pools.value) : pools;
+    const awaitsUpgrade = !outcome.ok && outcome.error.code === 'too-old';
+    return withPublicCode(outcome, awaitsUpgrade ? 'not-ready' : 'failed');
   }
 
   return {
@@ -119,6 +130,11 @@ function addressMethods(
           ? agent.allocateDurable(request)
           : allocateSkippingDisabled(agent, request);
         return allocated as Named<readonly [IpamAllocation, ...IpamAllocation[]]>;
+      }),
+    update: (name, options) =>
+      inPools(options, kinds.update, () => {
+        const updated = agent.updateDurable({ ...options, name, newName: options.name });
+        return updated as Named<readonly [IpamAllocation, ...IpamAllocation[]]>;
       }),
     lookup: (name, options = {}) =>
       inPools(options, scopeKinds, async (pools) => {

@@ -31,6 +31,7 @@ export interface Entrance {
   readonly env: Env;
   readonly shell: { dispatch(input: Input): void };
   readonly log: Log;
+  readonly sharedNames?: { readonly table: { readonly revision: number } };
 }
 
 /**
@@ -58,7 +59,8 @@ export function answerJoin(
   if (question.network !== network) return { kind: 'other-network', network };
   const known = admissions.proofOf(peer);
   const { invitation: signed, proof, level = 0, voucher } = question;
-  const able = checkJoinerLevel(entrance.env, level);
+  const hasRevisions = (entrance.sharedNames?.table.revision ?? 0) > 0;
+  const able = checkJoinerLevel(entrance.env, level, hasRevisions);
   // A known member needs no token, unless it asks for the authority key with a voucher.
   if (known !== undefined && voucher === undefined) {
     return able.ok || signed === undefined ? welcome(entrance, known) : refused(able.error);

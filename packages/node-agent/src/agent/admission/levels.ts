@@ -5,7 +5,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env, NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { checkpointLevel } from '@hedgerow/core/internal/levels';
+import { checkpointLevel, valueLevel } from '@hedgerow/core/internal/levels';
 import { listed, shortId } from '../../support/text.ts';
 
 /** What a running agent knows about the other members. */
@@ -28,13 +28,22 @@ export interface Outdated {
 /** A refusal names at most this many members in each list. */
 const maxNamed = 20;
 
-/** The members below `level`, including those that were admitted and never started. */
-export function outdatedMembers({ env, shell }: Known, level: number): Outdated {
-  const { admissions, registers, levels } = env.replica;
-  const { member: self, peers } = shell.state;
-  const below = admissions
+/** The members other than `self` below `level`, including those that were admitted and never started. */
+export function membersBelow(
+  { replica }: Known['env'],
+  self: MemberId,
+  level: number,
+): readonly MemberId[] {
+  const { admissions, registers, levels } = replica;
+  return admissions
     .members()
     .filter((each) => each !== self && !registers.isGone(each) && (levels?.of(each) ?? 0) < level);
+}
+
+/** The members below `level`, divided by whether they are connected. */
+export function outdatedMembers({ env, shell }: Known, level: number): Outdated {
+  const { member: self, peers } = shell.state;
+  const below = membersBelow(env, self, level);
   const isConnected = (member: MemberId): boolean => peers.get(member)?.connected === true;
   return { old: below.filter(isConnected), unknown: below.filter((each) => !isConnected(each)) };
 }
@@ -69,10 +78,15 @@ export function checkLevel(known: Known, level: number, change: string): Result<
   );
 }
 
-/** Refuses a joining agent that could not read the genesis or the replicated set. Code: `too-old`. */
-export function checkJoinerLevel({ replica }: Pick<Env, 'replica'>, level: number): Result<void> {
+/** Refuses a joining agent that could not read the genesis, the replicated set or the name log. Code: `too-old`. */
+export function checkJoinerLevel(
+  { replica }: Pick<Env, 'replica'>,
+  level: number,
+  hasRevisions = false,
+): Result<void> {
+  const needed = Math.max(replica.levels?.needed ?? 0, hasRevisions ? valueLevel : 0);
   const lacksCheckpoints = replica.checkpoint !== undefined && level < checkpointLevel;
-  if (!lacksCheckpoints && level >= (replica.levels?.needed ?? 0)) return ok(undefined);
+  if (!lacksCheckpoints && level >= needed) return ok(undefined);
   const why = lacksCheckpoints
     ? 'whose history has been replaced by a checkpoint'
     : 'whose pools have settings or durable addresses';

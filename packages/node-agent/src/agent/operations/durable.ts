@@ -69,6 +69,7 @@ export const requestKinds: OptionKinds<DurableRequest> = {
   pools: 'a list of texts',
   fallbackPools: 'an object?',
   adopt: 'true or false?',
+  value: 'any value?',
 };
 /** The types of the fields of a selector. */
 export const selectorKinds: OptionKinds<DurableSelector> = {

@@ -10,6 +10,7 @@ import type {
   DurableQuery,
   DurableRequest,
   DurableSelector,
+  DurableUpdateMethods,
 } from '../../contract/durable.ts';
 import { checkHolderName, labelOf } from '../../support/holderNames.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -17,18 +18,27 @@ import { allPools, durablePools } from '../runtime/poolKinds.ts';
 import { requestKinds, selectorKinds } from './durable.ts';
 import { type Binding, checkExactly } from './guard.ts';
 import { allocateShared, findShared, releaseShared, type SharedQuery } from './sharedNames.ts';
+import { updateShared } from './sharedUpdate.ts';
 
-type Needs = Pick<Parts, 'env' | 'pools' | 'sharedNames'>;
+type Needs = Pick<Parts, 'env' | 'pools' | 'shell' | 'sharedNames'>;
 type Outcome = Promise<Result<readonly DurableAllocation[]>>;
 
 const queryKinds: OptionKinds<DurableQuery> = { ...selectorKinds, allowStale: 'true or false?' };
 
 const eachOnce = refuse('bad-option', 'Name at least one pool, and each only once.');
+const noValues = refuse(
+  'bad-option',
+  'Only a durable=only pool stores values. Use such a pool, or omit `value`.',
+);
 
 /** Extends `local`, the methods for ordinary pools, to `durable=only` pools. */
-export function withSharedNames({ parts }: Binding, local: DurableMethods): DurableMethods {
+export function withSharedNames(
+  { parts }: Binding,
+  local: DurableMethods,
+): DurableMethods & DurableUpdateMethods {
   return {
     allocateDurable: (request) => allocate(parts, local, request),
+    updateDurable: (update) => updateShared(parts, update),
     releaseDurable: (selector) => release(parts, local, selector),
     findDurable: (query = {}) => find(parts, local, query),
     async listDurable() {
@@ -55,7 +65,8 @@ async function allocate(parts: Needs, local: DurableMethods, request: DurableReq
   const chains = named.value;
   const pools = poolsNamed(parts, [...new Set(chains.flat())]);
   if (!pools.ok) return pools;
-  if (!pools.value.some((pool) => pool.durable)) return local.allocateDurable(request);
+  if (!pools.value.some((pool) => pool.durable))
+    return request.value === undefined ? local.allocateDurable(request) : noValues;
   const ordinary = pools.value.find((pool) => !pool.durable);
   if (ordinary !== undefined)
     return refuse(

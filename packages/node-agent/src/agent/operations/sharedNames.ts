@@ -2,7 +2,12 @@
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { bitsOf, formatAddress, formatPrefix, parseAddress } from '@hedgerow/core/address';
 import { type BookPool, bookPool, checkRequested, parseExcluded } from '@hedgerow/core/book';
-import { maxRequests, type NameBinding, type NameCommand } from '@hedgerow/core/internal/nameLog';
+import {
+  isSameValue,
+  maxRequests,
+  type NameBinding,
+  type NameCommand,
+} from '@hedgerow/core/internal/nameLog';
 import type { Pool } from '@hedgerow/core/pool';
 import { checkChains } from '../../allocator/chains.ts';
 import { allocationOf } from '../../allocator/ground.ts';
@@ -12,9 +17,11 @@ import type {
   DurableQuery,
   DurableRequest,
 } from '../../contract/durable.ts';
+import { encodeValue } from '../../support/nameValues.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
-import type { Patience } from '../runtime/sharedNames.ts';
+import { defaultWaitMs, type Patience } from '../runtime/sharedNames.ts';
+import { checkValuesWork, untilValuesWork } from './valueLevel.ts';
 
 type Needs = Pick<Parts, 'env' | 'sharedNames'>;
 type Outcome = Promise<Result<readonly DurableAllocation[]>>;
@@ -34,34 +41,48 @@ const publicCodes: Readonly<Record<string, string>> = {
 
 const books = new WeakMap<Pool, BookPool & { readonly restMs: number }>();
 
-function bookOf(pool: Pool): BookPool & { readonly restMs: number } {
+/** The settings of a pool, in the form in which addresses are checked against them. */
+export function bookOf(pool: Pool): BookPool & { readonly restMs: number } {
   const book = books.get(pool) ?? { ...bookPool(pool), restMs: 0 };
   books.set(pool, book);
   return book;
 }
 
-/** Adds the subnet and the gateway to a binding. */
+/** Adds the subnet and the gateway to a binding, and parses its value. */
 export function allocationFor(
   { env }: Pick<Parts, 'env'>,
   binding: NameBinding,
 ): DurableAllocation {
   const pool = env.replica.pools.current.get(binding.pool);
   const address = must(parseAddress(binding.address));
-  if (pool !== undefined) return { name: binding.name, ...allocationOf(bookOf(pool), address) };
+  const { name, value, revision = 0 } = binding;
+  const content = { revision, ...(value !== undefined && { value: JSON.parse(value) }) };
+  if (pool !== undefined) return { name, ...allocationOf(bookOf(pool), address), ...content };
   // Return the address without a subnet or gateway if its pool is unknown. The name log can report a name before its
   // new pool has arrived in the replicated set.
-  return { ...binding, cidr: `${binding.address}/${bitsOf(address.family)}`, gateway: undefined };
+  const cidr = `${binding.address}/${bitsOf(address.family)}`;
+  return {
+    name,
+    pool: binding.pool,
+    address: binding.address,
+    cidr,
+    gateway: undefined,
+    ...content,
+  };
 }
 
 /** Allocates one address from each chain, all or none. A chain is a pool followed by its fallbacks. */
 export async function allocateShared(
-  parts: Needs,
+  parts: Needs & Pick<Parts, 'shell'>,
   request: DurableRequest,
   chains: readonly (readonly Pool[])[],
 ): Outcome {
   const { name, requested = [], exclude = [], adopt } = request;
   if (chains.length > maxRequests)
     return refuse('bad-option', `Name at most ${maxRequests} pools in one request.`);
+  const encoded = request.value === undefined ? ok(undefined) : encodeValue(request.value);
+  if (!encoded.ok) return encoded;
+  const { value } = encoded;
   const valid = checkChains(chains.map((chain) => chain.map(bookOf)));
   if (!valid.ok) return valid;
   const excluded = parseExcluded(exclude);
@@ -78,9 +99,10 @@ export async function allocateShared(
         'two-in-one-pool',
         `Request only one address from pool ${pools[0]} and its fallbacks.`,
       );
-    requests.push({ name, pools, ...(place && { address: formatAddress(place.address) }) });
+    requests.push({ name, pools, value, ...(place && { address: formatAddress(place.address) }) });
   }
-  return change(
+  const submit = value === undefined ? change : changeWithValues;
+  return submit(
     parts,
     { type: 'allocate', requests, exclude: excluded.value.map(formatPrefix) },
     request,
@@ -97,13 +119,15 @@ function withoutRanges({ range: _, ...pool }: Pool): Pool {
  */
 async function repeatedOr(
   parts: Needs,
-  { name, pools, requested = [], signal }: DurableRequest,
+  { name, pools, requested = [], value, signal }: DurableRequest,
   refusal: Result<never>,
 ): Outcome {
   if (refusal.ok || refusal.error.code !== 'reserved') return refusal;
   const found = await findShared(parts, { name, pools, signal });
   if (!found.ok) return found;
   const { allocations } = found.value;
+  const stored = JSON.stringify(allocations[0]?.value);
+  if (value !== undefined && !isSameValue(stored, JSON.stringify(value))) return refusal;
   const isHeld = (text: string): boolean =>
     allocations.some(({ address, cidr }) => text === address || text === cidr);
   return allocations.length === pools.length && requested.every(isHeld) ? ok(allocations) : refusal;
@@ -115,6 +139,19 @@ export function releaseShared(
   { pools, name, address, signal }: SharedQuery,
 ): Outcome {
   return change(parts, { type: 'release', pools, name, address }, { signal });
+}
+
+/** Submits a command that needs feature level 5. The wait for that level counts towards `waitMs`. */
+export async function changeWithValues(
+  parts: Needs & Pick<Parts, 'shell'>,
+  command: NameCommand,
+  patience: Patience,
+): Outcome {
+  if (checkValuesWork(parts).ok) return change(parts, command, patience);
+  const untilMs = parts.env.nowMs + (patience.waitMs ?? defaultWaitMs);
+  const able = await untilValuesWork(parts, patience);
+  if (!able.ok) return able;
+  return change(parts, command, { signal: patience.signal, waitMs: untilMs - parts.env.nowMs });
 }
 
 async function change(parts: Needs, command: NameCommand, patience: Patience): Outcome {

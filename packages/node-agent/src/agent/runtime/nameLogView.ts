@@ -2,8 +2,10 @@
 import { bookPool } from '@hedgerow/core/book';
 import type { Env } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { valueLevel } from '@hedgerow/core/internal/levels';
 import type { NameLogView } from '@hedgerow/core/internal/nameLog';
 import type { Genesis } from '@hedgerow/core/membership';
+import { membersBelow } from '../admission/levels.ts';
 import { durablePools } from './poolKinds.ts';
 
 /** The parts from which the view is built. */
@@ -23,6 +25,7 @@ export function nameLogView(node: ViewSources, isLeaving: boolean): NameLogView 
     departure: (member) => departureOf(node, member),
     pools: new Map(pools.map((pool) => [pool.name, bookPool(pool)])),
     isCreatorGone: pools.some(({ name }) => isCreatorGone(node, name)),
+    allReadValues: () => membersBelow(env, env.signer.member, valueLevel).length === 0,
     isLeaving,
   };
 }

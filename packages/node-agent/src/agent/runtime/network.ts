@@ -66,7 +66,7 @@ export async function openTransport(
         if (later !== undefined) transport.tellKeys(later, from);
       },
       ...requestHandlers(requests),
-      onJoin: (peer, question, seenAt) => answerJoin(node, peer, question, seenAt),
+      onJoin: (peer, question, seenAt) => answerJoin(parts(), peer, question, seenAt),
       onMessage: (from, message) => {
         guests.hear(from, message);
         // Grants are subject to the sender's publishing limit too, because this node would publish their records.

@@ -58,7 +58,7 @@ interface Call {
  * The default timeout of a call to the name log. It is longer than a change of leader takes, and shorter than the 10 s
  * for which the command line waits for the agent.
  */
-const defaultWaitMs = 9_000;
+export const defaultWaitMs: number = 9_000;
 /** The interval at which the log's timers and the calls' deadlines are checked. */
 const tickMs = 100;
 /** The interval between attempts at a failed write. */

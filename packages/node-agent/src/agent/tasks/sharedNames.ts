@@ -48,7 +48,9 @@ async function report(parts: Parts, changes: readonly NameChange[]): Promise<voi
   const at = new Date().toISOString();
   await eachInTurns(changes, ({ type, ...binding }) => {
     all.push({ type, ...allocationFor(parts, binding) });
-    parts.log.info({ code: type, at, ...binding, durable: true }, `address ${type}`);
+    // The value stays out of the log, because it may hold secrets.
+    const { value: _, ...logged } = binding;
+    parts.log.info({ code: type, at, ...logged, durable: true }, `address ${type}`);
   });
   parts.events.emit('durable', all);
 }

@@ -1,0 +1,80 @@
+/** The command `update`. It checks everything before its first change, and gives all rows of the name one new revision. */
+import { quote } from '../address/index.ts';
+import { ok, type Result, refuse } from '../result.ts';
+import { type BoundRow, bindingOf } from './rows.ts';
+import type { NameOutcome, NameRefusal, NameUpdate } from './types.ts';
+import { isSameValue } from './values.ts';
+import { checkUnbound, refuseDisabled, unbind, type Workspace } from './workspace.ts';
+
+/** Adds the changes of an update to the draft, and returns the name's bindings. A refused update adds none. */
+export function update(space: Workspace, command: NameUpdate): NameOutcome {
+  const { name, newName = name, poolCount, ifRevision } = command;
+  const held = space.draft.rowsOf(name);
+  const rivals = newName === name ? [] : space.draft.rowsOf(newName);
+  if (Math.max(held.length, rivals.length) > poolCount)
+    return refuse(
+      'limit',
+      `this update covers only ${poolCount} pools; release the name in some, or retry if a pool was just added`,
+    );
+  if (held[0] === undefined) return repeatedRename(command, rivals);
+  const { revision = 0 } = held[0];
+  if (ifRevision !== undefined && ifRevision !== revision)
+    return refuse(
+      'wrong-revision',
+      `${quote(name)} is at revision ${revision}, not ${ifRevision}; look it up again`,
+    );
+  if (rivals.length > 0)
+    return refuse(
+      'name-taken',
+      `${quote(newName)} already exists; release it, or choose another name`,
+    );
+  const movable = checkMoves(space, command);
+  if (!movable.ok) return movable;
+  return ok(rewrite(space, command, held).map(bindingOf));
+}
+
+/** Answers an update of a missing name. It succeeds if this very rename was the last change of the new name. */
+function repeatedRename({ name, renameId }: NameUpdate, renamed: readonly BoundRow[]): NameOutcome {
+  if (renameId !== undefined && renamed.some((row) => row.renameId === renameId))
+    return ok(renamed.map(bindingOf));
+  return refuse('unknown-name', `${quote(name)} has no address; allocate it first`);
+}
+
+function checkMoves(
+  { draft, pools }: Workspace,
+  { name, moves = [] }: NameUpdate,
+): Result<void, NameRefusal> {
+  for (const { pool, address } of moves) {
+    const held = draft.byName(pool, name);
+    if (held === undefined)
+      return refuse(
+        'outside',
+        `${address} is in pool ${pool}, where ${quote(name)} has no address to change; allocate it there`,
+      );
+    if (held.address === address) continue;
+    if (pools.get(pool)?.isDisabled) return refuseDisabled(pool);
+    const free = checkUnbound(draft, pool, address);
+    if (!free.ok) return free;
+  }
+  return ok(undefined);
+}
+
+function rewrite(
+  space: Workspace,
+  command: NameUpdate,
+  held: readonly BoundRow[],
+): readonly BoundRow[] {
+  const { draft } = space;
+  const { newName: name = command.name, value = held[0]?.value, moves, renameId } = command;
+  const addressFor = (row: BoundRow): string =>
+    moves?.find(({ pool }) => pool === row.pool)?.address ?? row.address;
+  const vacated = held.filter((row) => row.name !== name || row.address !== addressFor(row));
+  const isUnchanged = vacated.length === 0 && isSameValue(held[0]?.value, value);
+  // A conditional update always uses its revision up, so that only one of several callers succeeds.
+  if (isUnchanged && command.ifRevision === undefined) return held;
+  const content = { name, value, revision: ++draft.revision, renameId };
+  const rows = held.map((row) => ({ ...row, ...content, address: addressFor(row) }));
+  for (const row of vacated) unbind(space, row);
+  for (const row of rows) draft.put(row);
+  return rows;
+}

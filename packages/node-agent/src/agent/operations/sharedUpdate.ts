@@ -1,0 +1,79 @@
+/** Validates an update of a name in the `durable=only` pools, and passes it to the name log as one command. */
+import { createHash } from 'node:crypto';
+import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { formatAddress } from '@hedgerow/core/address';
+import { checkRequested } from '@hedgerow/core/book';
+import { maxRequests, withSortedKeys } from '@hedgerow/core/internal/nameLog';
+import type { DurableAllocation, DurableUpdate } from '../../contract/durable.ts';
+import { checkHolderName } from '../../support/holderNames.ts';
+import { encodeValue } from '../../support/nameValues.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { durablePools } from '../runtime/poolKinds.ts';
+import { checkExactly } from './guard.ts';
+import { bookOf, changeWithValues } from './sharedNames.ts';
+
+const kinds: OptionKinds<DurableUpdate> = {
+  name: 'a text',
+  newName: 'a text?',
+  value: 'any value?',
+  requested: 'a list of texts?',
+  ifRevision: 'a number?',
+  waitMs: 'a number?',
+  signal: 'an AbortSignal?',
+};
+
+/** See `Agent.updateDurable`. */
+export async function updateShared(
+  parts: Pick<Parts, 'env' | 'shell' | 'sharedNames'>,
+  update: DurableUpdate,
+): Promise<Result<readonly DurableAllocation[]>> {
+  const valid = checkUpdate(update);
+  if (!valid.ok) return valid;
+  const { name, newName, requested = [], ifRevision } = update;
+  const encoded = update.value === undefined ? ok(undefined) : encodeValue(update.value);
+  if (!encoded.ok) return encoded;
+  const pools = durablePools(parts);
+  if (pools.length === 0)
+    return refuse(
+      'unknown-pool',
+      'Only names in durable=only pools can be updated. Add one with "hedgerow pool add NAME=PREFIX,durable=only".',
+    );
+  const places = checkRequested(pools.map(bookOf), requested, []);
+  if (!places.ok) return places;
+  const moves = places.value.map(({ pool, address }) => ({
+    pool: pool.name,
+    address: formatAddress(address),
+  }));
+  const { value } = encoded;
+  const fields = { name, newName, value, moves, ifRevision };
+  const renameId = newName && digestOf({ ...fields, value: value && withSortedKeys(value) });
+  const poolCount = Math.min(pools.length, maxRequests);
+  const updated = await changeWithValues(
+    parts,
+    { type: 'update', ...fields, renameId, poolCount },
+    update,
+  );
+  if (!updated.ok) return updated;
+  const order = pools.map((pool) => pool.name);
+  return ok(updated.value.toSorted((a, b) => order.indexOf(a.pool) - order.indexOf(b.pool)));
+}
+
+function checkUpdate(update: DurableUpdate): Result<unknown> {
+  const given = checkExactly(update, kinds);
+  if (!given.ok) return given;
+  const { name, newName, value, requested = [], ifRevision = 0, waitMs = 0 } = update;
+  if (newName === undefined && value === undefined && requested.length === 0)
+    return refuse('bad-option', 'Specify a new value, a new name or a requested address.');
+  if (!Number.isSafeInteger(ifRevision) || ifRevision < 0)
+    return refuse(
+      'bad-option',
+      `\`ifRevision\` must be the \`revision\` of an allocation, not ${ifRevision}.`,
+    );
+  if (waitMs < 0) return refuse('bad-option', `\`waitMs\` must be 0 or more, not ${waitMs}.`);
+  const named = checkHolderName(name);
+  return named.ok && newName !== undefined ? checkHolderName(newName) : named;
+}
+
+function digestOf(fields: object): string {
+  return createHash('sha256').update(JSON.stringify(fields)).digest().toString('base64url', 0, 16);
+}

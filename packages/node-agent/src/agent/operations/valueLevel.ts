@@ -1,0 +1,33 @@
+/** Keeps values and updates out of the name log until every member can read them. An older replica would drop a value. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { valueLevel } from '@hedgerow/core/internal/levels';
+import { checkLevel } from '../admission/levels.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { Patience } from '../runtime/sharedNames.ts';
+
+type Needs = Pick<Parts, 'env' | 'shell' | 'sharedNames'>;
+
+/** How long a call waits for a member that has just joined or restarted to announce its feature level. */
+const announcementMs = 5_000;
+const pollMs = 50;
+
+/** Refuses while a member may be unable to read values. Codes: `too-old`, `version-unknown`. */
+export function checkValuesWork(parts: Needs): Result<void> {
+  if (parts.sharedNames.table.revision > 0) return ok(undefined);
+  return checkLevel(parts, valueLevel, 'A value or an update of a name');
+}
+
+/** Like `checkValuesWork`, but first waits briefly for missing announcements. Further code: `aborted`. */
+export async function untilValuesWork(
+  parts: Needs,
+  { waitMs = announcementMs, signal }: Patience,
+): Promise<Result<void>> {
+  const untilMs = parts.env.nowMs + Math.min(waitMs, announcementMs);
+  while (!signal?.aborted) {
+    const checked = checkValuesWork(parts);
+    if (checked.ok || parts.env.nowMs >= untilMs) return checked;
+    await sleep(pollMs);
+  }
+  return refuse('aborted', 'The caller stopped waiting; nothing was changed.');
+}
