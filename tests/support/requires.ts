@@ -54,6 +54,7 @@ const PACKAGES: Readonly<Record<string, string>> = {
   unshare: 'util-linux',
   ip: 'iproute2',
   ss: 'iproute2',
+  'mkfs.ext4': 'e2fsprogs',
   nft: 'nftables',
   ping: 'iputils-ping',
   promtool: 'prometheus',
