@@ -2,7 +2,8 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { build, checkTypes } from './build/build.mjs';
+import { parseArgs } from 'node:util';
+import { build, buildLibraries, checkTypes } from './build/build.mjs';
 import { undoGlobalLink } from './setup/globalLink.mjs';
 import { root } from './setup/paths.mjs';
 import { Failure, loud } from './setup/progress.mjs';
@@ -81,6 +82,10 @@ async function installHook(tools) {
 /** npm runs this when it installs from a git URL, packs the root package, or installs in a checkout. */
 async function prepare(tools) {
   undoGlobalLink();
+  if (process.env.HEDGE_LIBRARY_ONLY === '1') {
+    await buildLibraries(tools);
+    return run(tools, 'scripts/package/prepareLibrary.ts', []);
+  }
   await build(tools);
   return run(tools, 'scripts/package/prepare.ts', []);
 }
@@ -134,9 +139,16 @@ function runExample(tools, [name = 'embed', ...args]) {
 }
 
 async function runProgram(tools, program, args) {
-  const isPackageHelp = program === PROGRAMS.package && args.includes('--help');
-  if (!isPackageHelp) await build(tools);
+  await (program === PROGRAMS.package ? buildForPackages(tools, args) : build(tools));
   return run(tools, program, args);
+}
+
+/** Builds no more than the selected packages contain. */
+async function buildForPackages(tools, args) {
+  const options = { only: { type: 'string', multiple: true } };
+  const { help, only } = parseArgs({ args, options, strict: false }).values;
+  if (help) return;
+  await (only?.every((kind) => kind === 'libraries') ? buildLibraries(tools) : build(tools));
 }
 
 async function runTool(tools, program, args) {

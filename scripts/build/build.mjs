@@ -19,11 +19,16 @@ const PACKAGES = ['packages/core', 'packages/cni', 'packages/node-agent'];
  * plugin's build: `--arm64` makes its executable for that processor too.
  */
 export async function build({ node, env }, args = []) {
+  await buildLibraries({ node, env });
+  await bundleAgent(node, env);
+  await buildPlugin(node, env, args);
+}
+
+/** The part of the build that the libraries need. It uses no C compiler and no Debian mirror. */
+export async function buildLibraries({ node, env }) {
   await checkTypes(env);
   stampCompiledPlugin();
   await bundleLibrary(node, env);
-  await bundleAgent(node, env);
-  await buildPlugin(node, env, args);
 }
 
 /** Compiles the packages: types that do not fit end the build. */

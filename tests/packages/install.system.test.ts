@@ -54,11 +54,14 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
     await upgradeAndRemove(a);
   });
 
-  it('include an npm tarball that runs the main job, installed without scripts', {
+  it('include an npm tarball that runs the main job and has the library, installed without scripts', {
     timeout: patienceMs,
   }, async () => {
     const specs = ['--ignore-scripts', '--offline', tarball];
     await expectMainJob(home, await installInProject(join(home, 'project'), specs));
+    const load = [process.execPath, '-p', "typeof require('hedgerow').openIpam"];
+    const loaded = await mustRun('env', ['-C', join(home, 'project'), ...load]);
+    expect(loaded.stdout).toContain('function');
   });
 
   it('hold an image whose parts are those that it names, and which runs', {

@@ -1,23 +1,23 @@
-// The library of the root package, which an install from a git URL provides, works with no other package installed.
-import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+// The library's tarball installs without a network, and works with no other package installed.
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { layNpmLibrary } from '../../scripts/package/contents/npmLibrary.ts';
+import { packLibrary } from '../../scripts/package/formats/npmPackages.ts';
 import { root } from '../../scripts/setup/paths.mjs';
 import { createCleanup } from '../support/cleanup.ts';
 import { mustRun, run } from '../support/run.ts';
 import { createHome } from '../support/testNode.ts';
+import { installInProject } from './user.ts';
 
 const cleanup = createCleanup();
 afterAll(() => cleanup.run());
 let project = '';
 
 beforeAll(async () => {
-  project = createHome(cleanup);
-  const installed = join(project, 'node_modules/hedgerow');
-  await layNpmLibrary(installed);
-  copyFileSync(join(root, 'package.json'), join(installed, 'package.json'));
+  const home = createHome(cleanup);
+  project = join(home, 'project');
+  await installInProject(project, ['--offline', '--no-audit', await packLibrary(home)]);
   symlinkSync(join(root, 'node_modules/@types'), join(project, 'node_modules/@types'));
 }, 120_000);
 
@@ -62,6 +62,19 @@ it("runs with its servers from esbuild's default bundle, which is CommonJS", asy
   const { warnings } = await build({ stdin, outfile, bundle: true, platform: 'node' });
   expect(warnings).toEqual([]);
   expect((await node(outfile)).stdout).toMatch(/^10\.8\.0\.\d+\/24\n$/);
+});
+
+it('runs no install script, and has the licences of what it bundles', () => {
+  const read = (path: string) => readFileSync(join(project, 'node_modules/hedgerow', path), 'utf8');
+  expect(JSON.parse(read('package.json'))).not.toHaveProperty('scripts');
+  const licences = read('dist/npm/library/third-party-licences');
+  for (const name of ['libp2p', 'yjs']) expect(licences).toContain(`\n${name} `);
+});
+
+it("loads silently beside a program's own Yjs", async () => {
+  const yjs = join(root, 'packages/core/node_modules/yjs/dist/yjs.mjs');
+  const program = `import '${yjs}'; import 'hedgerow';`;
+  expect((await node('--input-type=module', '-e', program)).stderr).toBe('');
 });
 
 it('has types with which the example compiles, and a misspelt code or option does not', async () => {

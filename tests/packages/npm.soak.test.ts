@@ -35,6 +35,16 @@ describe.skipIf(requires({ binaries: ['git', 'gcc'] }))('npm', { timeout: patien
     expect(await runAsUser(join(home, 'project'), load)).toContain('function');
   });
 
+  it('installs only the library from a git URL, and builds no plugin for it', async () => {
+    const [project, cache] = [join(home, 'project'), join(home, 'cache')];
+    const variables = { HEDGE_LIBRARY_ONLY: '1', HEDGE_TOOL_CACHE: cache };
+    await installInProject(project, [`git+file://${repository}`], variables);
+    expect(readdirSync(cache)).not.toContain('quickjs');
+    expect(readdirSync(join(project, 'node_modules/hedgerow/dist/npm'))).toEqual(['library']);
+    const load = [process.execPath, '-p', "typeof require('hedgerow').openIpam"];
+    expect(await runAsUser(project, load)).toContain('function');
+  });
+
   it('installs from a git URL without a working C compiler, and over an earlier install', async () => {
     const broken = join(home, 'broken');
     mkdirSync(broken);

@@ -52,7 +52,7 @@ describe.skipIf(requires({ binaries }))('a release', { timeout: patienceMs }, ()
       '-c',
       'SHA256SUMS',
     ]);
-    expect(checked.match(/^hedgerow.*90\.1\.2.*: OK$/gm)).toHaveLength(7);
+    expect(checked.match(/^hedgerow.*90\.1\.2.*: OK$/gm)).toHaveLength(8);
     const plugin = await tryAsUser(repository, ['dist/bin/hedgerow-ipam']);
     expect(plugin.stderr).toContain('v90.1.2\n');
 

@@ -1,18 +1,32 @@
-// The library that `import ... from 'hedgerow'` loads after an install from a git URL. npm installs only the root package from there,
-// so the code and the types include everything that they import.
+// The library that `import ... from 'hedgerow'` loads. That package has no dependencies, so the code and the types include
+// everything that they import.
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { build } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
+import { writePackages } from '../../build/bundledPackages.mjs';
+import { bundledPackages, licenceTexts } from '../../build/licences.ts';
 import { root } from '../../setup/paths.mjs';
 
 const packages = join(root, 'packages');
+const agentBundle = join(packages, 'node-agent/dist/bundle/esm');
+
+/** Yjs reports an error if it finds another copy's global marker. This copy shares no objects, so it gets its own marker. */
+const privateYjs: Plugin = {
+  name: 'private Yjs',
+  setup({ onLoad }) {
+    onLoad({ filter: /\/yjs\.mjs$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replace('__ $YJS$ __', '__ Yjs of Hedgerow __'),
+    }));
+  },
+};
 
 /** Writes `dist/npm/library` below `top`, from the built `@hedgerow/node-agent`. */
 export async function layNpmLibrary(top: string): Promise<void> {
   const outdir = join(top, 'dist', 'npm', 'library');
-  await build({
-    entryPoints: [join(packages, 'node-agent/dist/bundle/esm/index.js')],
+  const { metafile } = await build({
+    absWorkingDir: root,
+    entryPoints: [join(agentBundle, 'index.js')],
     outdir,
     bundle: true,
     splitting: true,
@@ -21,7 +35,17 @@ export async function layNpmLibrary(top: string): Promise<void> {
     minifyWhitespace: true,
     lineLimit: 160,
     logLevel: 'error',
+    metafile: true,
+    plugins: [privateYjs],
   });
+  const list = join(outdir, 'packages.json');
+  writePackages(metafile, list);
+  const licences = [
+    readFileSync(join(agentBundle, 'third-party-licences'), 'utf8'),
+    licenceTexts(bundledPackages([list])),
+  ];
+  writeFileSync(join(outdir, 'third-party-licences'), licences.join('\n'));
+  rmSync(list);
   copyDeclarations(join(packages, 'node-agent/dist/index.d.ts'), join(outdir, 'types'));
 }
 
