@@ -163,7 +163,9 @@ async function startWhereabouts(
   progress('starting etcd and the API server');
   const api = await startApiServer(cleanup, caller.directory());
   // Without a command, a CNI plugin prints its version.
-  const [version] = /v\d[\w.+-]*/.exec((await mustRun(path, [])).stderr) ?? ['of unknown version'];
+  const [version] = /v\d[\w.+-]*/.exec((await mustRun(path, [])).stderr) ?? [
+    '(an unversioned build)',
+  ];
   versions.push(`whereabouts ${version} with ${api.versions}`);
   return { allocator: await whereabouts(caller, api, path), api };
 }
