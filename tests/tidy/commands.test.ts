@@ -2,6 +2,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { examples } from '../../packages/node-agent/src/cli/helpExamples.ts';
 import { type Command, commandsFile, commandsPage, program } from '../generators/commandsPage.ts';
 import { allBlocks, commandsOf, type FencedBlock } from './fencedBlocks.ts';
 
@@ -46,6 +47,11 @@ it('pages show no command and no option that is not there', () => {
   );
   expect(typed.length).toBeGreaterThan(30);
   expect(typed.filter(({ line }) => unknownIn(line) !== undefined)).toEqual([]);
+});
+
+it('the examples in the help use only commands and options that exist', () => {
+  const lines = Object.values(examples).flatMap((rows) => rows.map(([line]) => line));
+  expect(lines.filter((line) => unknownIn(line) !== undefined)).toEqual([]);
 });
 
 it('diagnostics and runbooks quote no command and no option that is not there', () => {

@@ -172,7 +172,7 @@ const table: Table = {
     level: 0,
     ...duration('rest', 'the address cooldown', maxRestMs),
     alias: 'cooldown',
-    help: 'how long a released address is not allocated again',
+    help: 'how long a node avoids a released address while it has other free ones',
     listed: 'column',
   },
   stickyMs: {

@@ -88,22 +88,34 @@ test.each(['status nope', 'evict', 'addr ls', 'token create --ttl soon', 'status
 
 describe('help that was asked for', () => {
   test('names all commands', async () => {
-    const { code, out } = await hedgerow('--help');
+    const { code, out: page } = await hedgerow('--help');
+    const out = page.slice(page.indexOf('Common commands:'));
     expect(code).toBe(0);
     const offered = out.split('\n').map((line) => /^ {2}([a-z][a-z-]+)/.exec(line)?.[1]);
     const names = [
-      'up down init join agent dns install uninstall',
-      'status map doctor events addr run-dir checkpoint',
-      'pool dispute',
-      'member token leave forget rejoin key authority',
-      'docker podman-restart kubernetes controller',
+      'up status doctor token forget down',
+      'pool addr map',
+      'member leave rejoin key authority',
       'import migration',
+      'events run-dir checkpoint dispute',
+      'init join install uninstall',
+      'agent dns docker podman-restart kubernetes controller',
       'help',
     ];
     expect(offered.filter(Boolean)).toEqual(names.join(' ').split(' '));
     // Each group has its own heading.
     const firsts = Array.from(out.matchAll(/^[A-Z].*:\n {2}([a-z]+)/gm), ([, name]) => name);
     expect(firsts).toEqual(names.map((group) => group.split(' ')[0]));
+  });
+
+  test('opens with examples, then the common commands or flags, and ends with tuning', async () => {
+    const headings = async (args: string) =>
+      (await hedgerow(args)).out.match(/^\S.*(?=:$)/gm) ?? [];
+    expect((await headings('--help')).slice(0, 2)).toEqual(['Examples', 'Common commands']);
+    const ofUp = await headings('up --help');
+    expect([ofUp[0], ofUp[1], ofUp.at(-1)]).toEqual(['Examples', 'Options', 'Tuning']);
+    const common = (await hedgerow('up --help')).out.split('\nOptions:')[1]?.split('\n\n')[0];
+    expect(common?.match(/^ {2}--/gm)?.length).toBeLessThanOrEqual(10);
   });
 
   test('is the same by `help` and by `--help`, with defaults', async () => {

@@ -6,6 +6,7 @@ import { version } from '../support/version.ts';
 import { commands, sections } from './commands/all.ts';
 import type { CommandSpec } from './commands/types.ts';
 import { suggest } from './config/index.ts';
+import { helpPage } from './helpPage.ts';
 import type { Io } from './io.ts';
 import { addCommonOptions, addOptions } from './options.ts';
 
@@ -43,6 +44,7 @@ export function createProgram(
     .helpOption('-h, --help', 'show this help')
     // Apply each option to the command that it follows, because `key` and `key rotate` take the same options.
     .enablePositionalOptions()
+    .configureHelp({ formatHelp: (command, help) => helpPage(nameOf(command), command, help) })
     .configureOutput({
       writeOut: (text) => io.out(text.trimEnd()),
       writeErr: (text) => io.err(text.trimEnd()),
@@ -53,7 +55,7 @@ export function createProgram(
     });
   addCommonOptions(program);
   for (const [heading, specs] of Object.entries(sections)) {
-    program.commandsGroup(`${heading}:`);
+    program.commandsGroup(heading);
     for (const spec of specs.filter((each) => needed.includes(each))) {
       const parent = spec.group === undefined ? program : groupOf(program, spec.group);
       const command = speaking(parent.command(spec.usage)).description(spec.help);
@@ -63,7 +65,7 @@ export function createProgram(
       command.action(() => run(spec, command));
     }
   }
-  program.commandsGroup('Help:');
+  program.commandsGroup('Help');
   const help = speaking(program.command('help [command...]')).description(
     'show the help of a command',
   );

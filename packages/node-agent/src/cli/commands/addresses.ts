@@ -26,7 +26,6 @@ import { alreadySaid, say } from '../answer.ts';
 import { show } from '../ask.ts';
 import { dockerHint, isMac, isUnnamed, withDockerNames } from '../dockerNames.ts';
 import { table, titled } from '../text/terminal.ts';
-import { acceptLoss } from './runDir.ts';
 import type { CommandSpec } from './types.ts';
 
 const group = 'addr';
@@ -343,5 +342,4 @@ export const addressCommands: readonly CommandSpec[] = [
   addrRelease,
   addrDropName,
   addrGc,
-  acceptLoss,
 ];

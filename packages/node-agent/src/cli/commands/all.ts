@@ -3,7 +3,7 @@ import { agent } from './agent.ts';
 import { authorityCommands } from './authority.ts';
 import { checkpointCommands } from './checkpoints.ts';
 import { controller } from './controller.ts';
-import { departureCommands } from './departures.ts';
+import { forget, leave } from './departures.ts';
 import { disputeCommands } from './disputes.ts';
 import { dns } from './dns.ts';
 import { docker } from './docker.ts';
@@ -21,6 +21,7 @@ import { migrationCommands } from './migrations.ts';
 import { podmanRestart } from './podmanRestart.ts';
 import { poolAdd, poolGrow } from './poolSpace.ts';
 import { poolCommands } from './pools.ts';
+import { acceptLoss } from './runDir.ts';
 import { events, map, status } from './status.ts';
 import { tokenCommands } from './tokens.ts';
 import type { CommandSpec } from './types.ts';
@@ -28,28 +29,28 @@ import { down, up } from './up.ts';
 
 /** The commands under each heading of `hedgerow --help`, in order. */
 export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
-  'Set up and run a node': [up, down, init, join, agent, dns, ...installCommands],
-  'Inspect and troubleshoot': [
-    status,
-    map,
-    doctor,
-    events,
+  'Common commands': [up, status, doctor, ...tokenCommands, forget, down],
+  'Pools and addresses': [
+    ...poolCommands,
+    poolAdd,
+    poolGrow,
     ...durableCommands,
     ...durableFileCommands,
     ...addressCommands,
-    ...checkpointCommands,
+    map,
   ],
-  'Manage pools': [...poolCommands, poolAdd, poolGrow, ...disputeCommands],
-  'Manage members and keys': [
-    ...memberCommands,
-    ...tokenCommands,
-    ...departureCommands,
-    rejoin,
-    ...keyCommands,
-    ...authorityCommands,
-  ],
-  'Docker, Podman and Kubernetes': [docker, podmanRestart, ...kubernetesCommands, controller],
+  'Members and keys': [...memberCommands, leave, rejoin, ...keyCommands, ...authorityCommands],
   'Migrate from another allocator': [...importCommands, import623671a, ...migrationCommands],
+  'Investigate and recover': [events, acceptLoss, ...checkpointCommands, ...disputeCommands],
+  'Set up without "up"': [init, join, ...installCommands],
+  'Services, which systemd or Kubernetes runs': [
+    agent,
+    dns,
+    docker,
+    podmanRestart,
+    ...kubernetesCommands,
+    controller,
+  ],
 };
 
 /** All commands. */

@@ -176,7 +176,8 @@ export function durableOption({
 type Reports = readonly [ForgetReport, ...(readonly ForgetReport[])];
 
 /** `hedgerow forget`: prints the plan, asks for confirmation, and waits for the result. */
-const forget: CommandSpec = {
+/** `hedgerow forget` removes a dead member. */
+export const forget: CommandSpec = {
   usage: 'forget <member...>',
   help: 'remove a permanently stopped member (name, id or id prefix) and reclaim its address space',
   setUp: (command) => {
@@ -350,7 +351,8 @@ const withoutKey =
   'No node keeps another copy, and you may need it to admit members, add pools or resolve disputes';
 
 /** `hedgerow leave`: starts the leave, prints what it waits for, and returns once the agent has exited. */
-const leave: CommandSpec = {
+/** `hedgerow leave` removes a running member. */
+export const leave: CommandSpec = {
   usage: 'leave [member]',
   help: 'hand over all address space of this node and stop its agent, or order another member to do so',
   setUp: (command) => {
@@ -545,6 +547,3 @@ async function untilEnded(
   const last = await waitFor(hasEnded, (ended) => ended, timeoutMs);
   return last.ok && last.value;
 }
-
-/** The commands of this file, in the order of the help. */
-export const departureCommands: readonly CommandSpec[] = [leave, forget];

@@ -5,8 +5,10 @@ import type { Signer } from '@hedgerow/core/crypto';
 import {
   addedPrefixes,
   checkLengths,
+  poolSettings,
   rangeWarnings,
   refuseFence,
+  settingsHelp,
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import { type Pool, poolWarnings } from '@hedgerow/core/pool';
@@ -31,9 +33,11 @@ interface Flags {
 export const poolAdd: CommandSpec = {
   group: 'pool',
   usage: 'add <pool>',
-  help: 'permanently add a pool on all nodes: NAME=CIDR[,KEY=VALUE...], as for init',
+  help: 'permanently add a pool on all nodes: NAME=CIDR[,KEY=VALUE...]',
   setUp: (command) => {
     command
+      .summary(command.description())
+      .description(`${command.description()}. Keys: ${settingsHelp(poolSettings)}`)
       .option('--yes', 'do not ask for confirmation, even after warnings')
       .option('--migrating', 'another allocator still uses it: fence it until `migration end`')
       .option(

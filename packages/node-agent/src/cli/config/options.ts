@@ -11,7 +11,6 @@ import {
   defaultTuning,
   maxOfflineBlocks,
 } from '@hedgerow/core/internal/defaults';
-import { poolSettings, settingsHelp } from '@hedgerow/core/internal/pool';
 import { durationText, highestWatermarks } from '@hedgerow/core/pool';
 import * as z from 'zod';
 import type { AgentOptions } from '../../contract/agent.ts';
@@ -126,7 +125,7 @@ export const initOptions: readonly OptionSpec[] = [
   {
     key: 'pool',
     ...types.list('spec', z.array(z.string())),
-    help: `a pool, as NAME=CIDR[,KEY=VALUE...] (repeatable). Keys: ${settingsHelp(poolSettings)}`,
+    help: 'a pool, as NAME=CIDR[,KEY=VALUE...] (repeatable); "hedgerow pool add --help" lists the keys',
     separator: ' ',
     field: 'newCluster.pools',
   },

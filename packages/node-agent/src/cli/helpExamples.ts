@@ -1,0 +1,34 @@
+/** The examples with which the help of the common commands opens. */
+
+type Example = readonly [line: string, purpose: string];
+
+const firstHost: Example = ['hedgerow up', 'set up the first host, and print a token'];
+const nextHost: Example = ['hedgerow up TOKEN', 'set up each further host'];
+const status: Example = ['hedgerow status', 'show the hosts, pools and problems'];
+const doctor: Example = ['hedgerow doctor', 'find out why containers do not start or connect'];
+const newToken: Example = ['hedgerow token create', 'print a token for "hedgerow up TOKEN"'];
+
+/** Examples by the command's full name. */
+export const examples: Readonly<Record<string, readonly Example[]>> = {
+  hedgerow: [firstHost, nextHost, status, doctor],
+  'hedgerow up': [
+    firstHost,
+    nextHost,
+    ['hedgerow up --pool default=10.80.0.0/16', 'choose the addresses, on the first host'],
+    ['hedgerow up --dry-run', 'show what would change'],
+  ],
+  'hedgerow down': [
+    ['hedgerow down --dry-run', 'show what would be removed'],
+    ['hedgerow down', 'remove this host, after you have stopped its containers'],
+  ],
+  'hedgerow status': [status, ['hedgerow status --json', 'the same for programs']],
+  'hedgerow doctor': [doctor],
+  'hedgerow forget': [['hedgerow forget h1', 'remove the dead host h1; power it off first']],
+  'hedgerow token': [newToken],
+  'hedgerow token create': [newToken],
+  'hedgerow pool': [
+    ['hedgerow pool ls', 'show how full each pool is'],
+    ['hedgerow pool grow default 10.80.0.0/15', 'double the pool 10.80.0.0/16'],
+  ],
+  'hedgerow addr': [['hedgerow addr ls --all', 'list the addresses in use on all hosts']],
+};

@@ -1,0 +1,102 @@
+/** Lays out `--help`: examples first, then the common commands or flags, and tuning last. */
+import type { Command, Help, Option } from 'commander';
+import { examples } from './helpExamples.ts';
+
+/** The heading of every flag that `flagGroups` does not list. */
+const commonHeading = 'Options';
+
+/** A command with at most this many flags lists them under one heading. */
+const maxUngroupedFlags = 20;
+
+/** The flags that few users need, by heading. */
+const flagGroups: Readonly<Record<string, readonly string[]>> = {
+  'Creating or joining a cluster': ['cluster', 'founders', 'members', 'authority', 'wait', 'zone'],
+  Networking: [
+    'listen',
+    'node-address',
+    'peer',
+    'routes',
+    'tunnel-port',
+    'tunnel-mtu',
+    'export-table',
+    'preserve-source',
+    'forwarding',
+    'dns',
+    'probe-addresses',
+  ],
+  Monitoring: ['http', 'ui'],
+  'Outages and recovery': [
+    'offline-blocks',
+    'rejoin',
+    'forget-after',
+    'hold-down',
+    'rest',
+    'hold-down-probe',
+  ],
+  'Files and output': ['config', 'state', 'run', 'log-level', 'json'],
+  Tuning: [
+    'leak-collection',
+    'low-free',
+    'high-free',
+    'reserve-blocks',
+    'heartbeat',
+    'reclaim-delay',
+    'checkpoint-entries',
+    'checkpoint-interval',
+  ],
+};
+
+/** One line of a list, before it is wrapped. */
+interface Item {
+  readonly heading: string;
+  readonly term: string;
+  readonly description: string;
+}
+
+/** The help of the command with this full name, such as `hedgerow token create`. */
+export function helpPage(name: string, command: Command, help: Help): string {
+  const termWidth = help.padWidth(command, help);
+  const items = [...commandItems(command, help), ...flagItems(command, help)];
+  const lists = [...new Set(items.map(({ heading }) => heading))].map((heading) => {
+    const lines = items
+      .filter((item) => item.heading === heading)
+      .map(({ term, description }) => help.formatItem(term, termWidth, description, help));
+    return [`${heading}:`, ...lines].join('\n');
+  });
+  const description = help.boxWrap(command.description(), help.helpWidth ?? 80);
+  const usage = `Usage: ${help.commandUsage(command)}`;
+  return `${[usage, description, ...exampleList(name), ...lists].join('\n\n')}\n`;
+}
+
+function exampleList(name: string): readonly string[] {
+  const rows = examples[name];
+  if (rows === undefined) return [];
+  const width = Math.max(...rows.map(([line]) => line.length));
+  const lines = rows.map(([line, purpose]) => `  ${line.padEnd(width)}  # ${purpose}`);
+  return [['Examples:', ...lines].join('\n')];
+}
+
+function commandItems(command: Command, help: Help): readonly Item[] {
+  return help.visibleCommands(command).map((each) => ({
+    heading: each.helpGroup() || 'Commands',
+    term: help.subcommandTerm(each).replace(' [options]', ''),
+    description: help.subcommandDescription(each),
+  }));
+}
+
+function flagItems(command: Command, help: Help): readonly Item[] {
+  const flags = help.visibleOptions(command);
+  const order = [commonHeading, ...Object.keys(flagGroups)];
+  return flags
+    .map((flag) => ({
+      heading: flags.length > maxUngroupedFlags ? headingOf(flag) : commonHeading,
+      term: help.optionTerm(flag),
+      description: help.optionDescription(flag),
+    }))
+    .sort((one, other) => order.indexOf(one.heading) - order.indexOf(other.heading));
+}
+
+function headingOf(flag: Option): string {
+  const group = Object.entries(flagGroups).find(([, names]) => names.includes(flag.name()));
+  return group?.[0] ?? commonHeading;
+}
