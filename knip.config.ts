@@ -35,6 +35,9 @@ const config: KnipConfig = {
         'bench/spawner/entry.ts',
         'bench/held/probe.mjs',
         'examples/*.ts',
+        'examples/wireguard-controller/main.ts',
+        // Injected into the library's bundle.
+        'scripts/build/realClock.mjs',
       ],
       project: ['{bench,examples,scripts}/**/*.{ts,mjs}', '*.ts'],
       // Biome is a program that scripts/tasks.mjs starts, no module. A benchmark loads core's cborg by its path.

@@ -44,6 +44,7 @@ const library = await build({
   ...options,
   entryPoints: { index: join(source, 'index.ts'), allocator: join(source, 'allocator/index.ts') },
   splitting: true,
+  inject: [join(root, 'scripts/build/realClock.mjs')],
 });
 const program = await build({
   ...options,

@@ -30,6 +30,7 @@ function examplesOf(page: string): readonly string[] {
 }
 
 const [example = '', ...laterExamples] = examplesOf('docs/how-to/library.md');
+const unitTest = laterExamples.find((block) => block.includes('node:test')) ?? '';
 
 it('runs the first example of the guide, which founds only on request and keeps its address', async () => {
   expect(example.trim().split('\n').length).toBeLessThanOrEqual(10);
@@ -44,10 +45,29 @@ it('runs the first example of the guide, which founds only on request and keeps 
 });
 
 it('runs the rest of the guide, which prints what its comments say', async () => {
-  const program = laterExamples.join('');
+  const program = laterExamples.filter((block) => block !== unitTest).join('');
   const { stdout, stderr } = await node('--input-type=module', '-e', program);
   expect(stdout.trim().split('\n')).toEqual(program.match(/(?<=; \/\/ ).*/g));
   expect(stderr).toBe('');
+});
+
+it("passes the guide's unit test beside the fake timers of Node", async () => {
+  writeFileSync(join(project, 'unit.mjs'), unitTest);
+  expect((await node('--test', 'unit.mjs')).stdout).toContain('pass 1');
+});
+
+it("passes the guide's unit test beside the fake timers of Vitest", async () => {
+  const program = unitTest
+    .replace("import { test } from 'node:test';", '')
+    .replace('t.mock.timers.enable', 'vi.useFakeTimers')
+    // This throws if the library has a repeating timer on the fake clock.
+    .replace(/t\.mock\.timers\.tick.*/, 'vi.runAllTimers();')
+    .replace('t.after', 't.onTestFinished');
+  writeFileSync(join(project, 'unit.test.mjs'), program);
+  const vitest = join(root, 'node_modules/vitest/vitest.mjs');
+  expect((await node(vitest, 'run', '--globals', '--testTimeout=50000')).stdout).toContain(
+    '1 passed',
+  );
 });
 
 it("runs with its servers from esbuild's default bundle, which is CommonJS", async () => {
