@@ -138,7 +138,11 @@ function tidy(project: ProjectReflection): void {
 /** The headings of `Agent`'s methods, in order, by the interface that declares them. */
 const TASKS: Readonly<Record<string, readonly string[]>> = {
   'Wait, listen and stop': ['Agent'],
-  'Allocate, find and release addresses': ['AddressMethods', 'DurableMethods'],
+  'Allocate, find and release addresses': [
+    'AddressMethods',
+    'DurableMethods',
+    'DurableUpdateMethods',
+  ],
   'Export and import durable addresses': ['DurableFileMethods'],
   'Read the status': ['StatusMethods', 'ClusterViewMethods'],
   'Change pools': ['PoolMethods'],

@@ -14,7 +14,7 @@ import { rowSums } from './rowSums.ts';
  * - 9: handovers in registers.
  * - 10: the name log.
  */
-const schemaVersion = 10;
+const schemaVersion = 11;
 
 /** The checksum column (see rowSums.ts). It has a default, because a schema migration could not add it otherwise. */
 const sum = 'sum INTEGER NOT NULL DEFAULT 0';
@@ -46,6 +46,8 @@ const migrations: Migrations = {
   // handover nor the feature level that this agent announces.
   8: '',
   9: nameLogTable,
+  // No table changes. Agents of schema 10 would drop the values of names, and lack the announced feature level.
+  10: '',
 };
 
 /** The schema of 0.1.0 (commit 623671a). Its clusters have no authority, so they are imported instead of migrated. */
