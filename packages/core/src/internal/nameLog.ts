@@ -17,6 +17,7 @@ export {
   maxNames,
   maxRequests,
   maxValueBytes,
+  maxVoters,
   NameLog,
   NameLogLoader,
   withSortedKeys,

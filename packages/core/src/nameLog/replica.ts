@@ -39,6 +39,8 @@ export interface Leader {
   readonly type: 'leader';
   readonly electorate: Electorate;
   readonly sinceMs: number;
+  /** Since when a member has been ready to become a voter. */
+  spareSinceMs?: number | undefined;
   /** The batches that wait for the next entry. */
   readonly batches: Map<MemberId, Batch>;
   proposal?: { readonly entry: Entry; readonly votes: Set<MemberId>; sentMs: number } | undefined;

@@ -36,28 +36,50 @@ export function isLost({ self, peers, view }: Replica, { member, store }: Voter)
   return view.departure(member) !== undefined || (current !== undefined && current !== store);
 }
 
-/** The voters after the next addition or removal, or undefined if none is due. A majority of them is reachable. */
+/**
+ * The voters after the next change, or undefined if none is due. A majority of them is reachable. A spare member
+ * replaces an unreachable voter instead of joining it, because a longer list would need a larger majority.
+ */
 export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] | undefined {
   const { voters } = replica.storage.table;
   const without = (removed: Voter): readonly Voter[] => voters.filter((each) => each !== removed);
   const lost = voters.filter((voter) => isLost(replica, voter));
   const leaving = voters.filter(({ member }) => contact(replica, member)?.isLeaving);
-  const absent = voters.filter((voter) => isAbsent(replica, leader, voter));
-  const options = lost.map(without);
-  if (voters.length > maxVoters) {
-    const unreachable = voters.filter((voter) => !isReachable(replica, voter));
-    options.push(...[...leaving, ...unreachable, ...voters.toReversed()].map(without));
-  } else {
-    const hasVacancy = voters.length - leaving.length - absent.length < maxVoters;
-    if (hasVacancy) options.push(...spares(replica).map((spare) => [...voters, spare]));
-    options.push(...leaving.map(without));
+  const patienceMs = voters.length === maxVoters ? absenceMs : silenceMs;
+  const absent = voters
+    .filter(
+      (voter) => replica.nowMs - Math.max(heardMs(replica, voter), leader.sinceMs) > patienceMs,
+    )
+    .sort((a, b) => heardMs(replica, a) - heardMs(replica, b));
+  const [spare] = spares(replica);
+  leader.spareSinceMs = spare && (leader.spareSinceMs ?? replica.nowMs);
+  const options: (readonly Voter[])[] = [];
+  if (spare) {
+    options.push(...[...lost, ...absent, ...leaving].map((voter) => [...without(voter), spare]));
+    if (mayGrow(replica, leader)) options.push([...voters, spare]);
   }
+  options.push(...lost.map(without));
+  // Four voters tolerate no more failures than three, so an absent fourth only raises the majority.
+  if (voters.length % 2 === 0) options.push(...absent.map(without));
+  options.push(...leaving.map(without));
+  // A leader of release 0.3.0 replaces a voter by first adding a sixth.
+  if (voters.length > maxVoters) options.push(...voters.toReversed().map(without));
   return options.find((option) => isMajority(option, (voter) => isReachable(replica, voter)));
 }
 
-function isAbsent(replica: Replica, { sinceMs }: Leader, voter: Voter): boolean {
-  const heardMs = replica.peers.get(voter.member)?.heardMs ?? sinceMs;
-  return !isReachable(replica, voter) && replica.nowMs - Math.max(heardMs, sinceMs) > absenceMs;
+/**
+ * True if there is a vacancy, and filling it needs no larger majority or every voter has answered since the spare
+ * appeared. A replica that has just lost its volume can return as that spare while its former self still seems reachable.
+ */
+function mayGrow(replica: Replica, { spareSinceMs = 0 }: Leader): boolean {
+  const { voters } = replica.storage.table;
+  if (voters.length >= maxVoters) return false;
+  return voters.length % 2 === 0 || voters.every((voter) => heardMs(replica, voter) > spareSinceMs);
+}
+
+/** When this replica last had a message from the voter, or 0. */
+function heardMs({ self, peers, nowMs }: Replica, { member }: Voter): number {
+  return member === self.member ? nowMs : (peers.get(member)?.heardMs ?? 0);
 }
 
 /** The members that do not vote, want to stay, and have a current copy of the table. */
