@@ -69,6 +69,7 @@ export type {
   IpamErrorCode,
   IpamList,
   IpamOptions,
+  IpamRemoval,
   IpamRequest,
   IpamResult,
   IpamScope,

@@ -14,6 +14,7 @@ import { assemble, placeOf } from './runtime/assemble.ts';
 import { checkNotLeft, lastWords } from './runtime/memberEnd.ts';
 import { createOutlet } from './runtime/outlet.ts';
 import type { Parts } from './runtime/parts.ts';
+import { portSharingOf } from './runtime/portSharing.ts';
 import { endRouting } from './runtime/routing.ts';
 import type { Task, Tasks } from './runtime/tasks.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
@@ -63,6 +64,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   parts.tasks.kernel.start?.();
   await parts.tasks.kernel.look();
   await nextTurn();
+  await portSharingOf(options).release?.();
   const listening = await parts.transport.start();
   const found = listening.ok ? parts.runDirectory.found() : listening;
   if (!found.ok) {

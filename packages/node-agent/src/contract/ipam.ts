@@ -9,7 +9,7 @@ import type {
   DurableImportReport,
 } from './durableFiles.ts';
 
-/** Options of `openIpam`. An empty state directory also needs `create` or `join`. */
+/** Options of `openIpam`. An empty state directory also needs `replicas` and `secret`, or else `create` or `join`. */
 export interface IpamOptions
   extends Pick<
     AgentOptions,
@@ -27,10 +27,17 @@ export interface IpamOptions
   > {
   /** The directory with this replica's keys and database. It must outlast the process, and must never be copied. */
   readonly stateDir: string;
-  /** The name by which `remove` and `status` know this replica. Default: the host name. */
+  /** The name by which `remove` and `status` know this replica. Default: its entry in `replicas`, or else the host name. */
   readonly name?: string | undefined;
   /** The pools of a new cluster, such as `vpn=10.8.0.0/20`. Each gets `durable=only`. `setPool` changes them later. */
   readonly pools?: readonly string[] | undefined;
+  /**
+   * The `HOST:PORT` of every replica, including this one. The replicas found a cluster once all of them run and are empty, and an
+   * empty one joins through the others. `openIpam` waits for that without a time limit. See docs/how-to/replicas.md.
+   */
+  readonly replicas?: readonly string[] | undefined;
+  /** At least 32 random characters that all `replicas` share. Its holder can join the cluster, and manage it. */
+  readonly secret?: string | undefined;
   /**
    * Founds a cluster if the state directory is empty, `join` is absent, and none of `peers` answers. Set it only for the first start
    * of the first replica: a second cluster would allocate the same addresses. Default: false.
@@ -150,6 +157,15 @@ export interface IpamUpdate {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The options of `Ipam.remove`. */
+export interface IpamRemoval extends Pick<IpamScope, 'signal'> {
+  /**
+   * Continues without a quorum. Name all lost replicas in one list, and make sure that they never run again: otherwise they would
+   * allocate the same addresses. If they were a majority, new names are refused with `unverified` afterwards. Default: false.
+   */
+  readonly force?: boolean | undefined;
+}
+
 /** A running replica. Every replica answers for every name, and sees all changes that were confirmed before the call. */
 export interface Ipam extends AsyncDisposable {
   /** The member id of this replica. */
@@ -206,7 +222,7 @@ export interface Ipam extends AsyncDisposable {
    * Permanently removes the replica with this name or id, which may be this one. A running replica leaves, and an unreachable one is
    * forgotten. All names keep their addresses. After `unconfirmed`, the removal continues: repeat the call to wait again.
    */
-  remove(replica: string, options?: Pick<IpamScope, 'signal'>): Promise<IpamResult<void>>;
+  remove(replica: string | readonly string[], options?: IpamRemoval): Promise<IpamResult<void>>;
   /** Stops this replica. It stays a member, and releases nothing. */
   close(): Promise<void>;
 }

@@ -14,7 +14,7 @@ import { checkHolderName } from '../support/holderNames.ts';
 import { allocateSkippingDisabled } from './defaultPools.ts';
 import { aborted, closed, removed, withKeyAdvice, withPublicCode } from './errors.ts';
 import { becomeOperator, createInvitation, type Membership } from './invitation.ts';
-import { removeReplica } from './removeReplica.ts';
+import { removeReplicas } from './removeReplica.ts';
 import { setPool } from './setPool.ts';
 import { watchChanges } from './watchChanges.ts';
 
@@ -85,11 +85,11 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
       );
     },
     async remove(replica, options = {}) {
-      const given = check(options, { signal: 'an AbortSignal?' });
+      const given = check(options, { signal: 'an AbortSignal?', force: 'true or false?' });
       if (!given.ok) return withPublicCode(given);
       const operator = becomeOperator(agent, membership);
       if (!operator.ok) return withPublicCode(operator, 'not-allowed');
-      const outcome = await removeReplica(agent, replica, options.signal);
+      const outcome = await removeReplicas({ agent, membership }, [replica].flat(), options);
       return withPublicCode(withKeyAdvice(outcome), 'cannot-remove');
     },
     close,

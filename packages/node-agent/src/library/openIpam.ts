@@ -1,24 +1,23 @@
 /** Founds, joins or reopens a replica, whichever its state directory needs. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { endOf } from '../agent/runtime/memberEnd.ts';
+import { withPortSharing } from '../agent/runtime/portSharing.ts';
 import type { Agent } from '../contract/agent.ts';
 import type { Ipam, IpamOptions, IpamResult } from '../contract/ipam.ts';
-import { checkUnused, openState } from '../store/index.ts';
-import { nextTurn } from '../support/turns.ts';
-import { createAgent } from './createAgent.ts';
-import { aborted, removed, withPublicCode } from './errors.ts';
+import { checkUnused } from '../store/index.ts';
+import { aborted, withPublicCode } from './errors.ts';
 import { joinOrFound } from './firstStart.ts';
 import { ipamHandle } from './handle.ts';
-import { becomeOperator, type Membership } from './invitation.ts';
+import { becomeOperator } from './invitation.ts';
 import { type Settings, settingsOf } from './options.ts';
 import { warnOfPools } from './poolSpecs.ts';
+import { type Running, startMember } from './startMember.ts';
 
 /** A new replica waits this many milliseconds to become part of the quorum. */
 const firstStartMs = 60_000;
 
 /**
  * Starts a replica of an allocator inside this program. It reopens the replica in `stateDir`, without waiting for the others. If that
- * directory is empty, it joins with `join` or founds a cluster with `create`, and waits until the replica is part of the quorum.
+ * directory is empty, it joins or founds a cluster as `replicas`, `join` or `create` says, and waits until the replica is part of the quorum.
  * A refusal leaves nothing running, and the call is safe to repeat.
  */
 export async function openIpam(options: IpamOptions): Promise<IpamResult<Ipam>> {
@@ -28,49 +27,52 @@ export async function openIpam(options: IpamOptions): Promise<IpamResult<Ipam>> 
 async function open(options: IpamOptions): Promise<Result<Ipam>> {
   const settings = settingsOf(options);
   if (!settings.ok) return settings;
-  const { pools, invitation, agent: agentOptions } = settings.value;
-  const { stateDir } = agentOptions;
   if (options.signal?.aborted) return aborted();
-  const isNew = checkUnused(stateDir).ok;
-  if (isNew) {
-    const made = await joinOrFound({ ...options, stateDir }, pools, invitation);
-    if (!made.ok) return made;
-  }
-  await nextTurn();
-  const membership = loadMembership(settings.value);
-  if (!membership.ok) return membership;
-  await nextTurn();
-  const started = await createAgent(agentOptions);
-  if (!started.ok) return started;
-  const agent = started.value;
-  const ready = isNew ? await untilVoting(agent, options.signal) : ok(undefined);
-  if (!ready.ok || options.signal?.aborted) {
+  const running = await start(settings.value, options);
+  if (!running.ok) return running;
+  const { agent, membership } = running.value;
+  if (options.signal?.aborted) {
     await agent.stop();
-    return ready.ok ? aborted() : ready;
+    return aborted();
   }
   // Ignore a failure, because allocation needs no operator role. `invite` and `remove` try again, and report errors.
-  becomeOperator(agent, membership.value);
+  becomeOperator(agent, membership);
   warnOfCreate(agent, options);
-  if (isNew && options.name) warnOfNamesakes(agent, options.name);
-  warnOfPools(agent, membership.value.genesis, options.pools ?? []);
-  return ok(ipamHandle(agent, membership.value));
+  warnOfPools(agent, membership.genesis, options.pools ?? []);
+  return ok(ipamHandle(agent, membership));
 }
 
-/** Reads the genesis, and refuses a removed replica or an invitation to another cluster. */
-function loadMembership({ agent: { stateDir }, invitation }: Settings): Result<Membership> {
-  const state = openState(stateDir);
-  if (!state.ok) return state;
-  const { genesis, network } = state.value.store.identity;
-  const end = endOf(state.value);
-  state.value.store.close();
-  if (!end.ok) return end;
-  if (end.value !== undefined) return removed();
-  if (invitation !== undefined && invitation.network !== network)
-    return refuse(
-      'cannot-join',
-      `The replica in ${stateDir} belongs to another cluster than the invitation. To reopen it, omit \`join\`. To join, use an empty \`stateDir\`.`,
-    );
-  return ok({ stateDir, genesis });
+async function start(settings: Settings, options: IpamOptions): Promise<Result<Running>> {
+  const { list, agent, invitation } = settings;
+  if (list !== undefined) {
+    // This module loads the network code, which a static import would add to the start of every program.
+    const { openListed } = await import('./replicas/open.ts');
+    return openListed(settings, list, options);
+  }
+  return checkUnused(agent.stateDir).ok
+    ? startNew(settings, options)
+    : startMember(agent, invitation);
+}
+
+async function startNew(settings: Settings, options: IpamOptions): Promise<Result<Running>> {
+  const { pools, invitation, agent: agentOptions } = settings;
+  const made = await joinOrFound(
+    { ...options, stateDir: agentOptions.stateDir },
+    pools,
+    invitation,
+  );
+  if (!made.ok) return made;
+  const started = await startMember(withPortSharing(agentOptions, made.value), invitation);
+  await made.value.release?.();
+  if (!started.ok) return started;
+  const { agent } = started.value;
+  const ready = await untilVoting(agent, options.signal);
+  if (!ready.ok) {
+    await agent.stop();
+    return ready;
+  }
+  if (options.name) warnOfNamesakes(agent, options.name);
+  return started;
 }
 
 async function untilVoting(agent: Agent, signal: AbortSignal | undefined): Promise<Result<void>> {
@@ -93,13 +95,13 @@ function warnOfCreate(agent: Agent, { create, join }: IpamOptions): void {
 
 /**
  * Warns if another member has this replica's name. A replica that lost its disk joins as a new member, and the old
- * member still counts towards the quorum.
+ * one stays a member although it loses its vote.
  */
 function warnOfNamesakes(agent: Agent, ownName: string): void {
   for (const { member, name, isGone } of agent.members()) {
     if (name !== ownName || isGone || member === agent.member) continue;
     process.emitWarning(
-      `openIpam: another replica is also named "${name}". If this one replaces it, call remove('${member}'). Until then, it counts as a replica that is down.`,
+      `openIpam: another replica is also named "${name}". If this one replaces it, call remove('${member}'). Until then, it is reported as unreachable, and no other replica can leave.`,
       { code: 'HEDGEROW_NAME' },
     );
   }

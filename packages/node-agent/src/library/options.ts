@@ -10,17 +10,21 @@ import { parseAgentAddress } from '../transport/agentAddress.ts';
 import { withPublicCode } from './errors.ts';
 import { type Invitation, parseInvitation } from './invitation.ts';
 import { parseDurablePools } from './poolSpecs.ts';
+import { type ReplicaList, replicaListOf } from './replicas/list.ts';
 
 /** The parsed options of `openIpam`. */
 export interface Settings {
   readonly agent: AgentOptions;
   readonly pools: readonly Pool[];
   readonly invitation: Invitation | undefined;
+  readonly list: ReplicaList | undefined;
 }
 
 const optionKinds: OptionKinds<IpamOptions> = {
   stateDir: 'a text',
   pools: 'a list of texts?',
+  replicas: 'a list of texts?',
+  secret: 'a text?',
   create: 'true or false?',
   join: 'a text?',
   cluster: 'a text?',
@@ -41,17 +45,37 @@ const optionKinds: OptionKinds<IpamOptions> = {
 
 /** Parses the options, and refuses unknown ones. */
 export function settingsOf(options: IpamOptions): Result<Settings> {
+  // The general check would quote the value.
+  if (options?.secret !== undefined && typeof options.secret !== 'string')
+    return refuse('bad-option', '`secret` must be a string.');
   const given = checkExactly(options, optionKinds);
   if (!given.ok) return given;
-  const { pools: specs = [], join, create, cluster, signal, name, ...forAgent } = options;
+  const {
+    pools: specs = [],
+    join,
+    create,
+    replicas,
+    secret,
+    cluster,
+    signal,
+    name,
+    ...forAgent
+  } = options;
   const agent = agentOptionsOf({ ...forAgent, ...(name !== undefined && { name }) });
   if (!agent.ok) return agent;
   const pools = parseDurablePools(specs);
   if (!pools.ok) return pools;
+  const list = replicaListOf(options);
+  if (!list.ok) return list;
   // Treat an empty `join` as absent. Templates pass an unset variable that way, and reopening needs no invitation.
   const invitation = join ? parseInvitation(join) : ok(undefined);
   if (!invitation.ok) return withPublicCode(invitation, 'cannot-join');
-  return ok({ agent: agent.value, pools: pools.value, invitation: invitation.value });
+  return ok({
+    agent: agent.value,
+    pools: pools.value,
+    invitation: invitation.value,
+    list: list.value,
+  });
 }
 
 function agentOptionsOf(given: AgentOptions): Result<AgentOptions> {

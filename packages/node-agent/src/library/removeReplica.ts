@@ -3,8 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../contract/agent.ts';
 import type { ForgetReport } from '../contract/departures.ts';
+import type { IpamRemoval } from '../contract/ipam.ts';
 import { nameOrId } from '../support/text.ts';
 import { aborted } from './errors.ts';
+import { createForgetter, reportsOn } from './forgetLost.ts';
+import type { Running } from './startMember.ts';
 
 /**
  * The longest wait for a replica's removal, in milliseconds. It must exceed three heartbeat intervals, because a
@@ -16,7 +19,43 @@ const pollMs = 100;
 /** Advances a removal. Returns what the removal waits for, or undefined once it is complete. */
 type Step = () => Promise<Result<string | undefined>>;
 
-/** Removes a replica from the cluster, and waits until the removal is complete. It implements `Ipam.remove`. */
+/** Implements `Ipam.remove`. */
+export async function removeReplicas(
+  running: Running,
+  replicas: readonly string[],
+  { force, signal }: IpamRemoval,
+): Promise<Result<void>> {
+  if (signal?.aborted) return aborted();
+  if (replicas.length === 0) return refuse('bad-option', 'Name at least one replica to remove.');
+  if (force) return removeLost(running, replicas, signal);
+  for (const replica of replicas) {
+    const outcome = await removeReplica(running.agent, replica, signal);
+    if (!outcome.ok) return outcome;
+  }
+  return ok(undefined);
+}
+
+async function removeLost(
+  running: Running,
+  replicas: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<Result<void>> {
+  const { agent } = running;
+  const found = reportsOn(agent, replicas);
+  if (!found.ok) return found;
+  const members = found.value.map(({ member }) => member);
+  const forget = createForgetter(running);
+  return untilRemoved(replicas.join(', '), signal, async () => {
+    const waiting = forget(members);
+    if (!waiting.ok || waiting.value !== undefined) return waiting;
+    const { state, voters = [] } = agent.status().sharedNames ?? {};
+    // A name log in the state `lost` recovers at the next import.
+    const isDone = state === 'lost' || !voters.some((voter) => members.includes(voter));
+    return ok(isDone ? undefined : 'the remaining replicas are recovering the names.');
+  });
+}
+
+/** Removes a replica from a cluster that has a quorum, and waits until the removal is complete. */
 export async function removeReplica(
   agent: Agent,
   replica: string,
@@ -35,9 +74,22 @@ export async function removeReplica(
   if (found.ok) {
     // Look up an arbitrary name to check for a quorum, without which the removal could not finish.
     const quorum = await agent.findDurable({ name: found.value.member, signal });
+    if (!quorum.ok && quorum.error.code === 'not-ready')
+      return refuse(
+        'not-ready',
+        `${quorum.error.message} If those replicas are permanently lost, pass them all to remove() with \`force\`.`,
+      );
     if (!quorum.ok) return quorum;
   }
   const step = found.ok ? removalOf(agent, found.value.member) : () => leave(agent);
+  return untilRemoved(replica, signal, step);
+}
+
+async function untilRemoved(
+  replica: string,
+  signal: AbortSignal | undefined,
+  step: Step,
+): Promise<Result<void>> {
   const deadline = performance.now() + patienceMs;
   for (;;) {
     const waiting = await step();

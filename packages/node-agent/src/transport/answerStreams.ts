@@ -12,12 +12,13 @@ import {
   joinWithLevelProtocol,
 } from './protocols.ts';
 import { handleQueries } from './queryExchange.ts';
+import { handlePolls } from './replicaPoll.ts';
 import type { TransportOptions } from './types.ts';
 
 /** Registers the handlers for joins, notices and queries. */
 export async function answerStreams(
   node: Libp2p,
-  { network, handlers }: Pick<TransportOptions, 'network' | 'handlers'>,
+  { network, handlers, polls }: Pick<TransportOptions, 'network' | 'handlers' | 'polls'>,
   gate: Gate,
 ): Promise<void> {
   await node.handle([joinWithLevelProtocol, joinProtocol], (stream, { remotePeer, remoteAddr }) => {
@@ -25,6 +26,7 @@ export async function answerStreams(
       handlers.onJoin(remotePeer.toString(), question, hostOf(remoteAddr)),
     );
   });
+  if (polls) await handlePolls(node, polls);
   const protocol = (exchange: Exchange): string => exchangeProtocol(network, exchange);
   await takeNotices(node, protocol('keys'), gate, handlers.onKeys);
   await takeNotices(node, protocol('leave'), gate, (_, order) => handlers.onOrdered?.(order));

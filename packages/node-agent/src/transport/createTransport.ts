@@ -36,6 +36,7 @@ export async function createTransport(options: TransportOptions): Promise<Transp
       gater: doorkeeper.gater(),
       key: options.key,
       keys: options.keys,
+      pollKey: options.polls?.keys.psk,
       listen: options.listen,
       advertise: options.advertise ?? [],
       limits,

@@ -22,6 +22,8 @@ interface NodeOptions {
   readonly key: AgentKey;
   /** Pre-shared keys that are accepted, the one to dial with first. */
   readonly keys: () => readonly Uint8Array[];
+  /** A further pre-shared key, which is accepted only on inbound connections. */
+  readonly pollKey?: Uint8Array | undefined;
   readonly listen: readonly string[];
   readonly advertise: readonly string[];
   readonly limits: Limits;
@@ -100,7 +102,7 @@ function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { st
     transports: [stagedTcp(maxConnections + 2 * limits.maxPending)],
     connectionEncrypters: [noise({ crypto: noiseCrypto })],
     streamMuxers: [watchedMuxer()],
-    connectionProtector: provenKey(keys, onWrongKey),
+    connectionProtector: provenKey(keys, onWrongKey, options.pollKey),
     connectionGater: gater,
     // Turn off libp2p's connection monitor, because `watchedMuxer` detects dead connections.
     connectionMonitor: { enabled: false },

@@ -34,11 +34,12 @@ const nameLength = 16;
 /**
  * A protector for `createLibp2p`. `keys` returns the accepted keys, the preferred one first. The dialler identifies its
  * key, so that two can be in use during a rotation. After an address refuses one key, the next dial to it uses the next
- * key. `onWrongKey` gets the address of an inbound peer with an unknown key.
+ * key. `onWrongKey` gets the address of an inbound peer with an unknown key. Only inbound peers may use `pollKey`.
  */
 export function provenKey(
   keys: () => readonly Uint8Array[],
   onWrongKey: (address: string) => void,
+  pollKey?: Uint8Array,
 ): () => ConnectionProtector {
   const refusals = new Map<string, number>();
   return () => ({
@@ -57,7 +58,7 @@ export function provenKey(
       const agreed =
         connection.direction === 'outbound'
           ? await announce(connection, known[refused % known.length], signal)
-          : await recognise(connection, known, signal);
+          : await recognise(connection, known, pollKey, signal);
       const stream = await exchangeProofs(agreed, signal).catch((cause: Error) => {
         throw late.aborted ? new SlowHandshakeError('', { cause }) : cause;
       });
@@ -90,11 +91,12 @@ async function announce(
 
 /**
  * Finds the key that the dialler identified. If it is unknown, uses the first key, so that the proof fails on both
- * sides.
+ * sides. A node that has no cluster's key yet hangs up instead.
  */
 async function recognise(
   connection: MessageStream,
   keys: readonly Uint8Array[],
+  pollKey: Uint8Array | undefined,
   signal: AbortSignal,
 ): Promise<Agreed> {
   const bytes = byteStream(connection);
@@ -102,8 +104,10 @@ async function recognise(
     throw new NoHandshakeError(`invalid key name: ${error.message}`);
   });
   const told = name.subarray();
-  const named = keys.find((psk) => nameOf(psk, told.subarray(0, saltLength)).equals(told));
-  return { connection: bytes.unwrap(), psk: named ?? (keys[0] as Uint8Array) };
+  const salt = told.subarray(0, saltLength);
+  const psk = [...keys, pollKey].find((key) => key && nameOf(key, salt).equals(told)) ?? keys[0];
+  if (psk === undefined) throw new NoHandshakeError('this node belongs to no cluster yet');
+  return { connection: bytes.unwrap(), psk };
 }
 
 function nameOf(psk: Uint8Array, salt: Uint8Array): Buffer {

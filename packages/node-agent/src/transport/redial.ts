@@ -8,6 +8,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { RateLimiter } from '@libp2p/utils';
 import {
   type Dialled,
+  isSelf,
   isUnderway,
   move,
   newTarget,
@@ -297,7 +298,7 @@ export class Redialer {
     const later: number[] = [];
     // Dial the targets that have been due longest first, so that none is starved.
     for (const target of open.sort((one, other) => one.dueMs - other.dueMs)) {
-      if (target.refusal?.code === 'self') continue;
+      if (isSelf(target)) continue;
       if (target.dueMs > nowMs) later.push(target.dueMs);
       else if (room > 0) {
         const waitMs = this.#begin(target);

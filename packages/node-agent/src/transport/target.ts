@@ -30,6 +30,11 @@ export function isUnderway(target: Target): boolean {
   return target.underway !== undefined;
 }
 
+/** True if the target will always lead to this node. A DNS name may do so only while its record is stale. */
+export function isSelf({ refusal, addresses }: Target): boolean {
+  return refusal?.code === 'self' && !addresses.some((address) => address.startsWith('/dns'));
+}
+
 /** Creates a target whose first dial is due in `waitMs`. */
 export function newTarget(
   member: MemberId | undefined,

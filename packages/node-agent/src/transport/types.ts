@@ -137,6 +137,18 @@ export interface Limits {
   readonly idleMs: number;
 }
 
+/** The keys that listed replicas derive from their secret: one opens a connection, and one authenticates a poll. */
+export interface PollKeys {
+  readonly psk: Uint8Array;
+  readonly mac: Uint8Array;
+}
+
+/** Answers the polls of listed replicas. `answer` must validate the question, and may throw. */
+export interface PollService {
+  readonly keys: PollKeys;
+  answer(question: unknown): unknown;
+}
+
 /** The options of `createTransport`. */
 export interface TransportOptions {
   readonly key: AgentKey;
@@ -155,6 +167,7 @@ export interface TransportOptions {
   /** Multiaddrs of a token: they may be old, and are dialled only while no member is connected. */
   readonly fallback?: readonly string[];
   readonly handlers: TransportHandlers;
+  readonly polls?: PollService | undefined;
   /** True for a member. Other peers may only send `hello` or a join request. Default: true for all. */
   readonly admits?: (peer: MemberId) => boolean;
   /** True for a non-member that may stay connected, but only to exchange a checkpoint. Default: none. */

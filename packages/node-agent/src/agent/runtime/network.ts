@@ -9,6 +9,7 @@ import type { TransportOptions } from '../../transport/types.ts';
 import { createAllowance, tellRevoked } from '../admission/access.ts';
 import { answerJoin, whyNot } from '../admission/answerJoin.ts';
 import type { Parts, StoredNode } from './parts.ts';
+import { portSharingOf } from './portSharing.ts';
 import type { RequestHandlers } from './tasks.ts';
 
 /** The configured listen addresses, or the default ones. */
@@ -36,6 +37,7 @@ export async function openTransport(
     advertise: options.advertise ?? [],
     bootstrap: options.peers ?? [],
     fallback: bootstrap,
+    polls: portSharingOf(options).polls,
     admits: (peer) => env.replica.admissions.isAdmitted(peer),
     isGuest: (peer) => guests.has(peer),
     placesOf: (member) => {

@@ -95,10 +95,16 @@ export async function joinAnew(options: JoinOptions): Promise<Result<Born>> {
   return moved.ok ? born : moved;
 }
 
-function archive(stateDir: string): Result<void> {
+/** The folder that keeps the state of a replaced member. */
+export function formerPath(stateDir: string): string {
+  return join(stateDir, 'former');
+}
+
+/** Moves an ended or damaged member out of the state directory. Codes: those of `moveState`. */
+export function archive(stateDir: string): Result<void> {
   const damaged = damagedState(stateDir);
   if (damaged !== undefined) return setAside(stateDir, damaged);
-  const former = join(stateDir, 'former');
+  const former = formerPath(stateDir);
   removeDurably(former, { recursive: true });
   return moveState(stateDir, former);
 }

@@ -65,10 +65,11 @@ export function joinCluster(options: JoinOptions): Promise<Result<Born>> {
   return joinForKey(options, undefined);
 }
 
-/** Like `joinCluster`, but can also request the authority key from the sponsor. @internal */
+/** Like `joinCluster`, but can also request the authority key from the sponsor, and dial `peers` too. @internal */
 export async function joinForKey(
   options: JoinOptions,
   request: KeyRequest | undefined,
+  peers: readonly string[] = [],
 ): Promise<Result<Born>> {
   const given = checkOptions(options, optionKinds);
   if (!given.ok) return given;
@@ -94,7 +95,7 @@ export async function joinForKey(
   }
   const undo = remember(stateDir);
   const welcomed = await askToJoin({
-    dial,
+    dial: [...new Set([...dial, ...peers])],
     psk,
     key: key.value,
     question: {

@@ -1,0 +1,86 @@
+/** Forgets replicas that are permanently lost, by force where their registers have no quorum. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { signGiveUp } from '@hedgerow/core/entries';
+import type { Agent } from '../contract/agent.ts';
+import type { ForgetReport } from '../contract/departures.ts';
+import { loadAuthorityKey, signerOf } from '../identity/keys/index.ts';
+import { authorityKeyPath } from '../store/index.ts';
+import { nameOrId } from '../support/text.ts';
+import type { Running } from './startMember.ts';
+
+/** Advances the removal of these members. Returns what it waits for, or undefined once all have departed. */
+type Forgetter = (members: readonly string[]) => Result<string | undefined>;
+
+/** A refused order is repeated after this many milliseconds, because most refusals end once a member's last contact is old. */
+const retryMs = 2_000;
+
+/** Creates the function to call until the members are gone. It never removes a member that its caller has not named. */
+export function createForgetter(running: Running): Forgetter {
+  const { agent } = running;
+  let last = { order: '', atMs: Number.NEGATIVE_INFINITY };
+  return (members) => {
+    const reports = reportsOn(agent, members);
+    if (!reports.ok) return reports;
+    const pending = reports.value.filter(({ isGone }) => !isGone);
+    const connected = pending.find(({ isConnected }) => isConnected);
+    if (connected)
+      return refuse(
+        'cannot-remove',
+        `${nameOrId(connected)} is still connected. Stop it, or remove it without \`force\`.`,
+      );
+    const next = pending.find(({ preview }) => preview?.forceWith.length === 0) ?? pending[0];
+    if (next === undefined) return ok(undefined);
+    const forced = membersToForce(agent, next, members);
+    if (!forced.ok) return forced;
+    const waiting = ok(next.message ?? 'it is being forgotten.');
+    const order = [next.member, ...forced.value].join();
+    const isUnderway = next.state === 'running' && order === last.order;
+    if (isUnderway || performance.now() - last.atMs < retryMs) return waiting;
+    if (forced.value.length === 0 && next.preview?.contactLeftMs)
+      return ok('it has only just stopped answering.');
+    last = { order, atMs: performance.now() };
+    const begun = forget(running, next.member, forced.value);
+    return begun.ok ? waiting : begun;
+  };
+}
+
+/** Finds each member by its name or id. Codes: those of `aboutForget`. */
+export function reportsOn(agent: Agent, names: readonly string[]): Result<readonly ForgetReport[]> {
+  const reports: ForgetReport[] = [];
+  for (const name of names) {
+    const report = agent.aboutForget(name);
+    if (!report.ok) return report;
+    reports.push(report.value);
+  }
+  return ok(reports);
+}
+
+function membersToForce(
+  agent: Agent,
+  { preview }: ForgetReport,
+  named: readonly string[],
+): Result<readonly string[]> {
+  const needed = reportsOn(agent, preview?.forceWith ?? []);
+  if (!needed.ok) return needed;
+  const others = needed.value.filter(({ member, isGone }) => !isGone && !named.includes(member));
+  if (others.length === 0) return ok(needed.value.map(({ member }) => member));
+  return refuse(
+    'cannot-remove',
+    `Other replicas are unreachable too: ${others.map(nameOrId).join(', ')}. Start them, or pass all lost replicas to remove() as one list.`,
+  );
+}
+
+function forget(
+  { agent, membership }: Running,
+  member: string,
+  forced: readonly string[],
+): Result<unknown> {
+  if (forced.length === 0) return agent.forget(member, {});
+  const key = loadAuthorityKey(authorityKeyPath(membership.stateDir));
+  if (!key.ok)
+    return refuse('not-allowed', `A forced removal needs the authority key. ${key.error.message}`);
+  const orders = forced.map((each) =>
+    signGiveUp(agent.network, signerOf(key.value), { member: each, heir: agent.member }),
+  );
+  return agent.forget(member, { unsafe: { orders } });
+}

@@ -1,0 +1,77 @@
+/** Answers the polls of listed replicas. The transport has checked that they have the secret. */
+import { existsSync } from 'node:fs';
+import type { Result } from '@hedgerow/core';
+import { formerPath } from '../../agent/setup/joinAnew.ts';
+import type { Agent } from '../../contract/agent.ts';
+import { checkUnused } from '../../store/index.ts';
+import type { PollService } from '../../transport/types.ts';
+import { withKeyAdvice } from '../errors.ts';
+import { createInvitation } from '../invitation.ts';
+import type { Running } from '../startMember.ts';
+import { type Answer, type ClusterAnswer, questionShape } from './messages.ts';
+import type { Self } from './self.ts';
+
+/** Each invitation is a row in the database, so a replica reuses one for this many milliseconds. */
+const reuseMs = 60_000;
+
+const noQuorum =
+  'The cluster has no quorum. Start its other replicas. If their volumes are lost, call remove() with `force` on a replica that has kept its volume.';
+
+/** Creates the service that answers for this replica, before and after its agent starts. */
+export function pollService(self: Self): PollService {
+  const { start, entries, notes, keys, options } = self;
+  const invite = createInviter();
+  function answer(asked: unknown): Answer {
+    const { member, entry = '', wantsInvitation } = questionShape.parse(asked);
+    const { running } = self;
+    if (running === undefined) return { start, entries, isEmpty: isEmpty(options.stateDir) };
+    const { agent } = running;
+    if (hasEnded(agent)) return { start, entries, isEmpty: false };
+    if (entries.includes(entry)) noteHolders(self, agent, [member]);
+    const cluster = {
+      network: agent.network,
+      member: agent.member,
+      isFounding: notes.value.isFounding,
+      holders: notes.value.holders,
+      isAskerGone: isGone(agent, member),
+      ...(wantsInvitation && invite(running)),
+    };
+    return { start, entries, isEmpty: false, cluster };
+  }
+  return { keys, answer };
+}
+
+/** Remembers that these members have held an entry, and drops those that have been removed. */
+export function noteHolders({ notes }: Self, agent: Agent, members: readonly string[]): void {
+  const all = new Set([...notes.value.holders, ...members]);
+  // After a failed write, the other replicas still remember them.
+  notes.update({ holders: [...all].filter((member) => !isGone(agent, member)) });
+}
+
+/** True if the agent is leaving, or has learned of its removal. */
+export function hasEnded(agent: Agent): boolean {
+  if (agent.leaving().state !== 'no') return true;
+  return agent.status().alarms.some(({ code }) => code === 'forgotten' || code === 'revoked');
+}
+
+function isEmpty(stateDir: string): boolean {
+  return checkUnused(stateDir).ok && !existsSync(formerPath(stateDir));
+}
+
+function isGone(agent: Agent, member: string): boolean {
+  const report = agent.aboutForget(member);
+  return report.ok && report.value.isGone;
+}
+
+function createInviter(): (running: Running) => Pick<ClusterAnswer, 'invitation' | 'obstacle'> {
+  let last: Result<string> | undefined;
+  let madeMs = 0;
+  return ({ agent, membership }) => {
+    if (agent.status().sharedNames?.state !== 'serving') return { obstacle: noQuorum };
+    if (!last?.ok || performance.now() - madeMs > reuseMs) {
+      last = withKeyAdvice(createInvitation(agent, membership, { ttlMs: 5 * reuseMs }));
+      madeMs = performance.now();
+    }
+    return last.ok ? { invitation: last.value } : { obstacle: last.error.message };
+  };
+}

@@ -1,0 +1,76 @@
+/** Decides what follows from a poll. `docs/explanation/protocol/replica-list.md` says why these rules are safe. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { maxVoters } from '@hedgerow/core/internal/nameLog';
+import type { Answer, ClusterAnswer, Poll } from './messages.ts';
+
+/** The next step of a replica that is no member. */
+export type FirstStep =
+  | { readonly type: 'found' }
+  | { readonly type: 'join'; readonly invitation: string; readonly isFounding: boolean }
+  | { readonly type: 'wait'; readonly why: string };
+
+/** The entry at which the process with this id answered. */
+export function entryOf(poll: Poll, start: string): string | undefined {
+  return [...poll].find(([, answer]) => answer.ok && answer.value.start === start)?.[0];
+}
+
+/** The answers of running members. */
+export function clustersIn(poll: Poll): readonly ClusterAnswer[] {
+  return [...poll.values()].flatMap((answer) => (answer.ok && answer.value.cluster) || []);
+}
+
+/** Chooses between founding, joining and waiting, for the process with this id. */
+export function firstStep(poll: Poll, start: string): FirstStep {
+  const wait = (why: string): FirstStep => ({ type: 'wait', why });
+  if (entryOf(poll, start) === undefined)
+    return wait(`No entry of \`replicas\` leads to this replica. ${failuresIn(poll)}`.trim());
+  const clusters = clustersIn(poll);
+  if (new Set(clusters.map(({ network }) => network)).size > 1)
+    return wait('The listed replicas belong to different clusters. Stop those of the wrong one.');
+  for (const { invitation, isFounding } of clusters)
+    if (invitation !== undefined) return { type: 'join', invitation, isFounding };
+  if (clusters[0]?.obstacle) return wait(clusters[0].obstacle);
+  const answers = unanimous(poll);
+  if (!answers.ok) return wait(answers.error.message);
+  if (!answers.value.every(({ isEmpty }) => isEmpty))
+    return wait('A listed replica has belonged to a cluster, but no member of it runs yet.');
+  if (answers.value[0]?.start !== start) return wait('The first replica is founding the cluster.');
+  return { type: 'found' };
+}
+
+/** The member at each entry, if all entries are held by members of this cluster that have the same list. */
+export function settledHolders(poll: Poll, network: string): readonly ClusterAnswer[] | undefined {
+  const own = clustersIn(poll).filter((each) => each.network === network);
+  const members = new Set(own.map(({ member }) => member));
+  return unanimous(poll).ok && members.size === poll.size ? own : undefined;
+}
+
+/** True once a new cluster has a member for every entry, and as many voters as it can have. */
+export function isFoundingComplete(
+  entries: number,
+  counts: { readonly members: number; readonly voters: number },
+): boolean {
+  return counts.members >= entries && counts.voters >= Math.min(entries, maxVoters);
+}
+
+/** The answers, if a different process with the same list gave one at every entry. */
+function unanimous(poll: Poll): Result<readonly Answer[]> {
+  const list = [...poll.keys()].join(', ');
+  const answers: Answer[] = [];
+  for (const [entry, answer] of poll) {
+    if (!answer.ok) return refuse('silent', failuresIn(poll));
+    const theirs = answer.value.entries.join(', ');
+    if (theirs !== list) return refuse('other-list', `${entry} has another list: ${theirs}.`);
+    const first = entryOf(poll, answer.value.start);
+    if (first !== entry) return refuse('alias', `${first} and ${entry} lead to the same replica.`);
+    answers.push(answer.value);
+  }
+  return ok(answers);
+}
+
+/** One sentence for each entry that did not answer. */
+export function failuresIn(poll: Poll): string {
+  return [...poll]
+    .flatMap(([entry, answer]) => (answer.ok ? [] : `${entry} ${answer.error.message}.`))
+    .join(' ');
+}

@@ -1,0 +1,79 @@
+/** Makes a listed replica a member: it founds the cluster, or joins through any other replica. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { type InitOptions, initCluster } from '../../agent/setup/initCluster.ts';
+import { authorityKeyPath, prepareKey } from '../../store/index.ts';
+import { removeDurably } from '../../support/disk.ts';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { listenForPolls } from '../../transport/replicaPoll.ts';
+import { joinInvited } from '../firstStart.ts';
+import { parseInvitation } from '../invitation.ts';
+import { pollService } from './answer.ts';
+import { firstStep } from './decide.ts';
+import { addressOf } from './list.ts';
+import { pollReplicas } from './poll.ts';
+import { onOwnPort } from './ports.ts';
+import type { Self } from './self.ts';
+import { keepTrying } from './waiting.ts';
+
+/** Waits until the state directory has a member. Returns the function that frees the port for the agent. */
+export async function enterCluster(
+  self: Self,
+  founding: InitOptions,
+  signal: AbortSignal,
+): Promise<Result<() => Promise<void>>> {
+  const key = prepareKey(founding.stateDir);
+  if (!key.ok) return key;
+  const reset = discardAttempt(self);
+  if (!reset.ok) return reset;
+  self.member = key.value.member;
+  const listening = await keepTrying(self, signal, async () => {
+    const bound = await onOwnPort(self, (listen) => listenForPolls(listen, pollService(self)));
+    return !bound.ok && bound.error.code === 'not-listed' ? bound.error.message : bound;
+  });
+  if (!listening.ok) return listening;
+  const entered = await keepTrying(self, signal, () => attempt(self, founding, signal));
+  if (entered.ok) return listening;
+  await listening.value();
+  return entered;
+}
+
+/** Drops what an interrupted attempt has left. Its authority key may not be that of the cluster that now exists. */
+function discardAttempt({ notes, options }: Self): Result<void> {
+  const path = authorityKeyPath(options.stateDir);
+  try {
+    if (notes.value.isFounding) removeDurably(path);
+  } catch (error) {
+    return refuse('storage', `Cannot delete ${path}: ${fileErrorText(error)}.`);
+  }
+  return notes.update({ entry: undefined });
+}
+
+async function attempt(
+  self: Self,
+  founding: InitOptions,
+  signal: AbortSignal,
+): Promise<Result<unknown> | string> {
+  const { notes, entries, start, log } = self;
+  const toldEntry = notes.value.entry;
+  const step = firstStep(await pollReplicas(self, signal, { wantsInvitation: true }), start);
+  if (step.type === 'wait') return step.why;
+  // The members must learn this replica's entry before it joins, or they could not remove it after another lost volume.
+  if (toldEntry !== notes.value.entry) return 'This replica has just found its entry.';
+  const marked = notes.update({ isFounding: step.type === 'found' || step.isFounding });
+  if (!marked.ok) return marked;
+  if (step.type === 'found') {
+    if (founding.pools.length === 0)
+      return refuse('bad-option', 'A new cluster needs `pools`, such as ["vpn=10.8.0.0/20"].');
+    log.warn({ replicas: entries }, 'all listed replicas are empty: founding a new cluster');
+    return initCluster(founding);
+  }
+  const invitation = parseInvitation(step.invitation);
+  if (!invitation.ok) return invitation;
+  const peers = entries.filter((entry) => entry !== toldEntry).map(addressOf);
+  const joined = await joinInvited(
+    { stateDir: founding.stateDir, peers, signal },
+    invitation.value,
+  );
+  if (joined.ok) return ok(undefined);
+  return joined.error.code === 'storage' ? joined : joined.error.message;
+}

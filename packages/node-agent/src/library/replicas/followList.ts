@@ -1,0 +1,113 @@
+/** Removes the members that no longer hold an entry: those that lost their volume, and those that the list has dropped. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Agent } from '../../contract/agent.ts';
+import { createForgetter } from '../forgetLost.ts';
+import { becomeOperator } from '../invitation.ts';
+import { removeReplica } from '../removeReplica.ts';
+import type { Running } from '../startMember.ts';
+import { hasEnded, noteHolders } from './answer.ts';
+import { clustersIn, settledHolders } from './decide.ts';
+import type { ClusterAnswer } from './messages.ts';
+import { pollReplicas } from './poll.ts';
+import type { Self } from './self.ts';
+
+/** The pause between rounds, in milliseconds. A round polls only while the members differ from the list. */
+const roundMs = 2_000;
+/** After this many milliseconds, a leave that has not finished no longer delays the next round. */
+const leaveMs = 30_000;
+
+/** Starts following the list. Returns the agent, whose `stop` now ends that too. */
+export function followList(self: Self, running: Running): Agent {
+  const stopping = new AbortController();
+  const following = follow(self, running, stopping.signal).catch((error: Error) => {
+    if (stopping.signal.aborted) return;
+    self.log.error({ error: error.stack }, 'stopped following `replicas`; please report it');
+  });
+  async function stop(): Promise<void> {
+    stopping.abort();
+    await Promise.all([running.agent.stop(), following]);
+  }
+  return { ...running.agent, stop, [Symbol.asyncDispose]: stop };
+}
+
+async function follow(self: Self, running: Running, signal: AbortSignal): Promise<void> {
+  const { agent } = running;
+  const remove = createRemover(running, signal);
+  let holders: readonly ClusterAnswer[] | undefined;
+  let lastReport = '';
+  async function round(): Promise<void> {
+    if (holders && superseded(self, agent, holders).length === 0) return;
+    if (hasEnded(agent)) return;
+    const poll = await pollReplicas(self, signal);
+    signal.throwIfAborted();
+    const own = clustersIn(poll).filter(({ network }) => network === agent.network);
+    noteHolders(
+      self,
+      agent,
+      own.map(({ member }) => member),
+    );
+    holders = settledHolders(poll, agent.network);
+    const members = holders ? dueHere(self, agent, holders) : [];
+    if (members.length === 0) return;
+    const outcome = await remove(members);
+    const report = outcome.ok
+      ? 'removing members that hold no entry of `replicas`'
+      : `cannot yet remove members that hold no entry of \`replicas\`: ${outcome.error.message}`;
+    if (report + members !== lastReport)
+      self.log[outcome.ok ? 'info' : 'warn']({ members }, report);
+    lastReport = report + members;
+  }
+  for (;;) {
+    await round();
+    await sleep(roundMs, undefined, { signal });
+  }
+}
+
+/** The members that have held an entry, and hold none now. One that never started has no duties, and cannot be forgotten. */
+function superseded({ notes }: Self, agent: Agent, holders: readonly ClusterAnswer[]): string[] {
+  const former = new Set([notes.value, ...holders].flatMap((each) => each.holders));
+  for (const { member } of holders) former.delete(member);
+  return agent
+    .members()
+    .filter(({ member, name, isGone }) => former.has(member) && name !== '' && !isGone)
+    .map(({ member }) => member);
+}
+
+/**
+ * The members that this replica must remove. The first listed replica removes all that it knows of. A replica that
+ * the others never listed, as after an edit that was rolled back, removes itself.
+ */
+function dueHere(self: Self, agent: Agent, holders: readonly ClusterAnswer[]): readonly string[] {
+  const all = superseded(self, agent, holders);
+  if (holders[0]?.member === agent.member) return all;
+  const isKnown = holders.some((each) => each.holders.includes(agent.member));
+  return all.filter((member) => member === agent.member && !isKnown);
+}
+
+/** Returns the function that advances the removals. Unreachable members go first, because they would block a leave. */
+function createRemover(
+  running: Running,
+  signal: AbortSignal,
+): (members: readonly string[]) => Promise<Result<unknown>> {
+  const { agent, membership } = running;
+  const forget = createForgetter(running);
+  return async (members) => {
+    if (agent.pools().some(({ durable }) => durable !== 'only'))
+      return refuse(
+        'cannot-remove',
+        'This cluster has pools for containers, which may still run there. Call remove() once they have stopped.',
+      );
+    // A minority must remove no member, so look up an arbitrary name to prove a quorum.
+    const quorum = await agent.findDurable({ name: agent.member, signal });
+    if (!quorum.ok) return quorum;
+    const operator = becomeOperator(agent, membership);
+    if (!operator.ok) return operator;
+    const connected = agent.members().flatMap((each) => (each.connected ? each.member : []));
+    const lost = members.filter((member) => !connected.includes(member));
+    if (lost.length > 0) return forget(lost);
+    const [leaver] = members;
+    const patience = AbortSignal.any([signal, AbortSignal.timeout(leaveMs)]);
+    return leaver === undefined ? ok(undefined) : removeReplica(agent, leaver, patience);
+  };
+}

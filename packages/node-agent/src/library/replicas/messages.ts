@@ -1,0 +1,61 @@
+/** The question and the answer of the poll between listed replicas. */
+import type { Result } from '@hedgerow/core';
+import * as z from 'zod';
+
+/** A replica introduces itself. */
+export interface Question {
+  readonly member: string;
+  readonly entry?: string | undefined;
+  readonly wantsInvitation: boolean;
+}
+
+/** What runs at an entry. */
+export interface Answer {
+  readonly start: string;
+  readonly entries: readonly string[];
+  /** True if the state directory has never held a member. */
+  readonly isEmpty: boolean;
+  /** Present while an agent runs that is neither leaving nor removed. */
+  readonly cluster?: ClusterAnswer | undefined;
+}
+
+/** What a member tells of its cluster. */
+export interface ClusterAnswer {
+  readonly network: string;
+  readonly member: string;
+  readonly isFounding: boolean;
+  readonly holders: readonly string[];
+  /** True if the asking member has left or was forgotten. */
+  readonly isAskerGone: boolean;
+  /** If one was requested: an invitation, or else why this member admits no replica. */
+  readonly invitation?: string | undefined;
+  readonly obstacle?: string | undefined;
+}
+
+/** The outcome at each entry, in the order of the list. */
+export type Poll = ReadonlyMap<string, Result<Answer>>;
+
+/** Validates a question. */
+export const questionShape: z.ZodType<Question> = z.object({
+  member: z.string().max(64),
+  entry: z.string().optional(),
+  wantsInvitation: z.boolean(),
+});
+
+/** Validates an answer. */
+export const answerShape: z.ZodType<Answer> = z.object({
+  start: z.string(),
+  entries: z.array(z.string()),
+  isEmpty: z.boolean(),
+  cluster: z
+    .object({
+      network: z.string(),
+      member: z.string(),
+      isFounding: z.boolean(),
+      holders: z.array(z.string()),
+      isAskerGone: z.boolean(),
+      invitation: z.string().optional(),
+      obstacle: z.string().optional(),
+    })
+    .optional(),
+});

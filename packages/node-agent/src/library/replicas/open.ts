@@ -1,0 +1,110 @@
+/** Opens a replica that has the options `replicas` and `secret`. */
+import { ok, type Result } from '@hedgerow/core';
+import { maxVoters } from '@hedgerow/core/internal/nameLog';
+import { withPortSharing } from '../../agent/runtime/portSharing.ts';
+import { archive, memberIn } from '../../agent/setup/joinAnew.ts';
+import type { Agent } from '../../contract/agent.ts';
+import type { IpamOptions } from '../../contract/ipam.ts';
+import { checkUnused } from '../../store/index.ts';
+import { preloadLibp2p } from '../../transport/index.ts';
+import { removed } from '../errors.ts';
+import type { Settings } from '../options.ts';
+import { type Running, startMember } from '../startMember.ts';
+import { hasEnded, pollService } from './answer.ts';
+import { clustersIn, failuresIn, isFoundingComplete } from './decide.ts';
+import { enterCluster } from './enter.ts';
+import { followList } from './followList.ts';
+import { addressOf, type ReplicaList } from './list.ts';
+import { pollReplicas } from './poll.ts';
+import { onOwnPort } from './ports.ts';
+import { createSelf, type Self } from './self.ts';
+import { keepTrying } from './waiting.ts';
+
+/** A replica that reopens waits at most this many milliseconds to learn whether it was removed meanwhile. */
+const removalCheckMs = 3_000;
+
+/** Founds, joins or reopens, and then keeps the members in line with the list. A refusal leaves nothing running. */
+export async function openListed(
+  settings: Settings,
+  list: ReplicaList,
+  { cluster = 'ipam', signal = new AbortController().signal }: IpamOptions,
+): Promise<Result<Running>> {
+  const { stateDir } = settings.agent;
+  const created = createSelf(settings.agent, list);
+  if (!created.ok) return created;
+  const self = created.value;
+  await preloadLibp2p();
+  const cleared = await archiveIfRemoved(self, signal);
+  if (!cleared.ok) return cleared;
+  const isNew = checkUnused(stateDir).ok;
+  const founding = { stateDir, cluster, pools: settings.pools };
+  const entered = isNew ? await enterCluster(self, founding, signal) : ok(undefined);
+  if (!entered.ok) return entered;
+  const started = await start(self, entered.value);
+  if (!started.ok) return started;
+  self.running = started.value;
+  const agent = followList(self, started.value);
+  const mustWait = isNew || self.notes.value.isFounding;
+  const ready = mustWait
+    ? await keepTrying(self, signal, () => checkJoined(self, agent, signal))
+    : ok(undefined);
+  if (ready.ok) return ok({ ...started.value, agent });
+  await agent.stop();
+  return ready;
+}
+
+/** Moves the state of a removed member aside if its entry is listed, so that the replica joins as a new one. */
+async function archiveIfRemoved(self: Self, signal: AbortSignal): Promise<Result<void>> {
+  const { stateDir } = self.options;
+  const stored = memberIn({ stateDir, ends: [] });
+  if (!stored.ok) return stored;
+  if (stored.value === undefined) return ok(undefined);
+  const { member, end } = stored.value;
+  self.member = member;
+  if (end === undefined) {
+    const timeout = AbortSignal.timeout(removalCheckMs);
+    const poll = await pollReplicas(self, AbortSignal.any([signal, timeout]));
+    if (!clustersIn(poll).some(({ isAskerGone }) => isAskerGone)) return ok(undefined);
+  }
+  if (end === 'revoked' || !self.entries.includes(self.notes.value.entry ?? '')) return removed();
+  self.log.info({ member }, 'this replica was removed but is listed: joining as a new member');
+  return archive(stateDir);
+}
+
+async function start(self: Self, release?: () => Promise<void>): Promise<Result<Running>> {
+  const { options, entries } = self;
+  const started = await onOwnPort(self, (listen, entry) => {
+    const others = entries.filter((each) => each !== entry).map(addressOf);
+    const own = entry && {
+      name: options.name || entry,
+      advertise: options.advertise ?? [addressOf(entry)],
+    };
+    const all = { ...options, ...own, listen, peers: [...others, ...(options.peers ?? [])] };
+    return startMember(withPortSharing(all, { release, polls: pollService(self) }));
+  });
+  await release?.();
+  return started;
+}
+
+/** Succeeds once this replica votes, and the founding of its cluster is complete. Otherwise says what is missing. */
+async function checkJoined(
+  self: Self,
+  agent: Agent,
+  signal: AbortSignal,
+): Promise<Result<void> | string> {
+  const { entries, notes } = self;
+  if (hasEnded(agent)) return removed();
+  const voters = agent.status().sharedNames?.voters ?? [];
+  const isSpare = entries.length > maxVoters && voters.length >= maxVoters;
+  if (!voters.includes(agent.member) && !isSpare)
+    return 'This replica has joined, and a majority of the others must give it a vote.';
+  if (!notes.value.isFounding) return ok(undefined);
+  const members = agent.members().filter(({ isGone, name }) => !isGone && name !== '').length;
+  if (!isFoundingComplete(entries.length, { members, voters: voters.length })) {
+    const poll = await pollReplicas(self, signal);
+    const own = clustersIn(poll).filter(({ network }) => network === agent.network);
+    if (own.every(({ isFounding }) => isFounding))
+      return `A new cluster serves once every listed replica has joined. ${failuresIn(poll)}`.trim();
+  }
+  return notes.update({ isFounding: false });
+}

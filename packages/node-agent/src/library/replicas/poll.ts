@@ -1,0 +1,44 @@
+/** Asks the listed replicas what runs at their entries. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { askReplica } from '../../transport/replicaPoll.ts';
+import { entryOf } from './decide.ts';
+import { addressOf } from './list.ts';
+import { type Answer, answerShape, type Poll, type Question } from './messages.ts';
+import type { Self } from './self.ts';
+
+/** What each failure of a dial means for an entry. */
+const failures: Readonly<Record<string, string>> = {
+  refused: 'is not running',
+  unreachable: 'does not resolve, or has no route',
+  'wrong-key': 'runs with another `secret`, or without one',
+  'not-hedgerow': 'has another `secret`, or is another program',
+};
+
+/** Asks all entries at once, and notes at which one this replica answered. */
+export async function pollReplicas(
+  self: Self,
+  signal: AbortSignal,
+  { wantsInvitation = false }: Partial<Question> = {},
+): Promise<Poll> {
+  const question = { member: self.member, entry: self.notes.value.entry, wantsInvitation };
+  const asked = self.entries.map(
+    async (entry) => [entry, await ask(self, entry, question, signal)] as const,
+  );
+  const poll = new Map(await Promise.all(asked));
+  const entry = entryOf(poll, self.start);
+  // The entry only speeds up the next start, so a failed write does no harm.
+  if (entry !== undefined) self.notes.update({ entry });
+  return poll;
+}
+
+async function ask(
+  { keys }: Self,
+  entry: string,
+  question: Question,
+  signal: AbortSignal,
+): Promise<Result<Answer>> {
+  const reply = await askReplica(addressOf(entry), keys, question, AbortSignal.any([signal]));
+  if (!reply.ok) return refuse(reply.error.code, failures[reply.error.code] ?? 'does not answer');
+  const answer = answerShape.safeParse(reply.value);
+  return answer.success ? ok(answer.data) : refuse('malformed', 'sent an unreadable answer');
+}

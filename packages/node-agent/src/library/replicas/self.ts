@@ -1,0 +1,40 @@
+/** The state of one start of a listed replica. */
+import { hkdfSync, randomUUID } from 'node:crypto';
+import { ok, type Result } from '@hedgerow/core';
+import type { AgentOptions } from '../../contract/agent.ts';
+import { type Log, silent } from '../../contract/log.ts';
+import type { PollKeys } from '../../transport/types.ts';
+import type { Running } from '../startMember.ts';
+import type { ReplicaList } from './list.ts';
+import { type Notes, openNotes } from './notes.ts';
+
+/** What the steps of a listed replica share. */
+export interface Self {
+  readonly options: AgentOptions;
+  readonly entries: readonly string[];
+  readonly keys: PollKeys;
+  /** A random id, by which the replica recognizes its own answer. */
+  readonly start: string;
+  readonly notes: Notes;
+  readonly log: Log;
+  /** The replica's member id, or the one with which it will join. */
+  member: string;
+  running?: Running;
+}
+
+/** Reads the replica's notes, and derives its keys. Code: `state-io`. */
+export function createSelf(options: AgentOptions, { entries, secret }: ReplicaList): Result<Self> {
+  const notes = openNotes(options.stateDir);
+  if (!notes.ok) return notes;
+  const derive = (purpose: string): Uint8Array =>
+    new Uint8Array(hkdfSync('sha256', secret, 'hedgerow/replicas/1', purpose, 32));
+  return ok({
+    options,
+    entries,
+    keys: { psk: derive('psk'), mac: derive('mac') },
+    start: randomUUID(),
+    notes: notes.value,
+    log: options.log ?? silent,
+    member: '',
+  });
+}

@@ -1,0 +1,91 @@
+/**
+ * Lets at most one of several replicas with `create` and `peers` found a cluster. Each listens on its port before it
+ * probes its peers, so of any two, at least one finds the other. The one with the lower random ticket founds.
+ */
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { connect, createServer, type Server } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { IpamOptions } from '../contract/ipam.ts';
+import { defaultListen, parseAgentAddress } from '../transport/agentAddress.ts';
+import { aborted } from './errors.ts';
+
+/** A peer that accepts no connection within this many milliseconds counts as absent. */
+const probeMs = 3_000;
+/** The pause between two rounds of probes. A founder's port is closed for a moment, while its agent takes it over. */
+const pauseMs = 500;
+const ticketPrefix = 'hedgerow-founding ';
+/** Sorts before every ticket, so that a peer that has a cluster always wins. */
+const running = '';
+
+/** Succeeds if this replica may found, and returns the function that frees its port. Codes: `cluster-exists`, `aborted`. */
+export async function claimFounding(options: IpamOptions): Promise<Result<() => Promise<void>>> {
+  const { peers = [], listen = defaultListen } = options;
+  if (peers.length === 0) return ok(async () => {});
+  const ticket = ticketPrefix + randomUUID();
+  const servers = await Promise.all(listen.map((address) => showTicket(address, ticket)));
+  const release = async (): Promise<void> => {
+    for (const server of servers) server.close();
+  };
+  const won = await outlastPeers(options, ticket);
+  if (won.ok && servers.some(({ listening }) => listening) === listen.length > 0)
+    return ok(release);
+  await release();
+  if (!won.ok) return won;
+  return refuse(
+    'listen-failed',
+    `Cannot listen on ${listen.join(', ')}, so no cluster was founded. Choose a free port of this host with \`listen\`.`,
+  );
+}
+
+async function outlastPeers(
+  { stateDir, peers = [], signal }: IpamOptions,
+  ticket: string,
+): Promise<Result<void>> {
+  let wasAlone = false;
+  for (;;) {
+    const tickets = await Promise.all(peers.map((peer) => ticketAt(peer, signal)));
+    if (signal?.aborted) return aborted();
+    const winner = peers.find((_, at) => (tickets[at] ?? ticket) < ticket);
+    if (winner !== undefined)
+      return refuse(
+        'cluster-exists',
+        `${stateDir} is empty, but the peer ${winner} already runs. No cluster was founded, because it would allocate the same addresses. Set \`join\` to the result of invite() on that replica, or give all replicas the options \`replicas\` and \`secret\`.`,
+      );
+    const isAlone = tickets.every((each) => each === undefined || each === ticket);
+    if (isAlone && wasAlone) return ok(undefined);
+    wasAlone = isAlone;
+    await sleep(pauseMs);
+  }
+}
+
+/** Sends the ticket to every caller. The server may fail to listen, as on the IPv6 address of a host without IPv6. */
+async function showTicket(address: string, ticket: string): Promise<Server> {
+  const server = createServer((socket) => {
+    socket.on('error', () => {}).end(ticket, () => socket.destroy());
+  });
+  server.listen({ ...endpointOf(address), ipv6Only: address.startsWith('/ip6/') });
+  await once(server, 'listening').catch(() => {});
+  return server;
+}
+
+/** The peer's ticket, or undefined if it is absent. Any other listener, such as an agent, counts as `running`. */
+function ticketAt(peer: string, signal: AbortSignal | undefined): Promise<string | undefined> {
+  const socket = connect({ ...endpointOf(peer), timeout: probeMs, ...(signal && { signal }) });
+  let found: string | undefined;
+  socket.on('connect', () => {
+    found = running;
+  });
+  socket.setEncoding('utf8').once('data', (text: string) => {
+    if (text.startsWith(ticketPrefix)) found = text;
+    socket.destroy();
+  });
+  socket.on('timeout', () => socket.destroy()).on('error', () => {});
+  return new Promise((resolve) => socket.on('close', () => resolve(found)));
+}
+
+function endpointOf(address: string): { readonly host: string | undefined; readonly port: number } {
+  const [host, port] = parseAgentAddress(address).getComponents();
+  return { host: host?.value, port: Number(port?.value) };
+}

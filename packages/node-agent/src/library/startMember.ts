@@ -1,0 +1,45 @@
+/** Starts the agent of a replica whose state directory has a member. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { endOf } from '../agent/runtime/memberEnd.ts';
+import type { Agent, AgentOptions } from '../contract/agent.ts';
+import { openState } from '../store/index.ts';
+import { nextTurn } from '../support/turns.ts';
+import { createAgent } from './createAgent.ts';
+import { removed } from './errors.ts';
+import type { Invitation, Membership } from './invitation.ts';
+
+/** A replica whose agent has started. */
+export interface Running {
+  readonly agent: Agent;
+  readonly membership: Membership;
+}
+
+/** Starts the agent. Codes: `left`, `cannot-join`, and those of `createAgent`. */
+export async function startMember(
+  options: AgentOptions,
+  invitation?: Invitation,
+): Promise<Result<Running>> {
+  await nextTurn();
+  const membership = loadMembership(options.stateDir, invitation);
+  if (!membership.ok) return membership;
+  await nextTurn();
+  const started = await createAgent(options);
+  return started.ok ? ok({ agent: started.value, membership: membership.value }) : started;
+}
+
+/** Reads the genesis, and refuses a removed replica or an invitation to another cluster. */
+function loadMembership(stateDir: string, invitation: Invitation | undefined): Result<Membership> {
+  const state = openState(stateDir);
+  if (!state.ok) return state;
+  const { genesis, network } = state.value.store.identity;
+  const end = endOf(state.value);
+  state.value.store.close();
+  if (!end.ok) return end;
+  if (end.value !== undefined) return removed();
+  if (invitation !== undefined && invitation.network !== network)
+    return refuse(
+      'cannot-join',
+      `The replica in ${stateDir} belongs to another cluster than the invitation. To reopen it, omit \`join\`. To join, use an empty \`stateDir\`.`,
+    );
+  return ok({ stateDir, genesis });
+}
