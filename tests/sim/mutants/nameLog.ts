@@ -27,7 +27,7 @@ export const nameLog: readonly Mutant[] = [
   bySeeds(
     'logAppliedTwice',
     'a repeated batch is applied again',
-    'nameLog/leading.ts',
+    'nameLog/batches.ts',
     'mayBeApplied(replica, batch) ||',
     '',
   ),

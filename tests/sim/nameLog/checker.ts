@@ -18,7 +18,7 @@ export class Checker {
   readonly #indexes = new WeakMap<NameLog, number>();
   #clock = 0;
 
-  /** Records a call. The result records its answer, or with undefined that the call was never sent. */
+  /** Records a call. The result records its answer or `unconfirmed`, or with undefined that the call was never sent. */
   begin(name: string, type: Operation['type']): (address: string | undefined) => void {
     const history = this.#histories.get(name) ?? new Set();
     const operation = { type, start: ++this.#clock };
@@ -26,6 +26,8 @@ export class Checker {
     return (address) => {
       history.delete(operation);
       if (address === undefined) return;
+      if (address === 'unconfirmed')
+        return void history.add({ ...operation, abandoned: ++this.#clock });
       history.add({ ...operation, end: ++this.#clock, address });
       this.answered++;
     };

@@ -6,51 +6,58 @@ export const none = '';
 /** The name has an address that no caller has seen yet. */
 const unseen = '?';
 
-/** One call. Without `end`, it may take effect at any time after `start`, or never. */
+/** One call. Without `end`, it may take effect after `start`, or never. */
 export interface Operation {
   readonly type: 'allocate' | 'release' | 'read';
   readonly start: number;
   readonly end?: number;
+  /** When the caller stopped waiting. The call cannot take effect after an answered change that started later. */
+  readonly abandoned?: number;
   /** The address that was returned. It is `none` if the name had none, and got none. */
   readonly address?: string;
 }
 
-type Answered = Required<Operation>;
+type Answered = Required<Omit<Operation, 'abandoned'>>;
 
 /** True if some order of the calls respects real time and explains every answer. The name starts without an address. */
 export function isLinearizable(history: readonly Operation[]): boolean {
   const sorted = history.toSorted((a, b) => a.start - b.start);
-  const unanswered = sorted.filter(({ end }) => end === undefined);
-  const allocations = unanswered.filter(({ type }) => type === 'allocate');
-  const releases = unanswered.filter(({ type }) => type === 'release');
+  const unanswered = sorted
+    .filter(({ type, end }) => end === undefined && type !== 'read')
+    .sort((a, b) => abandonedAt(a) - abandonedAt(b));
   const answered = sorted.filter((each): each is Answered => each.end !== undefined);
   const tried = new Set<string>();
 
-  // Unanswered calls of one type are interchangeable, so the search only counts how many it has used.
-  function search(
-    left: readonly Answered[],
-    value: string,
-    allocated: number,
-    released: number,
-  ): boolean {
+  function search(left: readonly Answered[], value: string, open: readonly Operation[]): boolean {
     if (left.length === 0) return true;
     const deadline = Math.min(...left.map(({ end }) => end));
     const ready = left.filter(({ start }) => start < deadline);
-    const key = `${ready.map(({ start }) => start)} ${value} ${allocated} ${released}`;
+    const key = `${ready.map(({ start }) => start)} ${value} ${open.map(({ start }) => start)}`;
     if (tried.has(key)) return false;
     tried.add(key);
     for (const operation of ready) {
       const next = valueAfter(operation, value);
       if (next === undefined) continue;
       const rest = left.filter((each) => each !== operation);
-      if (search(rest, next, allocated, released)) return true;
+      if (search(rest, next, openAfter(operation, open))) return true;
     }
-    const spare = value === none ? allocations[allocated] : releases[released];
-    if (spare === undefined || spare.start > deadline) return false;
-    if (value === none) return search(left, unseen, allocated + 1, released);
-    return search(left, none, allocated, released + 1);
+    // Unanswered calls of one type have the same effect, so the search tries only the one that expires first.
+    const wanted = value === none ? 'allocate' : 'release';
+    const spare = open.find(({ type, start }) => type === wanted && start < deadline);
+    if (spare === undefined) return false;
+    const others = open.filter((each) => each !== spare);
+    return search(left, value === none ? unseen : none, others);
   }
-  return search(answered, none, 0, 0);
+  return search(answered, none, unanswered);
+}
+
+function abandonedAt({ abandoned }: Operation): number {
+  return abandoned ?? Number.MAX_SAFE_INTEGER;
+}
+
+/** The unanswered calls that may still take effect after this one. */
+function openAfter({ type, start }: Answered, open: readonly Operation[]): readonly Operation[] {
+  return type === 'read' ? open : open.filter((each) => abandonedAt(each) > start);
 }
 
 function valueAfter({ type, address }: Answered, value: string): string | undefined {

@@ -24,3 +24,12 @@ it('the checker lets an unanswered call take effect once, and only after its sta
   expect(isLinearizable([...lostAt(1), { type: 'release', start: 9 }])).toBe(false);
   expect(isLinearizable([...lostAt(1), ...lostAt(5), { type: 'release', start: 0 }])).toBe(false);
 });
+
+it('the checker lets no abandoned call take effect after a later change', () => {
+  const lost: readonly Operation[] = [
+    { type: 'allocate', start: 2, end: 4, address: 'x' },
+    { type: 'read', start: 5, end: 6, address: none },
+  ];
+  expect(isLinearizable([...lost, { type: 'release', start: 0, abandoned: 1 }])).toBe(false);
+  expect(isLinearizable([...lost, { type: 'release', start: 0, abandoned: 3 }])).toBe(true);
+});

@@ -80,13 +80,23 @@ function call(
     read: { type: 'read' },
   };
   const end = checker.begin(name, type);
-  machine.call(commands[type], random.scaled(1000, 10_000), (result) => {
-    if (result === 'unconfirmed') return;
+  machine.call(commands[type], random.scaled(random.chance(0.2) ? 5 : 1000, 10_000), (result) => {
+    if (result === 'unconfirmed') {
+      end(result);
+      return world.after(1, () => followUp({ world, checker }, type, name));
+    }
     if (result === 'unsent') return end(undefined);
     if (type === 'read') return end(machine.log?.table.byName('vpn', name)?.address ?? none);
     if (result.ok) return end(result.value[0]?.address ?? none);
     end(result.error.code === 'has-other' ? /has (\S+)/.exec(result.error.message)?.[1] : none);
   });
+}
+
+/** After an unconfirmed call, its caller often repeats it on any replica, or changes the name in another way. */
+function followUp(stage: Stage, type: Operation['type'], name: string): void {
+  const { world } = stage;
+  if (type === 'read' || world.random.chance(0.4)) return;
+  call(stage, world.pick(world.machines), world.pick([type, 'allocate', 'release']), name);
 }
 
 /** Once the faults end, leaves finish, every member serves, and a dead leader is replaced within 10 s. */

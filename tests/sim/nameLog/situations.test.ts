@@ -1,34 +1,10 @@
 // Scripted runs of the name log, for what random runs rarely reach or do not check.
 import { maxFrameBytes } from '@hedgerow/core/codec';
-import { maxRequests, type NameRequest } from '@hedgerow/core/internal/nameLog';
+import { maxRequests } from '@hedgerow/core/internal/nameLog';
 import { describe, expect, it } from 'vitest';
+import { cluster } from './cluster.ts';
 import type { Machine } from './machine.ts';
 import { poolsOf, World } from './world.ts';
-
-/** A running cluster, whose leader is `a`. `allocate` returns the address, the refusal's code, or `no answer`. */
-function cluster(founders: number, pools = poolsOf({}), sizes: Partial<World['sizes']> = {}) {
-  const world = new World(1, founders, pools, sizes);
-  world.run(2000);
-  const [a, b, c] = world.machines as [Machine, Machine, Machine];
-  expect(world.leader()?.member).toBe(a.member);
-  const allocate = (on: Machine, name: string, more: Partial<NameRequest> = {}) => {
-    const answer = world.ask(on, {
-      type: 'allocate',
-      requests: [{ name, pools: ['vpn'], ...more }],
-    });
-    if (answer === undefined) return 'no answer';
-    return answer.ok ? answer.value[0]?.address : answer.error.code;
-  };
-  const release = (on: Machine, name: string) =>
-    world.ask(on, { type: 'release', pools: ['vpn'], name });
-  const remove = (how: 'gone' | 'forced', ...machines: readonly Machine[]) => {
-    for (const machine of machines) {
-      world.destroy(machine);
-      world.announce(machine.member, how);
-    }
-  };
-  return { world, a, b, c, allocate, release, remove };
-}
 
 describe('addresses', () => {
   it('are reused last, the oldest first, also after a restart', () => {

@@ -3,6 +3,7 @@
  * they survive a change of leader, and a caller is answered only once the local table has its change.
  */
 import type { MemberId } from '../crypto/types.ts';
+import { enqueue } from './batches.ts';
 import { maxRequests, retryMs } from './limits.ts';
 import { type Message, sizeOf } from './messages.ts';
 import { contact, type Forwarded, leaderOf, otherMembers, type Replica, send } from './replica.ts';
@@ -22,9 +23,11 @@ export function forwardDue(replica: Replica): void {
   const to = routeToLeader(replica);
   if (to === undefined) return;
   replica.forwarded ??= takeBatch(replica);
-  const { id, commands, sent } = replica.forwarded;
+  const { id, commands, sent, renewAt } = replica.forwarded;
   const { term, at } = replica.storage.head;
-  if (sent?.to === to && sent.term === term && replica.nowMs - sent.atMs < retryMs) return;
+  const isInFlight = sent?.to === to && sent.term === term && replica.nowMs - sent.atMs < retryMs;
+  if (renewAt !== undefined && at.index >= renewAt) replica.forwarded.renewAt = undefined;
+  else if (isInFlight) return;
   replica.forwarded.sent = { to, term, atMs: replica.nowMs };
   const batch = { member: replica.self.member, id, seen: at.index, commands };
   send(replica, [to], { type: 'forward', batch });
@@ -50,8 +53,13 @@ function takeBatch(replica: Replica): Forwarded {
 /** Queues a forwarded batch if this replica leads. Otherwise relays it to the leader, unless it was relayed before. */
 export function onForward(replica: Replica, from: MemberId, { batch }: Message<'forward'>): void {
   const leader = leaderOf(replica);
-  if (replica.role?.type === 'leader') replica.role.batches.set(batch.member, batch);
+  if (replica.role?.type === 'leader') enqueue(replica, replica.role, batch);
   else if (leader && from === batch.member) send(replica, [leader], { type: 'forward', batch });
+}
+
+/** Notes that the leader wants the current batch again, with a later `seen`. */
+export function onRenew({ forwarded }: Replica, { batch, index }: Message<'renew'>): void {
+  if (forwarded?.id === batch) forwarded.renewAt = index;
 }
 
 /** Answers the calls of the current batch if the table has their results. */
@@ -70,7 +78,10 @@ export function collectAnswers(replica: Replica): void {
 /** Stops waiting for a call. Returns false if it was never sent, and thus cannot take effect. */
 export function cancelCall(replica: Replica, call: number): boolean {
   if (replica.queue.delete(call)) return false;
-  replica.forwarded?.awaited.delete(call);
-  if (replica.forwarded?.awaited.size === 0) replica.forwarded = undefined;
+  const { forwarded } = replica;
+  if (!forwarded?.awaited.delete(call)) return true;
+  // A read takes the call's place, so that the results fit whichever version of the batch the leader executes.
+  forwarded.commands = forwarded.commands.with(forwarded.calls.indexOf(call), { type: 'read' });
+  if (forwarded.awaited.size === 0) replica.forwarded = undefined;
   return true;
 }

@@ -10,6 +10,7 @@ import {
   isCensusPermitted,
   needsCensus,
 } from './census.ts';
+import { RecentSubjects } from './lateCalls.ts';
 import { newEntry, propose } from './leading.ts';
 import { heartbeatMs, silenceMs } from './limits.ts';
 import type { Message } from './messages.ts';
@@ -114,11 +115,19 @@ export function onPromise(replica: Replica, from: MemberId, message: Message<'pr
  * decided, so the new leader proposes it first.
  */
 function lead(replica: Replica, { electorate, promises }: Candidate): void {
-  const leader: Leader = { type: 'leader', electorate, sinceMs: replica.nowMs, batches: new Map() };
-  replica.role = leader;
-  replica.heartbeatAtMs = replica.nowMs;
   const votes = [...promises.values()].filter((vote) => vote !== undefined);
   const inherited = votes.sort((a, b) => b.term - a.term)[0]?.entry;
+  const lastOfOthers = inherited ?? replica.storage.head.at;
+  const recent = new RecentSubjects(lastOfOthers.index, replica.sizes.tailRows);
+  const leader: Leader = {
+    type: 'leader',
+    electorate,
+    sinceMs: replica.nowMs,
+    batches: new Map(),
+    recent,
+  };
+  replica.role = leader;
+  replica.heartbeatAtMs = replica.nowMs;
   if (electorate.isCensus) {
     const rows = censusRows(replica, electorate, inherited?.rows ?? []);
     propose(replica, leader, newEntry(replica, rows));

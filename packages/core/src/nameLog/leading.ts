@@ -1,9 +1,7 @@
 /** The leader's work. It proposes an entry only after the previous one is decided, and batches what arrives meanwhile. */
 import type { MemberId } from '../crypto/types.ts';
-import { Draft } from './draft.ts';
-import { execute } from './execute.ts';
-import { maxEntryRequests, retryMs } from './limits.ts';
-import { type Batch, batchSize } from './messages.ts';
+import { executeBatches } from './batches.ts';
+import { retryMs } from './limits.ts';
 import { contact, type Leader, otherMembers, type Replica, send, stepDown } from './replica.ts';
 import type { Entry, Row } from './rows.ts';
 import { isQuorum, isReachable, nextVoters } from './voters.ts';
@@ -49,35 +47,5 @@ export function propose(replica: Replica, leader: Leader, entry: Entry): void {
 function nextRows(replica: Replica, leader: Leader): readonly Row[] {
   const index = replica.storage.head.at.index + 1;
   const voters = nextVoters(replica, leader);
-  if (voters) return [{ kind: 'voters', voters, index }];
-  if (leader.batches.size === 0) return [];
-  const draft = new Draft(replica.storage.table, index);
-  const { pools, allReadValues } = replica.view;
-  const space = { draft, pools, allReadValues, limit: replica.sizes.names };
-  const sessions: Row[] = [];
-  let size = 0;
-  for (const [member, batch] of leader.batches) {
-    if (size + batchSize(batch) > maxEntryRequests) break;
-    leader.batches.delete(member);
-    if (mayBeApplied(replica, batch) || !knowsPools(replica, batch)) continue;
-    size += batchSize(batch);
-    const outcomes = batch.commands.map((command) => execute(space, command));
-    sessions.push({ kind: 'session', member, batch: batch.id, index, outcomes });
-  }
-  return [...draft.rows(), ...sessions];
-}
-
-/** True if the batch may be a duplicate, because the table has applied a batch of its sender after the index `seen`. */
-function mayBeApplied({ storage }: Replica, { member, seen }: Batch): boolean {
-  return (storage.table.sessions.get(member)?.index ?? 0) > seen;
-}
-
-/**
- * True if the leader knows the pools that the batch needs. A new pool may not have reached the leader yet, and the
- * sender repeats the batch until it has.
- */
-function knowsPools({ view }: Replica, { commands }: Batch): boolean {
-  return commands
-    .flatMap((command) => (command.type === 'allocate' ? command.requests : []))
-    .every(({ pools }) => pools.every((pool) => view.pools.has(pool)));
+  return voters ? [{ kind: 'voters', voters, index }] : executeBatches(replica, leader);
 }

@@ -7,7 +7,7 @@ import type { NameCommand } from './types.ts';
 export interface Batch {
   readonly member: MemberId;
   readonly id: string;
-  /** An index of the history at which the sending member saw that this batch had not been applied yet. */
+  /** An index of the history at which the sending member saw that this batch was unapplied and still awaited. */
   readonly seen: number;
   readonly commands: readonly NameCommand[];
 }
@@ -37,6 +37,7 @@ export type Body =
   | { readonly type: 'vote'; readonly entry: Position }
   | { readonly type: 'decided' }
   | { readonly type: 'forward'; readonly batch: Batch }
+  | { readonly type: 'renew'; readonly batch: string; readonly index: number }
   | { readonly type: 'fetch'; readonly snapshot?: string | undefined; readonly offset: number }
   | { readonly type: 'entries'; readonly after: Position; readonly entries: readonly Entry[] }
   | {

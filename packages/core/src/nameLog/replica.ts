@@ -1,5 +1,6 @@
 /** The state of one replica, and the two ways in which it sends a message. */
 import type { MemberId } from '../crypto/types.ts';
+import type { RecentSubjects } from './lateCalls.ts';
 import { type Sizes, silenceMs } from './limits.ts';
 import type { Batch, Body, Header, Message } from './messages.ts';
 import type { Accepted, Entry, Position, Row } from './rows.ts';
@@ -34,6 +35,15 @@ export interface Candidate {
   readonly promises: Map<MemberId, Accepted | undefined>;
 }
 
+/** A batch in the leader's queue. */
+export interface QueuedBatch {
+  readonly batch: Batch;
+  /** True if its sender has repeated it with a later `seen`. */
+  readonly isRenewed: boolean;
+  /** When the leader asked the sender to renew it. */
+  requestedMs?: number;
+}
+
 /** A replica that proposes entries, one at a time. */
 export interface Leader {
   readonly type: 'leader';
@@ -42,7 +52,8 @@ export interface Leader {
   /** Since when a member has been ready to become a voter. */
   spareSinceMs?: number | undefined;
   /** The batches that wait for the next entry. */
-  readonly batches: Map<MemberId, Batch>;
+  readonly batches: Map<MemberId, QueuedBatch>;
+  readonly recent: RecentSubjects;
   proposal?: { readonly entry: Entry; readonly votes: Set<MemberId>; sentMs: number } | undefined;
 }
 
@@ -73,9 +84,11 @@ export interface Download {
 export interface Forwarded {
   readonly id: string;
   readonly calls: readonly number[];
-  readonly commands: readonly NameCommand[];
+  commands: readonly NameCommand[];
   /** The calls that have not been cancelled. */
   readonly awaited: Set<number>;
+  /** The leader wants the batch again once this replica has applied this index. */
+  renewAt?: number | undefined;
   sent?: { readonly to: MemberId; readonly term: number; readonly atMs: number } | undefined;
 }
 

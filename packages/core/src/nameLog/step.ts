@@ -1,7 +1,7 @@
 /** Routes a replica's messages, and runs the work that is due. */
 import type { MemberId } from '../crypto/types.ts';
 import { learnEntry } from './apply.ts';
-import { forwardDue, onForward } from './calls.ts';
+import { forwardDue, onForward, onRenew } from './calls.ts';
 import { catchUpDue, onChunk, onEntries, onFetch } from './catchUp.ts';
 import { campaignDue, onPrepare, onPromise, requestPromises } from './election.ts';
 import { leadDue } from './leading.ts';
@@ -45,6 +45,8 @@ function route(replica: Replica, from: MemberId, message: Message): void {
       return onVote(replica, from, message);
     case 'forward':
       return onForward(replica, from, message);
+    case 'renew':
+      return onRenew(replica, message);
     case 'fetch':
       return onFetch(replica, from, message);
     case 'entries':

@@ -110,6 +110,7 @@ const body: z.ZodType<Body> = z.discriminatedUnion('type', [
   z.object({ type: z.literal('lead'), entry: entry.optional() }),
   z.object({ type: z.literal('vote'), entry: position }),
   z.object({ type: z.literal('forward'), batch }),
+  z.object({ type: z.literal('renew'), batch: id, index: counter }),
   z.object({ type: z.literal('fetch'), snapshot: id.optional(), offset: counter }),
   z.object({ type: z.literal('entries'), after: position, entries: z.array(entry) }),
   z.object({

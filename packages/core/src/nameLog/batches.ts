@@ -1,0 +1,85 @@
+/**
+ * The leader's queue of forwarded batches. A batch that a later command has overtaken keeps its place until its sender
+ * renews it, which shows that the callers still wait. Batches behind it then leave its names alone, so a slow member
+ * cannot starve.
+ */
+import { Draft } from './draft.ts';
+import { execute } from './execute.ts';
+import { subjectsOf } from './lateCalls.ts';
+import { maxEntryRequests, silenceMs } from './limits.ts';
+import { type Batch, batchSize } from './messages.ts';
+import { type Leader, type QueuedBatch, type Replica, send } from './replica.ts';
+import type { Row } from './rows.ts';
+
+/** Queues a batch in place of its sender's previous one. */
+export function enqueue({ storage }: Replica, { batches }: Leader, batch: Batch): void {
+  // The sender knows entries that this leader lacks, so its `seen` says nothing about this history.
+  if (batch.seen > storage.head.at.index) return;
+  const previous = batches.get(batch.member)?.batch;
+  const isRenewed = previous?.id === batch.id;
+  if (isRenewed && batch.seen <= previous.seen) return;
+  batches.set(batch.member, { batch, isRenewed });
+}
+
+/** Executes the batches that are ready, and returns the rows of the next entry. */
+export function executeBatches(replica: Replica, { batches, recent }: Leader): readonly Row[] {
+  if (batches.size === 0) return [];
+  const index = replica.storage.head.at.index + 1;
+  const draft = new Draft(replica.storage.table, index);
+  const { pools, allReadValues } = replica.view;
+  const space = { draft, pools, allReadValues, limit: replica.sizes.names };
+  const sessions: Row[] = [];
+  const reserved = new Set<string>();
+  let size = 0;
+  for (const [member, queued] of batches) {
+    const { batch } = queued;
+    if (size + batchSize(batch) > maxEntryRequests) break;
+    if (
+      mayBeApplied(replica, batch) ||
+      !knowsPools(replica, batch) ||
+      isAbandoned(replica, queued)
+    ) {
+      batches.delete(member);
+      continue;
+    }
+    const subjects = batch.commands.flatMap((command) => subjectsOf(draft, command));
+    if (subjects.some((subject) => reserved.has(subject))) continue;
+    const lastIndex = recent.lastIndex(subjects);
+    if (lastIndex > batch.seen) {
+      requestRenewal(replica, queued, lastIndex);
+      if (queued.isRenewed) for (const subject of subjects) reserved.add(subject);
+      continue;
+    }
+    batches.delete(member);
+    recent.add(subjects, index);
+    size += batchSize(batch);
+    const outcomes = batch.commands.map((command) => execute(space, command));
+    sessions.push({ kind: 'session', member, batch: batch.id, index, outcomes });
+  }
+  return [...draft.rows(), ...sessions];
+}
+
+function requestRenewal(replica: Replica, queued: QueuedBatch, index: number): void {
+  if (queued.requestedMs !== undefined) return;
+  queued.requestedMs = replica.nowMs;
+  send(replica, [queued.batch.member], { type: 'renew', batch: queued.batch.id, index });
+}
+
+function isAbandoned({ nowMs }: Replica, { requestedMs }: QueuedBatch): boolean {
+  return requestedMs !== undefined && nowMs - requestedMs >= silenceMs;
+}
+
+/** True if the batch may be a duplicate, because the table has applied a batch of its sender after the index `seen`. */
+function mayBeApplied({ storage }: Replica, { member, seen }: Batch): boolean {
+  return (storage.table.sessions.get(member)?.index ?? 0) > seen;
+}
+
+/**
+ * True if the leader knows the pools that the batch needs. A new pool may not have reached the leader yet, and the
+ * sender repeats the batch until it has.
+ */
+function knowsPools({ view }: Replica, { commands }: Batch): boolean {
+  return commands
+    .flatMap((command) => (command.type === 'allocate' ? command.requests : []))
+    .every(({ pools }) => pools.every((pool) => view.pools.has(pool)));
+}
