@@ -110,9 +110,9 @@ export const nameLog: readonly Mutant[] = [
     'restored disk has forked',
     'logSilentFork',
     'a replica discards a conflicting history silently',
-    'nameLog/catchUp.ts',
-    '{ hasForked: true }',
-    '{}',
+    'nameLog/discarded.ts',
+    'hasForked: true,',
+    '',
   ),
   byRule(
     'lower term',
@@ -135,7 +135,7 @@ export const nameLog: readonly Mutant[] = [
     'logPromisesTwice',
     'two candidates get a promise for one term',
     'nameLog/election.ts',
-    'hasRival || ',
+    'isPromised || ',
     '',
   ),
   byRule(

@@ -4,9 +4,20 @@
  */
 import type { MemberId } from '../crypto/types.ts';
 import { applySnapshot, learnEntry } from './apply.ts';
+import { checkEntry } from './checkEntry.ts';
+import { keepDiscarded } from './discarded.ts';
+import { contradicts, nowhere, winningRivals } from './forks.ts';
 import { absenceMs, retryMs } from './limits.ts';
 import type { Message } from './messages.ts';
-import { contact, leaderOf, type Replica, sendWhenStored, type Upload } from './replica.ts';
+import {
+  contact,
+  type Download,
+  leaderOf,
+  type Replica,
+  sendWhenStored,
+  type Upload,
+} from './replica.ts';
+import { becomeNewStore } from './rollback.ts';
 import {
   type Entry,
   entryWeight,
@@ -22,9 +33,10 @@ export function catchUpDue(replica: Replica): void {
   for (const [member, { usedMs }] of replica.uploads)
     if (replica.nowMs - usedMs > absenceMs) replica.uploads.delete(member);
   if (replica.nowMs < replica.fetchAtMs) return;
+  const winners = winningRivals(replica);
   const source = [replica.download?.from, leaderOf(replica), ...replica.peers.keys()]
     .filter((member) => member !== undefined)
-    .find((member) => isAhead(replica, member, contact(replica, member)?.at));
+    .find((member) => winners.includes(member) || isAhead(replica, contact(replica, member)?.at));
   if (source !== replica.download?.from) discardDownload(replica);
   if (source === undefined) return;
   replica.fetchAtMs = replica.nowMs + retryMs;
@@ -33,17 +45,12 @@ export function catchUpDue(replica: Replica): void {
     type: 'fetch',
     snapshot: download?.id,
     offset: download?.offset ?? 0,
+    ...(winners.includes(source) && { at: nowhere }),
   });
 }
 
-/**
- * True if this replica should catch up with a member at position `other`. If their histories differ but are equally
- * long, which only a rollback or a clone can cause, the leader's history wins.
- */
-function isAhead(replica: Replica, member: MemberId, other: Position | undefined): boolean {
-  const { at } = replica.storage.head;
-  if (other === undefined || other.index < at.index) return false;
-  return other.index > at.index || (other.author !== at.author && member === leaderOf(replica));
+function isAhead({ storage }: Replica, other: Position | undefined): boolean {
+  return other !== undefined && other.index > storage.head.at.index;
 }
 
 /** Sends the entries after the peer's position if they are still in memory, and otherwise a chunk of a snapshot. */
@@ -54,6 +61,8 @@ export function onFetch(replica: Replica, from: MemberId, message: Message<'fetc
   const entries = entriesAfter(replica, message.at);
   if (entries.length > 0)
     return sendWhenStored(replica, from, { type: 'entries', after: message.at, entries });
+  // An earlier upload may be from before the fork.
+  if (isSamePosition(message.at, nowhere) && !message.snapshot) replica.uploads.delete(from);
   const upload = uploadFor(replica, from, message.at);
   const offset = message.snapshot === upload.id ? message.offset : 0;
   const rows = chunkOf(upload.rows, offset, replica.sizes.chunkRows);
@@ -108,7 +117,7 @@ function chunkOf(rows: readonly Row[], offset: number, maxWeight: number): reado
 export function onEntries(replica: Replica, from: MemberId, message: Message<'entries'>): void {
   let { after } = message;
   for (const entry of message.entries) {
-    if (isSamePosition(after, replica.storage.head.at)) {
+    if (isSamePosition(after, replica.storage.head.at) && checkEntry(replica, from, entry)) {
       learnEntry(replica, entry);
       replica.fetchAtMs = replica.nowMs;
     }
@@ -120,8 +129,33 @@ export function onEntries(replica: Replica, from: MemberId, message: Message<'en
 /** Stores the next chunk of a snapshot, and switches to the snapshot after the last. */
 export function onChunk(replica: Replica, from: MemberId, message: Message<'chunk'>): void {
   const { storage } = replica;
+  const { of } = message;
+  const isWinner = winningRivals(replica).includes(from);
+  const isLonger = isAhead(replica, of);
+  if (!isLonger && !(isWinner && contradicts(storage.table, of))) return;
+  const download = storeChunk(replica, from, message);
+  if (download === undefined) return;
+  const isFork = !isLonger || contradicts(download.table, storage.head.at);
+  if (isFork && !isWinner) {
+    const peer = replica.peers.get(from);
+    if (peer) peer.isRival = true;
+    return discardDownload(replica);
+  }
+  if (!message.isLast) return;
+  if (isFork) abandonHistory(replica, download.table, of);
+  replica.download = undefined;
+  applySnapshot(replica, download, of);
+  sendWhenStored(replica, from, { type: 'state' });
+}
+
+/** Returns the download that the chunk has extended, or undefined if the chunk is out of order. */
+function storeChunk(
+  replica: Replica,
+  from: MemberId,
+  message: Message<'chunk'>,
+): Download | undefined {
+  const { storage } = replica;
   const { snapshot: id, offset, rows } = message;
-  if (!isAhead(replica, from, message.of)) return;
   if (offset === 0 && replica.download?.id !== id) {
     discardDownload(replica);
     replica.download = {
@@ -133,21 +167,19 @@ export function onChunk(replica: Replica, from: MemberId, message: Message<'chun
     };
   }
   const { download } = replica;
-  if (download?.id !== id || download.offset !== offset) return;
+  if (download?.id !== id || download.offset !== offset) return undefined;
   for (const row of rows) storage.put(download.generation, download.table, row);
   download.offset += rows.length;
   replica.fetchAtMs = replica.nowMs;
-  if (!message.isLast) return;
-  if (contradicts(download.table, storage.head.at)) storage.update({ hasForked: true });
-  replica.download = undefined;
-  applySnapshot(replica, download, message.of);
-  sendWhenStored(replica, from, { type: 'state' });
+  return download;
 }
 
-/** True if the table's history has another entry at this position. */
-function contradicts({ authors }: Table, at: Position): boolean {
-  const first = authors.findLast(({ index }) => index <= at.index);
-  return first !== undefined && first.author !== at.author;
+/** Gives up all that this replica knew or did in a history that has lost a fork, except its names. */
+function abandonHistory(replica: Replica, winner: Table, winnerAt: Position): void {
+  keepDiscarded(replica, winner, winnerAt);
+  becomeNewStore(replica);
+  replica.peers.clear();
+  replica.uploads.clear();
 }
 
 function discardDownload(replica: Replica): void {

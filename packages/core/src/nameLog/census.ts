@@ -5,6 +5,7 @@
 import type { MemberId } from '../crypto/types.ts';
 import { maxVoters } from './limits.ts';
 import { contact, type Electorate, type Replica } from './replica.ts';
+import { isRolledBack } from './rollback.ts';
 import { type Row, votersIn } from './rows.ts';
 import type { Voter } from './types.ts';
 import { isLost, isMajority } from './voters.ts';
@@ -16,12 +17,13 @@ export function needsCensus(replica: Replica): boolean {
 
 /**
  * True if a census may run: the lost voters were too few to decide an entry alone, or an operator has accepted that
- * changes may be lost.
+ * changes may be lost. Restoring a voter's disk counts as such an acceptance.
  */
 export function isCensusPermitted(replica: Replica): boolean {
   const { voters } = replica.storage.table;
   if (!isMajorityLost(replica, voters)) return true;
   if (voters.some(({ member }) => replica.view.departure(member) === 'forced')) return true;
+  if (voters.some((voter) => isRolledBack(replica, voter))) return true;
   const waiting = [...replica.queue.values(), ...(replica.forwarded?.commands ?? [])];
   return waiting.some(({ type }) => type === 'recover');
 }

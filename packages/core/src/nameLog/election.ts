@@ -18,6 +18,7 @@ import {
   type Candidate,
   contact,
   type Electorate,
+  isUnconfirmed,
   type Leader,
   leaderOf,
   type Replica,
@@ -87,11 +88,12 @@ export function requestPromises(replica: Replica, { electorate, promises }: Cand
 
 /** Promises the current term to at most one candidate, and never to one that lacks a decided entry. */
 export function onPrepare(replica: Replica, from: MemberId, message: Message<'prepare'>): void {
+  if (isUnconfirmed(replica)) return;
   const { at, accepted, promisedTo } = replica.storage.head;
   const { start, census } = message;
   const isBehind = message.at.index < at.index;
-  const hasRival = promisedTo !== undefined && promisedTo !== start;
-  if (isBehind || hasRival || (census && !agreesOnMembers(replica, census)))
+  const isPromised = promisedTo !== undefined && promisedTo !== start;
+  if (isBehind || isPromised || (census && !agreesOnMembers(replica, census)))
     return sendWhenStored(replica, from, { type: 'state' });
   if (promisedTo === undefined) {
     replica.storage.update({ promisedTo: start });

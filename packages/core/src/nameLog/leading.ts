@@ -1,6 +1,7 @@
 /** The leader's work. It proposes an entry only after the previous one is decided, and batches what arrives meanwhile. */
 import type { MemberId } from '../crypto/types.ts';
 import { executeBatches } from './batches.ts';
+import { checkEntry } from './checkEntry.ts';
 import { retryMs } from './limits.ts';
 import { contact, type Leader, otherMembers, type Replica, send, stepDown } from './replica.ts';
 import type { Entry, Row } from './rows.ts';
@@ -16,7 +17,9 @@ export function leadDue(replica: Replica, leader: Leader): void {
   const { proposal } = leader;
   if (proposal === undefined) {
     const rows = nextRows(replica, leader);
-    if (rows.length > 0) propose(replica, leader, newEntry(replica, rows));
+    if (rows.length === 0) return;
+    const entry = newEntry(replica, rows);
+    if (checkEntry(replica, replica.self.member, entry)) propose(replica, leader, entry);
   } else if (replica.nowMs - proposal.sentMs >= retryMs) {
     proposal.sentMs = replica.nowMs;
     const silent = followers(replica).filter((member) => !proposal.votes.has(member));

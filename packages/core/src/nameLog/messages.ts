@@ -1,7 +1,7 @@
 /** The messages between replicas. The connection authenticates the sender, so nothing is signed. */
 import type { MemberId } from '../crypto/types.ts';
 import type { Accepted, Entry, Position, Row } from './rows.ts';
-import type { NameCommand } from './types.ts';
+import type { NameCommand, Voter } from './types.ts';
 
 /** The commands that one member forwards together. */
 export interface Batch {
@@ -10,6 +10,11 @@ export interface Batch {
   /** An index of the history at which the sending member saw that this batch was unapplied and still awaited. */
   readonly seen: number;
   readonly commands: readonly NameCommand[];
+}
+
+/** The highest index for which a voter is known to have stored an entry or a vote. */
+export interface Mark extends Voter {
+  readonly index: number;
 }
 
 /** The fields that every message of the name log carries. They describe the sender's state. */
@@ -21,12 +26,18 @@ export interface Header {
   readonly isLeaving: boolean;
   /** True if the sender leads, or is in contact with a leader. */
   readonly hasLeader: boolean;
+  /** One mark for each voter of the sender's table. Release 0.3.0 sends none. */
+  readonly marks?: readonly Mark[] | undefined;
+  /** True while the sender's store may be an outdated copy. */
+  readonly isUnconfirmed?: boolean | undefined;
 }
 
 /** The content of a message. `docs/explanation/protocol/name-log.md` describes each type. */
 export type Body =
   | { readonly type: 'probe' }
   | { readonly type: 'state' }
+  | { readonly type: 'witness'; readonly accepted?: Accepted | undefined }
+  | { readonly type: 'fork'; readonly of: Position }
   | {
       readonly type: 'prepare';
       readonly start: string;

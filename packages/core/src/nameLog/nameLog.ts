@@ -9,6 +9,7 @@ import { statusOf } from './status.ts';
 import { handle, runDue } from './step.ts';
 import { type NameLogLoader, Storage } from './storage.ts';
 import type {
+  NameBinding,
   NameCommand,
   NameLogIdentity,
   NameLogOutput,
@@ -38,13 +39,14 @@ export class NameLog {
   ) {
     this.#writtenMs = nowMs;
     this.#replica = {
-      self,
+      self: { ...self, store: self.store + (loaded.head.storeSuffix ?? '') },
       sizes,
       view,
       nowMs,
       storage: new Storage(loaded),
       peers: new Map(),
       serial: 0,
+      witnesses: new Map(),
       heartbeatAtMs: nowMs,
       tail: new Map(),
       tailWeight: 0,
@@ -61,6 +63,11 @@ export class NameLog {
   /** This replica's table. A snapshot replaces the object, so do not keep a reference to it. */
   get table(): NameTableReader {
     return this.#replica.storage.table;
+  }
+
+  /** The names that this replica had when it last lost a fork, and that the winning table lacked. */
+  get discarded(): readonly NameBinding[] {
+    return this.#replica.storage.discarded;
   }
 
   status(nowMs: number): NameLogStatus {

@@ -10,6 +10,7 @@ import type {
   NameChange,
   NameCommand,
   NameLogIdentity,
+  NameLogStatus,
   NameLogView,
   NameOutcome,
   Voter,
@@ -20,6 +21,8 @@ interface Peer extends Header {
   readonly heardMs: number;
   /** The last index that the peer has reported as being on its disk. */
   readonly storedIndex: number;
+  /** True if its history contradicts this replica's. */
+  isRival: boolean;
 }
 
 /** The replicas that decide an entry: a majority of the voters, or all members in a census. */
@@ -100,7 +103,7 @@ export interface Envelope {
 
 /** Everything that a replica knows. Only `storage` survives a restart. */
 export interface Replica {
-  readonly self: NameLogIdentity;
+  self: NameLogIdentity;
   readonly sizes: Sizes;
   readonly storage: Storage;
   readonly peers: Map<MemberId, Peer>;
@@ -108,6 +111,11 @@ export interface Replica {
   nowMs: number;
   /** Numbers the calls, batches and snapshots of this start. */
   serial: number;
+  /** True if the replica has become a new store since its start. */
+  isNewStore?: boolean;
+  /** The members' answers to a copied store. Its own answer completes the confirmation. */
+  readonly witnesses: Map<MemberId, Message<'witness'>>;
+  invalidEntry?: NameLogStatus['invalidEntry'];
 
   role?: Candidate | Leader | undefined;
   /** The leader that this replica follows. `proposal` is that leader's entry, if one awaits this replica's vote. */
@@ -144,10 +152,20 @@ export function leaderOf({ role, self, following, nowMs }: Replica): MemberId | 
 /**
  * Returns the state that a member last reported, or undefined if it is unreachable. A replica always reaches itself.
  */
-export function contact(replica: Replica, member: MemberId): Header | undefined {
+export function lastReport(replica: Replica, member: MemberId): Header | undefined {
   if (member === replica.self.member) return headerOf(replica);
   const peer = replica.peers.get(member);
   return peer && replica.nowMs - peer.heardMs < silenceMs ? peer : undefined;
+}
+
+/** Like `lastReport`, but a member with a contradicting history counts as unreachable. */
+export function contact(replica: Replica, member: MemberId): Header | undefined {
+  return replica.peers.get(member)?.isRival ? undefined : lastReport(replica, member);
+}
+
+/** True while the store may be an outdated copy, which must neither promise nor vote. */
+export function isUnconfirmed({ view, witnesses, self }: Replica): boolean {
+  return view.isCopied === true && !witnesses.has(self.member);
 }
 
 /** The members other than this one. */
@@ -162,7 +180,7 @@ export function send(replica: Replica, recipients: readonly MemberId[], body: Bo
 }
 
 /** Sends a message once the replica's present state is on disk. */
-export function sendWhenStored(replica: Replica, to: MemberId, body: Body): void {
+export function sendWhenStored(replica: Replica, to: MemberId, body: Body & Partial<Header>): void {
   replica.held.set(`${to} ${body.type}`, { to, message: { ...headerOf(replica), ...body } });
 }
 
@@ -174,7 +192,15 @@ export function stepDown(replica: Replica): void {
 }
 
 function headerOf(replica: Replica): Header {
-  const { term, at } = replica.storage.head;
+  const { term, at, marks = [] } = replica.storage.head;
   const hasLeader = leaderOf(replica) !== undefined;
-  return { store: replica.self.store, term, at, isLeaving: replica.view.isLeaving, hasLeader };
+  return {
+    store: replica.self.store,
+    term,
+    at,
+    isLeaving: replica.view.isLeaving,
+    hasLeader,
+    marks,
+    ...(isUnconfirmed(replica) && { isUnconfirmed: true }),
+  };
 }

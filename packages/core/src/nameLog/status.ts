@@ -2,8 +2,10 @@
 import type { MemberId } from '../crypto/types.ts';
 import { routeToLeader } from './calls.ts';
 import { isCensusPermitted, needsCensus } from './census.ts';
+import { unconfirmedBy } from './confirmation.ts';
+import { rivalsOf } from './forks.ts';
 import { maxVoters } from './limits.ts';
-import { contact, leaderOf, otherMembers, type Replica } from './replica.ts';
+import { contact, isUnconfirmed, leaderOf, otherMembers, type Replica } from './replica.ts';
 import type { NameLogStatus } from './types.ts';
 import { isMajority, isVoter } from './voters.ts';
 
@@ -23,6 +25,10 @@ export function statusOf(replica: Replica): NameLogStatus {
     hasJoined: votes || table.voters.length >= maxVoters,
     mayLeave: replica.view.isLeaving && !votes && areVotersInformed(replica),
     isUnverified: table.isUnverified,
+    unconfirmedBy: unconfirmedBy(replica),
+    rivals: rivalsOf(replica),
+    discarded: head.hasLostFork ? replica.storage.discarded.length : undefined,
+    invalidEntry: replica.invalidEntry,
   };
 }
 
@@ -35,6 +41,7 @@ function stateOf(replica: Replica): NameLogStatus['state'] {
 function neededMembers(replica: Replica, state: NameLogStatus['state']): readonly MemberId[] {
   const others = otherMembers(replica);
   if (state === 'census' || state === 'lost') return others;
+  if (isUnconfirmed(replica) || rivalsOf(replica).length > 0) return others;
   const { voters } = replica.storage.table;
   return others.filter((member) => voters.some((voter) => voter.member === member));
 }

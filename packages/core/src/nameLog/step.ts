@@ -3,11 +3,23 @@ import type { MemberId } from '../crypto/types.ts';
 import { learnEntry } from './apply.ts';
 import { forwardDue, onForward, onRenew } from './calls.ts';
 import { catchUpDue, onChunk, onEntries, onFetch } from './catchUp.ts';
+import { confirmDue, noteWitness } from './confirmation.ts';
+import { closeForkDue } from './discarded.ts';
 import { campaignDue, onPrepare, onPromise, requestPromises } from './election.ts';
+import { isContested, isFromRival, nowhere, prevails, rivalsOf } from './forks.ts';
 import { leadDue } from './leading.ts';
 import { heartbeatMs } from './limits.ts';
 import type { Message } from './messages.ts';
-import { leaderOf, otherMembers, type Replica, send, sendWhenStored, stepDown } from './replica.ts';
+import {
+  isUnconfirmed,
+  leaderOf,
+  otherMembers,
+  type Replica,
+  send,
+  sendWhenStored,
+  stepDown,
+} from './replica.ts';
+import { noteMarks } from './rollback.ts';
 import { isSamePosition } from './rows.ts';
 import { onLead, onVote, voteDue } from './voting.ts';
 
@@ -15,20 +27,54 @@ import { onLead, onVote, voteDue } from './voting.ts';
 export function handle(replica: Replica, from: MemberId, message: Message): void {
   const { storage } = replica;
   if (from !== replica.self.member) notePeer(replica, from, message);
+  noteMarks(replica, from, message);
+  if (replica.peers.get(from)?.isRival && !settlesFork(replica, message))
+    return rejectRival(replica, from, message);
+  if (message.type === 'fork') return;
+  noteWitness(replica, from, message);
   if (message.term < storage.head.term) return sendWhenStored(replica, from, { type: 'state' });
-  if (message.term > storage.head.term) {
-    storage.update({ term: message.term, promisedTo: undefined });
-    stepDown(replica);
-  }
+  adoptTerm(replica, message);
   const { accepted } = storage.head;
   if (accepted && isSamePosition(accepted.entry, message.at)) learnEntry(replica, accepted.entry);
   route(replica, from, message);
 }
 
-function notePeer({ peers, nowMs }: Replica, from: MemberId, message: Message): void {
-  const { store, term, at, isLeaving, hasLeader } = message;
+function notePeer(replica: Replica, from: MemberId, message: Message): void {
+  const { peers, nowMs } = replica;
+  const { store, term, at, isLeaving, hasLeader, marks } = message;
+  if (isSamePosition(at, nowhere)) return;
   const storedIndex = message.type === 'state' ? at.index : (peers.get(from)?.storedIndex ?? 0);
-  peers.set(from, { store, term, at, isLeaving, hasLeader, storedIndex, heardMs: nowMs });
+  const isRival = isFromRival(replica, from, message);
+  peers.set(from, {
+    store,
+    term,
+    at,
+    isLeaving,
+    hasLeader,
+    marks,
+    storedIndex,
+    isRival,
+    heardMs: nowMs,
+  });
+}
+
+function adoptTerm(replica: Replica, { term }: Message): void {
+  if (term <= replica.storage.head.term) return;
+  replica.storage.update({ term, promisedTo: undefined });
+  stepDown(replica);
+}
+
+/** True if a rival's message belongs to the transfer of the winning history. */
+function settlesFork(replica: Replica, { type, at }: Message): boolean {
+  if (type === 'fetch') return isSamePosition(at, nowhere) || prevails(replica);
+  return type === 'chunk';
+}
+
+/** Tells a rival of the fork. Its terms do not disturb a majority. */
+function rejectRival(replica: Replica, from: MemberId, message: Message): void {
+  if (isContested(replica)) adoptTerm(replica, message);
+  if (replica.following?.member === from) stepDown(replica);
+  if (message.type !== 'fork') send(replica, [from], { type: 'fork', of: message.at });
 }
 
 function route(replica: Replica, from: MemberId, message: Message): void {
@@ -54,6 +100,8 @@ function route(replica: Replica, from: MemberId, message: Message): void {
     case 'chunk':
       return onChunk(replica, from, message);
     case 'state':
+    case 'witness':
+    case 'fork':
     case 'decided':
       return;
   }
@@ -61,9 +109,12 @@ function route(replica: Replica, from: MemberId, message: Message): void {
 
 /** Runs the replica's pending work, such as campaigning, voting, catching up and forwarding calls. */
 export function runDue(replica: Replica): void {
+  confirmDue(replica);
+  closeForkDue(replica);
   voteDue(replica);
   catchUpDue(replica);
-  campaignDue(replica);
+  if (!isUnconfirmed(replica) && !isContested(replica)) campaignDue(replica);
+  else if (replica.role) stepDown(replica);
   heartbeatDue(replica);
   forwardDue(replica);
   if (replica.role?.type === 'leader') leadDue(replica, replica.role);
@@ -75,6 +126,7 @@ function heartbeatDue(replica: Replica): void {
   replica.heartbeatAtMs = nowMs + heartbeatMs;
   if (role?.type === 'leader') return send(replica, otherMembers(replica), { type: 'lead' });
   if (role?.type === 'candidate') requestPromises(replica, role);
-  if (leaderOf(replica) !== undefined && !replica.view.isLeaving) return;
+  const needsAll = replica.view.isLeaving || isUnconfirmed(replica) || rivalsOf(replica).length > 0;
+  if (leaderOf(replica) !== undefined && !needsAll) return;
   for (const member of otherMembers(replica)) sendWhenStored(replica, member, { type: 'probe' });
 }

@@ -2,7 +2,8 @@
  * The layout on disk: one head, and one key per row. A row's key begins with a generation. A snapshot is written as a
  * new generation in many small writes, and takes effect atomically when the head names it.
  */
-import { type Accepted, keyOf, type Position, type Row } from './rows.ts';
+import type { Mark } from './messages.ts';
+import { type Accepted, type BoundRow, keyOf, type Position, type Row } from './rows.ts';
 import { Table } from './table.ts';
 
 /** What a replica stores besides its rows. */
@@ -17,9 +18,15 @@ export interface Head {
   readonly generation: number;
   /** True from when the replica discards a conflicting history until it has suspended automatic allocation. */
   readonly hasForked?: boolean;
+  /** True from then until the table is verified again. */
+  readonly hasLostFork?: boolean;
+  readonly marks?: readonly Mark[];
+  /** Extends the database's id after a rollback, so that the replica counts as another voter. */
+  readonly storeSuffix?: string;
 }
 
 const headKey = 'head';
+const discardedPrefix = 'discarded ';
 /** How many rows of obsolete generations one write deletes. */
 const deletionsPerWrite = 512;
 
@@ -27,11 +34,16 @@ const deletionsPerWrite = 512;
 export class NameLogLoader {
   head: Head = { term: 0, at: { index: 0, author: '' }, generation: 0 };
   readonly generations: Map<number, Table> = new Map();
+  readonly discarded: BoundRow[] = [];
 
   /** Adds one stored row. Throws if it is damaged. */
   add(key: string, value: string): void {
     if (key === headKey) {
       this.head = JSON.parse(value);
+      return;
+    }
+    if (key.startsWith(discardedPrefix)) {
+      this.discarded.push(JSON.parse(value));
       return;
     }
     const generation = Number.parseInt(key, 10);
@@ -45,12 +57,15 @@ export class NameLogLoader {
 export class Storage {
   head: Head;
   table: Table;
+  /** The names that have lost a fork. They belong to no generation, and are not replicated. */
+  discarded: readonly BoundRow[];
   #writtenHead: Head;
   #lastGeneration: number;
   #unwritten = new Map<string, string | undefined>();
   readonly #obsolete: { readonly generation: number; readonly rows: Row[] }[] = [];
 
-  constructor({ head, generations }: NameLogLoader) {
+  constructor({ head, generations, discarded }: NameLogLoader) {
+    this.discarded = discarded;
     this.head = head;
     this.#writtenHead = head;
     this.table = generations.get(head.generation) ?? new Table();
@@ -70,6 +85,14 @@ export class Storage {
     table.put(row);
     const value = row.kind === 'unused' ? undefined : JSON.stringify(row);
     this.#unwritten.set(`${generation} ${keyOf(row)}`, value);
+  }
+
+  setDiscarded(rows: readonly BoundRow[]): void {
+    for (const place of this.discarded.keys())
+      this.#unwritten.set(discardedPrefix + place, undefined);
+    for (const [place, row] of rows.entries())
+      this.#unwritten.set(discardedPrefix + place, JSON.stringify(row));
+    this.discarded = rows;
   }
 
   newGeneration(): number {

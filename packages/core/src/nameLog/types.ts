@@ -90,7 +90,7 @@ export interface NameChange extends NameBinding {
   readonly type: 'allocated' | 'released';
 }
 
-/** A member with its database. With a new database, the member is another voter. */
+/** A member with its database. With a new or rolled-back database, the member is another voter. */
 export interface Voter {
   readonly member: MemberId;
   readonly store: string;
@@ -98,7 +98,7 @@ export interface Voter {
 
 /** Identifies one start of one replica. */
 export interface NameLogIdentity extends Voter {
-  /** Up to 64 random characters that are new at each start. */
+  /** Random characters that are new at each start. Together with `store`, they are at most 48. */
   readonly start: string;
 }
 
@@ -116,6 +116,8 @@ export interface NameLogView {
   readonly allReadValues?: () => boolean;
   /** True while this node wants to leave. */
   readonly isLeaving: boolean;
+  /** True if the store may be a copy or a backup. The replica then votes only after its peers have confirmed it. */
+  readonly isCopied?: boolean;
 }
 
 /** The work that a replica hands to its program. */
@@ -162,4 +164,12 @@ export interface NameLogStatus {
   readonly mayLeave: boolean;
   /** True while automatic allocation is suspended. */
   readonly isUnverified: boolean;
+  /** The members for which a copied store waits before it votes. The list is empty once the store is confirmed. */
+  readonly unconfirmedBy: readonly MemberId[];
+  /** The reachable members whose history contradicts this replica's. */
+  readonly rivals: readonly MemberId[];
+  /** The number of names that this replica has discarded in a fork, until the table is verified again. */
+  readonly discarded: number | undefined;
+  /** The sender and the defect of the last entry that this replica has refused since its start. */
+  readonly invalidEntry: { readonly member: MemberId; readonly detail: string } | undefined;
 }

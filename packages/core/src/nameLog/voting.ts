@@ -1,10 +1,11 @@
 /** The second phase of Paxos. An entry is decided once a quorum has it on disk under one term. */
 import type { MemberId } from '../crypto/types.ts';
 import { applyEntry } from './apply.ts';
+import { checkEntry } from './checkEntry.ts';
 import { campaignAgain } from './election.ts';
 import { followers } from './leading.ts';
 import type { Message } from './messages.ts';
-import { type Replica, send, sendWhenStored } from './replica.ts';
+import { isUnconfirmed, type Replica, send, sendWhenStored } from './replica.ts';
 import { isSamePosition, votersIn } from './rows.ts';
 import { isQuorum, isVoter } from './voters.ts';
 
@@ -22,11 +23,13 @@ export function onLead(replica: Replica, from: MemberId, { at, entry }: Message<
 /** Votes for the leader's proposal if this replica has all earlier entries, and returns whether it did. */
 export function voteDue(replica: Replica): boolean {
   const { following, storage } = replica;
+  if (isUnconfirmed(replica)) return false;
   if (!following?.proposal || !isSamePosition(following.proposal.after, storage.head.at))
     return false;
   const { entry } = following.proposal;
   const { index, author } = entry;
   following.proposal = undefined;
+  if (!checkEntry(replica, following.member, entry)) return false;
   storage.update({ accepted: { term: storage.head.term, entry } });
   sendWhenStored(replica, following.member, { type: 'vote', entry: { index, author } });
   return true;

@@ -63,6 +63,7 @@ const row: z.ZodType<Row> = z.discriminatedUnion('kind', [
 ]);
 
 const entry = position.extend({ rows: z.array(row) });
+const accepted = z.object({ term: counter, entry }).optional();
 
 const command: z.ZodType<NameCommand> = z.discriminatedUnion('type', [
   z.object({
@@ -97,16 +98,19 @@ const header: z.ZodType<Header> = z.object({
   at: position,
   isLeaving: z.boolean(),
   hasLeader: z.boolean(),
+  marks: z
+    .array(z.object({ member, store: nonce, index: counter }))
+    .max(maxVoters + 1)
+    .optional(),
+  isUnconfirmed: z.boolean().optional(),
 });
 
 const body: z.ZodType<Body> = z.discriminatedUnion('type', [
   z.object({ type: z.enum(['probe', 'state', 'decided']) }),
   z.object({ type: z.literal('prepare'), start: nonce, census: z.array(member).optional() }),
-  z.object({
-    type: z.literal('promise'),
-    start: nonce,
-    accepted: z.object({ term: counter, entry }).optional(),
-  }),
+  z.object({ type: z.literal('promise'), start: nonce, accepted }),
+  z.object({ type: z.literal('witness'), accepted }),
+  z.object({ type: z.literal('fork'), of: position }),
   z.object({ type: z.literal('lead'), entry: entry.optional() }),
   z.object({ type: z.literal('vote'), entry: position }),
   z.object({ type: z.literal('forward'), batch }),

@@ -135,6 +135,11 @@ export class SharedNames {
     return this.#log.table;
   }
 
+  /** The names that this replica discarded when its history last lost a fork. */
+  get discarded(): readonly NameBinding[] {
+    return this.#log.discarded;
+  }
+
   /** The condition of the replica. Undefined if the cluster has no `durable=only` pool. */
   status(): NameLogStatus | undefined {
     return this.#timer && this.#log.status(this.#node.env.nowMs);

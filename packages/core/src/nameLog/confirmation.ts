@@ -1,0 +1,56 @@
+/**
+ * Confirms a store that may be a copy or a backup. It may have forgotten promises and votes, so it gives none until it
+ * has learned the state of another member of every majority that it could have been part of.
+ */
+import type { MemberId } from '../crypto/types.ts';
+import { maxVoters } from './limits.ts';
+import type { Message } from './messages.ts';
+import { isUnconfirmed, otherMembers, type Replica, sendWhenStored } from './replica.ts';
+import { isSamePosition } from './rows.ts';
+import { isLost, isMajority, isVoter } from './voters.ts';
+
+/** Answers the probe of an unconfirmed peer, and records the first such answer of each member. */
+export function noteWitness(replica: Replica, from: MemberId, message: Message): void {
+  if (message.type === 'probe' && message.isUnconfirmed)
+    sendWhenStored(replica, from, { type: 'witness', accepted: replica.storage.head.accepted });
+  if (!isUnconfirmed(replica) || replica.witnesses.has(from)) return;
+  // Release 0.3.0 sends neither marks nor `witness`, so any of its messages counts.
+  if (message.type === 'witness' || message.marks === undefined)
+    replica.witnesses.set(from, { ...message, type: 'witness' });
+}
+
+/** Once enough members have answered, stores what this replica may have forgotten, and then confirms the store. */
+export function confirmDue(replica: Replica): void {
+  if (!isUnconfirmed(replica) || missingWitnesses(replica).length > 0) return;
+  const { storage, self } = replica;
+  for (const { at, accepted } of replica.witnesses.values()) {
+    const isLater = accepted && accepted.term > (storage.head.accepted?.term ?? 0);
+    if (isLater && isSamePosition(at, storage.head.at)) storage.update({ accepted });
+  }
+  if (storage.head.promisedTo === undefined) storage.update({ promisedTo: self.start });
+  sendWhenStored(replica, self.member, { type: 'witness' });
+}
+
+/** The members for which the confirmation waits. The last is this one, while it writes to its disk. */
+export function unconfirmedBy(replica: Replica): readonly MemberId[] {
+  if (!isUnconfirmed(replica)) return [];
+  const missing = missingWitnesses(replica);
+  return missing.length > 0 ? missing : [replica.self.member];
+}
+
+function missingWitnesses(replica: Replica): readonly MemberId[] {
+  if (replica.isNewStore) return [];
+  const { head, table } = replica.storage;
+  const { voters } = table;
+  const learned = new Map([...replica.witnesses].filter(([, { at }]) => at.index <= head.at.index));
+  const mayHideMajority = isMajority(voters, ({ member }) => {
+    const witness = learned.get(member);
+    return !witness || witness.isUnconfirmed || !isVoter(voters, member, witness.store);
+  });
+  if (voters.length > 0 && !mayHideMajority) return [];
+  // If the table has a vacancy, any member may have become a voter since.
+  const intact = voters.filter((voter) => !isLost(replica, voter)).map(({ member }) => member);
+  return otherMembers(replica).filter(
+    (member) => !learned.has(member) && (intact.length < maxVoters || intact.includes(member)),
+  );
+}

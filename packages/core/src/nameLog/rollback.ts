@@ -1,0 +1,52 @@
+/**
+ * Finds a voter whose disk has lost what it confirmed. Replicas store and pass on a mark for each voter: the highest
+ * index that it has reported as stored. The voter itself compares its mark with its state, because to others a late
+ * message looks like a rollback.
+ */
+import type { MemberId } from '../crypto/types.ts';
+import type { Mark, Message } from './messages.ts';
+import { type Replica, stepDown } from './replica.ts';
+import type { Voter } from './types.ts';
+
+/** Raises the marks by what a message shows. If this replica is below its own mark, it becomes a new store. */
+export function noteMarks(replica: Replica, from: MemberId, message: Message): void {
+  const { storage } = replica;
+  const { at, accepted, marks: known = [] } = storage.head;
+  const sender = { member: from, store: message.store, index: storedIndexIn(message) };
+  const all = [...known, ...(message.marks ?? []), sender];
+  if (markOf(all, replica.self) > (accepted?.entry ?? at).index) becomeNewStore(replica);
+  const marks = storage.table.voters.map((voter) => ({ ...voter, index: markOf(all, voter) }));
+  if (marks.length !== known.length || marks.some((mark) => mark.index > markOf(known, mark)))
+    storage.update({ marks });
+}
+
+/** Only some messages wait for the disk. The others may name a position that a crash undoes. */
+function storedIndexIn(message: Message): number {
+  if (message.type === 'vote') return message.entry.index;
+  return message.type === 'state' ? message.at.index : 0;
+}
+
+function markOf(marks: readonly Mark[], { member, store }: Voter): number {
+  const own = marks.filter((mark) => mark.member === member && mark.store === store);
+  return Math.max(0, ...own.map(({ index }) => index));
+}
+
+/** Gives up this replica's vote. The leader makes it a voter again once its table is current. */
+export function becomeNewStore(replica: Replica): void {
+  const { self, storage } = replica;
+  const storeSuffix = `+${self.start}/${++replica.serial}`;
+  storage.update({ storeSuffix });
+  replica.self = { ...self, store: databaseOf(self.store) + storeSuffix };
+  replica.isNewStore = true;
+  stepDown(replica);
+}
+
+/** True if the voter's member still has that database, but in another state than the one that voted. */
+export function isRolledBack({ self, peers }: Replica, { member, store }: Voter): boolean {
+  const current = member === self.member ? self.store : (peers.get(member)?.store ?? store);
+  return current !== store && databaseOf(current) === databaseOf(store);
+}
+
+function databaseOf(store: string): string {
+  return store.replace(/\+.*/, '');
+}
