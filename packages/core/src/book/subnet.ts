@@ -29,7 +29,7 @@ function parsePool(pool: Pool): BookPool {
   const { name, prefix, blockLength, subnet, gateway, exclude } = pool;
   const router =
     gateway === undefined || gateway === 'none' ? gateway : must(parseAddress(gateway));
-  return {
+  const book: BookPool = {
     name,
     prefix: prefixOf(prefix),
     blockLength,
@@ -40,6 +40,19 @@ function parsePool(pool: Pool): BookPool {
     ...(pool.static === undefined ? {} : { statics: spansOf(pool.static) }),
     ...(pool.disabled === true ? { isDisabled: true } : {}),
   };
+  return pool.durable && gateway === 'none' ? withoutBridge(book) : book;
+}
+
+/**
+ * Frees the first address for requests. Only a range makes it automatic, because release 0.3.0 withheld it, and a server may
+ * use it without an allocation.
+ */
+function withoutBridge(pool: BookPool): BookPool {
+  const first = gatewayIn(pool, pool.prefix);
+  if (first === undefined || isListed(pool, first)) return pool;
+  if (pool.ranges !== undefined) return { ...pool, hasNoBridge: true };
+  const span = { family: first.family, first: first.value, last: first.value };
+  return { ...pool, statics: [span, ...(pool.statics ?? [])] };
 }
 
 function spansOf(items: readonly string[]): readonly Span[] {
@@ -118,7 +131,10 @@ function findRoles(pool: BookPool, subnet: Prefix): ReadonlyMap<bigint, SubnetRo
   }
   const gateway = gatewayIn(pool, subnet);
   // An address that is reserved only as a precaution becomes allocatable once a range or the static area includes it.
-  if (gateway !== undefined && !(pool.gateway === 'none' && isListed(pool, gateway)))
+  if (
+    gateway !== undefined &&
+    !(pool.gateway === 'none' && (pool.hasNoBridge || isListed(pool, gateway)))
+  )
     roles.set(gateway.value, 'gateway');
   const router = perhapsRouter(pool);
   if (router !== undefined && !isListed(pool, router)) roles.set(router.value, 'perhaps-router');

@@ -9,6 +9,8 @@ export interface BookPool {
   readonly subnet: 'pool' | 'block';
   /** The configured gateway, or `none` to omit it from results. Default: the first usable address. */
   readonly gateway?: Address | 'none';
+  /** True if no bridge uses the pool, so `gateway=none` reserves no address. */
+  readonly hasNoBridge?: boolean;
   /** Prefixes that are never allocated, on any network. */
   readonly excluded?: readonly Prefix[];
   /** The prefixes at the end of `excluded` that are a migration's fence. */

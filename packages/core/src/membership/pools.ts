@@ -310,7 +310,8 @@ export function withFormerSubnets(pool: Pool): Pool {
   return { ...pinned, exclude: exclude.map(formatPrefix) };
 }
 
-function reservedBy(pool: Pool, prefix: Cidr): readonly bigint[] {
+/** Ignores `durable`, so that a first address that `gateway=none` frees only for requests never becomes automatic. */
+function reservedBy({ durable: _, ...pool }: Pool, prefix: Cidr): readonly bigint[] {
   const book = bookPool({ ...pool, prefix });
   return [...rolesIn(book, book.prefix).keys()];
 }
