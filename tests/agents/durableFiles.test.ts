@@ -171,46 +171,57 @@ describe('beside containers', () => {
   });
 });
 
-test('after a majority is lost, only a successful import resumes allocation', async () => {
-  const optionsOf = (name: string) => ({
-    ...quickOptions(home, name),
-    tuning: { ...quick, heartbeatMs: 1_000 },
-  });
-  const { stateDir, runDir } = optionsOf('oak');
-  const oak = await found(
-    cleanup,
-    { ...optionsOf('oak'), api: true },
-    'vpn=10.79.0.0/24,durable=only',
-  );
-  await oak.untilReady();
-  const join = (name: string) => enter(cleanup, optionsOf(name), must(oak.createToken()));
-  const others = [await join('ash'), await join('yew')];
-  await until('all three vote', () => oak.status().sharedNames?.voters.length === 3);
-  await add(oak, { name: 'laptop', pools: ['vpn'] });
-  const backup = must(await oak.exportDurable());
-  await Promise.all(others.map((each) => each.stop()));
-  const forget = [
-    'forget',
-    'ash',
-    'yew',
-    '--unsafe',
-    '--yes',
-    '--authority-key',
-    `${stateDir}/authority.key`,
-  ];
-  await until('the others are forgotten', async () => {
-    const { code, err } = await runCommand(forget, {
-      HEDGEROW_STATE: stateDir,
-      HEDGEROW_RUN: runDir,
+test.each(['export', 'confirmation'])(
+  'after a majority is lost, an import resumes allocation only with the %s',
+  async (proof) => {
+    const optionsOf = (name: string) => ({
+      ...quickOptions(`${home}/${proof}`, name),
+      tuning: { ...quick, heartbeatMs: 1_000 },
     });
-    if (code !== 0) throw new Error(err);
-    return true;
-  });
-  const allocate = () => oak.allocateDurable({ name: 'phone', pools: ['vpn'], waitMs });
-  expect(await allocate()).toMatchObject(refused('unverified'));
-  must(await oak.importDurable(backup, { dryRun: true }));
-  expect(await oak.importDurable(csv('laptop,10.79.0.99'))).toMatchObject(refused('conflict'));
-  expect(await allocate()).toMatchObject(refused('unverified'));
-  must(await oak.importDurable(backup));
-  expect(must(await allocate())).toHaveLength(1);
-});
+    const { stateDir, runDir } = optionsOf('oak');
+    const oak = await found(
+      cleanup,
+      { ...optionsOf('oak'), api: true },
+      'vpn=10.79.0.0/24,durable=only',
+    );
+    await oak.untilReady();
+    const join = (name: string) => enter(cleanup, optionsOf(name), must(oak.createToken()));
+    const others = [await join('ash'), await join('yew')];
+    await until('all three vote', () => oak.status().sharedNames?.voters.length === 3);
+    const fixed = csv('printer,10.79.0.200');
+    must(await oak.importDurable(fixed));
+    await add(oak, { name: 'laptop', pools: ['vpn'] });
+    const backup = must(await oak.exportDurable());
+    await Promise.all(others.map((each) => each.stop()));
+    expect(must(await oak.exportDurable({ allowStale: true }))).toBe(backup);
+    const forget = [
+      'forget',
+      'ash',
+      'yew',
+      '--unsafe',
+      '--yes',
+      '--authority-key',
+      `${stateDir}/authority.key`,
+    ];
+    await until('the others are forgotten', async () => {
+      const { code, err } = await runCommand(forget, {
+        HEDGEROW_STATE: stateDir,
+        HEDGEROW_RUN: runDir,
+      });
+      if (code !== 0) throw new Error(err);
+      return true;
+    });
+    const allocate = () => oak.allocateDurable({ name: 'phone', pools: ['vpn'], waitMs });
+    expect(await allocate()).toMatchObject(refused('unverified'));
+    must(await oak.importDurable(backup, { dryRun: true }));
+    expect(await oak.importDurable(csv('laptop,10.79.0.99'))).toMatchObject(refused('conflict'));
+    for (const routine of [fixed, '[]', csv('printer,10.79.0.200', 'printer,10.79.0.200')])
+      expect(must(await oak.importDurable(routine)).unverified).toBe(true);
+    must(await oak.importDurable(backup, { complete: false }));
+    must(await oak.importDurable(fixed, { complete: true, dryRun: true }));
+    expect(await allocate()).toMatchObject(refused('unverified'));
+    if (proof === 'export') must(await oak.importDurable(backup));
+    else must(await oak.importDurable(fixed, { complete: true }));
+    expect(must(await allocate())).toHaveLength(1);
+  },
+);

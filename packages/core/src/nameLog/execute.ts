@@ -84,7 +84,7 @@ function bind(space: Workspace, request: NameRequest, excluded: readonly Prefix[
   let refusal: Choice | undefined;
   for (const pool of request.pools.flatMap((each) => space.pools.get(each) ?? [])) {
     if (address !== undefined && !contains(pool.prefix, must(parseAddress(address)))) continue;
-    const free = freeAddress(space, pool, address, excluded);
+    const free = freeAddress(space, pool, request, excluded);
     if (free.ok) {
       const binding = bindingOf({
         pool: pool.name,
@@ -109,10 +109,10 @@ function bind(space: Workspace, request: NameRequest, excluded: readonly Prefix[
 function freeAddress(
   { draft, limit }: Workspace,
   pool: BookPool,
-  requested: AddressText | undefined,
+  { address: requested, isAdopted }: NameRequest,
   excluded: readonly Prefix[],
 ): Result<AddressText, NameRefusal> {
-  if (pool.isDisabled) return refuseDisabled(pool.name);
+  if (pool.isDisabled && !isAdopted) return refuseDisabled(pool.name);
   if (draft.count(pool.name) >= limit)
     return refuse(
       'limit',

@@ -24,6 +24,8 @@ export interface NameRequest {
    * The specific address to allocate, in canonical form. The caller checks that it is neither reserved nor excluded.
    */
   readonly address?: AddressText | undefined;
+  /** True if a device already uses `address`. A disabled pool records it too. */
+  readonly isAdopted?: boolean | undefined;
   /** The value of a new name. An existing name must already have it. */
   readonly value?: string | undefined;
 }

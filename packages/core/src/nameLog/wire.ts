@@ -68,7 +68,17 @@ const accepted = z.object({ term: counter, entry }).optional();
 const command: z.ZodType<NameCommand> = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('allocate'),
-    requests: z.array(z.object({ name, pools, address: address.optional(), value: json })).min(1),
+    requests: z
+      .array(
+        z.object({
+          name,
+          pools,
+          address: address.optional(),
+          isAdopted: z.boolean().optional(),
+          value: json,
+        }),
+      )
+      .min(1),
     exclude: z.array(prefix).optional(),
   }),
   z.object({

@@ -1,6 +1,7 @@
 /** The typed client of the local API. It imports only the types of the operations, so commands load neither the server nor its schemas. */
 import { request } from 'node:http';
 import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { readAgentFile } from '@hedgerow/core/claims';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
@@ -9,6 +10,7 @@ import type { JournalEntry } from '../contract/journal.ts';
 import { ordinaryReasons } from '../rundir/heartbeat.ts';
 import { nodeFiles } from '../rundir/nodeFiles.ts';
 import { version } from '../support/version.ts';
+import { joinFileBody } from './fileBody.ts';
 import { apiSocketPath, importPath, streamPath } from './handle.ts';
 import type { Responses, Routes } from './operations.ts';
 
@@ -62,6 +64,15 @@ export async function callAgent<Name extends RouteName>(
   return send(runDir, `${path}${queryOf(input ?? {})}`);
 }
 
+/** Calls the import route with a file in UTF-8, which it sends in slices. Refusals: those of `callAgent`. */
+export function sendImport(
+  runDir: string,
+  file: Buffer,
+  options: Omit<Routes['POST /v1/durable/import']['input'], 'data'>,
+): Promise<Result<OutputOf<'POST /v1/durable/import'>>> {
+  return send(runDir, importPath, Readable.from(joinFileBody(options, file)));
+}
+
 function queryOf(input: object): string {
   const pairs = Object.entries(input)
     .filter(([, value]) => value !== undefined)
@@ -99,7 +110,8 @@ function send<T>(runDir: string, path: string, body?: unknown): Promise<Result<T
       call.destroy(Object.assign(error, { code: 'ETIMEDOUT' }));
     });
     call.on('error', (error: NodeJS.ErrnoException) => resolve(explain(runDir, error)));
-    call.end(body === undefined ? undefined : JSON.stringify(body));
+    if (body instanceof Readable) body.pipe(call);
+    else call.end(body === undefined ? undefined : JSON.stringify(body));
   });
 }
 

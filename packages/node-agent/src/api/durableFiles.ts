@@ -24,13 +24,17 @@ export interface DurableFileRoutes {
 
 const pools = z.array(z.string()).optional();
 const flag = z.boolean().optional();
+const title = z.string().optional();
+const columns = z
+  .strictObject({ name: title, address: title, pool: title, value: title })
+  .optional();
 
 /** The handlers of the routes for files of durable allocations. */
 export const durableFiles: Handlers<DurableFileRoutes> = {
   'POST /v1/durable/export': {
     id: 'exportDurable',
     summary: 'The durable allocations as a JSON or CSV file',
-    input: z.strictObject({ format: z.enum(['json', 'csv']).optional(), pools }),
+    input: z.strictObject({ format: z.enum(['json', 'csv']).optional(), pools, allowStale: flag }),
     async run(agent, options) {
       const text = await agent.exportDurable(options);
       return text.ok ? ok({ data: text.value }) : text;
@@ -39,7 +43,15 @@ export const durableFiles: Handlers<DurableFileRoutes> = {
   'POST /v1/durable/import': {
     id: 'importDurable',
     summary: 'Allocate the addresses of a file, unless any row conflicts; safe to repeat',
-    input: z.strictObject({ data: z.string(), pools, adopt: flag, dryRun: flag }),
-    run: (agent, { data, ...options }, signal) => agent.importDurable(data, { ...options, signal }),
+    input: z.strictObject({
+      data: z.string(),
+      pools,
+      adopt: flag,
+      dryRun: flag,
+      complete: flag,
+      columns,
+    }),
+    run: (agent, { data, ...options }, signal, file) =>
+      agent.importDurable(file ?? data, { ...options, signal }),
   },
 };

@@ -4,6 +4,7 @@ export {
   checkAgentVersion,
   followEvents,
   type OutputOf,
+  sendImport,
 } from './client.ts';
 export { type AgentHandle, apiSocketPath } from './handle.ts';
 export { type Endpoint, endpointOf, listenOn } from './listen.ts';

@@ -25,6 +25,8 @@ interface Handler<Input, Output> {
     agent: AgentHandle,
     input: Input,
     signal: AbortSignal,
+    /** The content of `input.data`, if that is too large for a string. */
+    file?: Uint8Array,
   ): Result<Output> | Promise<Result<Output>>;
 }
 

@@ -4,15 +4,19 @@ import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:ht
 import { type ParsedUrlQuery, parse as parseQuery } from 'node:querystring';
 import type { Duplex } from 'node:stream';
 import type { Refusal } from '@hedgerow/core';
+import { maxAddressListBytes } from '../support/inputFile.ts';
+import { splitFileBody } from './fileBody.ts';
 import { importPath } from './handle.ts';
 
 /** The size limit of a request body. */
 const maxBodyBytes = 64 * 1024;
-/** The size limit of an import, which carries a whole file as a JSON string. */
-const maxImportBytes = 256 * 1024 * 1024;
+/** The size limit of an import, which carries a whole file as a JSON string. Escapes can double its size. */
+const maxImportBytes = 2 * maxAddressListBytes;
+/** The size up to which a body is parsed as a whole. Only an import can be larger. */
+const maxParsedBytes = 2 * 1024 * 1024;
 
 /** A parsed body, or the HTTP status and the reason for its rejection. */
-type Read = { readonly body: unknown } | (Refusal & { readonly status: number });
+type Read = Pick<Exchange, 'body' | 'file'> | (Refusal & { readonly status: number });
 
 /**
  * Matches the paths that answer all invalid input with status 400. Older paths keep the statuses and codes of earlier
@@ -63,10 +67,23 @@ async function readBody(request: IncomingMessage, path: string, maxBytes: number
     if (bytes > maxBytes) return rejections.size;
     chunks.push(chunk);
   }
-  const text = Buffer.concat(chunks).toString();
+  const body = Buffer.concat(chunks.splice(0));
+  if (bytes > maxParsedBytes) return type === 'text/plain' ? notJson : parseAroundFile(body);
+  const text = body.toString();
   const read = type === 'text/plain' ? { body: text } : parseJson(text);
-  const isInvalid = 'status' in read || !isUtf8(Buffer.concat(chunks));
+  const isInvalid = 'status' in read || !isUtf8(body);
   return isInvalid && strictPaths.test(path) ? notJson : read;
+}
+
+function parseAroundFile(body: Buffer): Read {
+  if (!isUtf8(body)) return notJson;
+  try {
+    const split = splitFileBody(body, maxBodyBytes);
+    if (split === undefined) return rejections.size;
+    return { body: JSON.parse(split.fields, withoutPrototypes), file: split.file };
+  } catch {
+    return notJson;
+  }
 }
 
 function parseJson(text: string): Read {
@@ -92,6 +109,8 @@ export interface Exchange {
   readonly query: ParsedUrlQuery;
   /** The parsed request body, or undefined if there is none. */
   readonly body: unknown;
+  /** The text of a large body's field `data`, which is then empty in `body`. */
+  readonly file?: Buffer | undefined;
 }
 
 /** Answers the requests of one route. If it throws, the client gets status 500. */
@@ -147,7 +166,7 @@ export class Router {
       return sendError(response, read.status, read);
     }
     if (respond !== undefined)
-      return respond({ request, response, query: parseQuery(search), body: read.body });
+      return respond({ request, response, query: parseQuery(search), ...read });
     const message = `There is no ${method} ${url}. See /openapi.json.`;
     sendError(response, 404, { code: 'not-found', message });
   }

@@ -99,7 +99,7 @@ export function addOperations(
 async function perform(
   operation: Operation,
   agent: AgentHandle,
-  { request, response, query, body }: Exchange,
+  { request, response, query, body, file }: Exchange,
 ): Promise<void> {
   const isGet = operation.method === 'GET';
   const input = operation.input.safeParse(isGet ? query : (body ?? {}), { error: issueText });
@@ -111,7 +111,7 @@ async function perform(
   if (!isGet && (await hasGone(request.socket))) return;
   const connection = new AbortController();
   response.once('close', () => connection.abort());
-  const result = await operation.run(agent, input.data, connection.signal);
+  const result = await operation.run(agent, input.data, connection.signal, file);
   if (result.ok) return send(response, 200, jsonType, await jsonInTurns(result.value));
   const isInvalid = strictPaths.test(operation.path) && /^(bad-|address$)/.test(result.error.code);
   sendError(response, isInvalid ? 400 : 409, result.error);

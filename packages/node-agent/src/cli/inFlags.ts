@@ -21,6 +21,8 @@ const flags: Readonly<Record<string, string>> = {
   passphrase: '--passphrase-file',
   member: '--for',
   encoding: '--encoding',
+  columns: '--column FIELD=TITLE',
+  complete: '--complete',
   force: '--force',
   abandon: '--abandon',
   ignoreBlind: '--ignore-blind',

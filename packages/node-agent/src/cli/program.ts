@@ -17,7 +17,7 @@ const groups: Readonly<Record<string, string>> = {
   pool: 'list, add and change address pools',
   dispute: 'list and resolve disputes over addresses that were granted twice',
   checkpoint: 'confirm a checkpoint on a node that was off for long',
-  addr: 'inspect and release the addresses on this node',
+  addr: 'inspect, allocate, release, export and import addresses',
   import: 'take over from another allocator; running containers keep their addresses',
   migration: 'fence the addresses of another allocator while a pool moves to Hedgerow',
   'run-dir': 'recover the run directory, which the agent and the plugin share',

@@ -7,6 +7,8 @@ export interface DurableExportOptions {
   readonly format?: 'json' | 'csv' | undefined;
   /** The pools to export. Default: all pools. */
   readonly pools?: readonly string[] | undefined;
+  /** Without a quorum, exports this node's copy of the `durable=only` pools, which may lack recent changes. */
+  readonly allowStale?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -14,10 +16,28 @@ export interface DurableExportOptions {
 export interface DurableImportOptions {
   /** The pools that the file may use; any other address is a conflict. Default: all pools. */
   readonly pools?: readonly string[] | undefined;
-  /** Confirms that the named devices are the ones that already use these addresses. See `DurableRequest.adopt`. */
+  /**
+   * Confirms that the named devices are the ones that already use these addresses. See `DurableRequest.adopt`. In a
+   * `durable=only` pool, an import also adopts an excluded address or the gateway, and works while the pool is disabled.
+   */
   readonly adopt?: boolean | undefined;
   /** Checks the file and changes nothing. */
   readonly dryRun?: boolean | undefined;
+  /**
+   * Whether the import ends the state `unverified`, which follows a lost majority. `true` confirms that no other name is
+   * missing. Pass `false` in an import that runs at every start. Default: true if the file has every allocation that the
+   * `durable=only` pools still have, as a completed export does.
+   */
+  readonly complete?: boolean | undefined;
+  /** The CSV columns or JSON fields to read, as in `{ name: 'DNS name' }`. An empty title ignores `pool` or `value`. */
+  readonly columns?:
+    | {
+        readonly name?: string | undefined;
+        readonly address?: string | undefined;
+        readonly pool?: string | undefined;
+        readonly value?: string | undefined;
+      }
+    | undefined;
   /** The encoding of bytes that are neither UTF-8 nor UTF-16, such as `windows-1252`. */
   readonly encoding?: string | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -29,6 +49,8 @@ export interface DurableImportReport {
   readonly added: number;
   /** How many addresses of the file were already allocated to the same names. */
   readonly unchanged: number;
+  /** True if automatic allocation stays suspended, because the file was not `complete`. */
+  readonly unverified?: boolean;
 }
 
 /** A row of a file that cannot be imported. */
@@ -49,14 +71,14 @@ export interface DurableImportRefusal extends Refusal {
 /** The agent's methods for files of durable allocations. */
 export interface DurableFileMethods {
   /**
-   * Returns the text of a file with the allocations that `listDurable` reports, sorted by address. It never exports a stale
-   * list. Codes: those of `listDurable`, and `unknown-pool`.
+   * Returns the text of a file with the allocations that `listDurable` reports, sorted by address. It exports a stale list
+   * only with `allowStale`. Codes: those of `listDurable`, `limit` and `unknown-pool`.
    */
   exportDurable(options?: DurableExportOptions): Promise<Result<string>>;
   /**
    * Allocates each address of a JSON or CSV file to its name, and releases nothing. `data` is the file's content.
    *
-   * Codes: `bad-file` and `conflict`, after which nothing was changed, and those of `allocateDurable`, after which some rows may have
+   * Codes: `bad-file`, `limit` and `conflict`, after which nothing was changed, and those of `allocateDurable`, after which some rows may have
    * been imported. The call is safe to repeat.
    */
   importDurable(

@@ -1,5 +1,7 @@
 /** Builds the methods of `Ipam` from those of the agent. They refuse unknown options, and use only `durable=only` pools. */
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { exportKinds } from '../agent/operations/durableExport.ts';
+import { importKinds } from '../agent/operations/durableFiles.ts';
 import { checkExactly } from '../agent/operations/guard.ts';
 import type { Agent } from '../contract/agent.ts';
 import type {
@@ -39,8 +41,8 @@ const kinds = {
     signal: 'an AbortSignal?',
   },
   list: { ...scopeKinds, allowStale: 'true or false?' },
-  export: { ...scopeKinds, format: 'a text?' },
-  import: { ...scopeKinds, adopt: 'true or false?', dryRun: 'true or false?', encoding: 'a text?' },
+  export: exportKinds,
+  import: importKinds,
 } as const;
 
 /**

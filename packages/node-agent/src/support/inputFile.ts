@@ -7,9 +7,12 @@ import { closeSync, openSync, readSync } from 'node:fs';
 const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
 
+/** The export of a full pool fits, even if every character of its names and values needs an escape. */
+export const maxAddressListBytes: number = 500 * mebibyte;
+
 /** Size limits in bytes. docs/reference/import-files.md lists them. */
 const limits: Readonly<Record<InputKind, number>> = {
-  'address list': 128 * mebibyte,
+  'address list': maxAddressListBytes,
   'authority key': kibibyte,
   'configuration file': mebibyte,
   'network file': 4 * mebibyte,
@@ -78,17 +81,23 @@ export async function readStreamBytes(
   return Buffer.concat(chunks);
 }
 
-/**
- * Decodes UTF-8 or UTF-16 and drops a byte order mark. UTF-16 without a mark is recognized by the zero byte of its first
- * character, which is ASCII in every format that is read here.
- */
+/** Decodes UTF-8 or UTF-16 and drops a byte order mark. */
 export function decodeInput(bytes: Buffer): string {
+  const encoding = unicodeEncodingOf(bytes);
+  const ordered = encoding === 'utf-16be' ? Buffer.from(bytes).swap16() : bytes;
+  return ordered.toString(encoding === 'utf-8' ? 'utf8' : 'utf16le').replace(/^\uFEFF+/, '');
+}
+
+/**
+ * Recognizes UTF-16 by its byte order mark, or by the zero byte of its first character, which is ASCII in every format that is
+ * read here.
+ */
+export function unicodeEncodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   const [first, second] = bytes;
-  const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
+  if (bytes.length % 2 === 1) return 'utf-8';
+  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   const isBig = (first === 0xfe && second === 0xff) || (first === 0 && Boolean(second));
-  const isWide = (isLittle || isBig) && bytes.length % 2 === 0;
-  const ordered = isWide && isBig ? Buffer.from(bytes).swap16() : bytes;
-  return ordered.toString(isWide ? 'utf16le' : 'utf8').replace(/^\uFEFF+/, '');
+  return isBig ? 'utf-16be' : 'utf-8';
 }
 
 function checkSize(size: number, kind: InputKind): void {

@@ -1,5 +1,6 @@
 /** Which unavailable addresses a durable name may adopt, because its device already uses them. */
 import { type Address, formatAddress } from '@hedgerow/core/address';
+import { blockOf, bookPool, type ReservedReason, reservedReason } from '@hedgerow/core/book';
 import type { Pool } from '@hedgerow/core/pool';
 import { type Cause, causesAt, type Unavailable } from '../runtime/unavailable.ts';
 
@@ -36,6 +37,32 @@ export function whyUnavailable(
   if (never !== undefined) return `${formatAddress(address)} ${never}`;
   const [reason] = isAdopting ? [] : causes.flatMap(({ cause }) => adoptable[cause] ?? []);
   return reason && `${formatAddress(address)} ${reason}. ${adoptAdvice}`;
+}
+
+/** The settings that may have changed since a name got its address, which it then keeps. */
+const restorable: Partial<Record<ReservedReason, string>> = {
+  gateway: 'is reserved for the gateway',
+  'perhaps-router': 'is reserved for a router',
+  'pool-excluded': 'is excluded from its pool',
+  'outside-range': "is outside the pool's ranges",
+};
+
+/**
+ * Explains why an import cannot allocate a free address of a `durable=only` pool. Undefined if it can. An adoption takes every
+ * address that any settings of the pool permit, so that every export can be restored.
+ */
+export function whyNotImportable(
+  pool: Pool,
+  address: Address,
+  isAdopting: boolean,
+): string | undefined {
+  const book = bookPool(pool);
+  const reserved = reservedReason(book, blockOf(book, address), address);
+  if (reserved !== undefined && !(reserved in restorable))
+    return `${formatAddress(address)} is reserved as the subnet's first or last address`;
+  if (isAdopting || (reserved === undefined && !pool.disabled)) return undefined;
+  const reason = reserved === undefined ? adoptable.disabled : restorable[reserved];
+  return `${formatAddress(address)} ${reason}. ${adoptAdvice}`;
 }
 
 /** True if the address can be adopted, but not requested. */

@@ -140,7 +140,8 @@ function byKind(parts: Needs, query: DurableQuery): Result<Record<'shared' | 'ow
   return ok({ shared: ofKind('only'), own: ofKind(undefined) });
 }
 
-function poolsNamed(parts: Needs, names: readonly string[]): Result<readonly Pool[]> {
+/** Finds the pools with these names. Codes: `bad-option`, `unknown-pool`. */
+export function poolsNamed(parts: Needs, names: readonly string[]): Result<readonly Pool[]> {
   if (names.length === 0 || new Set(names).size < names.length) return eachOnce;
   const all = allPools(parts);
   const pools: Pool[] = [];

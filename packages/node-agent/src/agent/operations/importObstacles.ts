@@ -16,9 +16,10 @@ import { placeIn } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import { unavailableHere } from '../runtime/poolsHere.ts';
-import { categoryOf, type Unavailable } from '../runtime/unavailable.ts';
-import { whyUnavailable } from './adoption.ts';
+import type { Unavailable } from '../runtime/unavailable.ts';
+import { whyNotImportable, whyUnavailable } from './adoption.ts';
 import { type Addition, conflictOf } from './importPlan.ts';
+import { checkValuesWork, untilValuesWork } from './valueLevel.ts';
 
 /** The agent's methods that show what other members do with their blocks. */
 export type ClusterQueries = Pick<
@@ -32,7 +33,7 @@ interface Context {
   readonly options: DurableImportOptions;
 }
 
-/** Returns a conflict for each addition that cannot be allocated now. Codes: `limit`, `aborted`, `stopped`. */
+/** Returns a conflict for each addition that cannot be allocated now. Codes: `limit`, `too-old`, `version-unknown`, `aborted`, `stopped`. */
 export async function findObstacles(
   context: Context,
   additions: readonly Addition[],
@@ -40,12 +41,16 @@ export async function findObstacles(
   const { parts } = context;
   const room = await checkRoom(parts, additions);
   if (!room.ok) return room;
+  if (additions.some(({ value }) => value !== undefined)) {
+    const able = await untilValuesWork(parts, context.options);
+    if (!able.ok) return able;
+  }
   const conflicts: DurableConflict[] = [];
   const remote: Addition[] = [];
   const unavailable = new Map<Pool, readonly Unavailable[]>();
   await eachInTurns(additions, (addition) => {
     const { pool } = addition;
-    const prefixes = unavailable.get(pool) ?? unavailableFor(parts, pool);
+    const prefixes = unavailable.get(pool) ?? unavailableHere(parts, pool);
     unavailable.set(pool, prefixes);
     const reason = localObstacle(context, addition, prefixes);
     if (reason !== undefined) conflicts.push(conflictOf(addition, reason));
@@ -81,13 +86,6 @@ async function checkRoom(parts: Parts, additions: readonly Addition[]): Promise<
   return ok(undefined);
 }
 
-/** The unavailable prefixes of a pool. In a `durable=only` pool, only its settings count, and not what this host sees. */
-function unavailableFor(parts: Parts, pool: Pool): readonly Unavailable[] {
-  return unavailableHere(parts, pool).filter(
-    (each) => !pool.durable || categoryOf(each) === 'never',
-  );
-}
-
 function localObstacle(
   { parts, options }: Context,
   { name, address, parsed, pool }: Addition,
@@ -95,8 +93,11 @@ function localObstacle(
 ): string | undefined {
   if (!servesZone(pool, parts.options.zone))
     return `pool ${pool.name} does not serve this node's zone`;
-  if (pool.durable && pool.disabled) return `pool ${pool.name} is disabled`;
-  const holder = pool.durable ? undefined : parts.runDirectory.holder(placeIn(pool, parsed));
+  // The leader of the name log may be a member of an older release, which adopts nothing in a disabled pool.
+  if (pool.durable && pool.disabled && !checkValuesWork(parts).ok)
+    return `pool ${pool.name} is disabled; enable it for the import`;
+  if (pool.durable) return whyNotImportable(pool, parsed, options.adopt === true);
+  const holder = parts.runDirectory.holder(placeIn(pool, parsed));
   if (holder === undefined)
     return whyUnavailable(pool, unavailable, parsed, options.adopt === true);
   if (holder.container === durableId({ key: durableKey(name), pool: pool.name })) return undefined;

@@ -2,6 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import { parseRequested } from '@hedgerow/core/book';
+import { isSameValue, type NameBinding } from '@hedgerow/core/internal/nameLog';
 import type { Pool } from '@hedgerow/core/pool';
 import type { DurableAllocation } from '../../contract/durable.ts';
 import type { DurableConflict } from '../../contract/durableFiles.ts';
@@ -15,6 +16,14 @@ export interface Addition extends Omit<NumberedRow, 'pool'> {
   readonly parsed: Address;
 }
 
+/** The allocations that exist before an import. */
+export interface Existing {
+  /** This node's, in ordinary pools. */
+  readonly own: readonly DurableAllocation[];
+  /** Those of all `durable=only` pools. */
+  readonly shared: readonly NameBinding[];
+}
+
 interface Plan {
   readonly additions: Addition[];
   readonly conflicts: DurableConflict[];
@@ -25,6 +34,7 @@ interface Plan {
 interface Assignment {
   readonly name: string;
   readonly address: string;
+  readonly value?: string | undefined;
   readonly row?: number;
 }
 
@@ -32,17 +42,20 @@ interface Assignment {
 export async function planImport(
   rows: readonly NumberedRow[],
   pools: readonly Pool[],
-  existing: readonly DurableAllocation[],
+  { own, shared }: Existing,
 ): Promise<Plan> {
   const plan: Plan = { additions: [], conflicts: [], unchanged: 0 };
   const byAddress = new Map<string, Assignment>();
   const byName = new Map<string, Assignment>();
+  const values = new Map<string, Assignment>();
   function remember(pool: string, assignment: Assignment): void {
     byAddress.set(assignment.address, assignment);
     byName.set(`${pool} ${assignment.name}`, assignment);
   }
   function add(addition: Addition): Result<void> {
     const { name, address, pool } = addition;
+    const agreed = recordValue(values, addition);
+    if (!agreed.ok) return agreed;
     const holder = byAddress.get(address);
     if (holder?.name === name) {
       plan.unchanged += 1;
@@ -64,13 +77,43 @@ export async function planImport(
     plan.additions.push(addition);
     return ok(undefined);
   }
-  await eachInTurns(existing, ({ pool, name = '', address }) => remember(pool, { name, address }));
+  await eachInTurns(shared, (binding) => {
+    remember(binding.pool, binding);
+    values.set(binding.name, binding);
+  });
+  await eachInTurns(own, ({ pool, name = '', address }) => remember(pool, { name, address }));
   await eachInTurns(rows, (row) => {
     const located = locate(row, pools);
     const added = located.ok ? add(located.value) : located;
     if (!added.ok) plan.conflicts.push(conflictOf(row, added.error.message));
   });
+  // Give all rows of a name its value, because the first of them creates the name.
+  await eachInTurns(plan.additions.entries(), ([at, addition]) => {
+    const { value } = values.get(addition.name) ?? {};
+    if (addition.pool.durable && value !== addition.value)
+      plan.additions[at] = { ...addition, value };
+  });
   return plan;
+}
+
+/** Records the value of a row by its name, unless it contradicts the table or an earlier row. */
+function recordValue(values: Map<string, Assignment>, addition: Addition): Result<void> {
+  const { name, pool, value } = addition;
+  if (value === undefined) return ok(undefined);
+  if (!pool.durable)
+    return refuse(
+      'bad-option',
+      `pool ${pool.name} stores no values, because it is not durable=only; remove the value`,
+    );
+  const known = values.get(name) ?? addition;
+  values.set(name, known);
+  if (isSameValue(known.value, value)) return ok(undefined);
+  return refuse(
+    'held',
+    known.row === undefined
+      ? 'the name already exists without this value; update the name, or remove the value'
+      : `the name has another value in row ${known.row}`,
+  );
 }
 
 /** Reports why a row cannot be imported. */

@@ -109,8 +109,9 @@ export async function allocateShared(
   );
 }
 
-function withoutRanges({ range: _, ...pool }: Pool): Pool {
-  return pool;
+/** Lifts the ranges for an adoption. Their addresses stay listed, because a list can free the first or last address. */
+function withoutRanges({ range = [], ...pool }: Pool): Pool {
+  return { ...pool, static: [...range, ...(pool.static ?? [])] };
 }
 
 /**
@@ -154,7 +155,8 @@ export async function changeWithValues(
   return change(parts, command, { signal: patience.signal, waitMs: untilMs - parts.env.nowMs });
 }
 
-async function change(parts: Needs, command: NameCommand, patience: Patience): Outcome {
+/** Submits a validated command, and returns the allocations that it concerns. */
+export async function change(parts: Needs, command: NameCommand, patience: Patience): Outcome {
   const outcome = await parts.sharedNames.call(command, patience);
   if (outcome.ok) return ok(outcome.value.map((binding) => allocationFor(parts, binding)));
   const { code, message } = outcome.error;

@@ -40,3 +40,31 @@ test('import sends a large file from standard input, with its flags', async () =
     expect.objectContaining({ adopt: true, dryRun: true }),
   );
 });
+
+test('a file that is too large to parse at once reaches the agent unchanged', async () => {
+  const importDurable = vi.fn<AgentHandle['importDurable']>(async () =>
+    ok({ added: 1, unchanged: 0, unverified: true }),
+  );
+  const env = await serve({ importDurable });
+  const piped = Buffer.from('"bü\\ro\x01😀",10.8.0.2\n'.repeat(100_000));
+  const args = ['addr', 'import', '-', '--no-complete', '--column', 'name=DNS name'];
+  expect((await runCommand(args, env, { piped })).out).toContain('stays suspended');
+  const [data, options] = importDurable.mock.lastCall ?? [];
+  expect(piped.equals(data as Buffer)).toBe(true);
+  expect(options).toMatchObject({ complete: false, columns: { name: 'DNS name' } });
+});
+
+test('import confirms nothing without --complete, and refuses an unknown field', async () => {
+  const importDurable = vi.fn(async () => ok({ added: 0, unchanged: 0 }));
+  const env = await serve({ importDurable });
+  const run = (...flags: string[]) =>
+    runCommand(['addr', 'import', '-', ...flags], env, { piped: Buffer.from('[]') });
+  expect((await run('--column', 'host=Name')).err).toContain('name, address, pool, value');
+  await run();
+  await run('--complete');
+  const signal = expect.anything();
+  expect(importDurable.mock.calls).toEqual([
+    ['[]', { signal }],
+    ['[]', { signal, complete: true }],
+  ]);
+});

@@ -1,7 +1,8 @@
 /** `hedgerow addr export` and `addr import`: files of durable allocations. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { callAgent } from '../../api/index.ts';
+import { callAgent, sendImport } from '../../api/index.ts';
 import { decodeFile } from '../../support/durableFile/decode.ts';
+import { type Columns, fields } from '../../support/durableFile/rows.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputBytes } from '../../support/inputFile.ts';
 import { plural } from '../../support/text.ts';
@@ -10,6 +11,12 @@ import type { Io } from '../io.ts';
 import { collect } from '../options.ts';
 import type { CommandSpec } from './types.ts';
 
+interface ExportFlags {
+  readonly format: string;
+  readonly pool?: string[];
+  readonly allowStale?: boolean;
+}
+
 const addrExport: CommandSpec = {
   group: 'addr',
   usage: 'export',
@@ -17,15 +24,23 @@ const addrExport: CommandSpec = {
   setUp: (command) => {
     command
       .option('--format <format>', 'json or csv', 'json')
-      .option('--pool <name>', 'export only this pool; repeatable', collect);
+      .option('--pool <name>', 'export only this pool; repeatable', collect)
+      .option(
+        '--allow-stale',
+        "without a quorum, print this node's copy, which may lack recent changes",
+      );
   },
   run: async ({ command, config, io }) => {
-    const { format, pool } = command.opts<{ format: string; pool?: string[] }>();
+    const { format, pool, allowStale } = command.opts<ExportFlags>();
     if (format !== 'json' && format !== 'csv')
       return refuse('usage', `--format takes json or csv, not "${format}".`);
     if (format === 'csv' && config.json)
       return refuse('usage', 'Use either --json or --format csv.');
-    const file = await callAgent(config.run, 'POST /v1/durable/export', { format, pools: pool });
+    const file = await callAgent(config.run, 'POST /v1/durable/export', {
+      format,
+      pools: pool,
+      allowStale,
+    });
     if (file.ok) (io.verbatim ?? io.out)(file.value.data.trimEnd());
     return file;
   },
@@ -36,6 +51,8 @@ interface ImportFlags {
   readonly adopt?: boolean;
   readonly dryRun?: boolean;
   readonly encoding?: string;
+  readonly complete?: boolean;
+  readonly column?: string[];
 }
 
 const addrImport: CommandSpec = {
@@ -46,6 +63,16 @@ const addrImport: CommandSpec = {
     command
       .option('--pool <name>', 'refuse addresses outside this pool; repeatable', collect)
       .option('--adopt', 'confirm that the named devices already use these addresses')
+      .option(
+        '--complete',
+        'after a lost majority, confirm that no other name is missing, and resume allocation',
+      )
+      .option('--no-complete', 'never resume allocation, as for an import at every start')
+      .option(
+        '--column <field=title>',
+        'read the name, address, pool or value from this column, as in "name=DNS name"; repeatable',
+        collect,
+      )
       .option('--dry-run', 'report conflicts, and change nothing')
       .option(
         '--encoding <name>',
@@ -54,20 +81,40 @@ const addrImport: CommandSpec = {
   },
   run: async (context) => {
     const { command, config, io } = context;
-    const { pool, adopt, dryRun, encoding } = command.opts<ImportFlags>();
+    const { pool, adopt, dryRun, encoding, complete, column } = command.opts<ImportFlags>();
+    const columns = column ? parseColumns(column) : ok(undefined);
+    if (!columns.ok) return columns;
     const bytes = await read(command.args[0] ?? '', io);
     if (!bytes.ok) return bytes;
     const text = decodeFile(bytes.value, encoding);
     if (!text.ok) return text;
-    const body = { data: text.value, pools: pool, adopt, dryRun };
+    const options = { pools: pool, adopt, dryRun, complete, columns: columns.value };
     return show(
       context,
-      callAgent(config.run, 'POST /v1/durable/import', body),
-      ({ added, unchanged }) =>
-        `${dryRun ? 'would import' : 'imported'} ${plural(added, 'address')}; ${unchanged} unchanged`,
+      sendImport(config.run, text.value, options),
+      ({ added, unchanged, unverified }) =>
+        `${dryRun ? 'would import' : 'imported'} ${plural(added, 'address')}; ${unchanged} unchanged${unverified ? stillUnverified : ''}`,
     );
   },
 };
+
+const stillUnverified =
+  '\nAutomatic allocation stays suspended, because this file is not the complete list. If no other name is missing, repeat the import with --complete.';
+
+function parseColumns(choices: readonly string[]): Result<Columns> {
+  const columns: Record<string, string> = {};
+  for (const choice of choices) {
+    const field = fields.find((each) => choice.startsWith(`${each}=`));
+    if (field === undefined)
+      return refuse(
+        'usage',
+        `--column takes FIELD=TITLE, not "${choice}". The fields are: ${fields.join(', ')}.`,
+      );
+    if (field in columns) return refuse('usage', `Pass --column only once for the ${field}.`);
+    columns[field] = choice.slice(field.length + 1);
+  }
+  return ok(columns);
+}
 
 async function read(path: string, { piped }: Io): Promise<Result<Buffer>> {
   try {

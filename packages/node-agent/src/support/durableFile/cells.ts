@@ -1,7 +1,8 @@
 /**
- * Writes names so that a spreadsheet keeps them as text, and reads them back exactly. Exported files depend on these rules, so a
+ * Writes names and values so that a spreadsheet keeps them as text, and reads them back exactly. Exported files depend on these rules, so a
  * later release must still read every cell that they produce.
  */
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { nameOfLabel } from '../holderNames.ts';
 import { escapeInvisible } from '../text.ts';
 
@@ -25,4 +26,27 @@ export function cellOf(name: string): string {
 export function nameOfCell(cell: string): string {
   const name = cell.startsWith("'") ? cell.slice(1) : nameOfLabel(cell);
   return cellOf(name) === cell ? name : cell;
+}
+
+/**
+ * Encodes the JSON text of a value as a CSV cell. All but objects and lists get a leading apostrophe. A spreadsheet would
+ * convert a number, and a string that is cut after its first quote would look like an empty cell.
+ */
+export function cellOfValue(json: string | undefined): string {
+  if (json === undefined) return '';
+  return escapeInvisible(/^[{[]/.test(json) ? json : `'${json}`);
+}
+
+/** Reads a cell as JSON. An empty cell has no value, and plain text, such as a description, is a string. */
+export function valueOfCell(cell: string): Result<unknown> {
+  if (cell === '') return ok(undefined);
+  const json = cell.replace(/^'/, '');
+  try {
+    const value: unknown = JSON.parse(json);
+    // Keep the text if a number would change it, as for the version 1.10 or a long serial number.
+    return ok(typeof value === 'number' && `${value}` !== json ? cell : value);
+  } catch {
+    if (!/^([{["]|$)/.test(json)) return ok(cell);
+    return refuse('bad-file', 'is not valid JSON, or is cut off. Correct that row');
+  }
 }

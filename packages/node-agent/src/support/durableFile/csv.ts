@@ -1,104 +1,114 @@
 /** Writes durable addresses as CSV, and reads them in the dialects that spreadsheets save. */
-import { Readable } from 'node:stream';
 import { ok, type Result } from '@hedgerow/core';
-import { CsvError, parse } from 'csv-parse';
-import { parse as parseAtOnce } from 'csv-parse/sync';
+import { parse } from 'csv-parse';
 import { stringify } from 'csv-stringify/sync';
-import { nextTurn, type Steps } from '../turns.ts';
-import { cellOf, nameOfCell } from './cells.ts';
-import { badFile, type NumberedRow, type Row } from './rows.ts';
+import { nextTurn } from '../turns.ts';
+import { cellOf, cellOfValue, nameOfCell, valueOfCell } from './cells.ts';
+import { isCut } from './csvEnd.ts';
+import { dialect, type Header, isHeader } from './csvHeader.ts';
+import { maxRowBytes, type RowList, rowTooLarge } from './rowList.ts';
+import { badFile, fields, type Row } from './rows.ts';
 
-const fields = ['name', 'address', 'pool'] as const;
-const delimiters = [',', ';', '\t', '|'];
-/** The header must be among this many first lines. */
-const headerLines = 50;
 const bytesPerTurn = 16 * 1024;
-const dialect = {
-  record_delimiter: ['\r\n', '\n', '\r'],
-  relax_column_count: true,
-  relax_quotes: true,
-  trim: true,
-};
+/** The most rows without an address. A spreadsheet may save all of its empty rows, and has this many. */
+const maxIgnoredRows = 1_048_576;
 
-interface Header {
-  readonly delimiter: string;
-  readonly columns: readonly string[];
+/** The cells of one row. */
+interface Cells {
   readonly row: number;
-  /** The position of the header in the text. */
-  readonly offset: number;
+  readonly cells: readonly string[];
 }
 
-/** Writes the rows under a header. Text beyond ASCII gets a byte order mark, without which Excel does not assume UTF-8. */
-export function* formatCsv(rows: readonly Row[]): Steps<string> {
-  let text = stringify([[...fields]]);
-  for (const { name, address, pool } of rows) {
+/** Yields the header and the rows. There is a column `value` only if a name has one. */
+export function* formatCsv(rows: readonly Row[]): Generator<string> {
+  const hasValues = rows.some(({ value }) => value !== undefined);
+  yield stringify([fields.filter((field) => hasValues || field !== 'value')]);
+  for (const { name, address, pool, value } of rows) {
     // Also quote cells with a semicolon, because in some locales a spreadsheet would start a new cell there.
-    text += stringify([[cellOf(name), address, cellOf(pool)]], { quoted_match: ';' });
-    yield;
-  }
-  return /\P{ASCII}/u.test(text) ? `\ufeff${text}` : text;
-}
-
-/** Reads the rows below the header, and ignores other columns. Code: `bad-file`. */
-export async function parseCsv(text: string): Promise<Result<readonly NumberedRow[]>> {
-  const header = findHeader(text);
-  if (!header.ok) return header;
-  const { delimiter, columns, offset } = header.value;
-  const parser = Readable.from(slicesOf(text.slice(offset))).pipe(parse({ ...dialect, delimiter }));
-  const rows: NumberedRow[] = [];
-  let row = header.value.row - 1;
-  try {
-    for await (const cells of parser as AsyncIterable<string[]>) {
-      row += 1;
-      const [name = '', address = '', pool = ''] = fields.map((field) =>
-        cells[columns.indexOf(field)]?.trim(),
-      );
-      const isHeader = columnOf(name) === 'name' && columnOf(address) === 'address';
-      const isComment = cells.length === 1 && cells[0]?.startsWith('#');
-      if (isHeader || isComment || name + address === '') continue;
-      if (cells.slice(columns.length).some((cell) => cell !== ''))
-        return badFile(
-          `row ${row} has more cells than the header. Put double quotes around a name that contains ${JSON.stringify(delimiter)}`,
-        );
-      rows.push({ row, name: nameOfCell(name), address, pool: nameOfCell(pool) });
-    }
-  } catch (error) {
-    if (!(error instanceof CsvError)) throw error;
-    return badFile(`row ${header.value.row + parser.info.records} has unmatched double quotes`);
-  }
-  return ok(rows);
-}
-
-async function* slicesOf(text: string): AsyncGenerator<Buffer> {
-  const bytes = Buffer.from(text);
-  for (let at = 0; at < bytes.length; at += bytesPerTurn) {
-    yield bytes.subarray(at, at + bytesPerTurn);
-    await nextTurn();
+    yield stringify([[cellOf(name), address, cellOf(pool)]], {
+      quoted_match: ';',
+      eof: !hasValues,
+    });
+    // Quote every value, so that an import can tell whether the last one is complete.
+    if (hasValues) yield `,"${cellOfValue(value).replaceAll('"', '""')}"\n`;
   }
 }
 
-/** Finds the first line that names both required columns. That line also shows the delimiter. */
-function findHeader(text: string): Result<Header> {
-  let offset = 0;
-  for (const [at, line] of text.split(/(?<=\n|\r(?!\n))/, headerLines).entries()) {
-    for (const delimiter of delimiters) {
-      const options = { ...dialect, delimiter, skip_records_with_error: true };
-      const columns = parseAtOnce(line.slice(0, bytesPerTurn), options)[0]?.map(columnOf) ?? [];
-      if (!columns.includes('name') || !columns.includes('address')) continue;
-      const twice = fields.find((field) => columns.indexOf(field) !== columns.lastIndexOf(field));
-      if (twice) return badFile(`the header has two columns for the ${twice}. Rename one`);
-      return ok({ delimiter, columns, row: at + 1, offset });
-    }
-    offset += line.length;
+/** Adds the rows below the header to `list`, and ignores other columns. Codes: `bad-file`, `limit`. */
+export async function parseCsv(
+  bytes: Buffer,
+  header: Header,
+  list: RowList,
+): Promise<Result<void>> {
+  let row = header.row;
+  let last: Cells | undefined;
+  let previous: readonly string[] | undefined;
+  for await (const record of recordsOf(bytes, header)) {
+    if (!record.ok) return record;
+    row = record.value.row;
+    if (row - list.rows.length > maxIgnoredRows)
+      return badFile(`it has more than ${maxIgnoredRows} rows without an address. Remove them`);
+    if (isIgnored(header, record.value.cells)) continue;
+    previous = last?.cells;
+    last = record.value;
+    const added = addRow(header, last, list);
+    if (!added.ok) return added;
   }
-  if (/^[^\n]*\.(csv|json)$/i.test(text))
-    return badFile('this looks like its path. Pass its content instead');
+  const end = bytes.toString('latin1', bytes.length - 1);
+  if (last?.row !== row || end === '\n' || end === '\r') return ok(undefined);
+  if (!isCut(header, { cells: last.cells, previous, endsWithQuote: end === '"' }))
+    return ok(undefined);
   return badFile(
-    'it is neither JSON nor CSV with the columns "name" and "address". Add a first row that names the columns, such as: name,address',
+    `it seems to be cut off inside row ${row}. Copy the file again, or end that row with a line break if it is complete`,
   );
 }
 
-function columnOf(title: string): string {
-  const word = title.toLowerCase().replace(/[\s_#-]/g, '');
-  return word === 'ip' || word === 'ipaddress' ? 'address' : word;
+function isIgnored(header: Header, cells: readonly string[]): boolean {
+  const isComment = cells.length === 1 && cells[0]?.startsWith('#');
+  return isComment || cells.every((cell) => cell === '') || isHeader(header, cells);
+}
+
+function addRow(
+  { titles, at, delimiter }: Header,
+  { row, cells }: Cells,
+  list: RowList,
+): Result<void> {
+  const [name = '', address = '', pool = '', cell = ''] = fields.map((field) =>
+    cells[at[field]]?.trim(),
+  );
+  if (name + address === '') return ok(undefined);
+  if (cells.slice(titles.length).some((each) => each !== ''))
+    return badFile(
+      `row ${row} has more cells than the header. Put double quotes around a cell that contains ${JSON.stringify(delimiter)}`,
+    );
+  const value = valueOfCell(cell);
+  if (!value.ok) return badFile(`the value in row ${row} ${value.error.message}`);
+  return list.add({ row, name: nameOfCell(name), address, pool: nameOfCell(pool) }, value.value);
+}
+
+/** Parses one slice in each turn, from the header on. The caller must stop at a refusal. */
+async function* recordsOf(bytes: Buffer, header: Header): AsyncGenerator<Result<Cells>> {
+  const records: Cells[] = [];
+  let row = header.row;
+  const parser = parse({
+    ...dialect,
+    delimiter: header.delimiter,
+    on_record: (cells: string[]) => void records.push({ row: row++, cells }),
+  });
+  // The callbacks of `write` and `end` receive the same error.
+  parser.on('error', () => undefined);
+  let rowBytes = 0;
+  for (let at = header.offset; at < bytes.length; at += bytesPerTurn) {
+    const slice = bytes.subarray(at, at + bytesPerTurn);
+    const isLast = at + bytesPerTurn >= bytes.length;
+    const error = await new Promise((done: (error?: unknown) => void) =>
+      isLast ? parser.end(slice, done) : parser.write(slice, done),
+    );
+    // Count the bytes here, because the parser's own limit does not count delimiters.
+    rowBytes = records.length > 0 ? 0 : rowBytes + slice.length;
+    for (const record of records.splice(0)) yield ok(record);
+    if (error) yield badFile(`row ${row} has unmatched double quotes, or is cut off`);
+    if (rowBytes > maxRowBytes) yield rowTooLarge(row);
+    await nextTurn();
+  }
 }

@@ -1,35 +1,67 @@
 /** Decodes a file of durable addresses. It never guesses a legacy encoding, because a wrong guess would change names. */
 import { isUtf8 } from 'node:buffer';
+import { TextDecoder } from 'node:util';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { decodeInput } from '../inputFile.ts';
+import { maxAddressListBytes, unicodeEncodingOf } from '../inputFile.ts';
+import { trimBytes } from '../jsonItems.ts';
 import { badFile } from './rows.ts';
 
-/** Returns the text without a byte order mark. Codes: `bad-file`, and `bad-option` for an unknown encoding. */
-export function decodeFile(data: string | Uint8Array, encoding?: string): Result<string> {
-  const decoded = typeof data === 'string' ? ok(data) : decodeBytes(data, encoding);
+const sliceBytes = 64 * 1024;
+const [carriageReturn, lineFeed] = Buffer.from('\r\n');
+
+/**
+ * Returns the text in UTF-8, without a byte order mark. Unlike a string, a buffer takes no room on the heap. Codes:
+ * `bad-file`, `limit`, and `bad-option` for an unknown encoding.
+ */
+export function decodeFile(data: string | Uint8Array, encoding?: string): Result<Buffer> {
+  if (data.length > maxAddressListBytes)
+    return refuse(
+      'limit',
+      `The file is larger than ${maxAddressListBytes / 2 ** 20} MiB. Nothing was changed. Import one pool at a time.`,
+    );
+  const decoded = typeof data === 'string' ? ok(Buffer.from(data)) : decodeBytes(data, encoding);
   if (!decoded.ok) return decoded;
-  const text = decoded.value.replace(/^\ufeff+/, '');
-  if (text.startsWith('PK\x03\x04')) return badFile('it is a workbook or archive. Save it as CSV');
-  if (text.trim() === '') return badFile('it is empty');
+  let bytes = decoded.value;
+  while (bytes.toString('utf8', 0, 3) === '\ufeff') bytes = bytes.subarray(3);
+  if (bytes.toString('latin1', 0, 4) === 'PK\x03\x04')
+    return badFile('it is a workbook or archive. Save it as CSV');
+  if (trimBytes(bytes).length === 0) return badFile('it is empty');
   // Refuse a literal U+FFFD, which marks bytes that could not be decoded. Exports write that character as an escape.
-  const damage = text.indexOf('\ufffd');
-  if (damage < 0) return ok(text);
-  const line = text.slice(0, damage).split(/\r\n?|\n/).length;
+  const damage = bytes.indexOf('\ufffd');
+  if (damage < 0) return ok(bytes);
   return badFile(
-    `line ${line} is not valid ${encoding ?? 'UTF-8'}. Save the file as UTF-8, or name its \`encoding\`, such as windows-1252`,
+    `line ${lineAt(bytes, damage)} is not valid ${encoding ?? 'UTF-8'}. Save the file as UTF-8, or name its \`encoding\`, such as windows-1252`,
   );
 }
 
-function decodeBytes(bytes: Uint8Array, encoding: string = 'utf-8'): Result<string> {
+function decodeBytes(bytes: Uint8Array, encoding: string = 'utf-8'): Result<Buffer> {
+  let named: TextDecoder;
   try {
-    const decoder = new TextDecoder(encoding);
-    if (isUtf8(bytes) || bytes.includes(0)) return ok(decodeInput(Buffer.from(bytes)));
-    // Decode with `stream`, because some versions of Node otherwise decode windows-1252 as Latin-1.
-    return ok(decoder.decode(bytes, { stream: true }) + decoder.decode());
+    named = new TextDecoder(encoding);
   } catch {
     return refuse(
       'bad-option',
       `There is no \`encoding\` "${encoding}". Use one such as windows-1252.`,
     );
   }
+  const unicode = unicodeEncodingOf(bytes);
+  // Copy the bytes, because the caller may reuse its buffer while the import runs.
+  if (unicode === 'utf-8' && isUtf8(bytes)) return ok(Buffer.from(bytes));
+  return ok(toUtf8(bytes, bytes.includes(0) ? new TextDecoder(unicode) : named));
+}
+
+function toUtf8(bytes: Uint8Array, decoder: TextDecoder): Buffer {
+  const slices: Buffer[] = [];
+  for (let at = 0; at < bytes.length; at += sliceBytes)
+    slices.push(Buffer.from(decoder.decode(bytes.subarray(at, at + sliceBytes), { stream: true })));
+  return Buffer.concat([...slices, Buffer.from(decoder.decode())]);
+}
+
+function lineAt(bytes: Buffer, offset: number): number {
+  let line = 1;
+  for (let at = 0; at < offset; at += 1) {
+    const isLoneReturn = bytes[at] === carriageReturn && bytes[at + 1] !== lineFeed;
+    if (isLoneReturn || bytes[at] === lineFeed) line += 1;
+  }
+  return line;
 }

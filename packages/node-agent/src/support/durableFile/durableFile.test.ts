@@ -1,6 +1,8 @@
 import { must } from '@hedgerow/core';
+import { maxNames, maxValueBytes } from '@hedgerow/core/internal/nameLog';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { maxAddressListBytes } from '../inputFile.ts';
 import { cellOf, nameOfCell } from './cells.ts';
 import { formatFile, parseFile } from './durableFile.ts';
 
@@ -9,16 +11,26 @@ const names = fc.oneof(
   fc.string({ unit: 'binary', minLength: 1 }),
   fc.string({ unit: fc.constantFrom(...awkward), minLength: 1 }),
 );
+const values = fc
+  .oneof(fc.constant(undefined), fc.jsonValue({ maxDepth: 1 }), names)
+  .map((value): string | undefined => JSON.stringify(value));
 
-test.each(['json', 'csv'] as const)('every name survives %s, in a printable file', (format) =>
-  fc.assert(
-    fc.asyncProperty(fc.array(names), async (all) => {
-      const rows = all.map((name) => ({ name, address: '10.8.0.2', pool: '007' }));
-      const text = await formatFile(rows, format);
-      expect(text).not.toMatch(/[^\P{Cc}\n]|\u202e/u);
-      expect(must(await parseFile(Buffer.from(text)))).toMatchObject(rows);
-    }),
-  ),
+test.each(['json', 'csv'] as const)(
+  'every name and value survives %s, in a printable file',
+  (format) =>
+    fc.assert(
+      fc.asyncProperty(fc.array(fc.tuple(names, values)), async (all) => {
+        const rows = all.map(([name, value]) => ({
+          name,
+          address: '10.8.0.2',
+          pool: '007',
+          value,
+        }));
+        const text = (await formatFile(rows, format)) ?? '';
+        expect(text).not.toMatch(/[^\P{Cc}\n]|\u202e/u);
+        expect(must(await parseFile(Buffer.from(text)))).toMatchObject(rows);
+      }),
+    ),
 );
 
 test.each(['=1+1', '+q2V/9k=', '-x', '@a', '007', '1e5', '1/2', 'TRUE', 'SEPT2', 'Mar-1', "'a"])(
@@ -59,6 +71,15 @@ test.each([
   ['name,address\na,10.8.0.2\n"b,10.8.0.3', 'row 3 has unmatched'],
   ['[{"name": "a"', 'not valid JSON'],
   ['// saved today\n[\n]', 'not valid JSON'],
+  ['[{"address": ""},]', 'entry 2 is not valid JSON'],
+  ['[{"address": ""}][]', 'entry 1 is not valid JSON'],
+  ['name,address,value\na,10.8.0.2,{x}\n', 'value in row 2 is not valid JSON'],
+  ['name,address,pool\na,10.8.0.2', 'cut off inside row 2'],
+  ['name,address,pool\na,10.8.0.2,vpn\nb,10.8.0.3,', 'cut off inside row 3'],
+  ['name,address\na,10.8.0.2/24\nb,10.8.0.3', 'cut off inside row 3'],
+  ['id,name,address\n1,a,10.8.0.2\n2', 'cut off inside row 3'],
+  ['address,name,note\n10.8.0.2,a,\n10.8.0.3,lap', 'cut off inside row 3'],
+  ['address,name,note\n10.8.0.3,lap', 'cut off inside row 2'],
   ['backup.csv', 'Pass its content'],
   ['{}', 'must be a list'],
   ['[null]', 'entry 1 needs a string as "address"'],
@@ -68,3 +89,65 @@ test.each([
     error: { code: 'bad-file', message: expect.stringContaining(reason) },
   });
 });
+
+test.each([undefined, '125', '"text"', '{"a":["b"]}'])(
+  'every cut inside a last row with the value %s is refused',
+  async (value) => {
+    const rows = [
+      { name: 'laptop', address: '10.8.0.2', pool: 'vpn', value: '1' },
+      { name: 'phone', address: '10.8.0.125', pool: 'vpn', value },
+    ];
+    const text = ((await formatFile(rows, 'csv')) ?? '').trimEnd();
+    expect(must(await parseFile(text))).toMatchObject(rows);
+    for (let end = text.indexOf('phone') + 1; end < text.length; end += 1)
+      expect((await parseFile(text.slice(0, end))).ok, text.slice(0, end)).toBe(false);
+  },
+);
+
+test.each([
+  'name,address\na,10.8.0.2\nb,10.8.0.3',
+  'name,address,note\na,10.8.0.2,old\nb,10.8.0.3,',
+  'name,address,pool\na,10.8.0.2\nb,10.8.0.3',
+  'name,address,pool\na,10.8.0.2,vpn\nb,10.8.0.3\n# end',
+])('the complete file %j needs no final line break', async (text) => {
+  expect(must(await parseFile(text))).toMatchObject([{ name: 'a' }, { address: '10.8.0.3' }]);
+});
+
+test('the refusal of a foreign file lists its columns, and an option chooses them', async () => {
+  const text = 'IP Address,Pool,DNS name,Description\n10.8.0.2/24,x,nas.lan,Second floor';
+  const message = expect.stringContaining('"IP Address", "Pool", "DNS name", "Description"');
+  for (const columns of [{}, { name: 'DNS name', value: 'Comments' }])
+    expect(await parseFile(text, undefined, { columns })).toMatchObject({ error: { message } });
+  const columns = { name: 'dns_name', pool: '', value: 'description' };
+  const json =
+    '[{"address":"10.8.0.2/24","pool":7,"dns_name":"nas.lan","description":"Second floor"}]';
+  for (const file of [text, json])
+    expect(must(await parseFile(file, undefined, { columns }))).toMatchObject([
+      { name: 'nas.lan', address: '10.8.0.2/24', pool: '', value: '"Second floor"' },
+    ]);
+});
+
+test.each([
+  '[{"address":"1"},{"address":"2"},{"address":"3"},not JSON]',
+  'name,address\na,1\nb,2\nc,3\n"not CSV',
+  `name,address\n${'a,1\n'.repeat(5)}"not CSV`,
+])('the limit on names stops the parser before the end of %j', async (text) => {
+  expect(await parseFile(text, undefined, { capacity: 2 })).toMatchObject({
+    error: { code: 'limit' },
+  });
+});
+
+test.each(['json', 'csv'] as const)(
+  'a full pool of the longest rows fits a %s file',
+  async (format) => {
+    const row = {
+      name: '\x7f'.repeat(256),
+      address: `fd00${':ffff'.repeat(7)}`,
+      pool: '0'.repeat(63),
+      value: `"${'\x7f'.repeat(maxValueBytes - 2)}"`,
+    };
+    const text = (await formatFile([row], format)) ?? '';
+    expect(must(await parseFile(text))).toMatchObject([row]);
+    expect(Buffer.byteLength(text) * maxNames).toBeLessThan(maxAddressListBytes);
+  },
+);

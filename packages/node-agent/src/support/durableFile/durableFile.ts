@@ -1,26 +1,60 @@
-/** The files of `addr export` and `addr import`. Every name survives a round trip through either format. */
-import type { Result } from '@hedgerow/core';
-import { inTurns, nextTurn } from '../turns.ts';
+/** The files of `addr export` and `addr import`. Every name and value survives a round trip through either format. */
+import { isAscii } from 'node:buffer';
+import { ok, type Result } from '@hedgerow/core';
+import { maxAddressListBytes } from '../inputFile.ts';
+import { eachInTurns, inTurns, nextTurn } from '../turns.ts';
 import { formatCsv, parseCsv } from './csv.ts';
+import { findHeader } from './csvHeader.ts';
 import { decodeFile } from './decode.ts';
-import { formatJson, parseJson } from './json.ts';
-import type { NumberedRow, Row } from './rows.ts';
+import { formatJson, notAList, parseJson } from './json.ts';
+import { maxRowBytes, RowList } from './rowList.ts';
+import type { Columns, NumberedRow, Row } from './rows.ts';
 
-/** Returns the text of a file. Its only control characters are line feeds, so it is safe to print. */
-export function formatFile(rows: readonly Row[], format: 'json' | 'csv'): Promise<string> {
-  return inTurns(format === 'csv' ? formatCsv(rows) : formatJson(rows));
+interface Reading {
+  readonly columns?: Columns | undefined;
+  /** The most addresses that the file may have. */
+  readonly capacity?: number;
 }
 
-/** Reads a file of either format, without checking its names and addresses. Codes: `bad-file`, `bad-option`. */
+/**
+ * Returns the text of a file, or undefined if it would be too large to import. Its only control characters are line feeds,
+ * so it is safe to print.
+ */
+export async function formatFile(
+  rows: readonly Row[],
+  format: 'json' | 'csv',
+): Promise<string | undefined> {
+  const pieces: Buffer[] = [];
+  await eachInTurns(format === 'csv' ? formatCsv(rows) : formatJson(rows), (text) =>
+    pieces.push(Buffer.from(text)),
+  );
+  // Without a byte order mark, Excel does not assume UTF-8.
+  if (format === 'csv' && !pieces.every((piece) => isAscii(piece)))
+    pieces.unshift(Buffer.from('\ufeff'));
+  const size = pieces.reduce((sum, { length }) => sum + length, 0);
+  return size > maxAddressListBytes ? undefined : Buffer.concat(pieces).toString();
+}
+
+/** Reads a file of either format, without checking its names and addresses. Codes: `bad-file`, `bad-option`, `limit`. */
 export async function parseFile(
   data: string | Uint8Array,
   encoding?: string,
+  { columns = {}, capacity = Number.POSITIVE_INFINITY }: Reading = {},
 ): Promise<Result<readonly NumberedRow[]>> {
-  const text = decodeFile(data, encoding);
-  if (!text.ok) return text;
+  const bytes = decodeFile(data, encoding);
+  if (!bytes.ok) return bytes;
   await nextTurn();
-  if (/^\s*[[{]/.test(text.value)) return inTurns(parseJson(text.value));
-  const rows = await parseCsv(text.value);
+  const list = new RowList(capacity);
+  const parsed = await parseInto(list, bytes.value, columns);
+  return parsed.ok ? ok(list.rows) : parsed;
+}
+
+async function parseInto(list: RowList, bytes: Buffer, columns: Columns): Promise<Result<void>> {
+  const start = bytes.toString('utf8', 0, maxRowBytes);
+  if (/^\s*{/.test(start)) return notAList;
+  if (/^\s*\[/.test(start)) return inTurns(parseJson(bytes, columns, list));
+  const header = findHeader(start, columns);
+  if (header.ok) return parseCsv(bytes, header.value, list);
   // If the file is not CSV but has a JSON list below other text, report the JSON parser's error instead.
-  return !rows.ok && /^\[\s*({|$)/m.test(text.value) ? inTurns(parseJson(text.value)) : rows;
+  return /^\[\s*({|$)/m.test(start) ? inTurns(parseJson(bytes, columns, list)) : header;
 }

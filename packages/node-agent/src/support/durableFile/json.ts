@@ -1,38 +1,62 @@
 /** Writes and reads durable addresses as a JSON list of objects. */
 import { ok, type Result } from '@hedgerow/core';
+import { jsonItems } from '../jsonItems.ts';
 import { escapeInvisible } from '../text.ts';
 import type { Steps } from '../turns.ts';
-import { badFile, type NumberedRow, type Row } from './rows.ts';
+import { maxRowBytes, type RowList, rowTooLarge } from './rowList.ts';
+import { badFile, type Columns, fields, type Row } from './rows.ts';
 
 const example = '{"name": "laptop", "address": "10.8.0.2"}';
 
-/** Writes one row per line, so that two exports can be compared with `diff`. */
-export function* formatJson(rows: readonly Row[]): Steps<string> {
-  const lines: string[] = [];
-  for (const { name, address, pool } of rows) {
-    lines.push(`\n  ${escapeInvisible(JSON.stringify({ name, address, pool }))}`);
-    yield;
+/** The refusal of JSON that is not a list. */
+export const notAList: Result<never> = badFile(`it must be a list, such as [${example}]`);
+
+/** Yields one row per line, so that two exports can be compared with `diff`. */
+export function* formatJson(rows: readonly Row[]): Generator<string> {
+  yield '[';
+  for (const [at, { name, address, pool, value }] of rows.entries()) {
+    const entry = JSON.stringify({ name, address, pool, value: value && JSON.parse(value) });
+    yield `${at === 0 ? '' : ','}\n  ${escapeInvisible(entry)}`;
   }
-  return `[${lines.join(',')}\n]\n`;
+  yield '\n]\n';
 }
 
-/** Reads the rows, and ignores their other fields. Code: `bad-file`. */
-export function* parseJson(text: string): Steps<Result<readonly NumberedRow[]>> {
-  let list: unknown;
+/** Adds the entries to `list`, and ignores their other fields. Codes: `bad-file`, `limit`. */
+export function* parseJson(bytes: Buffer, columns: Columns, list: RowList): Steps<Result<void>> {
+  const unseen = new Set(Object.values(columns).flatMap((title) => title || []));
+  let row = 0;
   try {
-    list = JSON.parse(text);
+    for (const item of jsonItems(bytes, '[]')) {
+      row += 1;
+      if (item.length > maxRowBytes) return rowTooLarge(row);
+      const entry = new Map(Object.entries(JSON.parse(item.toString()) ?? {}));
+      for (const title of entry.keys()) unseen.delete(title);
+      const added = addEntry(entry, row, columns, list);
+      if (!added.ok) return added;
+      yield;
+    }
   } catch (error) {
-    return badFile(`it is not valid JSON (${escapeInvisible((error as Error).message)})`);
+    if (!(error instanceof SyntaxError)) throw error;
+    const where = row === 0 ? 'it' : `entry ${row}`;
+    return badFile(`${where} is not valid JSON (${escapeInvisible(error.message)})`);
   }
-  if (!Array.isArray(list)) return badFile(`it must be a list, such as [${example}]`);
-  const rows: NumberedRow[] = [];
-  for (const entry of list) {
-    const row = rows.length + 1;
-    const fields = { name: entry?.name ?? '', address: entry?.address, pool: entry?.pool ?? '' };
-    const wrong = Object.entries(fields).find(([, value]) => typeof value !== 'string');
-    if (wrong) return badFile(`entry ${row} needs a string as "${wrong[0]}", as in ${example}`);
-    rows.push({ ...fields, row });
-    yield;
-  }
-  return ok(rows);
+  const [missing] = row === 0 ? [] : unseen;
+  return missing
+    ? badFile(`no entry has the field "${missing}". Correct \`columns\``)
+    : ok(undefined);
+}
+
+function addEntry(
+  entry: ReadonlyMap<string, unknown>,
+  row: number,
+  columns: Columns,
+  list: RowList,
+): Result<void> {
+  const [name, address, pool, value] = fields.map((field) => entry.get(columns[field] ?? field));
+  const texts = { name: name ?? '', address, pool: pool ?? '' };
+  const wrong = (['name', 'address', 'pool'] as const).find(
+    (key) => typeof texts[key] !== 'string',
+  );
+  if (wrong === undefined) return list.add({ ...(texts as Row), row }, value);
+  return badFile(`entry ${row} needs a string as "${columns[wrong] ?? wrong}", as in ${example}`);
 }

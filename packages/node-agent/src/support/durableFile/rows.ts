@@ -1,11 +1,21 @@
 /** What the JSON and CSV files of durable addresses have in common. */
 import { type Result, refuse } from '@hedgerow/core';
 
-/** One durable address in a file. A missing field is an empty string. */
+/** The fields of a row, in the order of an export. */
+export const fields = ['name', 'address', 'pool', 'value'] as const;
+
+export type Field = (typeof fields)[number];
+
+/** The titles under which a foreign file has the fields. An empty title ignores the field. */
+export type Columns = Readonly<Partial<Record<Field, string | undefined>>>;
+
+/** One durable address in a file. A missing name, address or pool is an empty string. */
 export interface Row {
   readonly name: string;
   readonly address: string;
   readonly pool: string;
+  /** The name's value as JSON text. */
+  readonly value?: string | undefined;
 }
 
 /** A row with its position in the file, counted from 1. */

@@ -1,0 +1,52 @@
+/** Writes durable allocations as a file that an import restores. */
+import { must, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { type Address, compareAddress, parseAddress } from '@hedgerow/core/address';
+import type { DurableMethods } from '../../contract/durable.ts';
+import type { DurableExportOptions } from '../../contract/durableFiles.ts';
+import { formatFile } from '../../support/durableFile/durableFile.ts';
+import type { Row } from '../../support/durableFile/rows.ts';
+import { eachInTurns, sortInTurns } from '../../support/turns.ts';
+import { checkExactly } from './guard.ts';
+
+/** The options of an export. */
+export const exportKinds: OptionKinds<DurableExportOptions> = {
+  pools: 'a list of texts?',
+  signal: 'an AbortSignal?',
+  format: 'a text?',
+  allowStale: 'true or false?',
+};
+
+/** See `Agent.exportDurable`. */
+export async function exportFile(
+  agent: DurableMethods,
+  options: DurableExportOptions,
+): Promise<Result<string>> {
+  const given = checkExactly(options, exportKinds);
+  if (!given.ok) return given;
+  const { format = 'json' } = options;
+  if (format !== 'json' && format !== 'csv')
+    return refuse('bad-option', `There is no format "${format}". Use json or csv.`);
+  const found = await currentRows(agent, options);
+  if (!found.ok) return found;
+  const rows: (Row & { readonly parsed: Address })[] = [];
+  await eachInTurns(found.value, (row) =>
+    rows.push({ ...row, parsed: must(parseAddress(row.address)) }),
+  );
+  const sorted = await sortInTurns(rows, (one, other) => compareAddress(one.parsed, other.parsed));
+  const text = await formatFile(sorted, format);
+  if (text !== undefined) return ok(text);
+  return refuse('limit', 'The file would be too large to import. Export one pool at a time.');
+}
+
+async function currentRows(
+  agent: DurableMethods,
+  { pools, signal, allowStale }: DurableExportOptions,
+): Promise<Result<readonly Row[]>> {
+  const found = await agent.findDurable({ pools, signal, allowStale });
+  if (!found.ok) return found;
+  const rows: Row[] = [];
+  await eachInTurns(found.value.allocations, ({ name = '', address, pool, value }) =>
+    rows.push({ name, address, pool, value: JSON.stringify(value) }),
+  );
+  return ok(rows);
+}

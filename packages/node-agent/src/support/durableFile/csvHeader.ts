@@ -1,0 +1,116 @@
+/** Finds the header of a CSV file, its delimiter, and the column of each field. */
+import { ok, type Result } from '@hedgerow/core';
+import type { Options } from 'csv-parse';
+import { parse } from 'csv-parse/sync';
+import { escapeInvisible, listed } from '../text.ts';
+import { badFile, type Columns, type Field, fields } from './rows.ts';
+
+const delimiters = [',', ';', '\t', '|'];
+/** The header must be among this many first lines. */
+const headerLines = 50;
+/** Only this many characters of a line are searched for titles. */
+const headerLength = 16 * 1024;
+
+/** The parser's options for the files that spreadsheets save. */
+export const dialect: Pick<
+  Options,
+  'record_delimiter' | 'relax_column_count' | 'relax_quotes' | 'trim'
+> = {
+  record_delimiter: ['\r\n', '\n', '\r'],
+  relax_column_count: true,
+  relax_quotes: true,
+  trim: true,
+};
+
+/** One line of the file, read as a header. */
+export interface Header {
+  readonly delimiter: string;
+  readonly titles: readonly string[];
+  /** The position of each field among the titles, or -1. */
+  readonly at: Readonly<Record<Field, number>>;
+  readonly row: number;
+  /** The position of the line in the file, in bytes. */
+  readonly offset: number;
+}
+
+/** Finds the first line of `start` that has the name, the address and every chosen column. Code: `bad-file`. */
+export function findHeader(start: string, columns: Columns): Result<Header> {
+  const needed = fields.filter((each) => each === 'name' || each === 'address' || columns[each]);
+  const lacking = ({ at }: Header): Field[] => needed.filter((field) => at[field] < 0);
+  const others: Header[] = [];
+  for (const header of candidates(start, columns)) {
+    if (lacking(header).length === 0) return checkUnique(header, columns);
+    if (header.titles.length > 1) others.push(header);
+  }
+  if (/^[^\n]*\.(csv|json)$/i.test(start))
+    return badFile('this looks like its path. Pass its content instead');
+  const [best] = others.sort(
+    (a, b) => lacking(a).length - lacking(b).length || titled(b).length - titled(a).length,
+  );
+  if (best === undefined || best.titles.some(isLikeAddress))
+    return badFile(
+      'it is neither JSON nor CSV with the columns "name" and "address". Add a first row that names the columns, such as: name,address',
+    );
+  const wanted = lacking(best).map((field) => quoted(columns[field] ?? field));
+  return badFile(
+    `it has no column ${wanted.join(' or ')}. Row ${best.row} has the columns ${listed(titled(best).map(quoted), 64)}. Choose the one for the ${lacking(best).join(' and the ')} with \`columns\``,
+  );
+}
+
+function* candidates(start: string, columns: Columns): Generator<Header> {
+  let offset = 0;
+  for (const [index, line] of start.split(/(?<=\n|\r(?!\n))/, headerLines).entries()) {
+    for (const delimiter of delimiters) {
+      const options = { ...dialect, delimiter, skip_records_with_error: true };
+      const [titles = []] = parse(line.slice(0, headerLength), options);
+      const found = fields.map((field) => [field, positionsOf(field, titles, columns)[0] ?? -1]);
+      yield { delimiter, titles, at: Object.fromEntries(found), row: index + 1, offset };
+    }
+    offset += Buffer.byteLength(line);
+  }
+}
+
+/** The columns that have a field's title. A column that was chosen for one field is no default for another. */
+function positionsOf(field: Field, titles: readonly string[], columns: Columns): number[] {
+  const chosen = columns[field];
+  if (chosen === '') return [];
+  const taken = Object.values(columns).map((title) => wordOf(title ?? ''));
+  const matches = (title: string): boolean =>
+    chosen === undefined
+      ? fieldOf(title) === field && !taken.includes(wordOf(title))
+      : wordOf(title) === wordOf(chosen);
+  return titles.flatMap((title, at) => (matches(title) ? at : []));
+}
+
+function checkUnique(header: Header, columns: Columns): Result<Header> {
+  const twice = fields.find((field) => positionsOf(field, header.titles, columns).length > 1);
+  return twice ? badFile(`the header has two columns for the ${twice}. Rename one`) : ok(header);
+}
+
+/** True if the cells repeat the header. */
+export function isHeader({ titles, at }: Header, cells: readonly string[]): boolean {
+  return [at.name, at.address].every(
+    (each) => fieldOf(cells[each] ?? '') === fieldOf(titles[each] ?? ''),
+  );
+}
+
+function wordOf(title: string): string {
+  return title.toLowerCase().replace(/[\s_#-]/g, '');
+}
+
+function fieldOf(title: string): string {
+  const word = wordOf(title);
+  return word === 'ip' || word === 'ipaddress' ? 'address' : word;
+}
+
+function titled({ titles }: Header): string[] {
+  return titles.filter((title) => title !== '');
+}
+
+function isLikeAddress(cell: string): boolean {
+  return /^(\d+\.){3}\d|^([\da-f]*:){2}/i.test(cell);
+}
+
+function quoted(title: string): string {
+  return `"${escapeInvisible(title.slice(0, 64))}"`;
+}

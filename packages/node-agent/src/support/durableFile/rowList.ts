@@ -1,0 +1,43 @@
+/** Checks the limits of an import row by row, so that its memory depends on what the pools can hold, and not on the file. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { encodeValue } from '../nameValues.ts';
+import { badFile, type NumberedRow } from './rows.ts';
+
+/** The size limit of one row, with the fields that an import ignores. */
+export const maxRowBytes: number = 1024 * 1024;
+/** No valid name, address and pool have this many characters together. */
+const maxCharacters = 512;
+
+/** Collects the rows of a file. */
+export class RowList {
+  readonly rows: NumberedRow[] = [];
+  readonly #addresses = new Set<string>();
+  readonly #capacity: number;
+
+  /** `capacity` is the most addresses that the import could allocate. */
+  constructor(capacity: number) {
+    this.#capacity = capacity;
+  }
+
+  /** Adds a row with its parsed value, if it has one. Codes: `limit`, `bad-file`. */
+  add({ row, name, address, pool }: NumberedRow, value: unknown): Result<void> {
+    if (name.length + address.length + pool.length > maxCharacters)
+      return badFile(`row ${row} has a name, address or pool that is too long. Correct that row`);
+    this.#addresses.add(address);
+    // Allow each address twice, because two overlapping exports may have been joined.
+    if (this.#addresses.size > this.#capacity || this.rows.length >= 2 * this.#capacity)
+      return refuse(
+        'limit',
+        `The file has more than ${this.#capacity} rows, which is the limit on names in these pools. Nothing was changed. Remove rows, or add a pool with durable=only.`,
+      );
+    const encoded = value === undefined ? ok(undefined) : encodeValue(value);
+    if (!encoded.ok) return badFile(`row ${row}: ${encoded.error.message.replace(/\.$/, '')}`);
+    this.rows.push({ row, name, address, pool, value: encoded.value });
+    return ok(undefined);
+  }
+}
+
+/** The refusal of a row above `maxRowBytes`. */
+export function rowTooLarge(row: number): Result<never> {
+  return badFile(`row ${row} is larger than 1 MiB. Check it for unmatched double quotes`);
+}
