@@ -1,8 +1,9 @@
 // Every export of the library restores whole into the same pools, whatever their settings were when a name got its address.
 
+import { NameLog } from '@hedgerow/core/internal/nameLog';
 import { type Ipam, must, openIpam } from '@hedgerow/node-agent';
 import fc from 'fast-check';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { createHome } from '../support/testNode.ts';
 
@@ -119,4 +120,16 @@ test('any replica restores into a disabled pool, but only with adopt', async () 
     expect(await ipam.import(file)).toMatchObject({ error: { code: 'conflict' } });
     expect(must(await ipam.import(file, { adopt: true })).added).toBe(1);
   }
+});
+
+test('the names that lost a fork can be exported by pool, and imported again', async () => {
+  const ipam = await found(vpn, six);
+  must(await ipam.allocate('kept'));
+  using _discarded = vi.spyOn(NameLog.prototype, 'discarded', 'get').mockReturnValue([
+    { name: 'lost', address: '10.8.0.25', pool: 'vpn', value: '7' },
+    { name: 'lost', address: 'fd08::25', pool: 'six', value: '7' },
+  ]);
+  const file = must(await ipam.export({ discarded: true, pools: ['vpn'] }));
+  expect(must(await ipam.import(file))).toEqual({ added: 1, unchanged: 0 });
+  expect(must(await ipam.lookup('lost'))).toMatchObject([{ address: '10.8.0.25', value: 7 }]);
 });

@@ -34,7 +34,12 @@ export const durableFiles: Handlers<DurableFileRoutes> = {
   'POST /v1/durable/export': {
     id: 'exportDurable',
     summary: 'The durable allocations as a JSON or CSV file',
-    input: z.strictObject({ format: z.enum(['json', 'csv']).optional(), pools, allowStale: flag }),
+    input: z.strictObject({
+      format: z.enum(['json', 'csv']).optional(),
+      pools,
+      allowStale: flag,
+      discarded: flag,
+    }),
     async run(agent, options) {
       const text = await agent.exportDurable(options);
       return text.ok ? ok({ data: text.value }) : text;

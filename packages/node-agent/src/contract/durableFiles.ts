@@ -9,6 +9,8 @@ export interface DurableExportOptions {
   readonly pools?: readonly string[] | undefined;
   /** Without a quorum, exports this node's copy of the `durable=only` pools, which may lack recent changes. */
   readonly allowStale?: boolean | undefined;
+  /** Exports the names that this node discarded when its history lost a fork, instead of the current ones. It needs no quorum. */
+  readonly discarded?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 

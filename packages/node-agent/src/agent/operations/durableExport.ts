@@ -6,6 +6,8 @@ import type { DurableExportOptions } from '../../contract/durableFiles.ts';
 import { formatFile } from '../../support/durableFile/durableFile.ts';
 import type { Row } from '../../support/durableFile/rows.ts';
 import { eachInTurns, sortInTurns } from '../../support/turns.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { poolsNamed } from './durableRouting.ts';
 import { checkExactly } from './guard.ts';
 
 /** The options of an export. */
@@ -14,10 +16,12 @@ export const exportKinds: OptionKinds<DurableExportOptions> = {
   signal: 'an AbortSignal?',
   format: 'a text?',
   allowStale: 'true or false?',
+  discarded: 'true or false?',
 };
 
 /** See `Agent.exportDurable`. */
 export async function exportFile(
+  parts: Parts,
   agent: DurableMethods,
   options: DurableExportOptions,
 ): Promise<Result<string>> {
@@ -26,7 +30,9 @@ export async function exportFile(
   const { format = 'json' } = options;
   if (format !== 'json' && format !== 'csv')
     return refuse('bad-option', `There is no format "${format}". Use json or csv.`);
-  const found = await currentRows(agent, options);
+  const found = options.discarded
+    ? discardedRows(parts, options)
+    : await currentRows(agent, options);
   if (!found.ok) return found;
   const rows: (Row & { readonly parsed: Address })[] = [];
   await eachInTurns(found.value, (row) =>
@@ -36,6 +42,13 @@ export async function exportFile(
   const text = await formatFile(sorted, format);
   if (text !== undefined) return ok(text);
   return refuse('limit', 'The file would be too large to import. Export one pool at a time.');
+}
+
+function discardedRows(parts: Parts, { pools }: DurableExportOptions): Result<readonly Row[]> {
+  const { discarded } = parts.sharedNames;
+  if (pools === undefined) return ok(discarded);
+  const known = poolsNamed(parts, pools);
+  return known.ok ? ok(discarded.filter(({ pool }) => pools.includes(pool))) : known;
 }
 
 async function currentRows(

@@ -62,7 +62,7 @@ const waitMs = 60_000;
 /** Creates the agent's methods for files of durable allocations. */
 export function durableFileMethods({ parts }: Binding, agent: Callees): DurableFileMethods {
   return {
-    exportDurable: (options = {}) => exportFile(agent, options),
+    exportDurable: (options = {}) => exportFile(parts, agent, options),
     importDurable: (data, options = {}) => importFile({ parts, agent, options }, data),
   };
 }

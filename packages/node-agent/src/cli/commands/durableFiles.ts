@@ -15,6 +15,7 @@ interface ExportFlags {
   readonly format: string;
   readonly pool?: string[];
   readonly allowStale?: boolean;
+  readonly discarded?: boolean;
 }
 
 const addrExport: CommandSpec = {
@@ -26,12 +27,16 @@ const addrExport: CommandSpec = {
       .option('--format <format>', 'json or csv', 'json')
       .option('--pool <name>', 'export only this pool; repeatable', collect)
       .option(
+        '--discarded',
+        'print the names that this node discarded when its history lost a fork',
+      )
+      .option(
         '--allow-stale',
         "without a quorum, print this node's copy, which may lack recent changes",
       );
   },
   run: async ({ command, config, io }) => {
-    const { format, pool, allowStale } = command.opts<ExportFlags>();
+    const { format, pool, allowStale, discarded } = command.opts<ExportFlags>();
     if (format !== 'json' && format !== 'csv')
       return refuse('usage', `--format takes json or csv, not "${format}".`);
     if (format === 'csv' && config.json)
@@ -40,6 +45,7 @@ const addrExport: CommandSpec = {
       format,
       pools: pool,
       allowStale,
+      discarded,
     });
     if (file.ok) (io.verbatim ?? io.out)(file.value.data.trimEnd());
     return file;

@@ -56,8 +56,7 @@ export async function parseCsv(
   }
   const end = bytes.toString('latin1', bytes.length - 1);
   if (last?.row !== row || end === '\n' || end === '\r') return ok(undefined);
-  if (!isCut(header, { cells: last.cells, previous, endsWithQuote: end === '"' }))
-    return ok(undefined);
+  if (!isCut(header, { cells: last.cells, previous, file: bytes })) return ok(undefined);
   return badFile(
     `it seems to be cut off inside row ${row}. Copy the file again, or end that row with a line break if it is complete`,
   );

@@ -5,17 +5,19 @@
 import { parseAddress } from '@hedgerow/core/address';
 import type { Header } from './csvHeader.ts';
 
+const [quote] = Buffer.from('"');
+
 /** The end of a file that has no final line break. */
 interface Ending {
   /** The cells of the last row. */
   readonly cells: readonly string[];
   /** The cells of the row before it, unless that is the header. */
   readonly previous: readonly string[] | undefined;
-  readonly endsWithQuote: boolean;
+  readonly file: Buffer;
 }
 
 /** True if the last row lacks something that the header or the previous row has. */
-export function isCut({ titles, at }: Header, { cells, previous, endsWithQuote }: Ending): boolean {
+export function isCut({ titles, at }: Header, { cells, previous, file }: Ending): boolean {
   const column = cells.length - 1;
   const cell = cells[column] ?? '';
   const above = previous?.[column];
@@ -27,11 +29,19 @@ export function isCut({ titles, at }: Header, { cells, previous, endsWithQuote }
       : column === at.name || (column === at.address && mayContinue(cell));
     if (isSuspect) return true;
   }
-  if (endsWithQuote) return false;
+  if (file.at(-1) === quote) return false;
   // An export quotes every value, even a missing one, so an empty cell without quotes may have lost its value.
-  if (column === at.value) return cell === '' && titles[column] === 'value';
+  if (column === at.value)
+    return cell === '' && titles[column] === 'value' && allRowsEndInQuotes(file);
   if (column === at.pool) return cell === '' && Boolean(above);
   return column === at.address && above?.includes('/') === true && mayContinue(cell);
+}
+
+/** True if each line break after the header follows a quote, as in an export that no spreadsheet has saved again. */
+function allRowsEndInQuotes(file: Buffer): boolean {
+  const next = (after: number): number => file.indexOf('\n', after + 1);
+  for (let at = next(next(0)); at >= 0; at = next(at)) if (file[at - 1] !== quote) return false;
+  return true;
 }
 
 /** True if a longer address begins with this text. */

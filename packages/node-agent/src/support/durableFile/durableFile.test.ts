@@ -106,6 +106,7 @@ test.each([undefined, '125', '"text"', '{"a":["b"]}'])(
 
 test.each([
   'name,address\na,10.8.0.2\nb,10.8.0.3',
+  'name,address,value\r\na,10.8.0.2,"[1,2]"\r\nb,10.8.0.3,',
   'name,address,note\na,10.8.0.2,old\nb,10.8.0.3,',
   'name,address,pool\na,10.8.0.2\nb,10.8.0.3',
   'name,address,pool\na,10.8.0.2,vpn\nb,10.8.0.3\n# end',
