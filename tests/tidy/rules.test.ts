@@ -14,6 +14,9 @@ interface Examples {
 }
 
 const core = (text: string): Files => ({ 'packages/core/src/x/a.ts': text });
+const inAgent = (text: string, path = 'store/a.ts'): Files => ({
+  [`packages/node-agent/src/${path}`]: text,
+});
 const test = (text: string): Files => ({ 'tests/x/a.test.ts': text });
 const knows = (file: string, other: string): Files => ({ [file]: `import '${other}';` });
 
@@ -121,6 +124,22 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
         'packages/core/src/x/index.ts':
           "export { a } from './a.ts'; export type { B } from './b.ts';",
       },
+    ],
+  },
+  fileWrites: {
+    bad: [
+      inAgent("import { readFileSync, rmSync as remove } from 'node:fs';"),
+      inAgent("import { writeFile } from 'node:fs/promises';"),
+      inAgent("import fs from 'fs';"),
+      inAgent("await import('node:fs');"),
+      inAgent("process.getBuiltinModule('node:fs');"),
+      inAgent("openSync(path, 'w');"),
+      inAgent("import { renameSync, writeSync } from 'node:fs';", 'cli/io.ts'),
+    ],
+    good: [
+      inAgent("import { openSync, type Stats } from 'node:fs'; openSync(path, 'r');"),
+      inAgent("import { rmSync } from 'node:fs';", 'support/disk.ts'),
+      inAgent("import { rmSync } from 'node:fs';", 'rundir/a.ts'),
     ],
   },
   folderCircles: {

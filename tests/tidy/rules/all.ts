@@ -1,5 +1,6 @@
 import { corePurity } from './corePurity.ts';
 import { docstrings, moduleHeaders } from './docs.ts';
+import { fileWrites } from './fileWrites.ts';
 import { noFlags } from './flags.ts';
 import { folderCircles } from './folders.ts';
 import { importDirection, importNames } from './imports.ts';
@@ -15,6 +16,7 @@ import { links, noRegistryHosts, numberedNotes } from './words.ts';
 export const rules = {
   corePurity,
   docstrings,
+  fileWrites,
   folderCircles,
   importDirection,
   importNames,
