@@ -13,6 +13,8 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createState, databasePath, keyPath, openState } from './index.ts';
+import { moveState } from './moveState.ts';
+import { birthKey, prepareKey } from './state.ts';
 import { codeOf, contents, key, stranger, TestStores } from './testStores.ts';
 
 let stores: TestStores;
@@ -32,6 +34,14 @@ describe('the state of a member', () => {
     if (result.ok) stores.keep(result.value.store);
     return result;
   }
+
+  it('does not pass its identity on through a prepared key that a crash left', () => {
+    must(prepareKey(state, key));
+    expect(codeOf(openedState())).toBe('state-missing');
+    must(createState(state, must(birthKey(state)), contents));
+    must(moveState(state, join(stores.directory, 'retired')));
+    expect(must(birthKey(state)).member).not.toBe(key.member);
+  });
 
   it('is made once, private, and opened again', () => {
     must(createState(state, key, contents));

@@ -70,6 +70,8 @@ export function createState(directory: string, key: AgentKey, contents: NewStore
 export function openState(directory: string, options: StoreOptions = {}): Result<State> {
   const checked = checkStateDirectory(directory);
   if (!checked.ok) return checked;
+  const dropped = dropUsedKey(directory);
+  if (!dropped.ok) return dropped;
   const whole = checkWhole(directory);
   if (!whole.ok) return whole;
   const store = openStore(directory, options);
@@ -160,6 +162,19 @@ export function birthKey(directory: string): Result<AgentKey> {
 /** True if `prepareKey` has stored a key that no member uses yet. */
 export function hasPreparedKey(directory: string): boolean {
   return existsSync(preparedKeyPath(directory));
+}
+
+/**
+ * Deletes a prepared key that a crash has left beside its member. Otherwise a join after that member's end would use its
+ * identity again. Code: `state-io`.
+ */
+function dropUsedKey(directory: string): Result<void> {
+  if (!hasPreparedKey(directory) || checkUnused(directory).ok) return ok(undefined);
+  try {
+    return ok(forgetPreparedKey(directory));
+  } catch (error) {
+    return refuse('state-io', `The used key could not be removed: ${(error as Error).message}.`);
+  }
 }
 
 /** Deletes the prepared key, once it has become the member's or is no longer needed. */
