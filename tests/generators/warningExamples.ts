@@ -45,5 +45,6 @@ export const warningExamples: Examples<WarningArguments> = {
     invalid: [{ name: 'my group.shop.default' }],
     files: [{ detail: 'ENOSPC' }],
   },
+  'server-down': { start: [{ option: 'http', detail: 'EADDRINUSE' }] },
   'few-keys': { one: [{}], two: [{}] },
 };

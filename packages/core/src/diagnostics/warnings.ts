@@ -59,6 +59,7 @@ export interface WarningArguments {
     invalid: { readonly name: string };
     files: { readonly detail: string };
   };
+  'server-down': { start: { readonly option: string; readonly detail: string } };
   'few-keys': { one: None; two: None };
 }
 
@@ -278,6 +279,20 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
       only: (args) => ({
         message: `${args.operator} is the only operator: if it is lost, ${args.sponsors.length === 1 ? noAdmission : 'no member may forget members'}`,
         remedy: promote(args),
+      }),
+    },
+  },
+  'server-down': {
+    title: 'The metrics or the live map are not served',
+    severity: 'warning',
+    impact:
+      'The agent still allocates addresses. Without the server of --http, health checks fail too.',
+    steps,
+    runbook: 'docs/how-to/monitoring.md#metrics-and-alerts',
+    messages: {
+      start: ({ option, detail }) => ({
+        message: `the server of --${option} does not run (${detail})`,
+        remedy: 'Remove the cause, and the agent starts the server within seconds',
       }),
     },
   },

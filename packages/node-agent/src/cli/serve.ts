@@ -6,16 +6,9 @@ import { ok, type Result } from '@hedgerow/core';
 import type { Agent, Log } from '../agent/index.ts';
 import { nextTurn } from '../support/turns.ts';
 import type { Config } from './config/index.ts';
+import type { Closable, OptionalServer } from './optionalServer.ts';
 
-/** A service that must be closed before the agent stops. */
-interface Closable {
-  close(): Promise<void>;
-}
-
-/**
- * Starts the local API and, if configured, the servers for metrics and the live map. If one cannot start, the others
- * are closed.
- */
+/** Starts the local API and, if configured, the servers for metrics and the live map. Refuses only if the API cannot start. */
 export async function serve(
   config: Config,
   running: Agent,
@@ -23,21 +16,22 @@ export async function serve(
 ): Promise<Result<readonly Closable[]>> {
   await nextTurn();
   const { startApi } = await import('../api/server.ts');
-  const starts: (() => Promise<Result<Closable>>)[] = [() => startApi(config.run, running)];
+  const { OptionalServer, withServerWarnings } = await import('./optionalServer.ts');
+  const optional: OptionalServer[] = [];
+  const agent: Agent = { ...running, status: () => withServerWarnings(running.status(), optional) };
   const { http, ui } = config;
-  if (http !== undefined) starts.push(() => serveNumbers(http, running));
-  if (ui !== undefined) starts.push(() => serveMap(ui, config.state, running, log));
-  const servers: Closable[] = [tidyMemory()];
-  for (const start of starts) {
+  if (http !== undefined)
+    optional.push(new OptionalServer('http', () => serveNumbers(http, agent), log));
+  if (ui !== undefined)
+    optional.push(new OptionalServer('ui', () => serveMap(ui, config.state, agent, log), log));
+  await nextTurn();
+  const api = await startApi(config.run, agent);
+  if (!api.ok) return api;
+  for (const server of optional) {
     await nextTurn();
-    const started = await start();
-    if (!started.ok) {
-      await Promise.all(servers.map((server) => server.close()));
-      return started;
-    }
-    servers.push(started.value);
+    await server.start();
   }
-  return ok(servers);
+  return ok([tidyMemory(), api.value, ...optional]);
 }
 
 async function serveNumbers(endpoint: string, running: Agent): Promise<Result<Closable>> {

@@ -74,20 +74,23 @@ function hostOf(header: string): string {
 /** The length of the map's secret token: 192 bits, which encode without padding. */
 const tokenBytes = 24;
 const shape = /^[\w-]{32}$/;
+/** What a power cut leaves of a token that a release up to 0.3.0 wrote. */
+const blank = /^\0*$/;
 
 /**
  * Reads the secret in the live map's URL from the state directory, or creates it. It survives restarts, so bookmarks
- * and open pages keep working. Delete the file to get a new one. Refusals: `ui`.
+ * and open pages keep working. A missing or empty file gets a new one. Refusals: `ui`.
  */
 export function readToken(stateDir: string): Result<string> {
   const path = join(stateDir, 'ui.token');
   try {
     const token = readFileSync(path, 'utf8').trim();
     if (shape.test(token)) return ok(token);
-    return refuse(
-      'ui',
-      `${path} does not contain a valid live map token. Delete it, and the agent creates a new one.`,
-    );
+    if (!blank.test(token))
+      return refuse(
+        'ui',
+        `${path} does not contain a valid live map token. Delete it, and the agent creates a new one.`,
+      );
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return unusable(path, error);
   }

@@ -76,13 +76,15 @@ describe('the live map', () => {
   });
 });
 
-test('the token is kept, for its owner only, and a spoilt one is refused', () => {
+test('the token is kept, for its owner only; an empty one is replaced, and a spoilt one refused', () => {
   const dir = mkdtempSync(join(tmpdir(), 'hg-ui-'));
   const token = must(readToken(dir));
   expect(token).toMatch(/^[\w-]{32}$/);
   expect(must(readToken(dir))).toBe(token);
   const path = join(dir, 'ui.token');
   expect(statSync(path).mode & 0o777).toBe(0o600);
+  writeFileSync(path, '');
+  expect(must(readToken(dir))).not.toBe(token);
   writeFileSync(path, 'short');
   expect(readToken(dir)).toMatchObject({ error: { message: expect.stringMatching(/Delete it/) } });
   expect(readToken(join(dir, 'none'))).toMatchObject({ error: { code: 'ui' } });
