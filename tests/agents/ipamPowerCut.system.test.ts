@@ -1,45 +1,59 @@
-// Removes a replica that stopped without closing its connections. A suspended process stands in for the power cut.
+// Replicas that lose power: their connections stay open, and their disks lose unsynced writes.
 
-import { spawn } from 'node:child_process';
-import { type IpamOptions, must, openIpam } from '@hedgerow/node-agent';
-import { afterEach, expect, it } from 'vitest';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { type Ipam, type IpamOptions, must, openIpam } from '@hedgerow/node-agent';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
+import { mountLossyDisk } from '../support/lossyDisk.ts';
+import { requires } from '../support/requires.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
+let home = '';
+beforeEach(() => {
+  home = createHome(cleanup);
+});
 afterEach(() => cleanup.run());
 
-const program = `
-  import { must, openIpam } from '${new URL('../../packages/node-agent/src/index.ts', import.meta.url)}';
-  const ipam = must(await openIpam(JSON.parse(process.argv[1])));
-  must(await ipam.allocate('laptop'));
-`;
+const timeout = 400_000;
+const founding = { create: true, pools: ['vpn=10.218.0.0/24'] };
 
-it('replaces a replica that still seems connected, under the same name', {
-  timeout: 400_000,
-}, async () => {
-  const home = createHome(cleanup);
-  const optionsOf = (name: string, more: Partial<IpamOptions>): IpamOptions => ({
+function optionsOf(name: string, more: Partial<IpamOptions>): IpamOptions {
+  return {
     stateDir: `${home}/${name}`,
     name,
     listen: ['/ip4/127.0.0.1/tcp/0'],
     tuning: { heartbeatMs: 3_000 },
     ...more,
-  });
-  async function open(name: string, more: Partial<IpamOptions>) {
-    const ipam = must(await openIpam(optionsOf(name, more)));
-    cleanup.add(name, ipam.close);
-    return ipam;
-  }
-  const a = await open('a', { create: true, pools: ['vpn=10.218.0.0/24'] });
-  const join = must(await a.invite());
-  const b = await open('b', { join });
-  const options = JSON.stringify(optionsOf('c', { join }));
-  const child = spawn(process.execPath, ['-C', 'hedgerow-source', '-e', program, options], {
+  };
+}
+
+async function open(name: string, more: Partial<IpamOptions>): Promise<Ipam> {
+  const ipam = must(await openIpam(optionsOf(name, more)));
+  cleanup.add(name, ipam.close);
+  return ipam;
+}
+
+/** Opens a replica in a process of its own, which then runs `script`. */
+function spawnReplica(options: IpamOptions, script: string): ChildProcess {
+  const program = `
+    import { must, openIpam } from '${new URL('../../packages/node-agent/src/index.ts', import.meta.url)}';
+    const ipam = must(await openIpam(${JSON.stringify(options)}));
+    ${script}`;
+  const child = spawn(process.execPath, ['-C', 'hedgerow-source', '-e', program], {
     stdio: 'inherit',
   });
-  cleanup.add('the first c', () => void child.kill('SIGKILL'));
+  cleanup.add(`the process of ${options.name}`, () => void child.kill('SIGKILL'));
+  return child;
+}
+
+it('replaces a replica that still seems connected, under the same name', { timeout }, async () => {
+  const a = await open('a', founding);
+  const join = must(await a.invite());
+  const b = await open('b', { join });
+  const child = spawnReplica(optionsOf('c', { join }), "must(await ipam.allocate('laptop'));");
   const laptop = await until('c has allocated', async () => must(await a.lookup('laptop'))[0]);
 
   child.kill('SIGSTOP');
@@ -49,3 +63,26 @@ it('replaces a replica that still seems connected, under the same name', {
   must(await b.remove('c'));
   expect(b.agent.status().sharedNames?.voters.toSorted()).toEqual([a.id, b.id].sort());
 });
+
+it.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))(
+  'keeps its keys and every confirmed call',
+  { timeout },
+  async () => {
+    const disk = await mountLossyDisk(cleanup, `${home}/disk`);
+    const stateDir = `${home}/disk/new/state`;
+    const script = `
+    must(await ipam.allocate('phone'));
+    must(await ipam.allocate('laptop', { requested: ['10.218.0.77'] }));
+    must(await ipam.release('phone'));
+    process.kill(process.pid, 'SIGKILL');`;
+    const child = spawnReplica(optionsOf('a', { ...founding, stateDir }), script);
+    expect(await once(child, 'exit')).toEqual([null, 'SIGKILL']);
+    await disk.cutPower();
+
+    const a = await open('a', { stateDir });
+    expect(must(await a.list()).allocations).toMatchObject([
+      { name: 'laptop', address: '10.218.0.77' },
+    ]);
+    expect(await a.invite()).toMatchObject({ ok: true });
+  },
+);

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import { timing } from '../support/hostCluster.ts';
+import { mountLossyDisk } from '../support/lossyDisk.ts';
 import { type Host, ip, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost } from '../support/privateHost.ts';
-import { mountSmallDisk } from '../support/smallDisk.ts';
 import { createNode, type TestNode } from '../support/testNode.ts';
 import type { Ledger } from './ledger.ts';
 import { Runtime } from './runtime.ts';
@@ -44,7 +44,7 @@ export interface Machine {
   busy: Promise<unknown>;
   startAgent(): void;
   powerOn(): Promise<void>;
-  /** Ends its containers and empties /run. The link goes first, so that its peers see no connection close. */
+  /** Ends its containers, empties /run and loses unsynced writes. The link goes first, so that its peers see no connection close. */
   powerOff(): Promise<void>;
 }
 
@@ -53,7 +53,7 @@ export async function createMachine(site: Site, number: number): Promise<Machine
   const { cleanup, home, ledger } = site;
   const name = `n${number}`;
   const network = await site.lan.addHost(name, `192.0.2.${number}`);
-  await mountSmallDisk(cleanup, join(home, name, 'state'), '16m');
+  const disk = await mountLossyDisk(cleanup, join(home, name, 'state'), '24M');
   mkdirSync(join(home, name, 'run'));
   const host = await createPrivateHost(cleanup, join(home, name, 'run'), { on: network, name });
   await host.must('sysctl', ['net.ipv4.ip_forward=1', 'net.ipv6.conf.all.forwarding=1']);
@@ -96,6 +96,7 @@ export async function createMachine(site: Site, number: number): Promise<Machine
       await machine.busy;
       for (const container of ledger.on(name)) ledger.remove(container);
       await host.reboot();
+      await disk.cutPower(host.enter);
     },
   };
   return machine;

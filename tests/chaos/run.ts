@@ -16,7 +16,7 @@ import { underLoad } from './workload.ts';
 export const needs: Needs = {
   root: true,
   netns: true,
-  binaries: ['ip', 'nft', 'nsenter', 'ping', 'ps', 'ptp', 'setpriv', 'sysctl'],
+  binaries: ['ip', 'mkfs.ext4', 'nft', 'nsenter', 'ping', 'ps', 'ptp', 'setpriv', 'sysctl'],
 };
 
 interface Plan {

@@ -1,5 +1,5 @@
 # Boots a bare host under its own systemd: bareHost.sh NAME ROOT DISK. It runs as the first process of new namespaces.
-# ROOT is never written to: all changes go to DISK.
+# ROOT is never written to: all changes go to DISK, DISK.var and DISK.safe.
 set -eu
 name=$1 root=$2 disk=$3
 
@@ -7,6 +7,17 @@ echo "$name" >/proc/sys/kernel/hostname
 mkdir -p "$disk"/{upper,work,top}
 mount -t overlay overlay -o "lowerdir=$root,upperdir=$disk/upper,workdir=$disk/work" "$disk/top"
 cd "$disk/top"
+
+# A host whose disks lose unsynced writes has /var/lib on a second one, so that a sync there saves nothing in /etc.
+if [ -d "$disk.var" ]; then
+  mkdir -p "$disk.var"/{upper,work}
+  mount -t overlay overlay -o "lowerdir=$root/var/lib,upperdir=$disk.var/upper,workdir=$disk.var/work" var/lib
+fi
+# No power cut damages the journal or the stores of the runtimes, which are not under test.
+for path in var/log/journal var/lib/{docker,containerd,containers}; do
+  mkdir -p "$path" "$disk.safe/$path"
+  mount --bind "$disk.safe/$path" "$path"
+done
 
 # Of the kernel's parameters, the host can change only those of its network namespace.
 mount -t proc proc proc
@@ -29,8 +40,8 @@ if [ ! -s etc/machine-id ]; then
   tr -d - </proc/sys/kernel/random/uuid >etc/machine-id
   # No unit starts that would set up the kernel, devices or terminals.
   rm -rf usr/lib/systemd/system/*.target.wants usr/lib/systemd/system-generators
-  # The journal outlives a boot, and units that the default target wants are started.
-  mkdir -p var/log/journal usr/lib/systemd/system/sysinit.target.wants
+  # journald and the units that the default target wants are started.
+  mkdir -p usr/lib/systemd/system/sysinit.target.wants
   ln -s ../systemd-journal{d,-flush}.service usr/lib/systemd/system/sysinit.target.wants
   ln -sf multi-user.target usr/lib/systemd/system/default.target
   # What the scripts of the packages would have done.

@@ -16,6 +16,7 @@ import { basename, dirname, join } from 'node:path';
 import { packages, runtimeText } from '../callers/dockerHost.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import { debianRoot } from '../support/debianRoot.ts';
+import { type LossyDisk, mountLossyDisk } from '../support/lossyDisk.ts';
 import type { Host } from '../support/namespaces.ts';
 import { type Ran, run } from '../support/run.ts';
 import { until } from '../support/until.ts';
@@ -54,6 +55,8 @@ interface Options {
   readonly debian: string;
   /** Further packages of Debian, which are unpacked but not configured. Each distinct list costs a root in .cache. */
   readonly extraPackages?: readonly string[];
+  /** Gives it disks that lose unsynced writes. Every test that boots a host after a power cut sets this. */
+  readonly hasLossyDisks?: boolean;
 }
 
 /** The runtimes get no cgroup controllers and no overlay file system. Their network settings are the defaults. */
@@ -86,17 +89,10 @@ const resetNetwork = `nft flush ruleset; ip route flush table all proto 104; sys
 
 /** Boots a host in the network namespace `on`. Docker needs containerd. */
 export async function createBareHost(cleanup: Cleanup, options: Options): Promise<BareHost> {
-  const { name, on, home, runtimes, debian, extraPackages = [] } = options;
+  const { name, on, home, runtimes, extraPackages = [] } = options;
   const disk = join(home, name);
-  for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(disk, 'upper', path)), { recursive: true });
-    writeFileSync(join(disk, 'upper', path), text, { mode: 0o755 });
-  }
-  // A resolver needs some server to ask. Without one, the runtimes would fall back to public servers.
-  if (extraPackages.includes('dnsmasq-base'))
-    writeFileSync(join(disk, 'upper/etc/resolv.conf'), `nameserver ${on.address}\n`);
-  mkdirSync(join(disk, 'upper/root'));
-  copyFileSync(debian, join(disk, 'upper/root', basename(debian)));
+  const lossyDisks = await prepareDisks(cleanup, disk, options);
+  const syncDisks = () => Promise.all(lossyDisks.map((each) => each.sync()));
   const args = [name, await debianRoot('forky', [...packages, ...extraPackages]), disk];
   let enter = await boot(cleanup, on, args);
   const group = cgroupOf(on);
@@ -117,6 +113,9 @@ export async function createBareHost(cleanup: Cleanup, options: Options): Promis
       await host.try(untilBooted);
     },
     async cutPower() {
+      // Cut the disks before the kill, because the end of the last process unmounts and syncs them.
+      if (host.processes().length > 0) writeFileSync(`${group}/cgroup.freeze`, '1');
+      await Promise.all(lossyDisks.map((each) => each.cutPower()));
       await powerOff(on);
       hasPower = false;
       await run('env', [...on.enter, 'sh', '-c', resetNetwork]);
@@ -124,6 +123,7 @@ export async function createBareHost(cleanup: Cleanup, options: Options): Promis
     async shutDown() {
       await host.sh('systemctl start --no-block --job-mode=replace-irreversibly exit.target');
       await until(`${name} has shut down`, () => host.processes().length === 0, 300_000);
+      await syncDisks();
       await host.cutPower();
     },
     async powerOn() {
@@ -132,7 +132,7 @@ export async function createBareHost(cleanup: Cleanup, options: Options): Promis
     },
     processes: () => (hasPower ? processesIn(group) : []),
     async journal() {
-      const directory = `--directory=${disk}/upper/var/log/journal`;
+      const directory = `--directory=${disk}.safe/var/log/journal`;
       return (await run('journalctl', [directory, '--output=short-precise', '--utc'])).stdout;
     },
   };
@@ -142,7 +142,29 @@ export async function createBareHost(cleanup: Cleanup, options: Options): Promis
   );
   for (const [runtime, [present, absent]] of Object.entries(setUp))
     await host.sh(runtimes.includes(runtime as Runtime) ? present : absent);
+  await syncDisks();
   return host;
+}
+
+/** Writes the files that the host has before its first boot. Returns its disks that lose unsynced writes. */
+async function prepareDisks(
+  cleanup: Cleanup,
+  disk: string,
+  { on, debian, extraPackages = [], hasLossyDisks }: Options,
+): Promise<readonly LossyDisk[]> {
+  const lossyDisks: LossyDisk[] = [];
+  for (const path of hasLossyDisks ? [disk, `${disk}.var`] : [])
+    lossyDisks.push(await mountLossyDisk(cleanup, path, '1G'));
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(disk, 'upper', path)), { recursive: true });
+    writeFileSync(join(disk, 'upper', path), text, { mode: 0o755 });
+  }
+  // A resolver needs some server to ask. Without one, the runtimes would fall back to public servers.
+  if (extraPackages.includes('dnsmasq-base'))
+    writeFileSync(join(disk, 'upper/etc/resolv.conf'), `nameserver ${on.address}\n`);
+  mkdirSync(join(disk, 'upper/root'));
+  copyFileSync(debian, join(disk, 'upper/root', basename(debian)));
+  return lossyDisks;
 }
 
 /** systemd manages the whole cgroup tree that it sees, so each host gets a subtree of this process's group. */

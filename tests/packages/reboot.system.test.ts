@@ -8,7 +8,11 @@ import { createHome } from '../support/testNode.ts';
 import { type BareHost, createBareHost } from './bareHost.ts';
 import { builtPackage } from './builtPackage.ts';
 
-const needs = { root: true, netns: true, binaries: ['ip', 'nft', 'dpkg-deb', 'apt-get', 'gcc'] };
+const needs = {
+  root: true,
+  netns: true,
+  binaries: ['ip', 'mkfs.ext4', 'nft', 'dpkg-deb', 'apt-get', 'gcc'],
+};
 const timeout = 600_000;
 const patiently = { timeout: 180_000, interval: 2_000 };
 const install = 'apt install ./hedgerow_*.deb';
@@ -21,7 +25,7 @@ describe.skipIf(requires(needs))('a host that boots alone', { timeout }, () => {
     host.sh('for each in docker podman; do $each ps --format {{.Names}}; done | sort | xargs');
 
   beforeAll(async () => {
-    const common = { home: createHome(cleanup), debian: await builtPackage() };
+    const common = { home: createHome(cleanup), debian: await builtPackage(), hasLossyDisks: true };
     const subnets = await createSubnets(cleanup);
     const create = async (name: string, ...more: ('docker' | 'podman')[]): Promise<BareHost> => {
       const on = await subnets.addHost(name);
@@ -48,7 +52,9 @@ describe.skipIf(requires(needs))('a host that boots alone', { timeout }, () => {
   });
 
   it('without offline blocks, starts them when the peer returns', async () => {
-    await host.sh("echo 'offline-blocks: 0' >>/etc/hedgerow/config.yaml");
+    await host.sh(
+      "echo 'offline-blocks: 0' >>/etc/hedgerow/config.yaml; sync /etc/hedgerow/config.yaml",
+    );
     await host.reboot();
     const error = (): Promise<string> => host.sh('docker inspect --format {{.State.Error}} docker');
     await expect.poll(error, patiently).toContain('Hedgerow retries');

@@ -20,7 +20,7 @@ const [readme, tutorial] = [openPage('../README.md'), openPage('getting-started.
 const needs = {
   root: true,
   netns: true,
-  binaries: ['ip', 'nft', 'dpkg-deb', 'apt-get', 'gcc', 'script'],
+  binaries: ['ip', 'mkfs.ext4', 'nft', 'dpkg-deb', 'apt-get', 'gcc', 'script'],
 };
 const timeout = 600_000;
 
@@ -68,6 +68,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
         on: await subnets.addHost(name),
         runtimes: ['containerd', ...more],
         extraPackages: more.includes('docker') ? ['dnsmasq-base'] : [],
+        hasLossyDisks: true,
       });
     [alder, birch, cedar] = await Promise.all([
       create('alder', 'docker'),
@@ -262,6 +263,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     for (const [host, name] of parts) {
       const text = shellWord(guide.file(`${name}/compose.yaml`));
       await host.sh(`mkdir ${name}; cd ${name}; echo ${text} >compose.yaml; docker compose up -d`);
+      await host.sh(`sync ${name}/compose.yaml`);
     }
     const query = 'cd app; docker compose exec -T app timeout 5 wget -qO- http://db/hostname';
     await until('app reaches db', () => birch.sh(query), 120_000);

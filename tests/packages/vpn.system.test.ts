@@ -13,7 +13,11 @@ import { type BareHost, createBareHost } from './bareHost.ts';
 import { builtPackage } from './builtPackage.ts';
 
 const page = openPage('how-to/wireguard.md');
-const needs = { root: true, netns: true, binaries: ['ip', 'nft', 'dpkg-deb', 'apt-get', 'gcc'] };
+const needs = {
+  root: true,
+  netns: true,
+  binaries: ['ip', 'mkfs.ext4', 'nft', 'dpkg-deb', 'apt-get', 'gcc'],
+};
 /** The list of the other tests, with which this one shares its cached root. */
 const extraPackages = ['ufw', 'firewalld', 'dbus', 'wireguard-go', 'wireguard-tools'];
 const timeout = 600_000;
@@ -67,8 +71,9 @@ describe.skipIf(requires(needs))('hedgerow up over WireGuard', { timeout }, () =
         name,
         on,
         runtimes: ['containerd', 'docker'],
+        hasLossyDisks: true,
       });
-      await host.sh('apt install ./hedgerow_*.deb; umask 077; wg genkey >wg.key');
+      await host.sh('apt install ./hedgerow_*.deb; umask 077; wg genkey >wg.key; sync wg.key');
       return host;
     };
     [alder, birch] = await Promise.all([create('alder'), create('birch')]);

@@ -10,10 +10,10 @@ export interface LossyDisk {
   /** Stores everything that was written so far, such as a test's own set-up. */
   sync(): Promise<void>;
   /**
-   * Replaces the file system with what a power cut would leave. Its writers must be dead or frozen. Only mount namespaces
-   * that are created afterwards see the new one.
+   * Replaces the file system with what a power cut would leave. Its writers must be dead or frozen. A mount namespace
+   * that exists already sees the new one only if `enter` has the words that run a command there.
    */
-  cutPower(): Promise<void>;
+  cutPower(enter?: readonly string[]): Promise<void>;
 }
 
 /** The journal is committed only on request, and ext4 does not make up for a missing sync before a rename. */
@@ -26,14 +26,15 @@ export async function mountLossyDisk(
   size = '64M',
 ): Promise<LossyDisk> {
   const [image, copy] = [`${directory}.img`, `${directory}.cut`];
-  const mount = () => mustRun('mount', ['-t', 'ext4', '-o', mountOptions, image, directory]);
+  const mount = (enter: readonly string[] = []) =>
+    mustRun('env', [...enter, 'mount', '-t', 'ext4', '-o', mountOptions, image, directory]);
   const unmount = () => mustRun('umount', ['--lazy', directory]);
   const lastWrite = () => statSync(image, { bigint: true }).mtimeNs;
   const disk: LossyDisk = {
     async sync() {
       await mustRun('sync', ['--file-system', directory]);
     },
-    async cutPower() {
+    async cutPower(enter) {
       await until('the kernel leaves the image alone while it is copied', async () => {
         const before = lastWrite();
         await mustRun('cp', ['--sparse=always', image, copy]);
@@ -42,6 +43,7 @@ export async function mountLossyDisk(
       await unmount();
       renameSync(copy, image);
       await mount();
+      if (enter !== undefined) await mount(enter);
     },
   };
   mkdirSync(directory, { recursive: true });

@@ -15,7 +15,7 @@ import { User } from './user.ts';
 export const needs: Needs = {
   root: true,
   netns: true,
-  binaries: ['ip', 'nft', 'nsenter', 'dpkg-deb', 'apt-get', 'gcc', 'journalctl'],
+  binaries: ['ip', 'mkfs.ext4', 'nft', 'nsenter', 'dpkg-deb', 'apt-get', 'gcc', 'journalctl'],
 };
 
 /** Runs a seed and prints its timeline. When a check fails, it also prints the schedule and the journals, and rejects. */

@@ -79,6 +79,7 @@ export async function installServer(site: Site, name: string, reused?: Host): Pr
     runtimes: ['containerd', 'docker', 'podman'],
     debian: await builtPackage(),
     extraPackages: ['dnsmasq-base'],
+    hasLossyDisks: true,
   });
   const server: Server = { ...host, name, network, wanted: new Set(), stopped: new Set() };
   site.installed.push(server);

@@ -2,6 +2,7 @@
 import type { Result } from '@hedgerow/core';
 import { authorityKeyPath } from '../../../agent/index.ts';
 import { say } from '../../answer.ts';
+import type { Host } from '../../system/host.ts';
 import { recordRuntimes } from '../../system/runtimeRecord.ts';
 import { durableOption } from '../departures.ts';
 import type { CommandContext } from '../types.ts';
@@ -31,6 +32,7 @@ export async function bringUp(context: CommandContext): Promise<Result<unknown>>
   const outcome = await runPlan(host, plan.value, { io, json: config.json, dryRun, mustConfirm });
   if (!outcome.ok) return explainFailure(context, outcome.error);
   if (outcome.value === 'dry-run') return outcome;
+  await syncSettings(host);
   const recorded = recordRuntimes(host, facts.value.runtimes, skip);
   if (!recorded.ok) return recorded;
   return report(context, facts.value, request.value);
@@ -56,6 +58,7 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
   if (outcome.value === 'dry-run') return outcome;
   if (outcome.value === 'empty')
     return say(context, { changed: false }, () => 'This host is already down.');
+  await syncSettings(host);
   const { member, peerCount } = facts.value;
   const lines = ['This host is down. IP forwarding stays on until the next boot.'];
   const key = member && authorityKeyPath(archiveOf(member));
@@ -65,4 +68,13 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
   if (forget)
     lines.push(`The other hosts still count it as a member. On one of them, run:\n  ${forget}`);
   return say(context, { changed: true, forget }, () => lines.join('\n'));
+}
+
+/** Makes durable what other programs wrote for the steps, such as the links of `systemctl enable` and Podman's network. */
+async function syncSettings(host: Host): Promise<void> {
+  const synced = await host.exec('sync', '-f', '/etc');
+  if (!synced.ok)
+    host.tell(
+      `warning: a power cut could undo these changes, because ${synced.error.message}. Run "sync".`,
+    );
 }
