@@ -56,10 +56,25 @@ export const nameLog: readonly Mutant[] = [
   bySituation(
     'absent voter',
     'logKeepsAbsent',
-    'the spare member is removed instead of the absent voter',
+    'a spare member does not replace an absent voter',
     'nameLog/voters.ts',
-    '...unreachable,',
-    '',
+    '...lost, ...absent,',
+    '...lost,',
+  ),
+  bySeeds(
+    'logFourthVoter',
+    'a replica that lost its volume becomes a voter beside its former self',
+    'nameLog/voters.ts',
+    'heardMs(replica, voter) > spareSinceMs',
+    'isReachable(replica, voter)',
+  ),
+  bySituation(
+    'absent fourth',
+    'logKeepsFourth',
+    'an absent fourth voter keeps raising the majority',
+    'nameLog/voters.ts',
+    'options.push(...absent.map(without))',
+    'options.push()',
   ),
   bySituation(
     'distant member',

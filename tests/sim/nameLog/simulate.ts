@@ -4,6 +4,7 @@ import { Checker, Violation } from './checker.ts';
 import { faults, type Stage } from './faults.ts';
 import { none, type Operation } from './linearizable.ts';
 import type { Machine } from './machine.ts';
+import { checkLostVolume } from './tolerance.ts';
 import { poolsOf, World } from './world.ts';
 
 /** What a run did. */
@@ -110,6 +111,7 @@ function settle(stage: Stage): void {
     if (!isServing || machine.isLeaving || !machine.status()?.hasJoined)
       throw new Violation(`${machine.member} is stuck: ${JSON.stringify(machine.status())}`);
   }
+  checkLostVolume(world);
   const leader = world.leader();
   if (leader && world.machines.length >= 3) world.destroy(leader);
   const survivor = world.pick(world.machines);

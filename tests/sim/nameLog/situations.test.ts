@@ -131,6 +131,17 @@ describe('the cluster', () => {
     expect(a.status()?.voters).toEqual(['n1', 'n3', 'n4', 'n5', 'n6']);
   });
 
+  it('drops an absent fourth voter until it returns', () => {
+    const { world, a, b, c, allocate } = cluster(4);
+    b.crash();
+    world.run(5000);
+    c.crash();
+    expect(allocate(a, 'x')).toBe('10.0.0.2');
+    b.start();
+    c.start();
+    expect(world.run(10_000, () => a.status()?.voters.length === 4)).toBe(true);
+  });
+
   it('of two stops with one, and loses nothing when that one is forgotten', () => {
     const { a, b, allocate, remove } = cluster(2);
     allocate(a, 'x');
