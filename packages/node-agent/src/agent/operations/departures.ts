@@ -213,6 +213,7 @@ export function leave(
 ): Result<LeaveReport> {
   const given = checkExactly(options, { releaseDurable: 'a number?' });
   if (!given.ok) return given;
+  stayIfLast(parts);
   const { shell, state, departures } = parts;
   const { bound, pending } = parts.durable;
   const own = [...new Set([...bound.keys(), ...pending.keys()])].filter(
@@ -281,12 +282,33 @@ function whyNotLeaving(parts: DepartureNeeds): string {
 }
 
 /** Hands over this node's vote on the names of `durable=only` pools, and then its space. */
-function handOver({ sharedNames, state, shell }: DepartureNeeds): void {
+function handOver(parts: DepartureNeeds): void {
+  const { sharedNames, state, shell, events } = parts;
   sharedNames.leave(() => {
     // If this write fails, the next start only checks again that this node is no longer a voter.
     state.store.putNotes({ [leavingNote]: 'yes' });
     shell.dispatch({ type: 'leave' });
   });
+  const check = (): void => {
+    stayIfLast(parts);
+    if (!sharedNames.isHandingOver) events.off('members', check);
+  };
+  events.on('members', check);
+  check();
+}
+
+/**
+ * Cancels this node's leave if all others have departed first, as when all leave at once. The name log keeps its last
+ * voter, so the node has handed over nothing.
+ */
+function stayIfLast(parts: DepartureNeeds): void {
+  const { sharedNames, state, departures, log } = parts;
+  if (!sharedNames.isHandingOver || !isAlone(parts)) return;
+  // If this write fails, the next start cancels the leave again.
+  state.store.putNotes({ [leavingNote]: undefined });
+  sharedNames.stay();
+  departures.own = 'no';
+  log.warn({}, 'this node does not leave, because it has become the last member');
 }
 
 /** Resumes a `leave` that a stop or a crash interrupted. Returns true if the reducer may continue it at once. */

@@ -226,6 +226,13 @@ export class SharedNames {
     this.refresh();
   }
 
+  /** Cancels a `leave` that has not proceeded yet. */
+  stay(): void {
+    this.#isLeaving = false;
+    this.#onMayLeave = undefined;
+    this.refresh();
+  }
+
   /** True while a `leave` waits for the other members to take over this node's vote. */
   get isHandingOver(): boolean {
     return this.#onMayLeave !== undefined;

@@ -423,6 +423,8 @@ export async function leaveCluster(
   const last = await waitFor(progress(context), hasEnded, timeoutMs);
   if (!last.ok) return last;
   if (last.value.message !== undefined) return refuse('quarantined', last.value.message);
+  // The agent cancels its leave if it becomes the last member. The repeated request returns its refusal.
+  if (last.value.state === 'no') return leaveCluster(context, timeout, durable);
   if (last.value.state !== 'left') {
     return refusal('timeout', 'leave', { timeout });
   }
@@ -513,7 +515,7 @@ async function rightsLost({ config }: Caller, member?: string): Promise<string |
 }
 
 function hasEnded({ state }: LeaveReport): boolean {
-  return state === 'left' || state === 'quarantined';
+  return state !== 'leaving';
 }
 
 /** Returns a function that polls the leave. It prints each reason for waiting once, even if its numbers change. */
