@@ -49,6 +49,10 @@ export const alarmExamples: Examples<AlarmArguments> = {
   frozen: { 'conflicting-writes': [{ proposer: member }] },
   forgotten: { forgotten: [{}], 'force-forgotten': [{}] },
   isolated: { 'no-quorum': [{ afterMs: 3_600_000 }] },
+  'other-cluster': {
+    'other-id': [{ address: '/ip4/192.0.2.11/tcp/4710' }],
+    'other-key': [{ address: '/ip4/192.0.2.11/tcp/4710' }],
+  },
   abstains: { 'unknown-start': [{ start: '731d' }] },
   duplicate: {
     'other-machine': [

@@ -16,6 +16,10 @@ export interface AlarmArguments {
     'other-machine': Duplicate & { readonly mac: string; readonly device: string };
     'member-host': Duplicate & Peer;
   };
+  'other-cluster': {
+    'other-id': { readonly address: string };
+    'other-key': { readonly address: string };
+  };
   dispute: {
     'granted-twice': Peer & Block & { readonly records: readonly string[] };
     'invalid-grant': Peer & Block;
@@ -93,6 +97,24 @@ export const alarms: Catalogue<AlarmArguments> = {
     messages: {
       'other-machine': (args) => usedTwice(args, `another machine (${args.mac} on ${args.device})`),
       'member-host': (args) => usedTwice(args, `the host ${args.member}`),
+    },
+  },
+  'other-cluster': {
+    title: "Another cluster answers at a peer's address",
+    severity: 'critical',
+    impact:
+      'If the two clusters have the same pools, they allocate the same addresses. This node keeps allocating.',
+    steps: [
+      'Compare the field `network` of `hedgerow status --json` on this node and at the address in the message.',
+      'If it differs, stop the cluster that was founded by mistake, and join its nodes with empty state directories.',
+      'If it is the same, one node missed a key rotation. Stop its agent, and run `hedgerow key renew TOKEN` there.',
+    ],
+    runbook: 'docs/runbooks/other-cluster.md',
+    messages: {
+      'other-id': ({ address }) =>
+        `the agent at ${address} belongs to another cluster, which may allocate the same addresses. Stop the cluster that was founded by mistake`,
+      'other-key': ({ address }) =>
+        `the agent at ${address} has another pre-shared key. Unless a node missed a key rotation, it belongs to another cluster, which may allocate the same addresses. Compare \`network\` in \`hedgerow status --json\` on both`,
     },
   },
   dispute: {

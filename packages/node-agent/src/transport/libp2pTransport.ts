@@ -91,7 +91,7 @@ export class Libp2pTransport implements Transport {
       random: Math.random,
       isConnected: (member) => this.#sessions.isOpen(member),
       makeRoom: () => this.#visits.makeRoom(),
-      onFault: (where, { code, message }) => log(levelOf(code), message, { where, code }),
+      onFault: (where, fault) => this.#reportFault(where, fault),
       dial: (addresses) => this.#dialPeer(addresses),
     });
     const { placesOf } = options;
@@ -273,6 +273,11 @@ export class Libp2pTransport implements Transport {
       if (verdict === 'reject') this.#cutOff(from, refusedGossip);
       return verdict;
     });
+  }
+
+  #reportFault(where: string, { code, message }: Refusal<DialFault>): void {
+    this.#log(levelOf(code), message, { where, code });
+    call(() => this.#options.handlers.onDialFault?.(code));
   }
 
   #cutOff(peer: MemberId, fault: string): void {

@@ -94,6 +94,8 @@ interface TransportHandlers {
   onMessage(from: MemberId, message: Message): void;
   /** Delivers a member's `sendNameLog`. The handler must validate the frame. */
   onNameLog?(from: MemberId, frame: Uint8Array): void;
+  /** A dial failed for a new reason, which `dials` now reports. */
+  onDialFault?(fault: DialFault): void;
   /** The reason to send a connected non-member for rejecting it. */
   whyNot(peer: MemberId): string;
   /** A node asks to join, or whether it is known here. `seenAt` is the IP address at its end of the connection. */

@@ -467,6 +467,8 @@ export interface Alarm {
     | 'strays'
     /** Another machine uses the address of a container. The agent raises this alarm, not the reducer. */
     | 'duplicate'
+    /** An agent of another cluster answers where a peer is expected. The agent raises this alarm too. */
+    | 'other-cluster'
     | 'revoked'
     /** This node has had no quorum for so long that it may have been forgotten. */
     | 'isolated'

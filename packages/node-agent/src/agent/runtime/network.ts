@@ -5,9 +5,10 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { RunDirectory } from '../../rundir/index.ts';
 import { createTransport, defaultListen, type Transport } from '../../transport/index.ts';
-import type { TransportOptions } from '../../transport/types.ts';
+import type { DialFault, TransportOptions } from '../../transport/types.ts';
 import { createAllowance, tellRevoked } from '../admission/access.ts';
 import { answerJoin, whyNot } from '../admission/answerJoin.ts';
+import { otherClusters } from './otherClusters.ts';
 import type { Parts, StoredNode } from './parts.ts';
 import { portSharingOf } from './portSharing.ts';
 import type { RequestHandlers } from './tasks.ts';
@@ -61,6 +62,7 @@ export async function openTransport(
         parts().tasks.dns.disconnected();
       },
       onNameLog: (from, frame) => parts().sharedNames.receive(from, frame),
+      onDialFault: (fault) => reportDialFault(parts(), fault),
       whyNot: (peer) => whyNot(node, peer),
       onKeys: (from, told) => {
         if (preSharedKeys.hear(from, told)) transport.tellKeys(told);
@@ -87,6 +89,14 @@ export async function openTransport(
     },
   });
   return transport;
+}
+
+function reportDialFault({ transport, events, tasks }: Parts, fault: DialFault): void {
+  const failed = transport.dials().filter(({ refusal }) => refusal?.code === fault);
+  for (const alarm of otherClusters(failed)) {
+    tasks.telling.soon();
+    events.emit('alarm', alarm);
+  }
 }
 
 function requestHandlers(

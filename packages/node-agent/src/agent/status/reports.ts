@@ -36,6 +36,7 @@ import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
 import { heldInForce } from '../runtime/findings.ts';
 import { listenOf } from '../runtime/network.ts';
+import { otherClusters } from '../runtime/otherClusters.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { sharedWithMachines } from './duplicates.ts';
 import { migrationsInForce } from './migrations.ts';
@@ -106,8 +107,8 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
     guardians: guardianStatus(parts),
     peers: peersOf(parts, among),
     waiting: withCounts(pending).map((each) => described(parts, 'waiting', each)),
-    alarms: [...duplicates, ...alarmsOf(node)].map(({ member, countsLive, ...each }) =>
-      described(parts, 'alarm', each),
+    alarms: [...duplicates, ...alarmsOf(node), ...otherClusters(dials)].map(
+      ({ member, countsLive, ...each }) => described(parts, 'alarm', each),
     ),
     ...noticeFields(parts, among === undefined),
     ...migrationsInForce(parts),
