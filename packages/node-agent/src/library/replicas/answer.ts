@@ -24,9 +24,10 @@ export function pollService(self: Self): PollService {
   function answer(asked: unknown): Answer {
     const { member, entry = '', wantsInvitation } = questionShape.parse(asked);
     const { running } = self;
-    if (running === undefined) return { start, entries, isEmpty: isEmpty(options.stateDir) };
+    const own = { start, volume: self.member, entries };
+    if (running === undefined) return { ...own, isEmpty: isEmpty(options.stateDir) };
     const { agent } = running;
-    if (hasEnded(agent)) return { start, entries, isEmpty: false };
+    if (hasEnded(agent)) return { ...own, isEmpty: false };
     if (entries.includes(entry)) noteHolders(self, agent, [member]);
     const cluster = {
       network: agent.network,
@@ -36,7 +37,7 @@ export function pollService(self: Self): PollService {
       isAskerGone: isGone(agent, member),
       ...(wantsInvitation && invite(running)),
     };
-    return { start, entries, isEmpty: false, cluster };
+    return { ...own, isEmpty: false, cluster };
   }
   return { keys, answer };
 }

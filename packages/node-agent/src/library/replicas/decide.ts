@@ -34,15 +34,16 @@ export function firstStep(poll: Poll, start: string): FirstStep {
   if (!answers.ok) return wait(answers.error.message);
   if (!answers.value.every(({ isEmpty }) => isEmpty))
     return wait('A listed replica has belonged to a cluster, but no member of it runs yet.');
-  if (answers.value[0]?.start !== start) return wait('The first replica is founding the cluster.');
+  // Choose by key, not by entry: with stale DNS records, two replicas can both find themselves at the first entry.
+  const founder = answers.value.reduce((a, b) => (a.volume < b.volume ? a : b));
+  if (founder.start !== start) return wait('Another replica is founding the cluster.');
   return { type: 'found' };
 }
 
 /** The member at each entry, if all entries are held by members of this cluster that have the same list. */
 export function settledHolders(poll: Poll, network: string): readonly ClusterAnswer[] | undefined {
   const own = clustersIn(poll).filter((each) => each.network === network);
-  const members = new Set(own.map(({ member }) => member));
-  return unanimous(poll).ok && members.size === poll.size ? own : undefined;
+  return unanimous(poll).ok && own.length === poll.size ? own : undefined;
 }
 
 /** True once a new cluster has a member for every entry, and as many voters as it can have. */
@@ -53,7 +54,7 @@ export function isFoundingComplete(
   return counts.members >= entries && counts.voters >= Math.min(entries, maxVoters);
 }
 
-/** The answers, if a different process with the same list gave one at every entry. */
+/** The answers, if a different volume with the same list gave one at every entry. */
 function unanimous(poll: Poll): Result<readonly Answer[]> {
   const list = [...poll.keys()].join(', ');
   const answers: Answer[] = [];
@@ -61,8 +62,8 @@ function unanimous(poll: Poll): Result<readonly Answer[]> {
     if (!answer.ok) return refuse('silent', failuresIn(poll));
     const theirs = answer.value.entries.join(', ');
     if (theirs !== list) return refuse('other-list', `${entry} has another list: ${theirs}.`);
-    const first = entryOf(poll, answer.value.start);
-    if (first !== entry) return refuse('alias', `${first} and ${entry} lead to the same replica.`);
+    if (answers.some(({ volume }) => volume === answer.value.volume))
+      return refuse('alias', `${entry} leads to the same replica as another entry.`);
     answers.push(answer.value);
   }
   return ok(answers);

@@ -16,7 +16,7 @@ const entryShape = /^(\[[\da-f:.]+\]|[\w.-]{1,240}):[1-9]\d*$/i;
 
 /** Returns undefined without `replicas`. Code: `bad-option`. */
 export function replicaListOf(options: IpamOptions): Result<ReplicaList | undefined> {
-  const { replicas, create, join } = options;
+  const { replicas, create, join, listen } = options;
   // A secret that is read from a file often ends in a newline.
   const secret = options.secret?.trim();
   if (replicas === undefined)
@@ -32,6 +32,11 @@ export function replicaListOf(options: IpamOptions): Result<ReplicaList | undefi
     return refuse(
       'bad-option',
       `\`replicas\` needs a \`secret\` of at least ${minSecretLength} characters. Create one with "openssl rand -hex 32", and pass it to every replica. To change a secret, restart the replicas in turn with the new one.`,
+    );
+  if (listen?.every((address) => address.endsWith('/tcp/0')))
+    return refuse(
+      'bad-option',
+      '`replicas` needs a fixed port. Omit `listen` to use the listed one.',
     );
   const entries = parseEntries(replicas);
   return entries.ok ? ok({ entries: entries.value, secret }) : entries;

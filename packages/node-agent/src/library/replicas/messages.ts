@@ -12,6 +12,8 @@ export interface Question {
 /** What runs at an entry. */
 export interface Answer {
   readonly start: string;
+  /** Identifies the volume: its member, or the stored key with which it will become one. */
+  readonly volume: string;
   readonly entries: readonly string[];
   /** True if the state directory has never held a member. */
   readonly isEmpty: boolean;
@@ -45,6 +47,7 @@ export const questionShape: z.ZodType<Question> = z.object({
 /** Validates an answer. */
 export const answerShape: z.ZodType<Answer> = z.object({
   start: z.string(),
+  volume: z.string(),
   entries: z.array(z.string()),
   isEmpty: z.boolean(),
   cluster: z

@@ -1,0 +1,109 @@
+// Runs the rules of the founding through random interleavings, in which each answer of a poll is a step of its own.
+import { ok, type Result, refuse } from '@hedgerow/core';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { firstStep, isFoundingComplete, settledHolders } from './decide.ts';
+import type { Answer } from './messages.ts';
+
+const entries = ['a:1', 'b:1', 'c:1'];
+
+interface Replica {
+  readonly entry: string;
+  start: string;
+  network?: string | undefined;
+  readonly poll: Map<string, Result<Answer>>;
+}
+
+function answerOf({ start, network }: Pick<Replica, 'start' | 'network'>): Answer {
+  const volume = start.replaceAll('+', '');
+  if (network === undefined) return { start, volume, entries, isEmpty: true };
+  const cluster = { network, member: start, isFounding: true, holders: [], isAskerGone: false };
+  return { start, volume, entries, isEmpty: false, cluster: { ...cluster, invitation: network } };
+}
+
+/** Records the replica's next answer, or acts on a complete poll. */
+function advance(replica: Replica, reach: (entry: string) => Replica | undefined): void {
+  const { poll, start } = replica;
+  if (replica.network !== undefined) return;
+  const entry = entries[poll.size];
+  if (entry !== undefined) {
+    const other = reach(entry);
+    poll.set(entry, other ? ok(answerOf(other)) : refuse('refused', 'is not running'));
+    return;
+  }
+  const step = firstStep(poll, start);
+  if (step.type === 'found') replica.network = start;
+  if (step.type === 'join') replica.network = step.invitation;
+  poll.clear();
+}
+
+const faults = fc.oneof(
+  { weight: 4, arbitrary: fc.constant('none') },
+  fc.constantFrom('crash', 'silence', 'stale record'),
+);
+const schedules = fc.array(fc.tuple(fc.nat(11), faults, fc.nat(11)), { minLength: 60 });
+
+/** Runs random steps, and then fair ones without faults. Passes each replica's cluster to `check`. */
+function explore(
+  volumes: readonly Pick<Replica, 'entry' | 'network'>[],
+  check: (networks: readonly (string | undefined)[]) => void,
+): void {
+  const property = fc.property(schedules, (schedule) => {
+    const all = volumes.map((each, at): Replica => ({ ...each, start: `${at}`, poll: new Map() }));
+    const resolve = (from: Replica) => (entry: string) =>
+      [from, ...all].find((each) => each.entry === entry);
+    for (const [actor, fault, other] of schedule) {
+      const replica = all[actor % all.length] as Replica;
+      if (fault === 'none') advance(replica, resolve(replica));
+      if (fault === 'silence') advance(replica, () => undefined);
+      if (fault === 'stale record') advance(replica, () => all[other % all.length]);
+      if (fault === 'crash') {
+        replica.start += '+';
+        replica.poll.clear();
+      }
+    }
+    for (let round = 0; round < 20; round++) for (const each of all) advance(each, resolve(each));
+    check(all.map(({ network }) => network));
+  });
+  fc.assert(property, { numRuns: 2000 });
+}
+
+const empty = entries.map((entry) => ({ entry }));
+
+function serving(networks: readonly (string | undefined)[]): number {
+  return [...Map.groupBy(networks.filter(Boolean), String).values()].filter(({ length }) =>
+    isFoundingComplete(entries.length, { members: length, voters: length }),
+  ).length;
+}
+
+it('founds one cluster despite crashes, silence and stale DNS records', () => {
+  explore(empty, (networks) => expect(serving(networks)).toBe(1));
+});
+
+it('founds no cluster while one listed replica has kept its volume', () => {
+  explore([...empty.slice(0, 2), { entry: 'c:1', network: 'old' }], (networks) =>
+    expect(networks).toEqual(['old', 'old', 'old']),
+  );
+});
+
+it('lets at most one cluster serve if two processes have the first entry', () => {
+  explore([{ entry: 'a:1' }, ...empty], (networks) => expect(serving(networks)).toBeLessThan(2));
+});
+
+it.each([
+  ['has another list', { entries: ['c:1'] }],
+  ['is the first replica again', { volume: 'a:1' }],
+  ['was removed from a cluster', { isEmpty: false, cluster: undefined }],
+])('neither founds nor removes while an entry %s', (_, change) => {
+  const pollOf = (network: string | undefined, last: Partial<Answer>) =>
+    new Map(
+      entries.map((start) => [
+        start,
+        ok({ ...answerOf({ start, network }), ...(start === 'c:1' && last) }),
+      ]),
+    );
+  expect(firstStep(pollOf(undefined, {}), 'a:1').type).toBe('found');
+  expect(firstStep(pollOf(undefined, change), 'a:1').type).toBe('wait');
+  expect(settledHolders(pollOf('old', {}), 'old')).toHaveLength(3);
+  expect(settledHolders(pollOf('old', change), 'old')).toBeUndefined();
+});
