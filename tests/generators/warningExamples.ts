@@ -46,5 +46,6 @@ export const warningExamples: Examples<WarningArguments> = {
     files: [{ detail: 'ENOSPC' }],
   },
   'server-down': { start: [{ option: 'http', detail: 'EADDRINUSE' }] },
+  'state-copied': { unconfirmed: [{ members: ['birch'] }], 'no-peers': [{}] },
   'few-keys': { one: [{}], two: [{}] },
 };

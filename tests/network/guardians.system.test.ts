@@ -124,9 +124,9 @@ describe.skipIf(blocked)('five agents that keep the registers of each other', ()
     expect(alarms).toMatchObject([{ code: 'clone' }]);
     const status = await until('the clone says what it is', async () => {
       const found = await clone.agent.status();
-      return found.waiting.some(({ cause }) => cause === 'write-refused') && found;
+      return found.alarms.some(({ cause }) => cause === 'disowned') && found;
     });
-    expect(status.state).toBe('joining');
+    expect(status.state).toBe('quarantined');
     expect((await clone.node.cni('ADD', 'on-the-clone', { waitMs: 0 })).ok).toBe(false);
     await clone.agent.kill();
     expect(await add(original)).toBeTruthy();

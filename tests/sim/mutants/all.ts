@@ -5,6 +5,7 @@ import { believing } from './believing.ts';
 import { bursts } from './bursts.ts';
 import { checkpoints } from './checkpoints.ts';
 import { coalescing } from './coalescing.ts';
+import { copies } from './copies.ts';
 import { durable } from './durable.ts';
 import { estates } from './estates.ts';
 import { fencing } from './fencing.ts';
@@ -62,4 +63,5 @@ export const mutants: readonly Mutant[] = [
   ...zones,
   ...durable,
   ...unguarded,
+  ...copies,
 ];

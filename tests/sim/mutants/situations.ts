@@ -3,6 +3,7 @@
 import type { SimNode } from '@hedgerow/core/testing';
 import { bursting } from './bursting.ts';
 import { catchingUp } from './catchingUp.ts';
+import { copying } from './copying.ts';
 import { deadEnds } from './deadEnds.ts';
 import { deciding } from './deciding.ts';
 import { edgeSites } from './edgeSites.ts';
@@ -171,6 +172,7 @@ export const situations = {
   ...starving,
   ...requesting,
   ...bursting,
+  ...copying,
   wronglyForgotten,
   cutFromOperator,
   cutFromHeir,

@@ -182,6 +182,14 @@ export const registers: readonly Regression[] = [
     situation: 'rolledBackWithoutGuardians',
   },
   {
+    name: 'cloneOutlastsOriginal',
+    says: 'a detected clone starts and allocates once the original is cut off',
+    patches: [
+      { file: 'cluster/register/heartbeat.ts', search: 'noteRival(turn, bootNonce);', replace: '' },
+    ],
+    situation: 'cloneOfThree',
+  },
+  {
     name: 'bootAwaitsInput',
     says: 'a node that has finished listening boots late, at its next input, which may be a forged message',
     patches: [

@@ -5,7 +5,9 @@
 export type {
   Alarm,
   BlockUsage,
+  CloneRecord,
   ClusterEvent,
+  DisownedStart,
   Effect,
   Env,
   FreeHint,

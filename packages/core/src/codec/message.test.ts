@@ -216,6 +216,10 @@ const messages: Record<Others, fc.Arbitrary<Message>> = {
     reply: fc.boolean(),
   }),
   heartbeat: fc.record({ type: fc.constant('heartbeat'), bootNonce: hash, isLast: fc.boolean() }),
+  disowned: fc.constant({
+    type: 'disowned',
+    disowned: [{ member: 'a', start: 'x', signature: 'ab'.repeat(64) }],
+  } as const),
   heartbeatReply: fc.record({ type: fc.constant('heartbeatReply'), bootNonce: hash }),
   collect: fc.record({ type: fc.constant('collect'), owner: member }),
   stillHeard: fc.record({ type: fc.constant('stillHeard'), owner: member }),

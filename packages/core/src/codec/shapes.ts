@@ -14,6 +14,7 @@ import type {
 } from '../cluster/contract/index.ts';
 import {
   maxCounted,
+  maxDisowned,
   maxHoldDowns,
   maxOffers,
   maxSurveyExcluded,
@@ -51,6 +52,9 @@ const reasons = [
   'not-ready',
 ] as const satisfies readonly RefusalReason[];
 
+const disowned = z
+  .array(z.strictObject({ member, start: nonce, signature: z.string().regex(/^[0-9a-f]{128}$/) }))
+  .max(2 * maxDisowned);
 const network = z.string().regex(/^sha256:[0-9a-f]{64}$/, 'a network id');
 const slice = z.string().regex(/^[0-9a-f]{0,64}$/, 'up to 64 hex digits');
 const hint = z.strictObject({ left: counter, better: z.array(member).max(3) });
@@ -145,6 +149,8 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     proof: z.exactOptional(payload),
     isSmall: z.exactOptional(z.literal(true)),
     asks: z.exactOptional(z.literal(true)),
+    isCopied: z.exactOptional(z.literal(true)),
+    disowned: z.exactOptional(disowned),
     checkpoint: z.exactOptional(hash),
   }),
   z.strictObject({
@@ -246,6 +252,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('registerAnswer'), answer }),
   z.strictObject({ type: z.literal('heartbeat'), bootNonce: nonce, isLast: z.boolean() }),
   z.strictObject({ type: z.literal('heartbeatReply'), bootNonce: nonce }),
+  z.strictObject({ type: z.literal('disowned'), disowned }),
   z.strictObject({ type: z.literal('collect'), owner: member }),
   z.strictObject({ type: z.literal('stillHeard'), owner: member }),
   z.strictObject({ type: z.literal('stillUsed'), ...piece }),

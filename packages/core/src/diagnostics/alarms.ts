@@ -40,6 +40,7 @@ export interface AlarmArguments {
     'seen-by-guardian': Peer & { readonly start: string };
     'register-written': { readonly start: string; readonly ownStart: string };
     'no-hello': None;
+    disowned: None;
     'machine-changed': { readonly detail: string };
   };
   frozen: { 'conflicting-writes': { readonly proposer: string } };
@@ -216,15 +217,17 @@ export const alarms: Catalogue<AlarmArguments> = {
       'Find the other machine with this state directory, such as a cloned VM or a copied disk.',
       `${stopCopy}.`,
       'Restart the agent of the original to clear the alarm.',
-      'If only the machine id changed and the old machine is permanently off, run `hedgerow agent --adopt` once instead.',
+      'If the other machine is permanently off, run `hedgerow agent --adopt` once instead.',
     ],
     risk: risks.adopt,
     runbook: 'docs/runbooks/clone.md#alarm-clone',
     messages: {
       'seen-by-guardian': ({ member, start }) =>
-        `guardian ${member} is in contact with another agent that uses this node's key (start ${start}). Both could allocate the same addresses. ${stopCopy}`,
+        `${member} was in contact with another agent that uses this node's key (start ${start}). That agent may have allocated the same addresses. ${stopCopy}`,
       'register-written': ({ start, ownStart }) =>
         `another agent with this node's key wrote to its register (start ${start}; this one is ${ownStart}). This agent allocates no new addresses. ${stopCopy}`,
+      disowned: () =>
+        `another agent was running with this node's key, so this state directory counts as a clone. It allocates nothing, does not vote, and stays disconnected. If the other machine is permanently off, start the agent once with \`adopt\`. Otherwise stop this agent, ${joinAnew}`,
       'no-hello': () =>
         `a connected member ignores this agent, probably because it is talking to another agent with this node's key. This agent cannot become ready. ${stopCopy}. Do not start it with \`alone\`: that would duplicate addresses`,
       'machine-changed': ({ detail }) =>

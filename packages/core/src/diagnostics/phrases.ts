@@ -41,3 +41,7 @@ export function stillRunning(
 export function memberWord(name: string | undefined, id: string): string {
   return name !== undefined && /^\w[\w.-]*$/.test(name) ? name : id;
 }
+
+/** The override for a copied state directory that its peers cannot confirm. */
+export const aloneIfCurrent =
+  'Only if they are permanently off and this is the latest and only copy, start the agent once with `alone`; otherwise that can duplicate addresses';

@@ -2,7 +2,7 @@
 
 import { durationText } from '../pool/index.ts';
 import { addAddresses } from './fullPool.ts';
-import { counted, forceForget, names, stillRunning } from './phrases.ts';
+import { aloneIfCurrent, counted, forceForget, names, stillRunning } from './phrases.ts';
 import { risks } from './risks.ts';
 import type { Advice, Catalogue, None } from './types.ts';
 
@@ -53,6 +53,7 @@ export interface WaitingArguments {
     'guardians-lost': Members & Omit<Quorum, 'reachable'>;
     doubted: Members;
     confirmation: Members;
+    copied: Members;
     'no-hello': None;
     behind: None;
     suspended: None;
@@ -249,7 +250,7 @@ export const waits: Catalogue<WaitingArguments> = {
       'Make sure that no other machine runs with a copy of this state directory.',
     ],
     risk: risks.alone,
-    riskyCauses: ['doubted', 'confirmation', 'no-hello', 'suspended'],
+    riskyCauses: ['doubted', 'confirmation', 'copied', 'no-hello', 'suspended'],
     next: 'hedgerow status --wait ready',
     runbook: 'docs/runbooks/node-not-ready.md',
     messages: {
@@ -267,6 +268,8 @@ export const waits: Catalogue<WaitingArguments> = {
         `the agent cannot finish starting: more grants are known to ${names(members)} than to this node, so its disk may have been rolled back. Only if you are sure that it was not, start the agent once with \`alone\`; otherwise that can duplicate addresses`,
       confirmation: ({ members }) =>
         `the agent cannot finish starting until another member confirms that its state is current. Start ${members.length > 1 ? 'one of ' : ''}${names(members) || 'another member'} or repair the network. ${aloneIfLast}`,
+      copied: ({ members }) =>
+        `the state directory was copied, moved or restored, so this node neither votes nor opens blocks until its peers confirm it. Start ${names(members)} or repair the network. ${aloneIfCurrent}`,
       behind: () =>
         "the agent cannot finish starting until it has the cluster's latest checkpoint. It takes that once members that it knows confirm it; otherwise the alarm `checkpoint` follows within three heartbeats",
       'no-hello': () =>

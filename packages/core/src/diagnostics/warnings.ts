@@ -3,7 +3,7 @@
  * a healthy cluster may have them. Each remedy is one or more sentences without the final period.
  */
 
-import { names } from './phrases.ts';
+import { aloneIfCurrent, names } from './phrases.ts';
 import { risks } from './risks.ts';
 import type { Catalogue, None, Wording } from './types.ts';
 
@@ -50,6 +50,7 @@ export interface WarningArguments {
   };
   'no-pool': { zone: { readonly zone: string; readonly detail: string } };
   'state-removed': { database: { readonly path: string } };
+  'state-copied': { unconfirmed: { readonly members: readonly string[] }; 'no-peers': None };
   'forget-paused': { 'cut-off': None; storage: { readonly detail: string } };
   'no-operator': { 'none-left': Promotion };
   'one-operator': { only: Promotion & { readonly operator: string } };
@@ -236,6 +237,28 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
       database: ({ path }) => ({
         message: `the database ${path} was removed while this agent was running. When the agent stops, this node loses its membership, and its space is unusable until it is forgotten`,
         remedy: 'Run "hedgerow leave" before stopping it, then "hedgerow join"',
+      }),
+    },
+  },
+  'state-copied': {
+    title: 'The state directory was copied, moved or restored',
+    severity: 'warning',
+    impact:
+      'The node may have forgotten votes and allocations. It withholds votes until its peers confirm it, if it has any.',
+    steps,
+    risk: risks.alone,
+    runbook: 'docs/runbooks/restored-disk.md#the-node-waits-for-its-peers',
+    messages: {
+      unconfirmed: ({ members }) => ({
+        message:
+          'the state directory was copied, moved or restored, so this node withholds votes until its peers confirm it',
+        remedy: `Start ${names(members)} or repair the network. ${aloneIfCurrent}`,
+      }),
+      'no-peers': () => ({
+        message:
+          'the state directory was copied, moved or restored, and no other member can confirm that it is current. An old copy allocates addresses again that were allocated after it was made',
+        remedy:
+          'Compare "hedgerow addr ls" with the addresses in use. The next start clears this warning',
       }),
     },
   },

@@ -36,7 +36,12 @@ interface Sent {
 /** The operation that a proposer carries out: a read, a write or a change of guardians. */
 export type Goal<C> =
   /** With `proof`, the guardians vote again on an already decided cell, so that a certificate can be built. */
-  | { readonly kind: 'read'; readonly proof?: true }
+  | {
+      readonly kind: 'read';
+      readonly proof?: true;
+      /** Sends the whole value at once, because the read may end before a lagging guardian has asked for it. */
+      readonly sendsValue?: boolean;
+    }
   /** Writes changes. With `base`, the write is a compare-and-set. Without it, the changes apply to the current cell. */
   | {
       readonly kind: 'write';

@@ -116,6 +116,8 @@ export function repropose<V, C>(
   held: DecidedCell<V>,
   verdict: Verdict,
 ): ProposerStep<V, C> {
+  if (state.goal?.kind === 'read' && state.goal.sendsValue)
+    return accept(rules, state, held, { kind: 'whole', cell: held.cell }, verdict);
   return accept(rules, state, held, { kind: 'keep' }, verdict);
 }
 

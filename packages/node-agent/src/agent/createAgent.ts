@@ -20,6 +20,7 @@ import type { Task, Tasks } from './runtime/tasks.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
 import { type Start, startOf } from './setup/start.ts';
 import { announceAddresses } from './tasks/announcing.ts';
+import { watchCopies } from './tasks/copies.ts';
 import { serveNames } from './tasks/dns.ts';
 import { settleDurable } from './tasks/durable.ts';
 import { greet, runEffects } from './tasks/effects.ts';
@@ -90,6 +91,7 @@ export function createTasks(parts: Parts): Tasks {
   const callees = {
     kernel,
     telling,
+    copies: watchCopies(parts),
     hints: createOwnerHints(parts),
     lan,
     names: watchNames(parts),
@@ -133,6 +135,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.effects,
     { start: boot },
     // The following tasks need a reducer that has started.
+    tasks.copies,
     tasks.dns,
     tasks.host,
     announceAddresses(parts),

@@ -93,9 +93,9 @@ export interface AgentOptions {
    * quorum. Default: never.
    */
   readonly forgetAfterMs?: number;
-  /** Confirms that this machine is the legitimate owner of the state directory, although its machine ids have changed. */
+  /** Confirms that only this machine runs with the state directory, although its machine ids changed or it counts as a clone. Set it for one start. */
   readonly adopt?: boolean;
-  /** Confirms that no other member is left to verify the state of this node. */
+  /** Confirms that this node's state is current, because the members that could verify it are gone. Set it for one start. */
   readonly alone?: boolean;
   /** Boot id of the machine; for tests. */
   readonly bootId?: string;

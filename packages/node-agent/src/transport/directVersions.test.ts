@@ -23,7 +23,7 @@ const released = (n: number) => started(n, { versions: [version9] });
 const receivedBy = ({ messages }: Peer) => messages.map(({ message }) => message);
 
 it('speaks the versions of the releases', () => {
-  expect(directVersions.map(({ version }) => version)).toEqual([13, 12, 11, 10, 9]);
+  expect(directVersions.map(({ version }) => version)).toEqual([14, 13, 12, 11, 10, 9]);
 });
 
 it('sends an agent of 43d9bbca no message of a later version', () => {
@@ -37,10 +37,11 @@ it('sends a released agent no survey, and a request without the field that it wo
   expect(version9.encode({ type: 'survey', pool: 'p', id: 1, excluded: [] })).toBeUndefined();
 });
 
-it('marks a batch of requests only in the current version', () => {
+it('marks a batch of requests only from version 13', () => {
   const request = { type: 'request', pool: 'p', length: 32, needed: true, inCounter: 0 } as const;
   const marked = { ...request, batch: 'more' } as const;
-  const [current, ...released] = directVersions;
+  const [current] = directVersions;
+  const released = directVersions.filter(({ version }) => version < 13);
   expect(current.decode(current.encode(marked) as Uint8Array)).toEqual({ ok: true, value: marked });
   for (const { encode } of released) expect(encode(marked)).toEqual(encodeMessage(request));
 });
@@ -136,14 +137,28 @@ it('version 9 gets nothing of checkpoints', () => {
 });
 
 it.each([{ durableName: 'laptop' }, { durableNames: '' }, { keepsDurable: true }])(
-  'sends %j only in version 13',
+  'sends %j only from version 13',
   (field) => {
     const versionsOf = (change: object) => {
       const ask = { type: 'accept', body: { kind: 'step', step: { changes: [change] } } };
       const write = { type: 'register', ask } as unknown as Message;
       return directVersions.filter(({ encode }) => encode(write)).map(({ version }) => version);
     };
-    expect(versionsOf({ kind: 'bindDurable' })).toEqual([13, 12, 11]);
-    expect(versionsOf({ kind: 'accept', ...field })).toEqual([13]);
+    expect(versionsOf({ kind: 'bindDurable' })).toEqual([14, 13, 12, 11]);
+    expect(versionsOf({ kind: 'accept', ...field })).toEqual([14, 13]);
   },
 );
+
+it('mentions clones and copies only from version 14', () => {
+  const disowned = [{ member: 'a', start: 'x', signature: 'ab'.repeat(64) }];
+  const hash = '0'.repeat(64);
+  const about = { epoch: 0, taken: 0, given: 0 };
+  const plain = { type: 'hello', network: `sha256:${hash}`, bootNonce: 'y', hash, about } as const;
+  const full = { ...plain, isCopied: true, disowned } as const;
+  const [current] = directVersions;
+  expect(current.decode(current.encode(full) as Uint8Array)).toEqual({ ok: true, value: full });
+  for (const { encode } of directVersions.filter(({ version }) => version < 14)) {
+    expect(encode(full)).toEqual(encode(plain));
+    expect(encode({ type: 'disowned', disowned })).toBeUndefined();
+  }
+});

@@ -47,12 +47,19 @@ function inVersion9(message: Message): Message {
   return request;
 }
 
+/** Removes what a `hello` says about clones and copied state directories, because version 13 lacks those fields. */
+function inVersion13(message: Message): Message {
+  if (message.type !== 'hello') return message;
+  const { isCopied: _, disowned: __, ...hello } = message;
+  return hello;
+}
+
 /**
  * Removes the field `batch` from a request for space, because version 12 lacks it. An older donor then grants each
  * block as its request arrives.
  */
 function inVersion12(message: Message): Message {
-  if (message.type !== 'request') return message;
+  if (message.type !== 'request') return inVersion13(message);
   const { batch: _, ...request } = message;
   return request;
 }
@@ -62,7 +69,7 @@ function inVersion10(message: Message): Message {
     const { cause: _, ...refusal } = message;
     return refusal;
   }
-  if (message.type !== 'request') return message;
+  if (message.type !== 'request') return inVersion13(message);
   const { isRequested: _, ...request } = message;
   return inVersion12(request);
 }
@@ -171,18 +178,30 @@ export const version11: DirectVersion = {
 /** The direct protocol of 0.2.1. */
 const version12: DirectVersion = {
   version: 12,
-  encode: (message) => unlessAny(inheritanceStrings, encodeMessage(inVersion12(message))),
+  encode: (message) =>
+    message.type === 'disowned'
+      ? undefined
+      : unlessAny(inheritanceStrings, encodeMessage(inVersion12(message))),
+  decode: decodeMessage,
+};
+
+/** The direct protocol of 0.3.0. */
+const version13: DirectVersion = {
+  version: 13,
+  encode: (message) =>
+    message.type === 'disowned' ? undefined : encodeMessage(inVersion13(message)),
   decode: decodeMessage,
 };
 
 /** The current version, with all messages. The older encoders must remove any field that it adds to their messages. */
-const version13: DirectVersion = { version: 13, encode: encodeMessage, decode: decodeMessage };
+const version14: DirectVersion = { version: 14, encode: encodeMessage, decode: decodeMessage };
 
 /** At least one version, the newest first. */
 export type DirectVersions = readonly [DirectVersion, ...DirectVersion[]];
 
 /** The versions that this program speaks. */
 export const directVersions: DirectVersions = [
+  version14,
   version13,
   version12,
   version11,

@@ -47,6 +47,7 @@ export class Libp2pTransport implements Transport {
   readonly #visits: Visits;
   readonly #nameLog: NameLogStreams;
   readonly #exchanges: Exchanges;
+  #stopped: Promise<void> | undefined;
   #publish: ReturnType<typeof startGossip> | undefined;
 
   constructor(
@@ -138,7 +139,12 @@ export class Libp2pTransport implements Transport {
     return ok(undefined);
   }
 
-  async stop(): Promise<void> {
+  stop(): Promise<void> {
+    this.#stopped ??= this.#stop();
+    return this.#stopped;
+  }
+
+  async #stop(): Promise<void> {
     this.#visits.stop();
     this.#redialer.stop();
     await this.#sessions.stop();

@@ -6,6 +6,7 @@ import type { Message } from '@hedgerow/core/cluster';
 import { TooLongError } from '@hedgerow/core/codec';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { Connection, PeerId, Stream } from '@libp2p/interface';
+import { peerIdFromString } from '@libp2p/peer-id';
 import type { Libp2p } from 'libp2p';
 import type { DirectVersion, DirectVersions } from './directVersions.ts';
 import { explainDial, otherVersion } from './failures.ts';
@@ -29,6 +30,9 @@ const urgentTypes: ReadonlySet<Message['type']> = new Set([
   'heartbeatReply',
   'registerAnswer',
 ]);
+
+/** The messages about clones. They go out on every connection of a member, because each may lead to another agent. */
+const cloneTypes: ReadonlySet<Message['type']> = new Set(['heartbeatReply', 'disowned']);
 
 const openTimeoutMs = allowedMs(4);
 /** The pause before a lost stream is reopened on a live connection. It grows with each failure. */
@@ -92,7 +96,14 @@ interface Session {
   outbox: Outbox | undefined;
   /** The protocol version of this node's outgoing stream, once that is open. */
   spoken?: DirectVersion;
+  stream?: Stream;
   roundTripMs?: number;
+}
+
+/** An outgoing stream on a connection that the session does not use. */
+interface SideStream {
+  readonly outbox: Outbox;
+  readonly spoken: DirectVersion;
 }
 
 /** Keeps one session per connected peer, and sends and receives the reducer's messages over it. */
@@ -103,6 +114,7 @@ export class Sessions {
   /** The supported versions by protocol name. They are offered in this order, newest first. */
   readonly #versions: ReadonlyMap<string, DirectVersion>;
   readonly #frameOf: Framer;
+  readonly #sideStreams = new WeakMap<Connection, Promise<SideStream | undefined>>();
   #stopped = false;
 
   constructor(options: SessionOptions, handlers: SessionHandlers) {
@@ -135,6 +147,7 @@ export class Sessions {
   push(to: MemberId, message: Message): 'queued' | keyof typeof whyDropped {
     const { outbox, spoken } = this.#sessions.get(to) ?? {};
     if (outbox === undefined || spoken === undefined) return 'absent';
+    if (cloneTypes.has(message.type)) this.#pushAside(to, message);
     try {
       const frame = this.#frameOf(message, spoken);
       if (frame === undefined) return 'unspoken';
@@ -145,6 +158,34 @@ export class Sessions {
       if (error instanceof TooLongError) return 'long';
       throw error;
     }
+  }
+
+  /** Sends a message on the member's connections that its session does not use. */
+  #pushAside(to: MemberId, message: Message): void {
+    const used = this.#sessions.get(to)?.stream;
+    for (const connection of this.#options.node.getConnections(peerIdFromString(to))) {
+      if (connection.streams.some((stream) => stream === used)) continue;
+      const opened = this.#sideStreams.get(connection) ?? this.#openAside(connection);
+      this.#sideStreams.set(connection, opened);
+      void opened.then((side) => {
+        const frame = side && this.#frameOf(message, side.spoken);
+        if (frame !== undefined) side?.outbox.push(frame);
+      });
+    }
+  }
+
+  async #openAside(connection: Connection): Promise<SideStream | undefined> {
+    const forget = (): undefined => void this.#sideStreams.delete(connection);
+    const stream = await this.#newStream(connection).catch(() => undefined);
+    if (stream?.status !== 'open') return forget();
+    stream.addEventListener('close', forget);
+    const outbox = createOutbox(stream, this.#options.maxQueuedBytes);
+    return { outbox, spoken: this.#spokenOn(stream) };
+  }
+
+  #newStream(connection: Connection): Promise<Stream> {
+    const options = { signal: AbortSignal.timeout(openTimeoutMs), maxOutboundStreams: maxStreams };
+    return connection.newStream([...this.#versions.keys()], options);
   }
 
   #hear(from: MemberId, message: Message, bytes: number): void {
@@ -206,6 +247,7 @@ export class Sessions {
 
   #begin(peer: PeerId, session: Session, stream: Stream): void {
     const member = peer.toString();
+    session.stream = stream;
     session.spoken = this.#spokenOn(stream);
     session.outbox = createOutbox(stream, this.#options.maxQueuedBytes);
     stream.addEventListener('close', () => {
@@ -235,9 +277,7 @@ export class Sessions {
     const connection = this.#options.node.getConnections(peer)[0];
     if (connection === undefined) return refuse('failed', 'the connection is gone');
     try {
-      const signal = AbortSignal.timeout(openTimeoutMs);
-      const protocols = [...this.#versions.keys()];
-      return ok(await connection.newStream(protocols, { signal, maxOutboundStreams: maxStreams }));
+      return ok(await this.#newStream(connection));
     } catch (error) {
       const isOther = (error as Error).name === 'UnsupportedProtocolError';
       if (isOther) return this.#askNetwork(connection);

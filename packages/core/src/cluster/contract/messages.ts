@@ -59,6 +59,18 @@ export const maxOffers = 16;
 /** The most prefixes that one `survey` message may exclude. */
 export const maxSurveyExcluded = 512;
 
+/** A member's statement that a start with its key belongs to a clone. This type is not a stable API. */
+export interface DisownedStart {
+  readonly member: MemberId;
+  /** The clone's boot nonce. */
+  readonly start: string;
+  /** The member's signature, in hex. */
+  readonly signature: string;
+}
+
+/** A node stores this many disowned starts of one member. */
+export const maxDisowned = 16;
+
 /**
  * Messages of the direct protocol. Receivers check every field. From non-members they accept only `hello` and the
  * checkpoint messages.
@@ -93,6 +105,10 @@ export type Message =
       readonly isSmall?: true;
       /** Asks the receiver to send its `hello` again, because the first may have been lost. */
       readonly asks?: true;
+      /** The sender's state directory is an unconfirmed copy. A receiver that it guards rewrites its register. */
+      readonly isCopied?: true;
+      /** The disowned starts of the sender and of the receiver. */
+      readonly disowned?: readonly DisownedStart[];
       /** The id of the sender's checkpoint, once it has one. The anti-entropy messages have the same field. */
       readonly checkpoint?: string;
     }
@@ -247,6 +263,8 @@ export type Message =
    * receiver does not know indicates a clone.
    */
   | { readonly type: 'heartbeatReply'; readonly bootNonce: string }
+  /** Names clones of the sender or of the receiver. Like `heartbeatReply`, it goes to every agent with the receiver's key. */
+  | { readonly type: 'disowned'; readonly disowned: readonly DisownedStart[] }
   /**
    * Tells the receiver to fetch a transfer that waits for it in the register of `owner`, which is silent or has
    * departed.

@@ -17,7 +17,7 @@ import type { Pool } from '../../pool/types.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
 import type { Versioned } from '../../register/types.ts';
 import type { Replica, Update } from '../../replica/types.ts';
-import type { Message, NameBinding, Piece } from './messages.ts';
+import type { DisownedStart, Message, NameBinding, Piece } from './messages.ts';
 
 export type { BlockStock } from '../../claims/allocation/stock.ts';
 export type { FreeHint, Message, NameBinding, RefusalReason } from './messages.ts';
@@ -61,6 +61,15 @@ export interface OfflineMarks {
   readonly seenAtMs: number;
 }
 
+/** What a node stores about clones. This type is not a stable API. */
+export interface CloneRecord {
+  readonly disowned: readonly DisownedStart[];
+  /** A start of this state directory was disowned. */
+  readonly isClone?: true;
+  /** The start at which an operator last adopted this state directory. Statements about earlier starts do not count. */
+  readonly adoptedAt?: string;
+}
+
 /** An input to the reducer: a message, a tick, a local request, or the result of an effect. */
 export type Input =
   /** Starts the node with the state that the shell has read from its database. */
@@ -84,6 +93,14 @@ export type Input =
        * stops voting.
        */
       readonly suspicion?: string;
+      /** The boot nonces that this state directory created itself, oldest first. This field is not a stable API. */
+      readonly earlierStarts?: readonly string[];
+      /** The record of the last `clones` event. This field is not a stable API. */
+      readonly clones?: CloneRecord;
+      /** The operator confirms that no other machine runs with this state directory (`--adopt`). */
+      readonly isAdopted?: boolean;
+      /** The state directory was copied, moved or restored. Peers must confirm it, unless `isAlone` is set. */
+      readonly isCopied?: boolean;
       /** The operator confirms that no other member is left to contact (`--alone`). */
       readonly isAlone?: boolean;
       /** The node was told to `leave` before this start, and goes on with it. */
@@ -306,6 +323,8 @@ export type ClusterEvent =
   | { readonly type: 'fences' }
   /** The table of sticky names has changed. The shell should tell plugins soon, and may store the table later. */
   | { readonly type: 'names' }
+  /** The shell must store this record durably, and pass it to the next start. */
+  | { readonly type: 'clones'; readonly record: CloneRecord }
   /**
    * The replicated set now continues from this stored checkpoint, so the shell may replace its stored updates with a
    * snapshot. `isChecked` means that this node computed the checkpoint itself.

@@ -9,7 +9,16 @@ import { latestKept, onOwnerLost } from '../guarding/index.ts';
 import { connected, disconnected, estranged, isReachable, knownMembers } from '../members/index.ts';
 import { compareNames } from '../names/index.ts';
 import { forgetsMayWork } from '../recovery/index.ts';
-import { isKeptAlone, learnCounters, memberBack } from '../register/index.ts';
+import {
+  confirmCopy,
+  disownedOf,
+  dropFirstStart,
+  isKeptAlone,
+  isUnconfirmedCopy,
+  learnCopied,
+  learnCounters,
+  memberBack,
+} from '../register/index.ts';
 import { compareWith, endNew, receiveUpdate } from '../replication/index.ts';
 import { estateOf, isLargeCluster, send, type Turn } from '../state/index.ts';
 
@@ -33,6 +42,7 @@ export function onConnected(turn: Turn, member: MemberId, roundTripMs?: number):
 export function askForGreetings(turn: Turn): void {
   const { booted, isInDoubt, needsConfirmation, register } = turn.state;
   const isStarting = !booted && !isInDoubt && needsConfirmation;
+  if (isUnconfirmedCopy(turn.state) && !isInDoubt && !isStarting) greetAll(turn);
   const isDoubtful = register.doubt !== undefined && isKeptAlone(turn.state);
   // A retired node sends no `hello`, because no member would answer it.
   if ((isStarting || isDoubtful) && !isRetired(turn.env.replica, turn.state.member)) greetAll(turn);
@@ -53,6 +63,13 @@ function dialAllIfIsolated(turn: Turn): void {
   for (const member of others) send(turn, member, { type: 'syncHash', hash: env.replica.mark() });
 }
 
+/** Once a copied state directory may vote, retries its own read, and asks the members that it guards for a rewrite. */
+export function copyDue(turn: Turn): void {
+  if (!confirmCopy(turn)) return;
+  memberBack(turn);
+  greetAll(turn);
+}
+
 /** Exchanges `hello` with all connected members again. */
 export function greetAll(turn: Turn): void {
   for (const [member, { connected: isUp }] of turn.state.peers)
@@ -64,6 +81,7 @@ function greet(turn: Turn, member: MemberId, more: Pick<Hello, 'asks'> = {}): vo
   const { registers } = env.replica;
   const proof = env.replica.proof();
   const durable = env.replica.members.get(member)?.durable;
+  const disowned = disownedOf(turn, member, state.member);
   send(turn, member, {
     type: 'hello',
     network: state.network,
@@ -85,6 +103,8 @@ function greet(turn: Turn, member: MemberId, more: Pick<Hello, 'asks'> = {}): vo
     },
     ...(proof === undefined ? {} : { proof }),
     ...(isLargeCluster(state) ? {} : { isSmall: true }),
+    ...(isUnconfirmedCopy(state) && !state.isInDoubt && { isCopied: true }),
+    ...(disowned.length > 0 && { disowned }),
     ...more,
   });
 }
@@ -126,6 +146,7 @@ export function judgeConnections(turn: Turn): void {
 export function onDisconnected(turn: Turn, member: MemberId, isSilent = false): void {
   disconnected(turn, member, isSilent);
   onOwnerLost(turn, member);
+  dropFirstStart(turn, member);
   donorGone(turn, member);
 }
 
@@ -145,6 +166,7 @@ export function onHello(turn: Turn, from: MemberId, message: Hello): void {
   if (message.network !== turn.state.network) return;
   if (message.asks) greet(turn, from);
   learnCounters(turn, from, message);
+  learnCopied(turn, from, message);
   // In a small cluster, a joining node need not wait for its first sync. It still waits if a peer is already sending
   // its replicated set, which may be large.
   if (message.isSmall && turn.state.diffFrom === undefined) endNew(turn);

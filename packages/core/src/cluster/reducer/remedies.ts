@@ -22,7 +22,7 @@ import {
   seemsAlive,
 } from '../members/index.ts';
 import { abstainingOf, awaitsConfirmation, missingGuardians } from '../register/index.ts';
-import { estateOf, isSetOutdated, mayBeOutdated, type NodeState } from '../state/index.ts';
+import { estateOf, isClone, isSetOutdated, mayBeOutdated, type NodeState } from '../state/index.ts';
 
 /** The state and environment of a node, as they are available between two reducer steps. */
 interface Node {
@@ -64,7 +64,8 @@ function quarantineRemedy({ state, env }: Node): RecoveryAction | undefined {
   if (has('revoked')) return 'replace';
   if (has('forgotten') || env.replica.registers.isGone(state.member)) return 'rejoin';
   if (has('rolled-back') || has('frozen')) return 'replace';
-  return causes.some(({ cause }) => cause === 'machine-changed') ? 'adopt' : 'stop-copy';
+  const isMoved = causes.some(({ cause }) => cause === 'machine-changed');
+  return isMoved || isClone(state) ? 'adopt' : 'stop-copy';
 }
 
 function clusterRemedies(node: Node): readonly Remedy[] {

@@ -23,6 +23,7 @@ import { waitingForHandovers } from '../handover/index.ts';
 import { isReachable, type Knowledge, livingMembers } from '../members/index.ts';
 import { hearers } from '../recovery/index.ts';
 import {
+  awaitedByCopy,
   canTake,
   guardiansOf,
   isConfirmed,
@@ -119,7 +120,9 @@ export function waitingOf(
   if (state.retryAtMs !== undefined) {
     all.push(waiting('storage', 'retrying', {}));
   } else if (!state.booted && !state.isInDoubt && !estateOf(state).sealed) {
-    all.push(waitingForStart(state, env && livingMembers({ state, env })));
+    const members = env === undefined || isSetOutdated(state) ? [] : awaitedByCopy({ state, env });
+    if (members.length > 0) all.push(waiting('start', 'copied', { members }));
+    else all.push(waitingForStart(state, env && livingMembers({ state, env })));
   }
   if (state.register.doubt !== undefined && !isIsolated(state))
     all.push(waiting('start', 'suspended', {}));

@@ -58,8 +58,10 @@ import {
   onHeartbeatReply,
   onIsolated,
   onOwnAnswer,
+  passesCloneCheck,
   start,
   stoodStill,
+  withholdsVote,
 } from '../register/index.ts';
 import {
   compareDue,
@@ -75,7 +77,7 @@ import {
   tellOnDue,
 } from '../replication/index.ts';
 import { onRequested, onRequestRefused } from '../requests/index.ts';
-import type { Local, Turn } from '../state/index.ts';
+import { isClone, type Local, type Turn } from '../state/index.ts';
 import {
   onOfferRefused,
   onOfflineStored,
@@ -190,6 +192,7 @@ export function workOff(turn: Turn): void {
 }
 
 function onRegister(turn: Turn, from: MemberId, message: Local): void {
+  if (message.type === 'register' && withholdsVote(turn, from, message.ask)) return;
   if (message.type === 'register') return onAsk(turn, from, message.ask);
   if (message.answer.owner === turn.state.member) return onOwnAnswer(turn, from, message.answer);
   onRecoveryAnswer(turn, from, message.answer);
@@ -197,6 +200,7 @@ function onRegister(turn: Turn, from: MemberId, message: Local): void {
 
 function onMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void {
   const { from, message } = input;
+  if (isClone(turn.state)) return;
   if (message.type === 'hello') introduce(turn, from, message);
   // Checkpoint messages skip the membership check below, and their handlers check the sender. A node with an old
   // checkpoint may not know the sender as a member yet.
@@ -205,11 +209,12 @@ function onMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void
   if (message.type === 'checkpointPart') return onCheckpointPart(turn, from, message);
   const isDropped = hasOtherCheckpoint(turn, from, message);
   if (!turn.env.replica.admissions.isAdmitted(from)) return;
+  if (!passesCloneCheck(turn, from, message) || message.type === 'disowned') return;
   heard(turn, from);
   if (!isDropped) onMemberMessage(turn, input, message);
 }
 
-type MemberMessage = Exclude<Message, { type: `checkpoint${string}` }>;
+type MemberMessage = Exclude<Message, { type: `checkpoint${string}` | 'disowned' }>;
 type MessageInput = Extract<Input, { type: 'message' }>;
 
 function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage): void {

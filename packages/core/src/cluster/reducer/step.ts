@@ -28,14 +28,17 @@ import { unpublishedDue } from '../recovery/index.ts';
 import {
   bootWhenReady,
   canTake,
+  disownRivals,
   ensureGuardians,
   isLookDue,
   isolationDue,
+  rewriteDue,
   takeBackGiven,
 } from '../register/index.ts';
 import { requestsDue } from '../requests/index.ts';
 import { alarmOf, type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
 import { ensureAll, offlineMarksDue, offlineUseDue, smallPoolsDue } from '../supply/index.ts';
+import { copyDue } from './connections.ts';
 import { hear } from './happenings.ts';
 import { route, workOff } from './routes.ts';
 import { nextWakeMs } from './timetable.ts';
@@ -95,11 +98,17 @@ const stages: readonly Stage[] = [
     does: takeBackGiven,
     because: 'a register that was given back is read before anything is written to it',
   },
+  {
+    does: disownRivals,
+    because: 'peers learn of a clone before anything else that this step sends',
+  },
+  { does: copyDue, because: 'a copied state directory boots only after its peers have answered' },
   { does: bootWhenReady, because: 'what needs a booted node comes after its boot is queued' },
   {
     does: isolationDue,
     because: 'its read of the register goes before the writes that the stages below queue',
   },
+  { does: rewriteDue, because: 'it waits for no write that the stages below queue' },
   {
     does: rulingsDue,
     because:

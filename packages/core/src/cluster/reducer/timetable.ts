@@ -32,6 +32,7 @@ import {
 import {
   beatWhenDue,
   doubtDue,
+  dropPastRivals,
   guardiansWaitMs,
   learnPublished,
   membersChanged,
@@ -68,6 +69,7 @@ export function registersDue(turn: Turn): void {
     checkpointsBeat(turn);
     dropPastPeers(turn);
     dropPastDiffs(turn);
+    dropPastRivals(turn);
     dropPastPartners(turn);
     tellStillHeard(turn);
     tellStillUsed(turn);

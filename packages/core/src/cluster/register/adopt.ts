@@ -9,6 +9,7 @@ import { type DecidedCell, sameBallot, seedBallot, type Versioned } from '../../
 import { letGo, quarantine, valueChanged } from '../blocks/index.ts';
 import { feedAll } from '../guarding/index.ts';
 import { raise, sliceOf, type Turn } from '../state/index.ts';
+import { noteRival } from './clones.ts';
 import { isKeptAlone } from './inReach.ts';
 
 /** Makes the decided value this node's estate, and at once closes the blocks that it lacks. */
@@ -50,6 +51,7 @@ function isBornFrom(
 function watchForClone(turn: Turn, { bootNonce }: Estate): void {
   const { state } = turn;
   if (bootNonce === state.bootNonce) return;
+  noteRival(turn, bootNonce);
   const args = { start: bootNonce, ownStart: state.bootNonce };
   quarantine(turn, '', alarm('clone', 'register-written', args));
 }

@@ -59,7 +59,10 @@ describe('a guardian that hears another start of this node', () => {
   it('shows that a second process runs with its key', () => {
     const { cluster, guardians } = six();
     const reply = { type: 'heartbeatReply', bootNonce: 'other' } as const;
-    expect(cluster.of('a').hears(guardians[0] as string, reply)).toEqual(['alarm clone']);
+    expect(cluster.of('a').hears(guardians[0] as string, reply)).toEqual([
+      'alarm clone',
+      ...['b', 'c', 'd', 'e', 'f'].map((peer) => `${peer}: disowned`),
+    ]);
   });
 
   it('shows nothing when that start was an earlier one of this store', () => {

@@ -7,6 +7,8 @@ import { alarm } from '../../diagnostics/index.ts';
 import { isServing } from '../blocks/index.ts';
 import { feedAll, ownHoldDown } from '../guarding/index.ts';
 import { raise, send, sliceOf, type Turn } from '../state/index.ts';
+import { noteRival } from './clones.ts';
+import { isKeptAlone } from './inReach.ts';
 
 /** Sends the heartbeat when it is due, and counts one interval of silence for every member that this node guards. */
 export function beatWhenDue(turn: Turn): boolean {
@@ -36,12 +38,17 @@ function beat(turn: Turn, isLast: boolean): void {
   }
 }
 
-/** Handles a guardian's report of a recent start with this node's key. An unknown boot nonce indicates a clone. */
+/**
+ * Handles a report of a recent start with this node's key, from a guardian or, without guardians, from any member. An
+ * unknown boot nonce indicates a clone.
+ */
 export function onHeartbeatReply(turn: Turn, from: MemberId, bootNonce: string): void {
   const { state } = turn;
   const isGuardian = state.register.proposing?.proposer.set.members.some(
     ({ member }) => member === from,
   );
-  if (!isGuardian || bootNonce === state.bootNonce || state.nonces.includes(bootNonce)) return;
+  if (!isGuardian && !isKeptAlone(state)) return;
+  if (bootNonce === state.bootNonce || state.nonces.includes(bootNonce)) return;
+  noteRival(turn, bootNonce);
   raise(turn, '', alarm('clone', 'seen-by-guardian', { member: from, start: bootNonce }));
 }

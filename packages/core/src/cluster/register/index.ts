@@ -1,11 +1,27 @@
 /**
  * Owns: this node's own register: reading it at startup, choosing its guardians, and adopting other members' writes.
+ * It also stops clones, and has peers confirm a copied state directory.
  * May call: blocks, guarding, members, proposing, replication, writes.
  * Notifies: other modules, with the internal event `guardians`.
  * Never: overwrite a value that it has not read.
  */
 
 export { abstainingOf } from './abstaining.ts';
+export {
+  disownedOf,
+  disownRivals,
+  dropFirstStart,
+  dropPastRivals,
+  passesCloneCheck,
+} from './clones.ts';
+export {
+  awaitedByCopy,
+  confirmCopy,
+  isUnconfirmedCopy,
+  learnCopied,
+  rewriteDue,
+  withholdsVote,
+} from './copied.ts';
 export { learnGiven, learnPublished } from './doubts.ts';
 export { isStuck, ownStuck, takeBackGiven } from './givenBack.ts';
 export {

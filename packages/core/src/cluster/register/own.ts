@@ -53,6 +53,9 @@ import { adoptDecided, adoptRead } from './adopt.ts';
 /** A failed reconfiguration is retried after this long. Milliseconds. */
 const movePauseMs = 5_000;
 
+/** A read after which every reachable guardian has the current value under a new ballot. */
+const rewrite: Goal<Change> = { kind: 'read', proof: true, sendsValue: true };
+
 /**
  * Opens the register with the latest guardians known from the disk or the replicated set. If there are any, starts
  * reading it from them.
@@ -79,14 +82,17 @@ export function openOwn(turn: Turn): void {
 
 /** Rereads this node's register. If a write is under way, sets `wantsRead` so that the read follows the write. */
 export function readOwn(turn: Turn): void {
-  const { register } = sliceOf(turn.state, 'register');
+  const own = sliceOf(turn.state, 'register');
+  const { register } = own;
   const { proposing, writing } = register;
   register.wantsRead = true;
   if (proposing === undefined || isBusy(proposing) || writing !== undefined) return;
   register.wantsRead = false;
   if (register.doubt !== undefined) register.doubt = 'read';
   const needsProof = estateOf(turn.state).sealed === true || hasUntaken(turn);
-  const goal: Goal<Change> = needsProof ? { kind: 'read', proof: true } : { kind: 'read' };
+  const read: Goal<Change> = needsProof ? { kind: 'read', proof: true } : { kind: 'read' };
+  const goal = own.wantsRewrite ? rewrite : read;
+  own.wantsRewrite = false;
   onOutcome(turn, proposing, begin(turn, proposing, goal));
 }
 

@@ -1,7 +1,7 @@
 /**
  * The start of a node, in order:
  *
- * 1. It acts as a guardian for other members from the first moment.
+ * 1. It acts as a guardian for other members from the first moment, unless its state directory is a copy (copied.ts).
  * 2. It reads its own register from the guardians. If it stores the register alone and knows other members, one of them
  *   must confirm it, because the disk may have been rolled back.
  * 3. It writes the boot nonce of this start. Once that is stored the node has booted, and opens its blocks.
@@ -24,6 +24,8 @@ import { livingMembers } from '../members/index.ts';
 import { planSync } from '../replication/index.ts';
 import { type Durable, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
+import { startClones } from './clones.ts';
+import { awaitsGreetings, startCopied } from './copied.ts';
 import { contradicts, learnGivenBefore, learnPublished } from './doubts.ts';
 import { isKeptAlone } from './inReach.ts';
 import { endHandOver, openOwn, readOwn } from './own.ts';
@@ -44,6 +46,8 @@ export function start(turn: Turn, input: Start): void {
   for (const record of input.acceptors ?? []) takeUp(state, record);
   noteFound(turn, input.found ?? []);
   if (input.suspicion !== undefined) suspect(turn, input.suspicion);
+  startClones(turn, input);
+  if (input.isCopied && !input.isAlone) startCopied(turn);
   valueChanged(turn);
   openOwn(turn);
   learnGivenBefore(turn);
@@ -75,6 +79,7 @@ function suspect(turn: Turn, reason: string): void {
  * member is known after a short time of listening.
  */
 export function isConfirmed(state: NodeState, nowMs: number): boolean {
+  if (awaitsGreetings(state)) return false;
   if (!state.register.isRead || nowMs < state.listensUntilMs) return false;
   return !state.needsConfirmation || !isKeptAlone(state);
 }
@@ -162,6 +167,7 @@ export function requireConfirmation({ state }: Turn): void {
 
 /** Waives the confirmation of the register, because this node is force-forgetting all members that could give it. */
 export function trustAlone({ state }: Turn): void {
+  sliceOf(state, 'register').copied = undefined;
   sliceOf(state, 'register').needsConfirmation = false;
 }
 

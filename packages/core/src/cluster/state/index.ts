@@ -51,6 +51,7 @@ export {
   createNode,
   estateOf,
   fencedIn,
+  isClone,
   isLargeCluster,
   isMarkedOffline,
   isOutsideZone,

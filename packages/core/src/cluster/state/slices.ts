@@ -24,6 +24,7 @@ import type {
   RecoveryCase,
 } from './cases.ts';
 import type { Checkpoints } from './checkpoints.ts';
+import type { Clones, Copied } from './copies.ts';
 import type { Handovers } from './handovers.ts';
 import type { Names } from './names.ts';
 import type {
@@ -61,6 +62,13 @@ export interface Slices extends PublicSlices {
     /** The number of the latest request to the run directory, by `blockKey`, until the block is withdrawn. */
     readonly blockRequests: Map<string, number>;
     nextBlockRequest: number;
+  };
+  readonly register: PublicSlices['register'] & {
+    readonly clones: Clones;
+    /** Present until peers have confirmed a copied state directory. */
+    copied?: Copied | undefined;
+    /** The next read writes the value again, so that every guardian accepts a new ballot. */
+    wantsRewrite?: boolean;
   };
   readonly guarding: Always<'guarding', 'holdDowns'>;
   readonly exchange: Always<'exchange', 'promised'>;

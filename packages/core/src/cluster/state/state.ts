@@ -14,6 +14,7 @@ import { servesZone } from '../../pool/zones.ts';
 import { openSelf, type Rules, type Versioned } from '../../register/index.ts';
 import { completeTuning, type Piece, type Tuning } from '../contract/index.ts';
 import { noCensuses } from './cases.ts';
+import { noClones } from './copies.ts';
 import type { Demand, OwnRegister } from './parts.ts';
 import type { Joined, PublicSlices, ReadOnly, Slices } from './slices.ts';
 
@@ -101,6 +102,7 @@ export function createNode(options: NodeOptions): NodeState {
     requests: new Map(),
     bootNonce: '',
     nonces: [],
+    clones: noClones(),
     nextRecovery: 1,
     startedAtMs: 0,
     heartbeatAtMs: Number.POSITIVE_INFINITY,
@@ -292,6 +294,11 @@ export function isOutsideZone(state: NodeState, name: string): boolean {
   return (
     pool !== undefined && !servesZone(pool, state.announcement?.zone ?? stateOf(state).startZone)
   );
+}
+
+/** True if this state directory knows that it is a clone. */
+export function isClone(state: NodeState): boolean {
+  return stateOf(state).clones.record.isClone === true;
 }
 
 /** The estate that the register decided last. */

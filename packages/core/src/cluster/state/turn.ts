@@ -3,7 +3,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Refusal } from '../../result.ts';
 import type { Alarm, BlockUsage, Effect, Env, Message } from '../contract/index.ts';
-import { isLargeCluster, type NodeState, type State, sliceOf } from './state.ts';
+import { isClone, isLargeCluster, type NodeState, type State, sliceOf } from './state.ts';
 
 /** A message between this node's own proposers and acceptors, which is delivered before the step ends. */
 export type Local = Extract<Message, { type: 'register' | 'registerAnswer' }>;
@@ -63,6 +63,7 @@ const callAgainMs = 30_000;
  */
 export function send(turn: Turn, to: string, message: Message): void {
   const { state, env } = turn;
+  if (isClone(state)) return;
   if (isLargeCluster(state) && state.peers.get(to)?.connected !== true) {
     const lastMs = env.nowMs;
     const before = state.called.get(to) ?? { sinceMs: lastMs, triedMs: lastMs, lastMs };

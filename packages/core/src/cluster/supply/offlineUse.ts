@@ -7,7 +7,7 @@
  */
 import { estateFor, openUnconfirmed } from '../blocks/index.ts';
 import type { Env, Piece } from '../contract/index.ts';
-import { guardiansOf, isIsolated, isKeptAlone } from '../register/index.ts';
+import { guardiansOf, isIsolated, isKeptAlone, isUnconfirmedCopy } from '../register/index.ts';
 import {
   blockKey,
   estateOf,
@@ -33,6 +33,7 @@ export type OfflineTerm =
 
 /** Returns until when the stored record of offline blocks allows allocation, or why it allows none. */
 export function offlineTerm(state: NodeState, env: Pick<Env, 'wallMs' | 'nowMs'>): OfflineTerm {
+  if (isUnconfirmedCopy(state)) return { state: 'unconfirmed' };
   const { wallMs, nowMs } = env;
   const { confirmedAtMs, seenAtMs = 0, start } = state.offline?.stored ?? {};
   const { bootNonce } = estateOf(state);

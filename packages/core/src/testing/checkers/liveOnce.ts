@@ -1,7 +1,8 @@
 /** S1: no address is live on two nodes, except in two pods of one VM (S19). */
 import type { Estate, Holding } from '../../estate/types.ts';
-import type { Checker, Machine } from '../contract/index.ts';
+import type { Checker, Machine, World } from '../contract/index.ts';
 import { isNamedInCensus, wasGivenUp } from '../truth/index.ts';
+import { DetectedClones } from './detectedClones.ts';
 import { isVm } from './handedOver.ts';
 import { TakenBlocks } from './takenBlocks.ts';
 
@@ -12,6 +13,8 @@ interface Use {
   readonly block: number;
   /** True if the node's member was already forgotten when the container got the address. */
   readonly isLate: boolean;
+  /** True if the machine had been told that it is a clone when the container got the address. */
+  readonly isDetected: boolean;
   /** True if a clone of the container's machine has closed the address's block. */
   isClosedByCopy: boolean;
 }
@@ -24,16 +27,14 @@ interface Use {
 export function liveOnce(): Checker {
   const live = new Map<number, readonly Use[]>();
   const taken = new TakenBlocks();
+  const clones = new DetectedClones();
   /** For each machine, the blocks that a clone has closed since the machine itself last wrote its register. */
   const closedByCopy = new Map<Machine, ReadonlySet<number>>();
 
   function noteCopies({ cluster, member }: Machine, before: Estate, after: Estate): void {
     const copies = cluster.nodesOf(member);
     if (copies.length < 2 || after.sealed) return;
-    const committed = ({ holdings }: Estate): readonly number[] =>
-      cluster.givenUp.blocksOf(holdings.filter(({ use }) => use === 'committed'));
-    const open = new Set(committed(after));
-    const closed = committed(before).filter((block) => !open.has(block));
+    const closed = closedBlocks(cluster, before, after);
     for (const copy of copies) {
       if (after.bootNonce.startsWith(`${copy.name}-`)) closedByCopy.delete(copy);
       else closedByCopy.set(copy, new Set([...(closedByCopy.get(copy) ?? []), ...closed]));
@@ -45,7 +46,10 @@ export function liveOnce(): Checker {
   return {
     invariant: 'S1',
     says: 'no address is live on two nodes',
-    stepped: (node, input) => void taken.stepped(node, input),
+    stepped(node, input) {
+      taken.stepped(node, input);
+      return void clones.stepped(node, input);
+    },
     register(node, before, after) {
       if (before === undefined) return undefined;
       noteCopies(node, before, after);
@@ -55,7 +59,14 @@ export function liveOnce(): Checker {
       const { cluster, member } = node;
       const block = address >> 8;
       const isClosedByCopy = closedByCopy.get(node)?.has(block) === true;
-      const use = { node, name, block, isLate: wasGivenUp(cluster, member), isClosedByCopy };
+      const use = {
+        node,
+        name,
+        block,
+        isLate: wasGivenUp(cluster, member),
+        isClosedByCopy,
+        isDetected: clones.has(node),
+      };
       const others = live.get(address) ?? [];
       live.set(address, [...others, use]);
       for (const other of others) {
@@ -78,9 +89,17 @@ export function liveOnce(): Checker {
   };
 }
 
+function closedBlocks({ givenUp }: World, before: Estate, after: Estate): readonly number[] {
+  const committed = ({ holdings }: Estate): readonly number[] =>
+    givenUp.blocksOf(holdings.filter(({ use }) => use === 'committed'));
+  const open = new Set(committed(after));
+  return committed(before).filter((block) => !open.has(block));
+}
+
 /** The limit in safety.md that allows a new use of an address beside an earlier one. */
 function limitOf(use: Use, other: Use, taken: TakenBlocks): string | undefined {
   const { node, block } = use;
+  if (use.isDetected || other.isDetected) return undefined;
   if (node.member === other.node.member) return 'two copies of a machine allocate from one block';
   if (use.isClosedByCopy || other.isClosedByCopy)
     return 'one copy of a machine gave up a block that the other uses';

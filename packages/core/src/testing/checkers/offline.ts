@@ -103,6 +103,7 @@ export function offlineServed(): Checker {
 function isEntitled(node: Machine, state: NodeState): boolean {
   const { blocks = [], confirmedAtMs, seenAtMs = 0, start } = node.disk.offline ?? {};
   if (state.booted || state.quarantined || state.isLeaving || state.register.doubt) return false;
+  if (node.disk.isCopied) return false;
   // A node stops allocating once it has been without a quorum for `--forget-after`.
   if (isIsolated(state)) return false;
   if (state.offline?.count === 0 || blocks.length === 0 || confirmedAtMs === undefined)

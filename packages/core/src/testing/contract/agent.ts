@@ -6,6 +6,8 @@ export interface StartWords {
   readonly suspicion?: string;
   /** The operator's confirmation that no other member is left to contact. */
   readonly isAlone?: boolean;
+  /** The operator's confirmation that no other machine runs with this disk. */
+  readonly isAdopted?: boolean;
 }
 
 /** Steps that the operator failed to take on a machine. */

@@ -1,5 +1,10 @@
 /** The database of one node, which faults can take back to any earlier state. */
-import type { Input, NameBinding, OfflineMarks } from '../../cluster/contract/index.ts';
+import type {
+  CloneRecord,
+  Input,
+  NameBinding,
+  OfflineMarks,
+} from '../../cluster/contract/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Estate } from '../../estate/types.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
@@ -48,6 +53,10 @@ export interface Disk {
   readonly isCompacted?: boolean;
   /** The table of sticky names. A rollback leaves it as it is. */
   names?: readonly NameBinding[];
+  /** @internal What the node knows about clones. A rollback leaves it as it is. */
+  clones?: CloneRecord | undefined;
+  /** True if the agent recognizes this disk as copied or restored file by file, until its peers confirm it. */
+  isCopied?: boolean;
   /** Every write fails while this is set. */
   isFull: boolean;
   /** One state for each register write, oldest first. */

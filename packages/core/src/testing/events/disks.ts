@@ -36,6 +36,8 @@ export function goBackGuarded(name: 'restore' | 'lostTail', allow: typeof allowG
     const lost = Math.min(writes, node.disk.guardedWrites);
     if (node.isGone || lost === 0 || !allow(cluster, node, lost)) return undefined;
     backTo(node, name, lost);
+    // Half of the restores copy files, which the agent recognizes. The others are disk images.
+    if (name === 'restore' && writes % 2 === 1) node.disk.isCopied = true;
     return `${node.name} restarts on the state of ${lost} writes ago`;
   });
 }

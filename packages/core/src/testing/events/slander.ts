@@ -1,5 +1,6 @@
 /** Forged control messages: `hello`, heartbeats, and messages about other members' registers, censuses and heirs. */
 import type { Input, Message } from '../../cluster/contract/index.ts';
+import { isKeptAlone } from '../../cluster/register/index.ts';
 import { fakeVerify } from '../../crypto/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
 import { entryId, recordId, signRecord, signRegister } from '../../entries/names.ts';
@@ -154,8 +155,10 @@ function kept({ liar, target }: Parties): readonly Slander[] {
   const about = { owner, epoch, guardian, ballot };
   const refused = { of: 'accept', because: 'promised', promised: ballot } as const;
   const signature = new Uint8Array(64);
+  // A node without guardians takes the report of a second start from any member.
+  const isHeeded = target.state !== undefined && isKeptAlone(target.state);
   return [
-    { message: { type: 'heartbeatReply', bootNonce: 'lies' } },
+    { message: { type: 'heartbeatReply', bootNonce: 'lies' }, ...(isHeeded && { works: true }) },
     { message: { type: 'registerAnswer', answer: { type: 'refused', ...about, ...refused } } },
     {
       message: {

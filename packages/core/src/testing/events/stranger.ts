@@ -88,6 +88,7 @@ function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['t
     ...aboutCheckpoint([admission]),
     ...aboutRegister(target),
     heartbeat: { type: 'heartbeat', bootNonce: 'x', isLast: false },
+    disowned: { type: 'disowned', disowned: [] },
     heartbeatReply: { type: 'heartbeatReply', bootNonce: 'x' },
     collect: { type: 'collect', owner: member },
     stillHeard: { type: 'stillHeard', owner: member },

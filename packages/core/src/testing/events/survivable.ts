@@ -93,15 +93,26 @@ const clone: FaultEvent = fault('clone', (cluster, [pick, lastsMs = 0]) => {
   if (cluster.nodes.length >= mostNodes) return undefined;
   if (!allowCopy(cluster, node)) return undefined;
   const copy = cluster.place(node.signer, node.disk.copy());
+  // Half of the clones are copies of files, which the agent recognizes. The others are disk images.
+  copy.disk.isCopied = Math.floor(lastsMs) % 2 === 1;
   cluster.after(100, () => copy.start());
   cluster.after(lastsMs, () => {
     bury(copy, 'clone');
     node.crash('clone', false);
+    // A clone that booted first may have disowned the original. Only then does the operator adopt the original.
+    const isAdopted = hasDisowned(copy, node);
     // Wait until peers that confused the clone with the original have noticed that both have stopped.
-    cluster.after(5_000, () => node.start());
+    cluster.after(5_000, () => {
+      if (isAdopted) node.crash('clone', false);
+      node.start({ isAdopted });
+    });
   });
   return `${copy.name} is a copy of ${node.name} for ${lastsMs} ms`;
 });
+
+function hasDisowned({ disk }: Machine, other: Machine): boolean {
+  return disk.clones?.disowned.some(({ start }) => other.disk.attempted.includes(start)) === true;
+}
 
 /** The most nodes in one run, including clones and dead ones. */
 const mostNodes = 100;

@@ -2,7 +2,7 @@
  * The database of one node: transactions that are whole or absent, with their history, so that faults
  * can take it back to any earlier state.
  */
-import type { Input, OfflineMarks } from '../../cluster/contract/index.ts';
+import type { CloneRecord, Input, OfflineMarks } from '../../cluster/contract/index.ts';
 import type { Estate } from '../../estate/types.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
 import type { Versioned } from '../../register/types.ts';
@@ -31,6 +31,8 @@ export class SimDisk implements Disk {
   checkpoint: Uint8Array | undefined;
   isCompacted = true;
   isFull = false;
+  clones?: CloneRecord | undefined;
+  isCopied?: boolean;
   readonly history: Snapshot[] = [];
   /** When the oldest unflushed update arrived. */
   private waitsSinceMs = 0;
@@ -53,10 +55,20 @@ export class SimDisk implements Disk {
   }
 
   startInput(bootNonce: string): Extract<Input, { type: 'start' }> {
+    const { attempted: earlierStarts, clones = { disowned: [] }, isCopied = false } = this;
+    const copies = { earlierStarts, clones, isCopied };
     const nonces = this.attempt(bootNonce);
     const acceptors = [...this.acceptors.values()];
     const marks = this.offline === undefined ? {} : { offlineMarks: this.offline };
-    return { type: 'start', register: this.register, bootNonce, nonces, acceptors, ...marks };
+    return {
+      type: 'start',
+      register: this.register,
+      bootNonce,
+      nonces,
+      acceptors,
+      ...marks,
+      ...copies,
+    };
   }
 
   commitAcceptor(record: AcceptorRecord<Estate>): void {
@@ -181,6 +193,7 @@ export class SimDisk implements Disk {
     this.history.length = 0;
     this.acceptors = new Map();
     this.attempted = [];
+    this.clones = undefined;
     this.notes = new Map();
     this.offline = undefined;
     this.checkpoint = undefined;
@@ -193,6 +206,7 @@ export class SimDisk implements Disk {
     copy.acceptors = this.acceptors;
     copy.attempted = this.attempted;
     copy.notes = this.notes;
+    copy.clones = this.clones;
     copy.offline = this.offline;
     copy.checkpoint = this.checkpoint;
     copy.isCompacted = this.isCompacted;

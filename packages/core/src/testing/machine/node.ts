@@ -13,6 +13,7 @@ import {
   step,
 } from '../../cluster/index.ts';
 import { dueForProbe } from '../../cluster/reducer/index.ts';
+import { isUnconfirmedCopy } from '../../cluster/register/index.ts';
 import type { Signer } from '../../crypto/types.ts';
 import type { Replica } from '../../replica/types.ts';
 import { Random } from '../chance/index.ts';
@@ -295,6 +296,7 @@ export class SimNode implements Machine {
       return;
     }
     if (input.type === 'withheld') publishPools(this);
+    if (this.disk.isCopied) this.disk.isCopied = isUnconfirmedCopy(running.state);
     cluster.stepped(this, input);
     this.confirmation.note(this, true);
     const kills = input.type === 'persisted' && isArmedAfterSend(this);

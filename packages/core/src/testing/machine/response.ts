@@ -28,6 +28,7 @@ export function respond(node: InnerMachine, event: ClusterEvent): void {
   }
   if (event.type === 'checkpoint') tookCheckpoint(node, event);
   if (event.type === 'pools' || event.type === 'fences') publishPools(node);
+  if (event.type === 'clones') node.disk.clones = event.record;
   if (event.type === 'names') tellNames(node);
   if (event.type === 'members') {
     const members = event.members.map(({ member }) => member);

@@ -145,7 +145,7 @@ function restartOriginal({ cluster, member }: SimNode, _members: unknown, wait: 
   for (const copy of copies) bury(copy, 'advice');
   original?.crash('advice', false);
   wait(lookMs);
-  original?.start();
+  original?.start({ isAdopted: original.disk.clones?.isClone === true });
 }
 
 /**

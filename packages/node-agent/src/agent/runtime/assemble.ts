@@ -23,7 +23,7 @@ import {
   nodeFiles,
   type RunDirectory,
 } from '../../rundir/index.ts';
-import { importedNameNote, type State } from '../../store/index.ts';
+import { importedNameNote, type State, wasCopied } from '../../store/index.ts';
 import { Guests } from '../admission/access.ts';
 import { createRollCall, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
@@ -115,6 +115,8 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   if (!bootId.ok) return bootId;
   const register = store.loadRegister();
   if (!register.ok) return register;
+  const copied = wasCopied(options.stateDir, store);
+  if (!copied.ok) return copied;
   const known = { genesis, register: register.value };
   const [pools, { tuning = {}, zone = '' }] = [replica.pools.current, options];
   const node = createNode({
@@ -138,6 +140,7 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
     shell,
     lateStore,
     votes,
+    isCopied: copied.value && options.alone !== true,
     bootId: bootId.value,
   });
 }

@@ -12,6 +12,8 @@ import { durablePools } from './poolKinds.ts';
 export interface ViewSources {
   readonly env: Env;
   readonly genesis: Pick<Genesis, 'founders'>;
+  /** True if this start found its state directory copied, moved or restored. */
+  readonly isCopied?: boolean;
 }
 
 /** Collects the current members and pools for the name log. The cost grows with the number of members. */
@@ -27,6 +29,7 @@ export function nameLogView(node: ViewSources, isLeaving: boolean): NameLogView 
     isCreatorGone: pools.some(({ name }) => isCreatorGone(node, name)),
     allReadValues: () => membersBelow(env, env.signer.member, valueLevel).length === 0,
     isLeaving,
+    isCopied: node.isCopied === true,
   };
 }
 

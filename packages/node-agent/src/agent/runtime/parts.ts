@@ -34,6 +34,8 @@ export interface StoredNode {
   /** The genesis without its pools, which may be outdated. Use `Parts.pools` for those. */
   readonly genesis: Omit<Genesis, 'pools'>;
   readonly state: State;
+  /** True if this start found its state directory copied, moved or restored, and `alone` does not override that. */
+  readonly isCopied: boolean;
   /** The register as it was loaded from the database at the start. */
   readonly register: Versioned;
   readonly env: Env;

@@ -14,6 +14,8 @@ export interface TaskReports {
   dnsWarnings?: readonly Condition[];
   /** Why this node cannot see whether the addresses that a migration holds are still in use. */
   migrationProblem?: string | undefined;
+  /** The warning about a copied state directory, if there is one. */
+  copyWarnings?: readonly Condition[];
   /** Why `forgetAfterMs` has no effect at present. */
   forgetPaused?: Condition | undefined;
   /** Returns the time until `forgetAfterMs` lets this node forget the peer, or undefined if no countdown is running. */

@@ -1,5 +1,5 @@
 /** The shape of background work, and what each task offers to the rest of the agent. Only a task changes its own state. */
-import type { Effect } from '@hedgerow/core/cluster';
+import type { CloneRecord, Effect } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 
 /** Creating a task starts no timer and writes nothing. `createAgent` starts and stops all tasks in a fixed order. */
@@ -10,6 +10,12 @@ export interface Task {
 
 /** The tasks that other code reads or calls. */
 export interface Tasks {
+  readonly copies: Task & {
+    /** Stores what the reducer knows about clones, and retries until that succeeds. */
+    store(record: CloneRecord): void;
+    /** Acts on the detection of a clone, or on the confirmation of a copy. */
+    look(): void;
+  };
   readonly kernel: Task & {
     /**
      * Looks for live addresses without a claim. With `mayReuse`, it may use a very recent reading of the namespaces.

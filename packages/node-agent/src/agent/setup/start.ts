@@ -7,7 +7,7 @@ import { bindingsShape } from '@hedgerow/core/internal/names';
 import * as z from 'zod';
 import type { MachineIds } from '../../contract/agent.ts';
 import { readMachine } from '../../host/machine/machine.ts';
-import type { Store } from '../../store/index.ts';
+import { loadClones, type Store } from '../../store/index.ts';
 import { noteBlind } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 
@@ -29,6 +29,10 @@ export function startOf(parts: Parts): Result<Start> {
   if (!durable.ok) return durable;
   const marks = loadOfflineMarks(state.store);
   if (!marks.ok) return marks;
+  const clones = loadClones(state.store);
+  if (!clones.ok) return clones;
+  const earlierStarts = loadStarts(state.store);
+  if (!earlierStarts.ok) return earlierStarts;
   const bootNonce = randomBytes(16).toString('hex');
   const registered = register.estate.bootNonce;
   const noted = noteStart(state.store, { registered, next: bootNonce, machine, adopt });
@@ -42,6 +46,10 @@ export function startOf(parts: Parts): Result<Start> {
     bootNonce,
     acceptors: acceptors.value,
     ...noted.value,
+    earlierStarts: earlierStarts.value,
+    clones: clones.value,
+    isAdopted: options.adopt === true,
+    isCopied: parts.isCopied,
     ...offline,
     ...(marks.value === undefined ? {} : { offlineMarks: marks.value }),
     probesHoldDowns: options.holdDownProbe !== 'off',
@@ -93,6 +101,12 @@ const machineNotes = { machine: 'machine id', generation: 'vm generation id' } a
 /** The nonces of this many starts are kept. */
 const maxNonces = 1000;
 
+/** Loads the boot nonces of this store's starts, oldest first. */
+function loadStarts(notes: Notes): Result<readonly string[]> {
+  const note = notes.note(noncesNote);
+  return note.ok ? ok((note.value ?? '').split(' ').filter((each) => each !== '')) : note;
+}
+
 /**
  * Reads the notes of earlier starts, and writes those of this one. `registered` is the nonce in the stored register,
  * and `next` is this start's. With `adopt`, the operator confirms that the store belongs on this machine, so changed
@@ -108,9 +122,9 @@ export function noteStart(
   },
 ): Result<LastStart> {
   const { registered, next, machine, adopt } = start;
-  const written = notes.note(noncesNote);
+  const written = loadStarts(notes);
   if (!written.ok) return written;
-  const before = (written.value ?? '').split(' ').filter((each) => each !== '');
+  const before = written.value;
   const changes: Record<string, string> = {
     [noncesNote]: [...before, next].slice(-maxNonces).join(' '),
   };

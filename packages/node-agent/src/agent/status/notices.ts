@@ -18,6 +18,7 @@ export function noticeFields(
   const notices = [
     ...parts.reports.hostWarnings,
     ...(parts.reports.dnsWarnings ?? []),
+    ...reworded(parts, parts.reports.copyWarnings ?? []),
     ...parts.findings.foreign.warnings,
     ...unservedWarnings(parts),
     ...(isWhole ? [...forgetPaused(parts), ...membershipWarnings(parts)] : []),
@@ -28,6 +29,14 @@ export function noticeFields(
     ...(notices.length > 0 && { notices, warnings: warnings.map(warningText) }),
     ...(isWhole && { membershipWarnings: membership.map(warningText) }),
   };
+}
+
+/** Spells the options in remedies as the user knows them. */
+function reworded({ options }: Needs, warnings: readonly Condition[]): readonly Condition[] {
+  return warnings.map(({ remedy = '', ...each }) => ({
+    ...each,
+    remedy: options.reword?.(remedy) ?? remedy,
+  }));
 }
 
 /** Returns the warning that `forgetAfterMs` is paused, if it is. `reword` spells the option as the user knows it. */

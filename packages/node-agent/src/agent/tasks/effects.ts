@@ -35,7 +35,7 @@ type Needs = DepartureNeeds &
 /** The other tasks that effects call. */
 type Callees = Pick<
   Tasks,
-  'durable' | 'hints' | 'host' | 'kernel' | 'lan' | 'names' | 'strays' | 'telling'
+  'copies' | 'durable' | 'hints' | 'host' | 'kernel' | 'lan' | 'names' | 'strays' | 'telling'
 >;
 
 const unpublishedFence =
@@ -137,6 +137,7 @@ function portsOf(parts: Needs, tasks: Callees, onRegisterWrite: () => void): She
       else telling.soon();
       hints.look();
       tasks.durable.look();
+      tasks.copies.look();
       updateRoutes();
     },
     fail: (error) => {
@@ -186,6 +187,8 @@ function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
       noteEnd(parts, event.alarm);
       events.emit('alarm', event.alarm);
       return;
+    case 'clones':
+      return tasks.copies.store(event.record);
     case 'forgotten':
       return onForgotten(parts, event);
     case 'left':

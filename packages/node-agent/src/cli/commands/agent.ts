@@ -30,9 +30,12 @@ export const agent: CommandSpec = {
     command
       .option(
         '--adopt',
-        'confirm that this machine is the only one with this state directory, although its machine ids changed',
+        'confirm that this machine is the only one with this state directory, although its machine ids changed or it counts as a clone',
       )
-      .option('--alone', 'confirm that no other member is left to verify the state of this node');
+      .option(
+        '--alone',
+        'confirm that the state of this node is current, because the members that could verify it are gone',
+      );
   },
   async run(context) {
     const { config, command, io } = context;

@@ -1,0 +1,171 @@
+/**
+ * Stops clones permanently. A booted agent that learns of another start with its key disowns that start, by signing its
+ * boot nonce. Its peers store the statement, and show it to every agent with that key.
+ *
+ * Guarantees: a state directory that learns that one of its starts is disowned neither allocates, votes nor sends
+ * anything until an operator adopts it. A restart is never disowned, because the previous agent has ended before the new
+ * boot nonce exists, and no other member can sign in its place.
+ */
+import { encode } from 'cborg';
+import { fromHex, toHex } from '../../crypto/index.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { alarm } from '../../diagnostics/index.ts';
+import { quarantine } from '../blocks/index.ts';
+import {
+  type CloneRecord,
+  type DisownedStart,
+  type Input,
+  type Message,
+  maxDisowned,
+} from '../contract/index.ts';
+import { feedAll } from '../guarding/index.ts';
+import { connectedPeers } from '../members/index.ts';
+import { isClone, send, sliceOf, type Turn } from '../state/index.ts';
+import { isKeptAlone } from './inReach.ts';
+
+/** Loads what earlier starts stored about clones. A detected clone stops at once, unless the operator adopts it. */
+export function startClones(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
+  const { clones } = sliceOf(turn.state, 'register');
+  const { bootNonce, earlierStarts = [] } = input;
+  clones.record = input.clones ?? clones.record;
+  if (input.isAdopted) store(turn, { disowned: clones.record.disowned, adoptedAt: bootNonce });
+  const starts = [...earlierStarts, bootNonce];
+  clones.lineage = starts.slice(Math.max(0, starts.indexOf(clones.record.adoptedAt ?? '')));
+  if (isClone(turn.state)) stopAsClone(turn);
+}
+
+function store(turn: Turn, record: CloneRecord): void {
+  sliceOf(turn.state, 'register').clones.record = record;
+  turn.effects.push({ type: 'event', event: { type: 'clones', record } });
+}
+
+function stopAsClone(turn: Turn): void {
+  // The original keeps voting, so these acceptors are outdated even after an adoption.
+  feedAll(turn, { type: 'suspect', reason: 'this state directory is a clone' });
+  quarantine(turn, '', alarm('clone', 'disowned', {}));
+}
+
+function signingBytes({ state }: Turn, start: string): Uint8Array {
+  return encode(['hedgerow/disowned-start/1', state.network, start]);
+}
+
+/** Notes another start with this node's key. It takes only a few per heartbeat, because each causes disk writes. */
+export function noteRival({ state }: Turn, start: string): void {
+  const { rivals, lineage } = sliceOf(state, 'register').clones;
+  if (start === '' || lineage.includes(start) || rivals.has(start)) return;
+  if (rivals.size < maxDisowned) rivals.set(start, false);
+}
+
+/** Makes room for further reports of other starts. Call it once per heartbeat. */
+export function dropPastRivals({ state }: Turn): void {
+  if (state.booted) sliceOf(state, 'register').clones.rivals.clear();
+}
+
+/**
+ * True if the cluster has accepted this start, so that a waiting copy cannot stop the original. An agent without
+ * guardians can boot by itself, and so also needs a peer's `hello`, which only the agent that connected first receives.
+ */
+function mayDisown({ state }: Turn): boolean {
+  if (!state.booted || isClone(state)) return false;
+  return !isKeptAlone(state) || (state.clones.isGreeted === true && !state.needsConfirmation);
+}
+
+/** Disowns the other starts that were reported. */
+export function disownRivals(turn: Turn): void {
+  const { state, env } = turn;
+  const { rivals } = sliceOf(state, 'register').clones;
+  if (rivals.size === 0 || !mayDisown(turn)) return;
+  for (const [start, isDone] of rivals) {
+    if (isDone) continue;
+    rivals.set(start, true);
+    const signature = toHex(env.signer.sign(signingBytes(turn, start)));
+    if (!isDisowned(turn, state.member, start))
+      remember(turn, { member: state.member, start, signature });
+    const disowned = disownedOf(turn, state.member);
+    for (const peer of connectedPeers(turn)) send(turn, peer, { type: 'disowned', disowned });
+  }
+}
+
+/** The disowned starts of these members that this node has stored. */
+export function disownedOf(
+  { state }: Turn,
+  ...members: readonly MemberId[]
+): readonly DisownedStart[] {
+  return state.clones.record.disowned.filter(({ member }) => members.includes(member));
+}
+
+function isDisowned(turn: Turn, member: MemberId, start: string | undefined): boolean {
+  return disownedOf(turn, member).some((each) => each.start === start);
+}
+
+/** Stores a statement. It drops that member's oldest beyond the limit, and those of departed members. */
+function remember(turn: Turn, statement: DisownedStart): void {
+  const { record } = turn.state.clones;
+  const others = record.disowned.filter(
+    ({ member }) => member !== statement.member && !turn.env.replica.registers.isGone(member),
+  );
+  const latest = [...disownedOf(turn, statement.member), statement].slice(-maxDisowned);
+  store(turn, { ...record, disowned: [...others, ...latest] });
+}
+
+function isSigned(turn: Turn, { member, start, signature }: DisownedStart): boolean {
+  const bytes = fromHex(signature);
+  return bytes !== undefined && turn.env.verify(member, signingBytes(turn, start), bytes);
+}
+
+/** Handles a statement about this node or about its sender. */
+function learnDisowned(turn: Turn, from: MemberId, statement: DisownedStart): void {
+  const { state } = turn;
+  const { member, start } = statement;
+  const isOwn = member === state.member && state.clones.lineage.includes(start);
+  const isNews = member === from && !isDisowned(turn, member, start);
+  if (isClone(state) || !(isOwn || isNews) || !isSigned(turn, statement)) return;
+  if (isOwn) {
+    store(turn, { ...state.clones.record, isClone: true });
+    return stopAsClone(turn);
+  }
+  remember(turn, statement);
+  feedAll(turn, { type: 'left', bootNonce: start }, member);
+  tellClone(turn, member);
+}
+
+function tellClone(turn: Turn, member: MemberId): void {
+  send(turn, member, { type: 'disowned', disowned: disownedOf(turn, member) });
+}
+
+/** The start that sent a message, if the message names it. */
+function senderStart(message: Message): string | undefined {
+  if (message.type === 'hello' || message.type === 'heartbeat') return message.bootNonce;
+  if (message.type === 'register' && 'ballot' in message.ask) return message.ask.ballot.bootNonce;
+  return undefined;
+}
+
+/** Learns what a member's message says about clones. Returns false if its sender or this node is one. */
+export function passesCloneCheck(turn: Turn, from: MemberId, message: Message): boolean {
+  if (isDisowned(turn, from, senderStart(message))) {
+    tellClone(turn, from);
+    return false;
+  }
+  if (message.type === 'hello' || message.type === 'disowned')
+    for (const statement of message.disowned ?? []) learnDisowned(turn, from, statement);
+  if (message.type === 'hello') {
+    sliceOf(turn.state, 'register').clones.isGreeted = true;
+    reportSecondStart(turn, from, message.bootNonce);
+  }
+  return !isClone(turn.state);
+}
+
+/** Tells a member without guardians that two of its starts are connected. Otherwise its guardians do: see `onSign`. */
+function reportSecondStart(turn: Turn, from: MemberId, start: string): void {
+  if ((turn.env.replica.registers.latest(from)?.members.length ?? 1) > 1) return;
+  const { firstStarts } = sliceOf(turn.state, 'register').clones;
+  const first = firstStarts.get(from) ?? start;
+  firstStarts.set(from, first);
+  if (first === start) return;
+  for (const bootNonce of [first, start]) send(turn, from, { type: 'heartbeatReply', bootNonce });
+}
+
+/** Forgets which start of a member was connected. */
+export function dropFirstStart({ state }: Turn, member: MemberId): void {
+  sliceOf(state, 'register').clones.firstStarts.delete(member);
+}

@@ -1,0 +1,32 @@
+/** What a node knows about copies of state directories: its own, and those of its peers. */
+import type { MemberId } from '../../crypto/types.ts';
+import type { Ballot } from '../../register/index.ts';
+import type { CloneRecord } from '../contract/index.ts';
+
+/** The state of clone detection. */
+export interface Clones {
+  record: CloneRecord;
+  /** The starts of this state directory since an operator last adopted it, including the current one. */
+  lineage: readonly string[];
+  /** Other starts with this node's key that were reported recently, and whether this node has disowned each. */
+  readonly rivals: Map<string, boolean>;
+  /** True once a member has sent `hello` to this start. */
+  isGreeted?: boolean;
+  /** For each connected member without guardians, the start that sent the first `hello`. */
+  readonly firstStarts: Map<MemberId, string>;
+}
+
+/** The progress of a start whose state directory was copied, moved or restored. */
+export interface Copied {
+  /** The members that have sent `hello`, and whether each said that its state directory is a copy too. */
+  readonly greeted: Map<MemberId, boolean>;
+  /** True once enough members have sent `hello`. */
+  isGreeted: boolean;
+  /** The ballot that each acceptor had accepted at the start, by `keptKey`. */
+  readonly ballots: ReadonlyMap<string, Ballot>;
+}
+
+/** The state of clone detection before the start. */
+export function noClones(): Clones {
+  return { record: { disowned: [] }, lineage: [], rivals: new Map(), firstStarts: new Map() };
+}

@@ -1,0 +1,109 @@
+/**
+ * The agent's part in stopping clones and confirming copied state directories.
+ *
+ * Guarantees: a copy keeps its foreign marker until the registers and the name log have both confirmed it, so a restart
+ * skips no check. A clone disconnects, because its connections would take messages away from the original.
+ */
+import type { Result } from '@hedgerow/core';
+import type { CloneRecord } from '@hedgerow/core/cluster';
+import {
+  awaitedByCopy,
+  isClone,
+  isUnconfirmedCopy,
+  livingMembers,
+} from '@hedgerow/core/internal/copies';
+import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
+import { renewMarker, storeClones } from '../../store/index.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { Tasks } from '../runtime/tasks.ts';
+import { withNames } from '../status/reports.ts';
+import { every } from './schedule.ts';
+
+/** The interval at which the task checks an unconfirmed copy, and retries failed writes. */
+const retryMs = 250;
+
+/** Creates the task. Start it after the reducer. */
+export function watchCopies(parts: Parts): Tasks['copies'] {
+  return new Copies(parts);
+}
+
+class Copies {
+  readonly #parts: Parts;
+  readonly #timer = every(retryMs, () => this.#work());
+  #isRunning = false;
+  #isConfirmed: boolean;
+  #isMarked = false;
+  #unstored: CloneRecord | undefined;
+  #hasFailed = false;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#isConfirmed = !parts.isCopied;
+  }
+
+  start(): void {
+    const { isCopied, shell, env, reports, log } = this.#parts;
+    if (isCopied && livingMembers({ state: shell.state, env }).length === 1) {
+      const alone = warning('state-copied', 'no-peers', {});
+      reports.copyWarnings = [alone];
+      log.warn({}, warningText(alone));
+      this.#isConfirmed = true;
+    } else if (isCopied) log.info({}, 'the state directory is a copy, which peers must confirm');
+    this.#isRunning = true;
+    this.#work();
+  }
+
+  stop(): void {
+    this.#isRunning = false;
+    // Replace the marker, so that backups of this run become recognizable.
+    this.#isMarked = false;
+    this.#work();
+  }
+
+  store(record: CloneRecord): void {
+    this.#unstored = record;
+    this.#work();
+  }
+
+  look(): void {
+    const { shell, transport } = this.#parts;
+    if (isClone(shell.state)) void transport.stop();
+    if (this.#isRunning && !this.#isConfirmed) this.#work();
+  }
+
+  #work(): void {
+    const { state, options } = this.#parts;
+    if (this.#unstored && this.#succeeds(storeClones(state.store, this.#unstored)))
+      this.#unstored = undefined;
+    this.#isConfirmed ||= this.#checkPeers();
+    if (this.#isConfirmed)
+      this.#isMarked ||= this.#succeeds(renewMarker(options.stateDir, state.store));
+    if (this.#isRunning && (this.#unstored || !this.#isMarked)) this.#timer.start();
+    else this.#timer.stop();
+  }
+
+  /** Returns true if the peers have confirmed the copy. Otherwise it reports whom a booted node still waits for. */
+  #checkPeers(): boolean {
+    const { shell, env, reports, sharedNames } = this.#parts;
+    const { state } = shell;
+    const awaited = new Set([
+      ...awaitedByCopy({ state, env }),
+      ...(sharedNames.status()?.unconfirmedBy ?? []),
+    ]);
+    // The name log lists this node itself until it has stored the confirmation.
+    const others = [...awaited].filter((member) => member !== state.member);
+    const members = others.map((member) => withNames(this.#parts, member));
+    const isWaiting = state.booted && !state.isInDoubt && members.length > 0;
+    reports.copyWarnings = isWaiting ? [warning('state-copied', 'unconfirmed', { members })] : [];
+    return !isUnconfirmedCopy(state) && awaited.size === 0;
+  }
+
+  /** Logs the first failed write only, because the task retries several times a second. */
+  #succeeds(written: Result<void>): boolean {
+    if (written.ok || this.#hasFailed) return written.ok;
+    this.#hasFailed = true;
+    const problem = written.error.message;
+    this.#parts.log.warn({ problem }, 'cannot record whether the state directory is a copy');
+    return false;
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Recognizes a state directory that was copied or restored file by file. The database records the inode and birth time
+ * of itself and of an empty marker file, which no copy preserves. Each start and stop replaces the marker, so a backup
+ * of an earlier run is recognized even if it overwrites the files in place.
+ *
+ * Guarantee: a crash, a rename, a remount or a change of owner never looks like a copy. Nor does a disk image.
+ */
+import { randomBytes } from 'node:crypto';
+import { statfsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { createDurably, removeDurably } from '../support/disk.ts';
+import { fileErrorText } from '../support/fileErrorText.ts';
+import { namesIn } from '../support/files.ts';
+import { databasePath } from './store.ts';
+import type { Store } from './types.ts';
+
+type Notes = Pick<Store, 'note' | 'putNotes'>;
+
+/** The note with the marker's file name and the identities of both files, separated by spaces. */
+const markerNote = 'marker';
+const markerName = /^marker\.[0-9a-f]{16}$/;
+
+/** File systems whose inodes or birth times can change under an untouched file, by their type in statfs(2). */
+const unstableTypes: ReadonlySet<number> = new Set([
+  0x794c7630, // overlay
+  0x65735546, // FUSE and virtiofs
+  0x01021997, // 9p
+  0x4d44, // FAT
+  0x2011bab0, // exFAT
+  0xff534d42, // CIFS
+  0xfe534d42, // SMB2
+]);
+
+/** True if the file system keeps inodes and birth times. Where Node has no birth time, it reports 0 or the change time. */
+function isStable(directory: string): boolean {
+  try {
+    if (unstableTypes.has(statfsSync(directory).type >>> 0)) return false;
+    return [directory, databasePath(directory)].some((path) => {
+      const { birthtimeNs, ctimeNs } = statSync(path, { bigint: true });
+      return birthtimeNs > 0n && birthtimeNs !== ctimeNs;
+    });
+  } catch {
+    return false;
+  }
+}
+
+function fingerprint(directory: string, name: string): string {
+  const identities = [join(directory, name), databasePath(directory)].map((path) => {
+    const { ino, birthtimeNs } = statSync(path, { bigint: true });
+    return `${ino}@${birthtimeNs}`;
+  });
+  return [name, ...identities].join(' ');
+}
+
+/** True if the files are not those that the database recorded. False if it recorded none. Codes: `storage-...`. */
+export function wasCopied(directory: string, notes: Notes): Result<boolean> {
+  const note = notes.note(markerNote);
+  if (!note.ok) return note;
+  if (note.value === undefined || !isStable(directory)) return ok(false);
+  const [name = ''] = note.value.split(' ');
+  try {
+    return ok(fingerprint(directory, name) !== note.value);
+  } catch {
+    // The marker is missing, as when only the database was restored.
+    return ok(true);
+  }
+}
+
+/** Records the directory as current. The previous marker stays valid until that is stored. Codes: `state-io`, `storage-...`. */
+export function renewMarker(directory: string, notes: Notes): Result<void> {
+  if (!isStable(directory)) return notes.putNotes({ [markerNote]: undefined });
+  const name = `marker.${randomBytes(8).toString('hex')}`;
+  try {
+    const previous = namesIn(directory).filter((each) => markerName.test(each));
+    createDurably(join(directory, name), '', 0o600);
+    const noted = notes.putNotes({ [markerNote]: fingerprint(directory, name) });
+    for (const each of noted.ok ? previous : [name]) removeDurably(join(directory, each));
+    return noted;
+  } catch (error) {
+    return refuse('state-io', `Cannot write a marker in ${directory}: ${fileErrorText(error)}.`);
+  }
+}

@@ -1,0 +1,58 @@
+// Tests the marker of a state directory on real mounts.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ok } from '@hedgerow/core';
+import { must } from '@hedgerow/node-agent';
+import { afterEach, describe, expect, it } from 'vitest';
+import { renewMarker, wasCopied } from '../../packages/node-agent/src/store/marker.ts';
+import { databasePath } from '../../packages/node-agent/src/store/store.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { mountLossyDisk } from '../support/lossyDisk.ts';
+import { requires } from '../support/requires.ts';
+import { mustRun } from '../support/run.ts';
+import { createHome } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+
+const cleanup = createCleanup();
+afterEach(() => cleanup.run());
+
+/** Gives a directory a database file and a marker. Returns the notes, which are kept in memory. */
+async function marked(directory: string): Promise<Parameters<typeof wasCopied>[1]> {
+  const stored: Record<string, string | undefined> = {};
+  const notes = {
+    note: (name: string) => ok(stored[name]),
+    putNotes: (changes: typeof stored) => ok(void Object.assign(stored, changes)),
+  };
+  await until('the change time differs from the birth time', () => {
+    writeFileSync(databasePath(directory), 'x', { flush: true });
+    must(renewMarker(directory, notes));
+    return stored['marker'] !== undefined;
+  });
+  return notes;
+}
+
+describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('the marker', () => {
+  it('survives a power cut and a remount, but not a copy', async () => {
+    const home = createHome(cleanup);
+    const [state, copy] = [join(home, 'state'), join(home, 'copy')];
+    mkdirSync(state);
+    const disk = await mountLossyDisk(cleanup, state);
+    const notes = await marked(state);
+    await disk.cutPower();
+    expect(must(wasCopied(state, notes))).toBe(false);
+    await mustRun('cp', ['-a', state, copy]);
+    expect(must(wasCopied(copy, notes))).toBe(true);
+  });
+
+  it('is ignored on an overlay, where a write gives a file a new birth time', async () => {
+    const home = createHome(cleanup);
+    for (const name of ['lower', 'upper', 'work', 'state']) mkdirSync(join(home, name));
+    const state = join(home, 'state');
+    const notes = await marked(join(home, 'lower'));
+    const layers = `lowerdir=${home}/lower,upperdir=${home}/upper,workdir=${home}/work`;
+    await mustRun('mount', ['-t', 'overlay', '-o', layers, 'overlay', state]);
+    cleanup.add('overlay', async () => void (await mustRun('umount', [state])));
+    writeFileSync(databasePath(state), 'y');
+    expect(must(wasCopied(state, notes))).toBe(false);
+  });
+});

@@ -1,0 +1,181 @@
+// Situations with clones, and with state directories that were moved or restored. Each returns what is wrong, or nothing.
+import type { Cluster, SimNode } from '@hedgerow/core/testing';
+import { cutOff } from './checkpointStage.ts';
+import { start } from './following.ts';
+import { at, clusterOf, minute, separate, type Testing, tuning, wait } from './stage.ts';
+
+type Situation = (all: Testing) => string | undefined;
+
+function verdict(cluster: Cluster, ...faults: readonly (string | false)[]): string | undefined {
+  return cluster.violation?.message ?? faults.find((each) => each !== false);
+}
+
+function restart(node: SimNode, words?: Parameters<SimNode['start']>[0]): void {
+  node.crash('crash', false);
+  wait(node.cluster, 5_000);
+  node.start(words);
+  wait(node.cluster, minute);
+}
+
+const serves = ({ state }: SimNode): boolean => state?.booted === true && !state.quarantined;
+
+function allocates(node: SimNode): boolean {
+  const before = node.containers.running.length;
+  start(node, undefined, 5_000);
+  return node.containers.running.length > before;
+}
+
+function cloned(all: Testing, size: number) {
+  // Without guardians, a clone has a register of its own, which the other checkers would count as a second owner.
+  const checkers = () =>
+    all.allCheckers().filter(({ invariant }) => size > 2 || invariant === 'S1');
+  const cluster = new all.Cluster(7, size, { checkers, tuning });
+  wait(cluster, 5 * minute);
+  const original = at(cluster, 1);
+  const others = cluster.nodes.filter((node) => node !== original);
+  const copy = cluster.place(original.signer, original.disk.copy());
+  for (const fault of ['clone', 'partition']) cluster.tried.add(fault);
+  return { cluster, original, others, copy };
+}
+
+/** A clone is detected. Then the original is cut off, and the clone restarts. */
+function cloneOutlasts(size: number): Situation {
+  return (all) => {
+    const { cluster, original, copy } = cloned(all, size);
+    copy.start();
+    wait(cluster, minute);
+    allocates(original);
+    cutOff(cluster, original);
+    wait(cluster, minute);
+    restart(copy);
+    if (allocates(copy)) return verdict(cluster, 'a detected clone allocates');
+    cluster.links.mendAll();
+    restart(original);
+    return verdict(cluster, !serves(original) && 'a restart of the original is locked out');
+  };
+}
+
+/** A detected clone restarts where no member can remind it. */
+function cloneRestartsAlone(all: Testing): string | undefined {
+  const { cluster, original, copy } = cloned(all, 2);
+  allocates(original);
+  copy.start();
+  wait(cluster, minute);
+  cutOff(cluster, copy);
+  restart(copy, { isAlone: true });
+  for (let count = 0; count < 70; count += 1) allocates(copy);
+  // Only the checker of S1 judges this situation.
+  return verdict(cluster);
+}
+
+/** A clone ends before it learns of its detection. It returns after the original is off and the guardians have restarted. */
+function cloneMissesNews(all: Testing): string | undefined {
+  const { cluster, original, others, copy } = cloned(all, 3);
+  const take = copy.take.bind(copy);
+  copy.take = (input) => (input.type === 'message' ? undefined : take(input));
+  copy.start();
+  wait(cluster, 5_000);
+  copy.crash('crash', false);
+  copy.take = take;
+  all.bury(original, 'die');
+  for (const node of others) restart(node);
+  restart(copy);
+  if (serves(copy)) return 'the guardians forgot a clone';
+  restart(copy, { isAdopted: true });
+  restart(copy);
+  return verdict(cluster, !serves(copy) && 'an adopted clone does not start');
+}
+
+/** A Byzantine guardian claims that a node has disowned its own start. */
+function falselyDisowned(all: Testing): string | undefined {
+  const cluster = clusterOf(all, 7, 3);
+  const victim = at(cluster, 1);
+  const { member, state } = victim;
+  const disowned = [{ member, start: state?.bootNonce ?? '', signature: '0'.repeat(128) }];
+  victim.take({
+    type: 'message',
+    from: at(cluster, 0).member,
+    message: { type: 'disowned', disowned },
+  });
+  return verdict(cluster, !serves(victim) && 'an unsigned statement stops a node');
+}
+
+/** Some members move to other disks at once, and the others write their registers meanwhile. */
+function moved(size: number, count: number): Situation {
+  return (all) => {
+    const cluster = clusterOf(all, 7, size);
+    const movers = cluster.nodes.slice(0, count);
+    for (const node of movers) {
+      node.crash('crash', false);
+      node.disk.isCopied = true;
+      // A quorum of the others answers before this guardian does.
+      if (count === 1) node.slowMs = 20;
+    }
+    for (const node of cluster.nodes.slice(count)) restart(node);
+    wait(cluster, 5_000);
+    for (const node of movers) node.start();
+    wait(cluster, 5_000);
+    const isLate = cluster.nodes.some((node) => !serves(node) || node.disk.isCopied);
+    return verdict(cluster, isLate && 'an honest move is not confirmed before the next heartbeat');
+  };
+}
+
+/** One of three is restored from before writes that only one other member has. That witness is off, or answers late. */
+function restoredOfThree(witnessIs: 'off' | 'late'): Situation {
+  return (all) => {
+    const cluster = clusterOf(all, 7, 3);
+    const [witness, restored, lagging] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
+    const backup = restored.disk.history.length;
+    for (const fault of ['restore', 'partition']) cluster.tried.add(fault);
+    separate(cluster, restored, lagging);
+    for (let count = 0; count < 150; count += 1) start(restored, undefined, 1_000);
+    restored.crash('restore', false);
+    restored.disk.rollBack(restored.disk.history.length - backup);
+    restored.memory.forget();
+    restored.disk.isCopied = true;
+    const take = witness.take.bind(witness);
+    if (witnessIs === 'off') witness.crash('crash', false);
+    witness.take = (input) =>
+      input.type === 'message' && input.message.type === 'register' ? undefined : take(input);
+    cluster.links.mendAll();
+    restart(restored);
+    if (serves(restored)) return 'a restored node starts on its own outdated vote';
+    witness.take = take;
+    witness.start();
+    wait(cluster, minute);
+    return verdict(cluster, !serves(restored) && 'a restored node does not catch up');
+  };
+}
+
+/** A copy with offline blocks reaches no member, until the operator overrides the check. */
+function copyIsCutOff(all: Testing): string | undefined {
+  const cluster = clusterOf(all, 7, 3, { offlineBlocks: 1 });
+  const node = at(cluster, 1);
+  cutOff(cluster, node);
+  node.crash('crash', false);
+  node.containers.reboot();
+  node.disk.isCopied = true;
+  node.start();
+  wait(cluster, 20_000);
+  if (allocates(node)) return 'an unconfirmed copy opens offline blocks';
+  restart(node, { isAlone: true });
+  return verdict(cluster, !allocates(node) && 'the override opens no offline block');
+}
+
+/** By name. */
+export const copying = {
+  cloneOfTwo: cloneOutlasts(2),
+  cloneOfThree: cloneOutlasts(3),
+  cloneOfSix: cloneOutlasts(6),
+  cloneRestartsAlone,
+  cloneMissesNews,
+  falselyDisowned,
+  bothMoved: moved(2, 2),
+  oneOfThreeMoved: moved(3, 1),
+  twoOfThreeMoved: moved(3, 2),
+  allThreeMoved: moved(3, 3),
+  allSixMoved: moved(6, 6),
+  restoredWithoutWitness: restoredOfThree('off'),
+  restoredWithLateWitness: restoredOfThree('late'),
+  copyIsCutOff,
+};
