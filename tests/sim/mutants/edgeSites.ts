@@ -1,6 +1,15 @@
 // Situations for offline blocks. Each says what is wrong, or nothing.
 import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
-import { at, clusterOf, forget, minute, separate, type Testing, wait } from './stage.ts';
+import {
+  at,
+  clusterOf,
+  forget,
+  loseCloneReports,
+  minute,
+  separate,
+  type Testing,
+  wait,
+} from './stage.ts';
 
 const holdDownMs = 60 * minute;
 /** Without the option, a node would keep one block open. */
@@ -202,6 +211,7 @@ function forgottenAndTold(all: Testing): string | undefined {
 function copyWithMarks(all: Testing): string | undefined {
   const { cluster, edge } = stage(all);
   cluster.tried.add('clone');
+  loseCloneReports(edge);
   const copy = cluster.place(edge.signer, edge.disk.copy());
   copy.start();
   const counts = [started(copy), started(copy), started(copy)];

@@ -29,7 +29,16 @@ import { replacing } from './replacing.ts';
 import { requesting } from './requesting.ts';
 import { endedStart, openedUnnoted, selfKeptWentBack, unknownStart } from './returning.ts';
 import { gaveWay } from './ruled.ts';
-import { at, clusterOf, forget, minute, separate, type Testing, wait } from './stage.ts';
+import {
+  at,
+  clusterOf,
+  forget,
+  loseCloneReports,
+  minute,
+  separate,
+  type Testing,
+  wait,
+} from './stage.ts';
 import { starving } from './starving.ts';
 import { thirdHost } from './thirdHost.ts';
 import { acceptedThenGone, droppedUntold } from './untold.ts';
@@ -76,6 +85,7 @@ function copyBeside(all: Testing): string | undefined {
   const first = at(cluster, 1);
   const copy = cluster.place(first.signer, first.disk.copy());
   cluster.liars.add(first.member);
+  loseCloneReports(first);
   cluster.tried.add('clone');
   copy.start();
   wait(cluster, 3 * minute);

@@ -60,3 +60,11 @@ export function forget(cluster: Cluster, target: SimNode, now: boolean): void {
   at(cluster, 0).take({ type: 'forget', member: target.member, now });
   cluster.tried.add('forget');
 }
+
+/** Loses every report of a clone on its way to this node, which therefore disowns none. */
+export function loseCloneReports(node: SimNode): void {
+  const take = node.take.bind(node);
+  node.take = (input) => {
+    if (input.type !== 'message' || input.message.type !== 'heartbeatReply') take(input);
+  };
+}
