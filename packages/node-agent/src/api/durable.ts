@@ -51,11 +51,12 @@ export const durable: Handlers<DurableRoutes> = {
       adopt: z.boolean().optional(),
       value: z.unknown().optional(),
     }),
-    run: (agent, { name, pools, requested = [], fallbackPools, adopt, value }) =>
+    run: (agent, { name, pools, requested = [], fallbackPools, adopt, value }, signal) =>
       agent.allocateDurable({
         name,
         pools,
         requested,
+        signal,
         ...(fallbackPools && { fallbackPools }),
         ...(adopt && { adopt }),
         ...(value !== undefined && { value }),
@@ -72,7 +73,7 @@ export const durable: Handlers<DurableRoutes> = {
       requested: z.array(text).optional(),
       ifRevision: z.number().optional(),
     }),
-    run: (agent, update) => agent.updateDurable(update),
+    run: (agent, update, signal) => agent.updateDurable({ ...update, signal }),
   },
   'POST /v1/durable/find': {
     id: 'findDurable',
@@ -93,6 +94,6 @@ export const durable: Handlers<DurableRoutes> = {
       pools: z.array(text).optional(),
       address: text.optional(),
     }),
-    run: (agent, selector) => agent.releaseDurable(selector),
+    run: (agent, selector, signal) => agent.releaseDurable({ ...selector, signal }),
   },
 };
