@@ -38,6 +38,10 @@ export class Checker {
     const { log, member } = machine;
     const status = machine.status();
     if (log === undefined || status === undefined) return;
+    if (status.invalidEntry)
+      throw new Violation(`${member} refused an entry: ${status.invalidEntry.detail}`);
+    if (status.rivals.length > 0 && !this.isLossPossible)
+      throw new Violation(`${member} reports a fork with ${status.rivals}`);
     if (status.isUnverified && !this.hasReportedLoss) this.#restartAfterLoss();
     if (changes.length === 0 && this.#indexes.get(log) === status.index) return;
     this.#indexes.set(log, status.index);

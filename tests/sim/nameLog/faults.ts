@@ -7,7 +7,7 @@ import type { World } from './world.ts';
 export interface Stage {
   readonly world: World;
   readonly checker: Checker;
-  /** The last member that was destroyed, wiped or revoked, until the voters have replaced it. */
+  /** The last member that was destroyed, wiped, restored or revoked, until the voters have replaced it. */
   casualty?: string | undefined;
 }
 
@@ -70,6 +70,18 @@ export const faults: Readonly<Record<string, Fault>> = {
     victim.wipe();
     return true;
   },
+  restore(stage, victim) {
+    const { world } = stage;
+    const backup = new Map(victim.disk);
+    if (!claimCasualty(stage, victim, 17_000)) return false;
+    world.after(world.random.scaled(20, 8000), () => victim.restore(backup, 'files'));
+    return true;
+  },
+  moveDisks({ world }, victim) {
+    for (const machine of world.random.chance(0.5) ? world.machines : [victim])
+      machine.restore(machine.disk, 'files');
+    return true;
+  },
   forceForget({ world, checker, casualty }) {
     const survivor = world.pick(world.machines);
     if (checker.isLossPossible || casualty || survivor.isLeaving) return false;
@@ -89,7 +101,7 @@ function restart(world: World, machine: Machine): void {
 }
 
 /** The log promises to survive the permanent loss of one voter at a time, if it has at least two. */
-function claimCasualty(stage: Stage, victim: Machine): boolean {
+function claimCasualty(stage: Stage, victim: Machine, forMs = 9000): boolean {
   const { world, checker } = stage;
   if (checker.isLossPossible || stage.casualty || !hasSettledVoters(world)) return false;
   stage.casualty = victim.member;
@@ -97,7 +109,7 @@ function claimCasualty(stage: Stage, victim: Machine): boolean {
     if (hasSettledVoters(world)) stage.casualty = undefined;
     else world.after(500, check);
   };
-  world.after(9000, check);
+  world.after(forMs, check);
   return true;
 }
 
@@ -105,7 +117,7 @@ function hasSettledVoters({ machines }: World): boolean {
   const exists = (voter: string): boolean => machines.some(({ member }) => member === voter);
   return machines.every((machine) => {
     const status = machine.status();
-    if (machine.isLeaving || !status?.hasJoined) return false;
+    if (machine.isLeaving || machine.isCopied || !status?.hasJoined) return false;
     return status.index > 2 && status.voters.length > 1 && status.voters.every(exists);
   });
 }

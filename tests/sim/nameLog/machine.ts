@@ -38,6 +38,8 @@ export class Machine {
   disk = new Map<string, string>();
   log: NameLog | undefined;
   isLeaving = false;
+  /** True from when the machine recognizes its disk as a copy until its peers have confirmed it. */
+  isCopied = false;
   pausedUntilMs = 0;
   diskFullUntilMs = 0;
   readonly #world: World;
@@ -77,6 +79,14 @@ export class Machine {
     this.crash();
     this.disk = new Map();
     this.store = this.#world.newId();
+    this.start();
+  }
+
+  /** Restarts from a copy of its disk. The agent recognizes copied files, but not a snapshot of a block device. */
+  restore(backup: ReadonlyMap<string, string>, kind: 'files' | 'device'): void {
+    this.crash();
+    this.disk = new Map(backup);
+    this.isCopied ||= kind === 'files';
     this.start();
   }
 
@@ -125,6 +135,7 @@ export class Machine {
       pools: this.#world.pools,
       isCreatorGone: [...standings.values()][0] !== 'member',
       isLeaving: this.isLeaving,
+      isCopied: this.isCopied,
     };
   }
 
@@ -157,6 +168,7 @@ export class Machine {
     for (const { to, bytes } of output.sends) world.transmit(this, to, bytes);
     for (const { call, outcome } of output.answers) this.#answer(call, outcome);
     if (output.writes.size > 0) this.#startWrite(output.writes);
+    if (this.isCopied && this.status()?.unconfirmedBy.length === 0) this.isCopied = false;
     if (this.isLeaving && this.status()?.mayLeave) {
       world.destroy(this);
       world.announce(this.member, 'gone');

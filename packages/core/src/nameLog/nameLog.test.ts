@@ -12,7 +12,7 @@ const header = { store: 'disk', term: 6, at, isLeaving: false, hasLeader: false 
 const entryBy = (author: string): Entry => ({ index: 2, author, rows: [] });
 
 /** Replica `a` of five voters, in term 5. */
-function replica(): NameLog {
+function replica({ isCopied = false } = {}): NameLog {
   const loader = new NameLogLoader();
   const voters = members.map((member) => ({ member, store: 'disk' }));
   loader.add('head', JSON.stringify({ term: 5, at, generation: 0 }));
@@ -21,6 +21,7 @@ function replica(): NameLog {
     members,
     departure: () => undefined,
     pools: new Map(),
+    isCopied,
     isCreatorGone: false,
     isLeaving: false,
   };
@@ -107,4 +108,47 @@ it('drops invalid messages, and those of non-members', () => {
   const rows = [{ kind: 'bound', pool: 'vpn', address: 'FD00::1', name: 'x' }] as const;
   expect(tell(log, 'b', { type: 'lead', entry: { ...entryBy('b'), rows } })).toEqual([]);
   expect(tell(log, 'z', { type: 'prepare', start: 'Z' })).toEqual([]);
+});
+
+const bound = (name: string, address: string) =>
+  ({ kind: 'bound', pool: 'vpn', name, address }) as const;
+const held = bound('x', '10.0.0.2');
+
+it.each<[string, Partial<Entry>]>([
+  ['entry 4 follows entry 2', { index: 4 }],
+  [
+    'entry 3 allocates 10.0.0.2 to "y", although "x" has 10.0.0.2',
+    { rows: [bound('y', '10.0.0.2')] },
+  ],
+  [
+    'entry 3 allocates 10.0.0.3 to "x", although "x" has 10.0.0.2',
+    { rows: [bound('x', '10.0.0.3')] },
+  ],
+  [
+    'entry 3 allocates 10.0.0.3 to "z", although "y" has 10.0.0.3',
+    { rows: [bound('y', '10.0.0.3'), bound('z', '10.0.0.3')] },
+  ],
+  ['entry 3 deletes 10.0.0.2 without a release', { rows: [{ ...held, kind: 'unused' }] }],
+])('neither votes for an invalid entry nor learns it: %s', (detail, defect) => {
+  const log = replica();
+  const valid = { ...entryBy('b'), rows: [held] };
+  const entry = { ...entryBy('b'), index: 3, ...defect };
+  tell(log, 'b', { type: 'entries', after: at, entries: [valid] });
+  expect(tell(log, 'b', { type: 'lead', at: valid, entry })).toMatchObject(refused);
+  tell(log, 'b', { type: 'entries', after: valid, entries: [entry] });
+  expect(log.status(0)).toMatchObject({ index: 2, invalidEntry: { member: 'b', detail } });
+});
+
+it('does not vote while its store may be a copy', () => {
+  const log = replica({ isCopied: true });
+  expect(tell(log, 'b', { type: 'prepare', start: 'B' })).toEqual([]);
+  expect(tell(log, 'b', { type: 'lead', entry: entryBy('b') })).toMatchObject(refused);
+});
+
+it('takes no contradicting snapshot from one peer that does not announce the fork', () => {
+  const log = replica();
+  const of = { index: 40, author: 'other' };
+  const rows = [{ kind: 'authors', firsts: [{ ...of, index: 1 }] }] as const;
+  tell(log, 'b', { type: 'chunk', at: of, of, snapshot: 's', offset: 0, rows, isLast: true });
+  expect(log.status(0)).toMatchObject({ index: 1, rivals: ['b'] });
 });

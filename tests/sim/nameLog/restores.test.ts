@@ -1,0 +1,153 @@
+// Disks that are restored or moved, and the forks that an undetected restore causes.
+import { describe, expect, it } from 'vitest';
+import { decodeMessage } from '../../../packages/core/src/nameLog/wire.ts';
+import { cluster } from './cluster.ts';
+import { simulateForks } from './forks.ts';
+
+/** Restores `a` from when it was alone, and lets it make its history the longer one in isolation. */
+function forked(others: number) {
+  const { world, a, allocate, release } = cluster(1);
+  allocate(a, 'desktop');
+  const backup = new Map(a.disk);
+  const b = world.join();
+  while (world.machines.length <= others) world.join();
+  world.run(5000);
+  expect(allocate(b, 'laptop')).toBe('10.0.0.3');
+  world.isolate(a);
+  world.run(1000);
+  a.restore(backup, 'device');
+  for (let reads = 0; reads < 40; reads++) world.ask(a, { type: 'read' });
+  const heal = (): void => {
+    world.cuts.clear();
+    world.run(8000);
+  };
+  return { world, a, b, allocate, release, heal };
+}
+
+describe('a restored member with the longer history', () => {
+  it.each([1, 2])('yields to %i others, and costs nothing if it only read', (others) => {
+    const { a, allocate, heal } = forked(others);
+    heal();
+    expect([allocate(a, 'phone'), allocate(a, 'laptop')]).toEqual(['10.0.0.4', '10.0.0.3']);
+    expect(a.status()).toMatchObject({ hasJoined: true, rivals: [], discarded: undefined });
+  });
+
+  it('keeps its discarded names, and reports them until the table is verified', () => {
+    const { world, a, b, allocate, heal } = forked(2);
+    allocate(a, 'phone');
+    heal();
+    a.crash();
+    a.start();
+    expect(allocate(b, 'tablet')).toBe('unverified');
+    expect(a.status()?.discarded).toBe(1);
+    world.ask(a, { type: 'resume' });
+    expect(a.status()?.discarded).toBeUndefined();
+    expect(a.log?.discarded).toMatchObject([{ name: 'phone', address: '10.0.0.3' }]);
+  });
+
+  it('reports a release that the fork has undone', () => {
+    const { a, release, heal } = forked(2);
+    release(a, 'desktop');
+    heal();
+    expect(a.status()).toMatchObject({ isUnverified: true, discarded: 0 });
+  });
+
+  it('stops serving while neither side is a majority', () => {
+    const { world, a, b, allocate, heal } = forked(2);
+    world.machines[2]?.crash();
+    heal();
+    expect(allocate(a, 'phone')).toBe('no answer');
+    expect([a.status()?.rivals, b.status()?.rivals]).toEqual([[b.member], [a.member]]);
+    world.machines[2]?.start();
+    expect(allocate(a, 'phone')).toBe('10.0.0.4');
+  });
+});
+
+describe('a voter that returns with a lower index', () => {
+  it('forms no majority with a peer that stored its mark', () => {
+    const { world, a, b, c, allocate } = cluster(3);
+    const backup = new Map(b.disk);
+    allocate(a, 'x');
+    world.run(1000);
+    c.crash();
+    allocate(a, 'y');
+    a.crash();
+    world.run(100);
+    b.restore(backup, 'device');
+    c.start();
+    expect(allocate(c, 'z')).toBe('no answer');
+    b.crash();
+    b.start();
+    expect(allocate(c, 'z')).toBe('no answer');
+    a.start();
+    expect(allocate(b, 'z')).toBe('10.0.0.4');
+    expect(world.run(5000, () => b.status()?.hasJoined === true)).toBe(true);
+  });
+
+  it('leaves the table readable but unverified if most voters did', () => {
+    const { world, a, b, c, allocate } = cluster(3);
+    const backups = [a, b].map((machine) => [machine, new Map(machine.disk)] as const);
+    allocate(a, 'x');
+    world.run(1000);
+    for (const [machine, backup] of backups) machine.restore(backup, 'device');
+    expect([allocate(c, 'y'), allocate(a, 'x')]).toEqual(['unverified', '10.0.0.2']);
+  });
+});
+
+describe('a copied store', () => {
+  it.each([1, 2, 3, 6])('serves again after all %i members have moved', (members) => {
+    const { world, a, allocate } = cluster(members);
+    allocate(a, 'x');
+    for (const machine of world.machines) machine.restore(machine.disk, 'files');
+    expect(allocate(a, 'y')).toBe('10.0.0.3');
+    expect(world.machines.filter(({ isCopied }) => isCopied)).toEqual([]);
+  });
+
+  it('waits for the only peer that knows what it has forgotten', () => {
+    const { world, a, b, c, allocate } = cluster(3);
+    const backup = new Map(b.disk);
+    c.crash();
+    allocate(a, 'x');
+    a.crash();
+    world.run(100);
+    b.restore(backup, 'files');
+    c.start();
+    expect(allocate(c, 'y')).toBe('no answer');
+    expect(b.status()?.unconfirmedBy).toEqual([a.member]);
+    a.start();
+    expect(allocate(c, 'y')).toBe('10.0.0.3');
+  });
+
+  it('does not count another copy as a witness', () => {
+    const { world, a, b, c } = cluster(5);
+    a.crash();
+    world.run(100);
+    for (const machine of [b, c]) machine.restore(machine.disk, 'files');
+    world.run(5000);
+    expect(b.status()?.unconfirmedBy).toEqual([a.member]);
+  });
+
+  it('takes back a forgotten vote of which no mark was stored', () => {
+    const { world, a, b, c, allocate } = cluster(3);
+    const backup = new Map(b.disk);
+    c.crash();
+    allocate(a, 'x');
+    a.crash();
+    world.run(100);
+    const transmit = world.transmit.bind(world);
+    world.transmit = (from, to, bytes) => {
+      if (from !== a || decodeMessage(bytes)?.type === 'witness') transmit(from, to, bytes);
+    };
+    b.restore(backup, 'files');
+    a.start();
+    c.start();
+    world.run(5000, () => !b.isCopied);
+    a.crash();
+    expect(allocate(c, 'y')).toBe('10.0.0.3');
+  });
+});
+
+it('the members settle the forks of random restores', { timeout: 240_000 }, () => {
+  const discarded = Array.from({ length: 12 }, (_, seed) => simulateForks(seed));
+  expect(discarded.filter((count) => count > 0).length).toBeGreaterThan(2);
+});
