@@ -34,6 +34,11 @@ export interface AlarmArguments {
     'counter-reused': Peer & { readonly prefix: string };
     'donor-refuses': Peer & { readonly detail: string };
   };
+  'names-forked': {
+    unsettled: { readonly members: readonly string[] };
+    discarded: { readonly count: number };
+  };
+  'names-invalid': { refused: Peer & { readonly detail: string } };
   wiped: { block: Block; entries: Block; notes: Block };
   storage: { 'write-failed': { readonly detail: string } };
   clone: {
@@ -169,6 +174,39 @@ export const alarms: Catalogue<AlarmArguments> = {
         `the state of ${member} was rolled back: it reused the number of an earlier grant for ${prefix}. This node rejected the grant. ${replaceRestored}`,
       'donor-refuses': ({ member, detail }) =>
         `${member} refuses to grant space to this node (${detail}): the state of one of the two was rolled back. ${replaceRestored}`,
+    },
+  },
+  'names-forked': {
+    title: 'Members disagree on the names of durable=only pools',
+    severity: 'critical',
+    impact:
+      'Two devices may have the same address. Once a change is discarded, the pools allocate only requested addresses until an import.',
+    steps: [
+      'Start all members, so that the history of the majority can replace the other.',
+      'Run `hedgerow addr export --discarded` on each node that has this alarm, and compare those names with your devices.',
+      'Run `hedgerow addr import FILE --complete` with all names that are in use.',
+    ],
+    runbook: 'docs/runbooks/name-log.md#alarm-names-forked',
+    messages: {
+      unsettled: ({ members }) =>
+        `this node's history of durable names contradicts that of ${names(members)}, because a state directory was restored or copied. Only a majority of the members serves calls. Start all members that \`hedgerow status\` lists as not connected`,
+      discarded: ({ count }) =>
+        `this node replaced its history of durable names with that of the other members, and discarded ${counted(count, 'name')} that devices may still use. Run \`hedgerow addr export --discarded\` on this node to read them`,
+    },
+  },
+  'names-invalid': {
+    title: 'A member proposed an invalid change of durable names',
+    severity: 'critical',
+    impact:
+      'This node did not store the change. Calls to the durable=only pools may time out while that member leads.',
+    steps: [
+      'Stop the agent of the member that the message names, so that another member leads.',
+      'Report the message as a bug. Restart this agent to end the alarm.',
+    ],
+    runbook: 'docs/runbooks/name-log.md#alarm-names-invalid',
+    messages: {
+      refused: ({ member, detail }) =>
+        `this node refused a change of durable names from ${member}: ${detail}. Stop the agent of ${member}, and report this as a bug`,
     },
   },
   wiped: {

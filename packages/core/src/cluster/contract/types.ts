@@ -488,6 +488,10 @@ export interface Alarm {
     | 'duplicate'
     /** An agent of another cluster answers where a peer is expected. The agent raises this alarm too. */
     | 'other-cluster'
+    /** The name log has two histories, or had. The agent raises this alarm. */
+    | 'names-forked'
+    /** This node has refused an entry of the name log. The agent raises this alarm. */
+    | 'names-invalid'
     | 'revoked'
     /** This node has had no quorum for so long that it may have been forgotten. */
     | 'isolated'

@@ -43,7 +43,7 @@ import { migrationsInForce } from './migrations.ts';
 import { noticeFields } from './notices.ts';
 import { isApart, namedIn, silentFor } from './peers.ts';
 import { poolStatus } from './poolStatus.ts';
-import { waitingForNames, withReplica } from './sharedNames.ts';
+import { alarmsForNames, waitingForNames, withReplica } from './sharedNames.ts';
 import { dialsOf, whileDialling, withCounts } from './waiting.ts';
 import { outsideZoneOf } from './zones.ts';
 
@@ -107,7 +107,7 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
     guardians: guardianStatus(parts),
     peers: peersOf(parts, among),
     waiting: withCounts(pending).map((each) => described(parts, 'waiting', each)),
-    alarms: [...duplicates, ...alarmsOf(node), ...otherClusters(dials)].map(
+    alarms: [...duplicates, ...alarmsOf(node), ...otherClusters(dials), ...alarmsForNames(parts)].map(
       ({ member, countsLive, ...each }) => described(parts, 'alarm', each),
     ),
     ...noticeFields(parts, among === undefined),

@@ -1,6 +1,6 @@
 /** What `status` says about the names of `durable=only` pools. */
-import type { Waiting } from '@hedgerow/core/cluster';
-import { waiting } from '@hedgerow/core/internal/diagnostics';
+import type { Alarm, Waiting } from '@hedgerow/core/cluster';
+import { alarm, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
@@ -42,5 +42,15 @@ export function waitingForNames({ sharedNames, shell }: Needs): readonly Waiting
     all.push(waiting('names', status.state, { members: status.missing }));
   if (status.isUnverified) all.push(waiting('names', 'unverified', {}));
   if (isHandingOver) all.push(waiting('names', 'leaving', {}));
+  return all;
+}
+
+/** Returns the alarms of this node's replica of the name log. */
+export function alarmsForNames({ sharedNames }: Pick<Parts, 'sharedNames'>): readonly Alarm[] {
+  const { rivals = [], discarded, invalidEntry } = sharedNames.status() ?? {};
+  const all: Alarm[] = [];
+  if (rivals.length > 0) all.push(alarm('names-forked', 'unsettled', { members: rivals }));
+  if (discarded !== undefined) all.push(alarm('names-forked', 'discarded', { count: discarded }));
+  if (invalidEntry) all.push(alarm('names-invalid', 'refused', invalidEntry));
   return all;
 }
