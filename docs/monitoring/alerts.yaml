@@ -28,6 +28,19 @@ groups:
             2. Find the other machine. If it keeps the address, run `hedgerow pool set POOL exclude+=ADDRESS`.
           runbook: docs/runbooks/duplicate-address.md
       - alert: HedgerowAlarm
+        expr: sum by (instance, code) (hedgerow_alarms{code="other-cluster"}) > 0
+        labels:
+          severity: critical
+          code: other-cluster
+        annotations:
+          summary: "{{ $labels.instance }}: Another cluster answers at a peer's address."
+          description: |-
+            If the two clusters have the same pools, they allocate the same addresses. This node keeps allocating.
+            1. Compare the field `network` of `hedgerow status --json` on this node and at the address in the message.
+            2. If it differs, stop the cluster that was founded by mistake, and join its nodes with empty state directories.
+            3. If it is the same, one node missed a key rotation. Stop its agent, and run `hedgerow key renew TOKEN` there.
+          runbook: docs/runbooks/other-cluster.md
+      - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="dispute"}) > 0
         labels:
           severity: critical
@@ -55,6 +68,31 @@ groups:
             3. On another member, remove its old id: `hedgerow forget NAME --unsafe --authority-key FILE`.
             Risk: A force-forget cannot be undone. If that member still runs, its addresses are allocated twice.
           runbook: docs/runbooks/restored-disk.md#alarm-rolled-back
+      - alert: HedgerowAlarm
+        expr: sum by (instance, code) (hedgerow_alarms{code="names-forked"}) > 0
+        labels:
+          severity: critical
+          code: names-forked
+        annotations:
+          summary: "{{ $labels.instance }}: Members disagree on the names of durable=only pools."
+          description: |-
+            Two devices may have the same address. Once a change is discarded, the pools allocate only requested addresses until an import.
+            1. Start all members, so that the history of the majority can replace the other.
+            2. Run `hedgerow addr export --discarded` on each node that has this alarm, and compare those names with your devices.
+            3. Run `hedgerow addr import FILE --complete` with all names that are in use.
+          runbook: docs/runbooks/name-log.md#alarm-names-forked
+      - alert: HedgerowAlarm
+        expr: sum by (instance, code) (hedgerow_alarms{code="names-invalid"}) > 0
+        labels:
+          severity: critical
+          code: names-invalid
+        annotations:
+          summary: "{{ $labels.instance }}: A member proposed an invalid change of durable names."
+          description: |-
+            This node did not store the change. Calls to the durable=only pools may time out while that member leads.
+            1. Stop the agent of the member that the message names, so that another member leads.
+            2. Report the message as a bug. Restart this agent to end the alarm.
+          runbook: docs/runbooks/name-log.md#alarm-names-invalid
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="wiped"}) > 0
         labels:

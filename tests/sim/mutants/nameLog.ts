@@ -12,6 +12,14 @@ function bySituation(test: string, ...parts: Parts): Mutant {
   return { ...mutant(...parts), test: [`${tests}/situations.test.ts`, test] };
 }
 
+function byLateCall(test: string, ...parts: Parts): Mutant {
+  return { ...mutant(...parts), test: [`${tests}/lateCalls.test.ts`, test] };
+}
+
+function byRestore(test: string, ...parts: Parts): Mutant {
+  return { ...mutant(...parts), test: [`${tests}/restores.test.ts`, test] };
+}
+
 function byRule(test: string, ...parts: Parts): Mutant {
   return { ...mutant(...parts), test: ['nameLog/nameLog.test.ts', test] };
 }
@@ -176,5 +184,116 @@ export const nameLog: readonly Mutant[] = [
     'nameLog/voters.ts',
     ' && voter.store === store',
     '',
+  ),
+  bySeeds(
+    'logLateCall',
+    'an abandoned call takes effect after its repetition',
+    'nameLog/batches.ts',
+    'lastIndex > batch.seen',
+    'false',
+  ),
+  byLateCall(
+    'has inherited',
+    'logLateCallInherited',
+    'a new leader overlooks the commands of an inherited entry',
+    'nameLog/election.ts',
+    'inherited ?? replica.storage.head.at',
+    'replica.storage.head.at',
+  ),
+  byLateCall(
+    'no longer remembers',
+    'logLateCallForgotten',
+    'a name that the leader no longer remembers counts as untouched',
+    'nameLog/lateCalls.ts',
+    'this.#unknownUpTo = index;',
+    '',
+  ),
+  byLateCall(
+    'rest of its batch',
+    'logResendsCancelled',
+    'a cancelled call is sent again with its batch',
+    'nameLog/calls.ts',
+    'forwarded.commands = forwarded',
+    'forwarded',
+  ),
+  byLateCall(
+    'slow member',
+    'logStarves',
+    'fast members keep overtaking a renewed batch',
+    'nameLog/batches.ts',
+    'if (queued.isRenewed)',
+    'if (false)',
+  ),
+  byRestore(
+    'random restores',
+    'logLongerWins',
+    'the longer history replaces that of a majority',
+    'nameLog/forks.ts',
+    'if (!isContested(replica)) return [];',
+    'return rivalsOf(replica).filter((each) => lastReport(replica, each).at.index > replica.storage.head.at.index);',
+  ),
+  byRule(
+    'contradicting snapshot',
+    'logTakesAnySnapshot',
+    'a replica takes a contradicting snapshot from any peer',
+    'nameLog/catchUp.ts',
+    'isFork && !isWinner',
+    'false',
+  ),
+  byRestore(
+    'neither side',
+    'logSettlesEarly',
+    'a fork is settled without a majority while a member is unreachable',
+    'nameLog/forks.ts',
+    'reports.length === members.length',
+    'true',
+  ),
+  byRestore(
+    'random restores',
+    'logErasesLoser',
+    'the names that lose a fork are erased',
+    'nameLog/storage.ts',
+    'this.discarded = rows;',
+    '',
+  ),
+  byRestore(
+    'stored its mark',
+    'logIgnoresMark',
+    'a voter below its mark keeps voting',
+    'nameLog/rollback.ts',
+    ' becomeNewStore(replica);',
+    ';',
+  ),
+  byRestore(
+    'only peer',
+    'logCopyVotes',
+    'a copied store votes at once',
+    'nameLog/replica.ts',
+    'view.isCopied === true',
+    'false',
+  ),
+  byRestore(
+    'another copy',
+    'logCopyWitness',
+    'two copied stores confirm each other',
+    'nameLog/confirmation.ts',
+    'witness.isUnconfirmed ||',
+    '',
+  ),
+  byRestore(
+    'forgotten vote',
+    'logCopyForgetsVote',
+    'a copied store does not take back its last vote',
+    'nameLog/confirmation.ts',
+    'storage.update({ accepted })',
+    '',
+  ),
+  byRule(
+    'invalid entry',
+    'logVotesBlindly',
+    'a replica votes for an invalid entry',
+    'nameLog/voting.ts',
+    '!checkEntry(replica, following.member, entry)',
+    'false',
   ),
 ];

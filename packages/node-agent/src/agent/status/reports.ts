@@ -107,9 +107,12 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
     guardians: guardianStatus(parts),
     peers: peersOf(parts, among),
     waiting: withCounts(pending).map((each) => described(parts, 'waiting', each)),
-    alarms: [...duplicates, ...alarmsOf(node), ...otherClusters(dials), ...alarmsForNames(parts)].map(
-      ({ member, countsLive, ...each }) => described(parts, 'alarm', each),
-    ),
+    alarms: [
+      ...duplicates,
+      ...alarmsOf(node),
+      ...otherClusters(dials),
+      ...alarmsForNames(parts),
+    ].map(({ member, countsLive, ...each }) => described(parts, 'alarm', each)),
     ...noticeFields(parts, among === undefined),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
