@@ -66,6 +66,16 @@ export const fencing: readonly Mutant[] = [
     ),
   ),
   shownIn(
+    'onlyFencedLeft',
+    mutant(
+      'fencedBlockCirculates',
+      'waiting nodes grant each other a block that old containers hold',
+      'cluster/blocks/estateFor.ts',
+      'unusable, fenced, kept]',
+      'unusable, kept]',
+    ),
+  ),
+  shownIn(
     'endOvertakes',
     mutant(
       'endBeforeHeld',

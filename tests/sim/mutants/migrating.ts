@@ -1,5 +1,7 @@
 // Situations for mutants of the migration fence. Each says what is wrong, or nothing.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
+import { prefixOf } from '../../../packages/core/src/address/index.ts';
+import type { FenceStep } from '../../../packages/core/src/fence/index.ts';
 import { at, minute, separate, type Testing, tuning, wait } from './stage.ts';
 
 const deeds = { import: 0, startOld: 3, undo: 6, begin: 7, end: 8 };
@@ -57,6 +59,34 @@ function heldAfterEnd(all: Testing): string | undefined {
   play('end', 0);
   if (fenceAt(at(cluster, 1))?.state !== 'ended') return 'the situation does not come about';
   return allocateEverywhere(cluster);
+}
+
+/** After a migration, old containers hold all the reserve, and every node waits for a block. */
+function onlyFencedLeft(all: Testing): string | undefined {
+  const pool = { name: 'default', prefix: '10.0.0.0/26', blockLength: 30, subnet: 'pool' } as const;
+  const small = { ...tuning, lowFree: 1, highFree: 2 };
+  const cluster = new all.Cluster(11, 3, {
+    checkers: all.allCheckers,
+    tuning: small,
+    pools: [pool],
+  });
+  const take = (node: SimNode, step: FenceStep): void => {
+    node.take({ type: 'migration', pool: 'default', step });
+    wait(cluster, 10_000);
+  };
+  wait(cluster, minute);
+  const operator = at(cluster, 0);
+  const held = Array.from({ length: 61 }, (_, each) => prefixOf(`10.0.0.${2 + each}/32`));
+  take(operator, { step: 'begin', range: [prefixOf(pool.prefix)] });
+  for (const node of cluster.nodes) take(node, { step: 'imported', own: [], held });
+  take(operator, { step: 'end' });
+  const fence = fenceAt(operator);
+  if (fence?.state !== 'ended' || fence.fenced.length === 0)
+    return 'the situation does not come about';
+  cluster.heal();
+  for (const node of cluster.nodes) node.take({ type: 'wanted', pool: 'default' });
+  wait(cluster, 5 * minute);
+  return cluster.violation?.message;
 }
 
 /** The end reaches n2 by gossip, and the held addresses that it names do not. */
@@ -128,6 +158,7 @@ export const migrating = {
   oneImported,
   cutOffFromFence,
   heldAfterEnd,
+  onlyFencedLeft,
   endOvertakes,
   undoneApart,
   undone,

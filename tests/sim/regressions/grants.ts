@@ -2,6 +2,7 @@
 import { existing, type Regression } from './regression.ts';
 
 export const grants: readonly Regression[] = [
+  existing('fencedBlockCirculates'),
   {
     ...existing('staleProvesRollback'),
     fix: '20c7a26d',

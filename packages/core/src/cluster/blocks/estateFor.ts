@@ -1,8 +1,10 @@
 /** Which part of its estate a node may use for each purpose. No purpose includes space whose ownership is in doubt. */
-import { prefixOf } from '../../address/index.ts';
+import { enclosingPrefix, overlaps, prefixOf } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
-import { containing, type Estate, without } from '../../estate/index.ts';
+import { bookPool, usableCount } from '../../book/index.ts';
+import { containing, type Estate, ofUse, without } from '../../estate/index.ts';
 import type { OwnershipView } from '../../ownership/types.ts';
+import type { Pool } from '../../pool/types.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, type NodeState, stateOf } from '../state/index.ts';
 import { isContradicted } from './disputes.ts';
@@ -57,6 +59,37 @@ const kept = removing(
   },
 );
 
+/**
+ * Filters out blocks in which old containers still hold every address after a migration. Waiting nodes would pass such
+ * a block back and forth. During a migration, fenced blocks are granted, because a node needs a block to become ready.
+ */
+const fenced = removing(
+  (state) => state.fences,
+  ({ pools, fences }, holdings) =>
+    [...pools.values()].flatMap((pool) => {
+      const fence = fences?.get(pool.name);
+      if (fence?.state !== 'ended') return [];
+      const reserve = ofUse(holdings, pool.name, 'reserve').map(({ prefix }) => prefixOf(prefix));
+      const taken = fence.fenced.filter((each) => reserve.some((own) => overlaps(own, each)));
+      return blocksFilledBy(pool, taken).map((prefix) => [pool.name, prefix] as const);
+    }),
+);
+
+/** The prefixes whose blocks have no usable address outside `taken`. */
+function blocksFilledBy(pool: Pool, taken: readonly Prefix[]): readonly Prefix[] {
+  const book = bookPool(pool);
+  const whole = taken.filter(({ length }) => length <= pool.blockLength);
+  const partial = new Map<bigint, { block: Prefix; parts: Prefix[] }>();
+  for (const part of taken.filter(({ length }) => length > pool.blockLength)) {
+    const block = enclosingPrefix(part, pool.blockLength);
+    partial.set(block.value, { block, parts: [...(partial.get(block.value)?.parts ?? []), part] });
+  }
+  const filled = [...partial.values()].filter(
+    ({ block, parts }) => usableCount(book, block, parts) === 0,
+  );
+  return [...whole, ...filled.map(({ block }) => block)];
+}
+
 type Purpose = 'own' | 'openNamed' | 'open' | 'transfer' | 'grantNamed' | 'count' | 'grant';
 
 /** For each purpose, the filters that remove the space which may not be used for it. */
@@ -74,7 +107,7 @@ const leftOut: Readonly<Record<Purpose, readonly Filter[]>> = {
   /** The space that this node counts when it reports its free addresses. This includes sticky addresses. */
   count: [held, uncertain, unpublished, forbidden, unusable],
   /** The space that this node may grant to a member that requests any free space. */
-  grant: [held, uncertain, unpublished, forbidden, unusable, kept],
+  grant: [held, uncertain, unpublished, forbidden, unusable, fenced, kept],
 };
 
 /** The part of an estate that may be used for a purpose. The default is the estate that the register decided last. */

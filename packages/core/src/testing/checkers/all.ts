@@ -16,6 +16,7 @@ import { liveCommitted } from './liveCommitted.ts';
 import { liveOnce } from './liveOnce.ts';
 import { namesKnown } from './namesKnown.ts';
 import { noFalseAlarm } from './noFalseAlarm.ts';
+import { notCirculating } from './notCirculating.ts';
 import { notDrained } from './notDrained.ts';
 import { notFenced } from './notFenced.ts';
 import { notStarved } from './notStarved.ts';
@@ -61,6 +62,7 @@ export function allCheckers(): readonly Checker[] {
     served(),
     notStarved(),
     notDrained(),
+    notCirculating(),
     requestServed(),
     offlineServed(),
     namesKnown(),
