@@ -25,6 +25,7 @@ import { registers } from './registers.ts';
 import { requests } from './requests.ts';
 import { restricting } from './restricting.ts';
 import { runDirectory } from './runDirectory.ts';
+import { sharedNames } from './sharedNames.ts';
 import { starvation } from './starvation.ts';
 import type { Mutant } from './types.ts';
 import { unguarded } from './unguarded.ts';
@@ -59,6 +60,7 @@ export const mutants: readonly Mutant[] = [
   ...limits,
   ...names,
   ...nameLog,
+  ...sharedNames,
   ...handover,
   ...zones,
   ...durable,

@@ -138,7 +138,9 @@ export class ClaimsRunDir implements RunDir {
 
   constructor(parts: RunDirParts) {
     this.parts = parts;
-    this.pools = new Map(parts.space.all.map((pool) => [pool.name, pool]));
+    this.pools = new Map(
+      parts.space.all.filter((pool) => !pool.durable).map((pool) => [pool.name, pool]),
+    );
     this.files = createMemoryFiles({ nowMs: parts.wallMs });
     this.files.mkdir(root);
     this.place = this.newPlace();

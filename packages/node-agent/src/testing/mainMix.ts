@@ -23,6 +23,8 @@ import {
 import { claimsRunDir } from './claimsRunDir.ts';
 import { durableActions, durableNames, removeDurableHolder } from './durable.ts';
 import { forgetAfter } from './forgetAfter.ts';
+import { devicePool } from './nameLog/pool.ts';
+import { sharedNames, sharedNamesServed } from './nameLog/workload.ts';
 import { answeredStaysHeld, forgetRunning, probedHoldDownMs } from './probes.ts';
 import { requestActions, requestAddress } from './requests.ts';
 import { acceptLossAtStart, slowLookActions, slowLooks } from './slowLooks.ts';
@@ -52,7 +54,12 @@ const shares = {
  * These features add actions to a run's script, and use their own random streams. Each value is the share of seeds that
  * have the feature.
  */
-const scriptedShares = { smallStart: 0.2, forgottenWhileRunning: 0.2, requestedAddresses: 0.4 };
+const scriptedShares = {
+  smallStart: 0.2,
+  forgottenWhileRunning: 0.2,
+  requestedAddresses: 0.4,
+  nameLog: 0.25,
+};
 
 type Feature = keyof typeof shares | keyof typeof scriptedShares | 'zonedPools';
 
@@ -65,6 +72,9 @@ const frequent: Faults = {
   ...{ moveName: 0.4, migrateVm: 0.4, seek: 0.3, migrate: 0.2, growPool: 0.2, wrongForget: 0.25 },
   ...{ leave: 0.2, churn: 0.25 },
 };
+
+/** Seeds with the name log lose, copy and restore disks more often, because its voters rely on theirs. */
+const frequentWithNameLog: Faults = { ...frequent, wipe: 0.4, clone: 0.4, restore: 0.4 };
 
 /**
  * These faults get higher hourly rates, because they would otherwise seldom matter. A member must depart early in a run
@@ -93,6 +103,7 @@ const faultEvents: readonly FaultEvent[] = [
   slowLooks,
   acceptLossAtStart,
   removeDurableHolder,
+  sharedNames,
 ];
 
 /** The features of a seed. */
@@ -124,7 +135,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
     tuning: tuningOf(has, random),
     faultEvents,
     runDir: claimsRunDir,
-    checkers: () => [...allCheckers(), answeredStaysHeld()],
+    checkers: () => [...allCheckers(), answeredStaysHeld(), sharedNamesServed()],
     checkpoints: { entries: 20, everyMs: Math.round(random.scaled(5_000, 120_000)) },
     featureLevels: has('olderAgents') ? [older, featureLevel, older] : [featureLevel],
     countsWaiters: true,
@@ -140,7 +151,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
   const lastsMs = 600_000;
   const { nodes, joins } = startOf(has, new Random(seed, 62), size);
   const events = {
-    faults: faultsOf(new Random(seed, 33)),
+    faults: faultsOf(new Random(seed, 33), has('nameLog') ? frequentWithNameLog : frequent),
     actions: [
       ...actions,
       ...durableActions(seed),
@@ -158,6 +169,7 @@ function scriptedActions(
   lastsMs: number,
 ): readonly Action[] {
   return [
+    ...(has('nameLog') ? [action(0, sharedNames)] : []),
     ...(has('zonedPools') ? zoneActions(seed, lastsMs) : []),
     ...(has('forgottenWhileRunning')
       ? [action(10_000, forgetRunning, { node: new Random(seed, 63).below(1024) })]
@@ -194,7 +206,7 @@ function replacementOf(random: Random): readonly Action[] {
 }
 
 /** Draws a seed's faults. Most seeds get only a few, at rates high enough for each to take effect within the run. */
-function faultsOf(random: Random): Faults {
+function faultsOf(random: Random, often: Faults): Faults {
   const density = random.scaled(0.03, 0.3);
   const faults: Partial<Record<FaultName, number>> = {};
   for (const name of faultNames) {
@@ -204,7 +216,7 @@ function faultsOf(random: Random): Faults {
       unit === 'share'
         ? random.scaled(most / 100, most / 2)
         : random.scaled(Math.max(1, most / 4), Math.max(6, most));
-    if (random.chance(frequent[name] ?? density)) faults[name] = rate;
+    if (random.chance(often[name] ?? density)) faults[name] = rate;
   }
   return faults;
 }
@@ -219,8 +231,9 @@ function poolsOf(has: (feature: Feature) => boolean, random: Random): ClusterOpt
   const prefix = `10.96.${offset >> 8}.${offset & 255}/${32 - bits}`;
   const four: Pool = { name: 'default', prefix, ...layout, ...sticky };
   const six = { name: 'six', prefix: `fd00::/${128 - bits}`, blockLength: 128 - blockBits };
+  const pools = has('dualStack') ? [four, { ...four, ...six }] : [four];
   return {
-    pools: has('dualStack') ? [four, { ...four, ...six }] : [four],
+    pools: has('nameLog') ? [...pools, devicePool] : pools,
     spare: { name: 'spare', prefix: `10.96.0.0/${30 - bits}`, ...layout },
   };
 }

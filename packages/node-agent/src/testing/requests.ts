@@ -1,6 +1,7 @@
 /** Containers that request a fixed address, in the main mix. */
 import { checkRequested } from '@hedgerow/core/book';
 import type { PoolWish } from '@hedgerow/core/claims';
+import { containerHoldings } from '@hedgerow/core/internal/durableTesting';
 import {
   type Action,
   type FaultEvent,
@@ -24,7 +25,7 @@ export const requestAddress: FaultEvent = {
   draw: (random) => Array.from({ length: 4 }, () => random.below(1024)),
   play(cluster, [at, owner, which = 0, offset = 0]) {
     const { space } = cluster;
-    const { holdings } = nodeAt(cluster, owner).disk.register.estate;
+    const holdings = containerHoldings(nodeAt(cluster, owner));
     const holding = holdings[which % holdings.length];
     if (holding === undefined) return undefined;
     const addresses = space.addressesOf(space.range(holding.pool, holding.prefix).from);

@@ -16,7 +16,8 @@ const zonePools: FaultEvent = {
     const properties = { zone: bits === 0 ? null : zones.filter((_, at) => bits & (1 << at)) };
     const isRefused = nodes.some(({ featureLevel = 0 }) => featureLevel < levelOfPool(properties));
     if (target?.state === undefined || isRefused) return undefined;
-    const entries = [...target.state.pools.keys()].map((pool) => replicas.change(pool, properties));
+    const pools = [...target.state.pools.values()].filter(({ durable }) => !durable);
+    const entries = pools.map(({ name }) => replicas.change(name, properties));
     target.take({ type: 'membership', entries });
     return `${target.name} learns that the pools serve ${properties.zone ?? 'all nodes'}`;
   },

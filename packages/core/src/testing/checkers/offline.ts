@@ -131,7 +131,7 @@ function lackOf(node: Machine): string | undefined {
   for (const pool of state.pools.keys()) {
     const count = blocks.filter((block) => block.pool === pool).length;
     const configured = state.offline.isFitted ? offlineCount(state, pool) : offlineBlocks;
-    const wanted = isOutside(node, pool) ? 0 : configured;
+    const wanted = isOutside(node, pool) || state.pools.get(pool)?.durable ? 0 : configured;
     const what = `${name} has ${count} offline blocks of ${pool}, and wants ${wanted}`;
     if (count > wanted) return what;
     const isScarce = cluster.nodes.some((each) => each.state?.scarceUntilMs.has(pool));

@@ -25,6 +25,8 @@ export interface Snapshot {
   readonly notes: ReadonlyMap<string, string>;
   /** The record of the offline blocks. */
   readonly offline?: OfflineMarks | undefined;
+  /** The rows of the name log. */
+  readonly nameLog?: ReadonlyMap<string, string> | undefined;
   /** The stored checkpoint. */
   readonly checkpoint?: Uint8Array | undefined;
 }
@@ -57,6 +59,8 @@ export interface Disk {
   clones?: CloneRecord | undefined;
   /** True if the agent recognizes this disk as copied or restored file by file, until its peers confirm it. */
   isCopied?: boolean;
+  /** The rows of the name log. Each write stores a new map. */
+  nameLog?: ReadonlyMap<string, string> | undefined;
   /** Every write fails while this is set. */
   isFull: boolean;
   /** One state for each register write, oldest first. */

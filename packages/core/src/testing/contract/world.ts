@@ -65,6 +65,12 @@ export interface Machine {
   isDead: boolean;
   /** True if an operator has told this node to leave. */
   isLeaving: boolean;
+  /** @internal The rest of a `leave` that waits until the node has handed over its vote in the name log. */
+  pendingLeave?: (() => void) | undefined;
+  /** @internal Hands over that vote, and then calls `pendingLeave`. Undefined if the cluster has no name log. */
+  handOverVote?: () => void;
+  /** @internal True while the node's replica of the name log waits for its peers to confirm a copied disk. */
+  isLogUnconfirmed?: () => boolean;
   /** The steps that the operator failed to take on this machine. */
   readonly neglect: Neglect;
   /** The name of the event that switched the machine off permanently, if any. Its disk stays intact. */
@@ -116,7 +122,7 @@ export interface World<Node extends Machine = Machine> extends Incidents, News<M
   readonly genesis: Genesis;
   /** Turns addresses and blocks of all pools into small numbers and back. */
   readonly space: Space;
-  /** Names of all pools, in the order of the options. */
+  /** Names of the pools that serve containers, in the order of the options. */
   readonly poolNames: readonly string[];
   /** Verifies the fake signatures that all simulated nodes use. */
   readonly verify: Verify;
@@ -211,6 +217,8 @@ export interface Links {
    * on demand.
    */
   send(from: Machine, member: string, message: Message): void;
+  /** @internal Like `send`, for a protocol beside the reducer's. Calls `arrive` for each delivery, and does not count in `sent`. */
+  sendFrame?(from: Machine, member: string, arrive: (to: Machine) => void): void;
   /** Sends an update to all connected nodes. In a large cluster, they forward it to all others. */
   gossip(from: Machine, update: Update): void;
   /** Redelivers a recent message `copies` times. `pick`, any non-negative integer, selects it. Returns its type for the trace. */

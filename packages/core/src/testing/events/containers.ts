@@ -5,6 +5,7 @@ import { blockOf, bookPool } from '../../book/index.ts';
 import { blockKey } from '../../cluster/state/index.ts';
 import { partialReclaimLevel } from '../../membership/levels.ts';
 import type { FaultEvent, Machine } from '../contract/index.ts';
+import { containerHoldings } from './containerSpace.ts';
 import { fault, named } from './define.ts';
 import { nodeAt } from './pick.ts';
 
@@ -112,7 +113,7 @@ export const seek: FaultEvent = fault('seek', (cluster, [pick, other = 0, which 
     (each) => each !== node && !cluster.links.areLinked(node, each),
   );
   const aimed = isUpgraded && other % 2 === 0 ? absent[(other / 2) % absent.length] : undefined;
-  const { holdings } = (aimed ?? nodeAt(cluster, other)).disk.register.estate;
+  const holdings = containerHoldings(aimed ?? nodeAt(cluster, other));
   const there = holdings[which % Math.max(1, holdings.length)];
   if (!node.isUp || there === undefined) return undefined;
   const { family, value } = prefixOf(there.prefix);

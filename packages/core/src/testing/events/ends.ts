@@ -30,11 +30,16 @@ function leaving(name: 'leave' | 'leaveLive', prepare: (node: Machine) => void):
   return fault(name, (cluster, [pick]) => {
     const node = nodeAt(cluster, pick);
     const isCopied = cluster.nodesOf(node.member).filter(({ isGone }) => !isGone).length > 1;
-    if (!node.isUp || node.isLeaving || isCopied) return undefined;
+    if (!node.isUp || node.isLeaving || node.pendingLeave || isCopied) return undefined;
     if (node.state?.quarantined || livingBut(cluster, node) < fewest) return undefined;
-    node.isLeaving = true;
-    prepare(node);
-    node.take({ type: 'leave' });
+    node.pendingLeave = () => {
+      node.pendingLeave = undefined;
+      node.isLeaving = true;
+      prepare(node);
+      node.take({ type: 'leave' });
+    };
+    if (node.handOverVote) node.handOverVote();
+    else node.pendingLeave();
     return `${node.name} is told to leave, with ${node.containers.running.length} containers on it`;
   });
 }
@@ -133,7 +138,7 @@ export function tellForget(
 
 /** The number of other members that are alive and not leaving. */
 function livingBut({ nodes }: World, { member }: Machine): number {
-  const others = nodes.filter(({ isGone, isLeaving }) => !isGone && !isLeaving);
+  const others = nodes.filter((each) => !each.isGone && !each.isLeaving && !each.pendingLeave);
   return new Set(others.map((each) => each.member).filter((each) => each !== member)).size;
 }
 

@@ -6,6 +6,7 @@
  */
 export { action, actionText } from './action.ts';
 export { allFaultEvents } from './all.ts';
+export { containerHoldings } from './containerSpace.ts';
 export { waitForAddress } from './containers.ts';
 export { durableEvents } from './durable.ts';
 export { tellForget, tellGiveUp } from './ends.ts';

@@ -90,7 +90,7 @@ const clone: FaultEvent = fault('clone', (cluster, [pick, lastsMs = 0]) => {
   const isSecond = others.some(({ member }) => cluster.nodesOf(member).length > 1);
   const isGuarded = cluster.registers.setsOf(node.member).length > 0;
   if (node.isGone || node.isLeaving || isCopied || isSecond || !isGuarded) return undefined;
-  if (cluster.nodes.length >= mostNodes) return undefined;
+  if (node.pendingLeave || cluster.nodes.length >= mostNodes) return undefined;
   if (!allowCopy(cluster, node)) return undefined;
   const copy = cluster.place(node.signer, node.disk.copy());
   // Half of the clones are copies of files, which the agent recognizes. The others are disk images.

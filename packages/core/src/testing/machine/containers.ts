@@ -145,7 +145,9 @@ export class SimContainers implements Containers {
   private networkOf(id: string): readonly string[] {
     const { replica, cluster } = this.node;
     const { poolNames } = cluster;
-    const last = [...(replica?.pools.current.keys() ?? [])].at(-1);
+    const last = [...(replica?.pools.current.values() ?? [])].findLast(
+      (pool) => !pool.durable,
+    )?.name;
     if (last === undefined || poolNames.includes(last) || !/[02468]$/.test(id)) return poolNames;
     return [...poolNames, last];
   }

@@ -29,6 +29,7 @@ export class SimDisk implements Disk {
   notes: ReadonlyMap<string, string> = new Map();
   offline: OfflineMarks | undefined;
   checkpoint: Uint8Array | undefined;
+  nameLog: ReadonlyMap<string, string> | undefined;
   isCompacted = true;
   isFull = false;
   clones?: CloneRecord | undefined;
@@ -94,7 +95,7 @@ export class SimDisk implements Disk {
   private remember(): void {
     const { register, updates, acceptors, attempted, notes, offline, checkpoint } = this;
     const rest = { acceptors, attempted, notes, offline, checkpoint };
-    this.history.push({ register, updates: updates.length, ...rest });
+    this.history.push({ register, updates: updates.length, nameLog: this.nameLog, ...rest });
   }
 
   commitCheckpoint(bytes: Uint8Array): void {
@@ -175,6 +176,7 @@ export class SimDisk implements Disk {
     this.replaced.delete(state);
     this.acceptors = acceptors;
     this.attempted = attempted;
+    this.nameLog = state.nameLog;
     this.notes = notes;
     this.offline = state.offline;
     this.checkpoint = state.checkpoint;
@@ -194,6 +196,7 @@ export class SimDisk implements Disk {
     this.acceptors = new Map();
     this.attempted = [];
     this.clones = undefined;
+    this.nameLog = undefined;
     this.notes = new Map();
     this.offline = undefined;
     this.checkpoint = undefined;
@@ -205,6 +208,7 @@ export class SimDisk implements Disk {
     const copy = new SimDisk(this.register, this.storeId, this.updates);
     copy.acceptors = this.acceptors;
     copy.attempted = this.attempted;
+    copy.nameLog = this.nameLog;
     copy.notes = this.notes;
     copy.clones = this.clones;
     copy.offline = this.offline;

@@ -114,6 +114,7 @@ export class SimNode implements Machine {
   /** @internal The functions that apply, hash, sign and verify register writes. */
   readonly rules: NodeState['rules'];
   /** @internal */ cause = '';
+  /** @internal */ isLogUnconfirmed?: () => boolean;
   private readonly confirmation: Confirmation = new Confirmation();
   private running: Running | undefined;
   private readonly random: Random;
@@ -170,6 +171,7 @@ export class SimNode implements Machine {
     const found = this.run.agentStarted();
     cluster.say(() => `${this.name} starts`);
     const input = disk.startInput(`${this.name}-${this.life}`);
+    if (words.isAlone) disk.isCopied = false;
     const { isLeaving, offlineBlocks = 0, probesHoldDowns = false } = this;
     const names = disk.names === undefined ? {} : { names: disk.names };
     const offline = { offlineBlocks, ...(this.fitsOfflineBlocks && { fitsOfflineBlocks: true }) };
@@ -296,7 +298,8 @@ export class SimNode implements Machine {
       return;
     }
     if (input.type === 'withheld') publishPools(this);
-    if (this.disk.isCopied) this.disk.isCopied = isUnconfirmedCopy(running.state);
+    if (this.disk.isCopied)
+      this.disk.isCopied = isUnconfirmedCopy(running.state) || this.isLogUnconfirmed?.() === true;
     cluster.stepped(this, input);
     this.confirmation.note(this, true);
     const kills = input.type === 'persisted' && isArmedAfterSend(this);

@@ -10,7 +10,7 @@ import type { Machine } from '../contract/index.ts';
 export function publishPools({ replica, member, state, run }: Machine): void {
   if (replica === undefined || state === undefined) return;
   const current = withWithheld(
-    inZone(replica.pools.current, stateOf(state).startZone),
+    inZone(forContainers(replica.pools.current), stateOf(state).startZone),
     state.withheld,
   );
   const fences = replica.fences?.of(member);
@@ -21,6 +21,11 @@ export function publishPools({ replica, member, state, run }: Machine): void {
     return [name, withFence(pool, fences.get(name)?.fenced ?? [], blocks)] as const;
   });
   run.setPools(new Map(pools));
+}
+
+function forContainers(pools: NodeState['pools']): NodeState['pools'] {
+  const served = [...pools].filter(([, pool]) => !pool.durable);
+  return served.length === pools.size ? pools : new Map(served);
 }
 
 function inZone(pools: NodeState['pools'], zone: string): NodeState['pools'] {

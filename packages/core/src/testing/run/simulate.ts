@@ -14,7 +14,7 @@ import type {
   Violation,
   World,
 } from '../contract/index.ts';
-import { waitForAddress } from '../events/index.ts';
+import { containerHoldings, waitForAddress } from '../events/index.ts';
 import { Cluster, checkScript, codeOf } from '../world/index.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
 import { followAdvice } from './operator.ts';
@@ -240,7 +240,7 @@ function fillPools(cluster: World, maxSteps: number): void {
 /** One node requests the first address of a holding of another. */
 function request(nodes: readonly Machine[], random: Random): void {
   const [node, owner] = [nodes[random.below(nodes.length)], nodes[random.below(nodes.length)]];
-  const { holdings = [] } = owner?.disk.register.estate ?? {};
+  const holdings = owner ? containerHoldings(owner) : [];
   const holding = holdings[random.below(Math.max(1, holdings.length))];
   if (node === undefined || holding === undefined) return;
   const { family, value } = prefixOf(holding.prefix);

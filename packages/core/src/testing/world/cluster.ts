@@ -30,7 +30,7 @@ import { EventQueue } from '../time/index.ts';
 import { SimGivenUp, SimRegisters } from '../truth/index.ts';
 import { byHook, checkClusterOptions, type Hook, mustBe } from './checkRun.ts';
 import { Coverage } from './coverage.ts';
-import { defaultPools, estateText, genesisOf, memberName, pastOf, zoneOf } from './genesis.ts';
+import { defaultPools, estateText, genesisOf, memberIdIn, pastOf, zoneOf } from './genesis.ts';
 import { codeOf, History } from './history.ts';
 import { SimLinks } from './links.ts';
 import { SimReplicas } from './replicas.ts';
@@ -93,7 +93,7 @@ export class Cluster implements World<SimNode> {
     this.options = options;
     this.tolerated = new Set(options.tolerated ?? []);
     this.random = new Random(seed, 1);
-    this.poolNames = pools.map((pool) => pool.name);
+    this.poolNames = pools.filter((pool) => !pool.durable).map((pool) => pool.name);
     this.space = new Space(pools, options.spare);
     this.genesis = genesisOf(seed, pools, Math.min(size, options.founders ?? 1));
     this.history = new History(options.isTraced ?? false);
@@ -105,7 +105,7 @@ export class Cluster implements World<SimNode> {
 
   addNode(sponsor?: Machine): SimNode {
     const index = this.nodes.length;
-    const signer = fakeSigner(memberName(index));
+    const signer = fakeSigner(memberIdIn(this.genesis.pools, index));
     const { estate, updates } = pastOf(signer.member, this.genesis, this.options);
     const ballot = { counter: 0, proposer: signer.member, bootNonce: '' };
     const store = `store-${index}`;

@@ -15,9 +15,18 @@ export const defaultPools: readonly Pool[] = [
 /** The authority's key, which no node has. */
 export const authorityName = 'authority';
 
-/** The member id of the node with this number. */
+/** The member id of the node with this number, unless the cluster has a `durable=only` pool. */
 export function memberName(index: number): string {
   return `node-${index}`;
+}
+
+/**
+ * The member id of a node in a cluster with these pools. The name log accepts only the characters of peer ids, so with
+ * a `durable=only` pool, `node-10` becomes `node1o`.
+ */
+export function memberIdIn(pools: readonly Pool[], index: number): string {
+  const name = memberName(index);
+  return pools.some(({ durable }) => durable) ? name.replace('-', '').replaceAll('0', 'o') : name;
 }
 
 /** An estate in one line. */
@@ -48,7 +57,7 @@ export function genesisOf(seed: number, pools: readonly Pool[], founders: number
     }
   }
   const list: Founder[] = prefixes.map((each, index) => ({
-    member: memberName(index),
+    member: memberIdIn(pools, index),
     prefixes: each,
   }));
   const nonce = (seed >>> 0).toString(16).padStart(32, '0');

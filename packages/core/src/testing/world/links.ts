@@ -222,6 +222,14 @@ export class SimLinks implements Links {
     }
   }
 
+  sendFrame(from: Machine, member: string, arrive: (to: Machine) => void): void {
+    for (const to of this.cluster.nodesOf(member)) {
+      if (this.areLinked(from, to)) this.transmit(from, to, () => arrive(to));
+      else if (this.peering.isChoosy(from))
+        this.cluster.after(this.travel.dialMs(from, to, 29, 50), () => this.dial(from, to));
+    }
+  }
+
   private dialAndSend(from: Machine, to: Machine, message: Message): void {
     this.cluster.after(this.travel.dialMs(from, to, 29, 50), () => {
       this.dial(from, to);
@@ -248,33 +256,38 @@ export class SimLinks implements Links {
   }
 
   private carry(from: Machine, to: Machine, parcel: Exclude<Parcel, { ids: number }>): void {
-    const { cluster } = this;
-    const wire = this.wires.from(from, to);
-    const n = wire.sent;
-    wire.sent += 1;
+    const n = this.wires.of(from, to).sent;
     this.sent += 1;
     this.options.counts?.(parcel);
-    if (!this.isOpen(from, to)) return;
-    const fault = this.fates.of(from.index, to.index, n);
-    if (fault !== undefined) {
-      this.struck?.push(fault);
-      cluster.injected(fault.kind);
-      if (fault.kind === 'lose') return;
-    }
     const input: Input =
       'message' in parcel
         ? { type: 'message', from: from.member, message: parcel.message }
         : { type: 'gossip', from: from.member, update: parcel.update };
-    this.floods.remember(to, input, n);
+    if (this.transmit(from, to, () => this.deliver(from, to, input)))
+      this.floods.remember(to, input, n);
+  }
+
+  /** Applies the network's faults to one message, and schedules its arrivals. Returns false if it is lost. */
+  private transmit(from: Machine, to: Machine, arrive: () => void): boolean {
+    const { cluster } = this;
+    const wire = this.wires.from(from, to);
+    const n = wire.sent;
+    wire.sent += 1;
+    if (!this.isOpen(from, to)) return false;
+    const fault = this.fates.of(from.index, to.index, n);
+    if (fault !== undefined) {
+      this.struck?.push(fault);
+      cluster.injected(fault.kind);
+      if (fault.kind === 'lose') return false;
+    }
     let arrivesMs = cluster.nowMs + this.travel.messageMs(pairOf(from, to), n);
     if (fault === undefined || isCopied(fault)) {
       arrivesMs = Math.max(arrivesMs, wire.lastMs);
       wire.lastMs = arrivesMs;
     } else arrivesMs += fault.byMs;
-    cluster.at(arrivesMs, () => this.deliver(from, to, input));
-    if (fault !== undefined && isCopied(fault)) {
-      cluster.at(arrivesMs + fault.byMs, () => this.deliver(from, to, input));
-    }
+    cluster.at(arrivesMs, arrive);
+    if (fault !== undefined && isCopied(fault)) cluster.at(arrivesMs + fault.byMs, arrive);
+    return true;
   }
 
   private deliver(from: Machine, to: Machine, input: Input): void {

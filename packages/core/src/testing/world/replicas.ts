@@ -40,7 +40,7 @@ import { must } from '../../result.ts';
 import type { ClusterOptions, Disk, Machine, Replicas } from '../contract/index.ts';
 import { DiskMemory, type Handover, ReplicaMemory, SharedMemory } from '../machine/index.ts';
 import { SharedReplica, Shelf } from '../shelf/index.ts';
-import { authorityName, memberName } from './genesis.ts';
+import { authorityName, memberIdIn } from './genesis.ts';
 import { sharedRules } from './sharedRules.ts';
 
 /**
@@ -51,12 +51,14 @@ import { sharedRules } from './sharedRules.ts';
 class SimAdmissions {
   private readonly network: NetworkId;
   private readonly nonce: string;
+  private readonly pools: readonly Pool[];
   private readonly all: Admissions;
   /** The proof of membership with which each member first starts. */
   private readonly proofs = new Map<MemberId, readonly MembershipEntry[]>();
 
   constructor(genesis: Genesis, network: NetworkId) {
     this.nonce = genesis.nonce;
+    this.pools = genesis.pools;
     this.network = network;
     this.all = new Admissions(genesis);
   }
@@ -75,7 +77,7 @@ class SimAdmissions {
     sponsor?: Machine,
     isOut: (member: MemberId) => boolean = () => false,
   ): void {
-    const member = memberName(index);
+    const member = memberIdIn(this.pools, index);
     if (this.all.isAdmitted(member)) return;
     if (index % 3 === 0 && sponsor === undefined) this.sign(authorityName, member, 'sponsor');
     else this.sign(sponsor?.member ?? this.usualSponsor(index, isOut), member, 'member');
@@ -99,8 +101,8 @@ class SimAdmissions {
   }
 
   private usualSponsor(index: number, isOut: (member: MemberId) => boolean): MemberId {
-    const sponsor = memberName(index - (index % 3));
-    return this.all.mayAdmit(sponsor) && !isOut(sponsor) ? sponsor : memberName(0);
+    const sponsor = memberIdIn(this.pools, index - (index % 3));
+    return this.all.mayAdmit(sponsor) && !isOut(sponsor) ? sponsor : memberIdIn(this.pools, 0);
   }
 
   private sign(writer: MemberId, member: MemberId, role: Role): void {

@@ -1,0 +1,107 @@
+/**
+ * S23: the replicas of the name log have one history, and a confirmed name keeps its address. The checks end at a loss
+ * that the guarantees permit: after a majority of the voters was lost, or while a copied disk is undetected.
+ */
+import type { NameLogStatus } from '@hedgerow/core/internal/nameLog';
+import type { Machine, World } from '@hedgerow/core/testing';
+import { devicePool } from './pool.ts';
+import type { NameReplica } from './replica.ts';
+
+/** Checks S23 in one run. */
+export class NameSafety {
+  readonly #cluster: World;
+  /** The voters and names after each entry. */
+  readonly #tables = new Map<number, string>();
+  /** The status of each machine's replica when it last changed. */
+  readonly #statuses = new Map<Machine, NameLogStatus>();
+  /** The members whose disks have lost votes. */
+  readonly #restored = new Set<string>();
+  #highestIndex = 0;
+  /** The highest entry for which an undetected copy or restore may have lost a vote. */
+  #doubtedIndex = -1;
+  #isExcused = false;
+
+  constructor(cluster: World) {
+    this.#cluster = cluster;
+  }
+
+  /** Reports a contradiction, unless a documented limit explains it. */
+  contradicted(what: string): void {
+    if (this.#isExcused) return;
+    if (this.#mayFork()) this.#excuse('an undetected copy or restore has voted', what);
+    else this.#cluster.violated('S23', what);
+  }
+
+  /** Notes whether an agent has started on a disk that was rolled back. A restore that it recognizes excuses no fork. */
+  started(replica: NameReplica, earlier: NameReplica | undefined): void {
+    if (!earlier?.rows.size || earlier.rows === replica.rows) return;
+    this.#restored.add(replica.node.member);
+    if (!replica.node.disk.isCopied) this.#doubtedIndex = this.#highestIndex + 1;
+  }
+
+  /** Checks that a replica may take part in the log. */
+  sends({ node }: NameReplica): void {
+    if (node.state?.isInDoubt)
+      this.#cluster.violated('S23', `${node.name} takes part in the name log while it is in doubt`);
+    if (this.#cluster.nodesOf(node.member)[0] === node) return;
+    // Once this clone is off, its original lacks the clone's votes, as after a restore.
+    this.#restored.add(node.member);
+    this.#doubtedIndex = this.#highestIndex + 1;
+  }
+
+  /** Compares a replica's table with those that other replicas had at the same index. */
+  observe({ node, names }: NameReplica): void {
+    const status = names.status();
+    if (status === undefined) return;
+    const { index, voters, isUnverified, invalidEntry, rivals } = status;
+    if (invalidEntry) this.contradicted(`${node.name} refuses an entry: ${invalidEntry.detail}`);
+    if (rivals.length > 0) this.contradicted(`${node.name} reports a fork with ${rivals}`);
+    if (isUnverified) this.#checkLoss(node);
+    if (this.#statuses.get(node)?.index === index) return;
+    const bindings = names.table
+      .list(devicePool.name)
+      .map(({ name, address }) => `${name}=${address}`);
+    const table = [...voters, ...bindings.sort()].join(' ');
+    const agreed = this.#tables.get(index) ?? table;
+    this.#cluster.say(() => `${node.name} has applied entry ${index} of the name log: ${table}`);
+    if (agreed !== table) this.contradicted(`entry ${index} gave both [${agreed}] and [${table}]`);
+    this.#tables.set(index, table);
+    this.#statuses.set(node, status);
+    this.#highestIndex = Math.max(this.#highestIndex, index);
+  }
+
+  /** True until every machine that can still run has applied an entry after the doubted one. */
+  #mayFork(): boolean {
+    return [...this.#statuses].some(
+      ([node, { index }]) => !node.isGone && index <= this.#doubtedIndex,
+    );
+  }
+
+  /** A table may become unverified only if a majority of its voters was lost, or a founder before it had voters. */
+  #checkLoss({ name }: Machine): void {
+    if (this.#isExcused) return;
+    const cluster = this.#cluster;
+    const isLost = (member: string): boolean =>
+      this.#restored.has(member) || hasDeparted(cluster, member);
+    const isExplained = [...this.#statuses].some(([node, { voters }]) => {
+      if (node.isGone) return false;
+      if (voters.length === 0) return cluster.genesis.founders.some(({ member }) => isLost(member));
+      return voters.filter(isLost).length * 2 > voters.length;
+    });
+    const what = `the table of ${name} is unverified`;
+    if (isExplained) this.#excuse('a majority of the voters was lost', what);
+    else this.contradicted(`${what}, although a majority of the voters survived`);
+  }
+
+  #excuse(limit: string, what: string): void {
+    this.#isExcused = true;
+    this.#cluster.excuse(`S23: ${limit}`, what);
+  }
+}
+
+/** True if any running node knows that the member has left, was forgotten or was revoked. */
+export function hasDeparted({ nodes }: World, member: string): boolean {
+  return nodes.some(
+    ({ replica }) => replica?.registers.isGone(member) || replica?.admissions.isRevoked(member),
+  );
+}

@@ -1,0 +1,60 @@
+// Mutants of the agent's code between the reducer and the name log. The checkers of the main mix kill them.
+import { type Mutant, mutant } from './types.ts';
+
+const view = '../../node-agent/src/agent/runtime/nameLogView.ts';
+const replica = '../../node-agent/src/agent/runtime/sharedNames.ts';
+
+function killedBy(test: string, ...parts: Parameters<typeof mutant>): Mutant {
+  return { ...mutant(...parts), test: ['../../../tests/sim/sharedNames.test.ts', test] };
+}
+
+export const sharedNames: readonly Mutant[] = [
+  killedBy(
+    'whose volume was lost',
+    'logIgnoresJoins',
+    'the name log does not learn of members that join',
+    view,
+    '...env.replica.members.keys(), ',
+    '',
+  ),
+  killedBy(
+    'whose volume was lost',
+    'logIgnoresForget',
+    'a forgotten member stays a voter',
+    view,
+    'registers.isGone(member) || ',
+    '',
+  ),
+  killedBy(
+    'one that is revoked',
+    'logIgnoresLeave',
+    'a leaving member does not hand over its vote',
+    replica,
+    'this.#isLeaving = true;',
+    '',
+  ),
+  killedBy(
+    'with full disks',
+    'logIgnoresFullDisk',
+    'a replica votes although its write has failed',
+    replica,
+    'if (stored.ok) {',
+    'if (true) {',
+  ),
+  killedBy(
+    'a detected clone',
+    'logRunsInDoubt',
+    'a detected clone takes part in the name log',
+    replica,
+    '!this.#node.shell.state.isInDoubt',
+    'true',
+  ),
+  killedBy(
+    'a restored voter',
+    'logIgnoresMarker',
+    'a replica votes although its state directory was restored',
+    view,
+    'node.isCopied === true',
+    'false',
+  ),
+];

@@ -1,0 +1,89 @@
+// The name log beside the reducer, with the main mix's events and checkers, through each change of the membership.
+import {
+  type Action,
+  action,
+  allCheckers,
+  type Cluster,
+  defaultPools,
+  simulate,
+  survivableFaultEvents,
+} from '@hedgerow/core/testing';
+import { expect, it } from 'vitest';
+import { devicePool } from '../../packages/node-agent/src/testing/nameLog/pool.ts';
+import {
+  sharedNames,
+  sharedNamesServed,
+} from '../../packages/node-agent/src/testing/nameLog/workload.ts';
+
+const faultEvents = [...survivableFaultEvents, sharedNames];
+
+function at(seconds: number, name: string, args?: Parameters<typeof action>[2]): Action {
+  const event = faultEvents.find((each) => each.name === name);
+  if (event === undefined) throw new Error(`no event is named ${name}`);
+  return action(seconds * 1_000, event, args);
+}
+
+/** Checks that every action strikes, that devices get addresses, and that only the `excused` limits apply. */
+function play(nodes: number, actions: readonly Action[], excused: readonly string[] = []): Cluster {
+  const events = { faults: {}, workload: {}, actions: [at(0, 'sharedNames'), ...actions] };
+  const { cluster, violation } = simulate(
+    { seed: 1, nodes, lastsMs: 300_000, events },
+    {
+      pools: [...defaultPools, devicePool],
+      tuning: { heartbeatMs: 20_000, reclaimMs: 300_000, forgetRestMs: 600_000 },
+      faultEvents,
+      checkers: () => [...allCheckers(), sharedNamesServed()],
+      isTraced: true,
+    },
+  );
+  expect(violation && `${violation.invariant}: ${violation.message}`).toBe(undefined);
+  expect(actions.filter(({ name }) => !cluster.coverage.faults.has(name))).toEqual([]);
+  expect([...cluster.excused.keys()].filter((key) => /^(S23|L15)/.test(key))).toEqual(excused);
+  expect(linesWith(cluster, /confirms that device\d has 10\./).length).toBeGreaterThan(20);
+  return cluster;
+}
+
+function linesWith({ history }: Cluster, pattern: RegExp): readonly string[] {
+  return history.lines.filter((line) => pattern.test(line));
+}
+
+it('replaces a voter whose volume was lost by a new member', () => {
+  const cluster = play(4, [at(60, 'wipe', { node: 1 }), at(200, 'forget', { node: 2 })]);
+  expect(linesWith(cluster, /has applied entry/).at(-1)).toContain('node4');
+});
+
+it('removes a voter that leaves, and one that is revoked', () => {
+  const cluster = play(5, [at(60, 'leave', { node: 4 }), at(200, 'revoke', { node: 1 })]);
+  expect(cluster.nodes[4]?.buriedBy).toBe('left');
+});
+
+it('keeps every name when all nodes lose power with full disks', () => {
+  const actions = [0, 1, 2].flatMap((node) => [
+    at(60, 'diskFull', { node, lastsMs: 60_000 }),
+    at(110, 'reboot', { node, downMs: 15_000 }),
+  ]);
+  play(3, actions);
+});
+
+it('runs without a detected clone', () => {
+  play(6, [at(150, 'clone', { node: 1, lastsMs: 120_000 })]);
+});
+
+it('forms no majority of a restored voter and two that lag', () => {
+  play(5, [
+    at(60, 'partition', { apart: [3, 4], lastsMs: 61_000 }),
+    // These restarts write registers, which gives the restore a state from within the partition.
+    ...[0, 1, 2].map((node) => at(70 + node, 'crash', { node })),
+    at(120, 'partition', { apart: [0, 1], lastsMs: 90_000 }),
+    at(120, 'restore', { node: 2, writes: 1 }),
+  ]);
+});
+
+it('reports the loss when the majority that had the latest names is force-forgotten', () => {
+  const actions = [
+    at(60, 'partition', { apart: [0, 1], lastsMs: 60_000 }),
+    ...[2, 3, 4].map((node) => at(110, 'dieBeyond', { node })),
+    at(220, 'forgetUnsafe'),
+  ];
+  play(5, actions, ['S23: a majority of the voters was lost']);
+});
