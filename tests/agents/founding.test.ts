@@ -58,13 +58,17 @@ it('serves only once all listed replicas have joined, also after an interrupted 
   const crashed = await interrupt();
   for (const file of ['key', 'hedgerow.db']) rmSync(`${volume(crashed)}/${file}`);
   const founder = await interrupt();
-  const waiting = [begin(founder), begin((founder + 1) % 3)];
+  const servers = { api: true, runDir: volume(4) };
+  const socket = `${servers.runDir}/api.sock`;
+  const waiting = [begin(founder, servers), begin((founder + 1) % 3)];
   for (const each of waiting) await each.says('serves once every listed replica has joined');
+  expect(existsSync(socket)).toBe(false);
   for (const each of waiting) {
     await each.stop();
     expect(await each.result).toMatchObject({ error: { code: 'aborted' } });
   }
-  await untilOnly(...(await Promise.all([open(0), open(1), open(2)])));
+  await untilOnly(...(await Promise.all([open(0, servers), open(1), open(2)])));
+  expect(existsSync(socket)).toBe(true);
   const keys = [0, 1, 2].map((each) => readFileSync(`${volume(each)}/authority.key`, 'utf8'));
   expect(new Set(keys).size).toBe(1);
 });

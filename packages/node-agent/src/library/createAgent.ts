@@ -18,13 +18,16 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   const { createAgent: startAgent } = await import('../agent/createAgent.ts');
   await nextTurn();
   const started = await startAgent(options);
-  if (!started.ok) return started;
-  const agent = started.value;
+  return started.ok ? withServers(started.value, options) : started;
+}
+
+/** Starts the servers that the options ask for, and returns the agent whose `stop` closes them. A refusal stops the agent. @internal */
+export async function withServers(agent: Agent, options: AgentOptions): Promise<Result<Agent>> {
   const { api, http, runDir = defaultRunDir } = options;
   const starts: (() => Promise<Result<ApiServer>>)[] = [];
   if (api) starts.push(() => serveApi(runDir, agent));
   if (http !== undefined) starts.push(() => serveHttp(http, agent));
-  if (starts.length === 0) return started;
+  if (starts.length === 0) return ok(agent);
 
   // Buffer the agent's events while the servers start, so that the caller still gets them.
   const events = createOutlet(agent);

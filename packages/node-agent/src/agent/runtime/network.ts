@@ -41,12 +41,7 @@ export async function openTransport(
     polls: portSharingOf(options).polls,
     admits: (peer) => env.replica.admissions.isAdmitted(peer),
     isGuest: (peer) => guests.has(peer),
-    placesOf: (member) => {
-      if (!isLargeCluster(shell.state) || env.replica.registers.isGone(member)) return undefined;
-      // Never dial a revoked member. It learns of its revocation when it connects.
-      if (env.replica.admissions.isRevoked(member)) return undefined;
-      return env.replica.members.get(member)?.dial;
-    },
+    placesOf: (member) => onDemandAddresses(node, member),
     log: (level, text, data) => log[level](data ?? {}, text),
     handlers: {
       onConnected: (peer, roundTripMs = 0) => {
@@ -89,6 +84,16 @@ export async function openTransport(
     },
   });
   return transport;
+}
+
+function onDemandAddresses(
+  { shell, env }: StoredNode,
+  member: MemberId,
+): readonly string[] | undefined {
+  if (!isLargeCluster(shell.state) || env.replica.registers.isGone(member)) return undefined;
+  // Never dial a revoked member. It learns of its revocation when it connects.
+  if (env.replica.admissions.isRevoked(member)) return undefined;
+  return env.replica.members.get(member)?.dial;
 }
 
 function reportDialFault({ transport, events, tasks }: Parts, fault: DialFault): void {

@@ -7,6 +7,7 @@ import type { Agent } from '../../contract/agent.ts';
 import type { IpamOptions } from '../../contract/ipam.ts';
 import { checkUnused } from '../../store/index.ts';
 import { preloadLibp2p } from '../../transport/index.ts';
+import { withServers } from '../createAgent.ts';
 import { removed } from '../errors.ts';
 import type { Settings } from '../options.ts';
 import { type Running, startMember } from '../startMember.ts';
@@ -48,9 +49,12 @@ export async function openListed(
   const ready = mustWait
     ? await keepTrying(self, signal, () => checkJoined(self, agent, signal))
     : ok(undefined);
-  if (ready.ok) return ok({ ...started.value, agent });
-  await agent.stop();
-  return ready;
+  if (!ready.ok) {
+    await agent.stop();
+    return ready;
+  }
+  const served = await withServers(agent, settings.agent);
+  return served.ok ? ok({ ...started.value, agent: served.value }) : served;
 }
 
 /** Moves the state of a removed member aside if its entry is listed, so that the replica joins as a new one. */
@@ -71,8 +75,10 @@ async function archiveIfRemoved(self: Self, signal: AbortSignal): Promise<Result
   return archive(stateDir);
 }
 
+/** Starts the agent without its servers, which must neither allocate nor report readiness during a founding. */
 async function start(self: Self, release?: () => Promise<void>): Promise<Result<Running>> {
-  const { options, entries } = self;
+  const { entries } = self;
+  const { api: _, http: __, ...options } = self.options;
   const started = await onOwnPort(self, (listen, entry) => {
     const others = entries.filter((each) => each !== entry).map(addressOf);
     const own = entry && {
