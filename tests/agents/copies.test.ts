@@ -86,6 +86,7 @@ it.each([2, 3] as const)('stops a clone among %i replicas until it is adopted', 
   await Promise.all([original.close(), twin.close(), c?.close()]);
   const restarted = await open('twin');
   expect(causes(restarted)).toContain('disowned');
+  expect(restarted.agent.status().waiting).toEqual([]);
   expect([await serves(restarted), await serves(a)]).toEqual([false, false]);
   await restarted.close();
 

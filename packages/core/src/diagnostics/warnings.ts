@@ -252,7 +252,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
       unconfirmed: ({ members }) => ({
         message:
           'the state directory was copied, moved or restored, so this node withholds votes until its peers confirm it',
-        remedy: `Start ${names(members)} or repair the network. ${aloneIfCurrent}`,
+        remedy: `Start or upgrade ${names(members)}, or repair the network. ${aloneIfCurrent}`,
       }),
       'no-peers': () => ({
         message:

@@ -45,6 +45,11 @@ function isStable(directory: string): boolean {
   }
 }
 
+/** The names of the marker files in a directory. */
+export function markersIn(directory: string): readonly string[] {
+  return namesIn(directory).filter((name) => markerName.test(name));
+}
+
 function fingerprint(directory: string, name: string): string {
   const identities = [join(directory, name), databasePath(directory)].map((path) => {
     const { ino, birthtimeNs } = statSync(path, { bigint: true });
@@ -72,7 +77,7 @@ export function renewMarker(directory: string, notes: Notes): Result<void> {
   if (!isStable(directory)) return notes.putNotes({ [markerNote]: undefined });
   const name = `marker.${randomBytes(8).toString('hex')}`;
   try {
-    const previous = namesIn(directory).filter((each) => markerName.test(each));
+    const previous = markersIn(directory);
     createDurably(join(directory, name), '', 0o600);
     const noted = notes.putNotes({ [markerNote]: fingerprint(directory, name) });
     for (const each of noted.ok ? previous : [name]) removeDurably(join(directory, each));

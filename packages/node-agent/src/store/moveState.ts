@@ -7,6 +7,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { loadKey } from '../identity/keys/index.ts';
 import { linkDurably, mkdirDurably, removeDurably, renameDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
+import { markersIn } from './marker.ts';
 import { checkUnused, draftKeyPath, finishKey, keyPath, openState } from './state.ts';
 import { prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath } from './store.ts';
@@ -35,6 +36,7 @@ export function moveState(from: string, to: string): Result<void> {
     linkDurably(leaving, coming);
     renameDurably(databasePath(from), databasePath(to));
     removeDurably(leaving);
+    for (const name of markersIn(from)) removeDurably(join(from, name));
   } catch (error) {
     return refuse(
       'state-io',

@@ -44,7 +44,7 @@ import { noticeFields } from './notices.ts';
 import { isApart, namedIn, silentFor } from './peers.ts';
 import { poolStatus } from './poolStatus.ts';
 import { alarmsForNames, waitingForNames, withReplica } from './sharedNames.ts';
-import { dialsOf, whileDialling, withCounts } from './waiting.ts';
+import { dialsOf, unlessClone, whileDialling, withCounts } from './waiting.ts';
 import { outsideZoneOf } from './zones.ts';
 
 /** The parts that the status is read from. */
@@ -106,6 +106,7 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
     pools: pools.map((pool) => ({ ...poolStatus(parts, pool), ...outsideZoneOf(parts, pool) })),
     guardians: guardianStatus(parts),
     peers: peersOf(parts, among),
+<<<<<<< HEAD
     waiting: withCounts(pending).map((each) => described(parts, 'waiting', each)),
     alarms: [
       ...duplicates,
@@ -113,6 +114,14 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
       ...otherClusters(dials),
       ...alarmsForNames(parts),
     ].map(({ member, countsLive, ...each }) => described(parts, 'alarm', each)),
+=======
+    waiting: withCounts(unlessClone(node, pending)).map((each) =>
+      described(parts, 'waiting', each),
+    ),
+    alarms: [...duplicates, ...alarmsOf(node), ...otherClusters(dials)].map(
+      ({ member, countsLive, ...each }) => described(parts, 'alarm', each),
+    ),
+>>>>>>> 16831750 (Give a clone no advice on its connections, and leave no marker behind a retired member)
     ...noticeFields(parts, among === undefined),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),

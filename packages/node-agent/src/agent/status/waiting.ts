@@ -1,7 +1,8 @@
 /** Waiting entries for members that this node cannot reach, and the summary of many similar entries. */
 import type { Refusal } from '@hedgerow/core';
-import { turnedAway, type Waiting } from '@hedgerow/core/cluster';
+import { type NodeState, turnedAway, type Waiting } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { isClone } from '@hedgerow/core/internal/copies';
 import { identityOf, type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -43,6 +44,11 @@ export function whileDialling(dials: Dials, entry: Waiting): Waiting {
     return own.length > 0 && own.every(({ failures }) => failures === 0);
   };
   return members.every(isNew) ? waiting('guardians', 'connecting', { members }) : entry;
+}
+
+/** A clone waits for nothing. It has disconnected on purpose, so advice on its connections and quorum would mislead. */
+export function unlessClone(state: NodeState, entries: readonly Waiting[]): readonly Waiting[] {
+  return isClone(state) ? [] : entries;
 }
 
 /** The dial failures which prove that an agent runs at the dialled address. */
