@@ -106,22 +106,15 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
     pools: pools.map((pool) => ({ ...poolStatus(parts, pool), ...outsideZoneOf(parts, pool) })),
     guardians: guardianStatus(parts),
     peers: peersOf(parts, among),
-<<<<<<< HEAD
-    waiting: withCounts(pending).map((each) => described(parts, 'waiting', each)),
+    waiting: withCounts(unlessClone(node, pending)).map((each) =>
+      described(parts, 'waiting', each),
+    ),
     alarms: [
       ...duplicates,
       ...alarmsOf(node),
       ...otherClusters(dials),
       ...alarmsForNames(parts),
     ].map(({ member, countsLive, ...each }) => described(parts, 'alarm', each)),
-=======
-    waiting: withCounts(unlessClone(node, pending)).map((each) =>
-      described(parts, 'waiting', each),
-    ),
-    alarms: [...duplicates, ...alarmsOf(node), ...otherClusters(dials)].map(
-      ({ member, countsLive, ...each }) => described(parts, 'alarm', each),
-    ),
->>>>>>> 16831750 (Give a clone no advice on its connections, and leave no marker behind a retired member)
     ...noticeFields(parts, among === undefined),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
