@@ -35,8 +35,8 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('the marker',
   it('survives a power cut and a remount, but not a copy', async () => {
     const home = createHome(cleanup);
     const [state, copy] = [join(home, 'state'), join(home, 'copy')];
+    const disk = await mountLossyDisk(cleanup, home);
     mkdirSync(state);
-    const disk = await mountLossyDisk(cleanup, state);
     const notes = await marked(state);
     await disk.cutPower();
     expect(must(wasCopied(state, notes))).toBe(false);
@@ -46,6 +46,7 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('the marker',
 
   it('is ignored on an overlay, where a write gives a file a new birth time', async () => {
     const home = createHome(cleanup);
+    await mountLossyDisk(cleanup, home);
     for (const name of ['lower', 'upper', 'work', 'state']) mkdirSync(join(home, name));
     const state = join(home, 'state');
     const notes = await marked(join(home, 'lower'));
