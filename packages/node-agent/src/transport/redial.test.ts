@@ -78,6 +78,15 @@ describe('the redialer', () => {
     redialer.stop();
   });
 
+  it('keeps dialling a name that led to itself, because its record may be stale', async () => {
+    const { attempts, redialer } = world(() => 'self');
+    redialer.addBootstrap('/dns/ctl-1.test/tcp/4710', undefined);
+    redialer.start();
+    await vi.advanceTimersByTimeAsync(minute);
+    expect(attempts.length).toBeGreaterThan(1);
+    redialer.stop();
+  });
+
   it('rests while connected, and comes back soon when the peer is lost', async () => {
     const { attempts, connected, redialer } = world(() => 'member-z');
     redialer.addBootstrap(place, undefined);
