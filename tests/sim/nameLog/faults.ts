@@ -65,7 +65,16 @@ export const faults: Readonly<Record<string, Fault>> = {
     world.after(8000, () => world.destroy(victim));
     return true;
   },
+  /** A lost volume takes the key with it. A new member joins, before or after the old one is forgotten. */
   wipe(stage, victim) {
+    if (!claimCasualty(stage, victim)) return false;
+    const { world } = stage;
+    world.destroy(victim);
+    world.after(world.random.scaled(100, 8000), () => world.join());
+    world.after(world.random.scaled(100, 8000), () => world.announce(victim.member, 'gone'));
+    return true;
+  },
+  emptyDatabase(stage, victim) {
     if (!claimCasualty(stage, victim)) return false;
     victim.wipe();
     return true;
