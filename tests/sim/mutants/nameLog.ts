@@ -32,7 +32,8 @@ export const nameLog: readonly Mutant[] = [
     'if (problem === undefined)',
     "if (command.type === 'read') replica.answers.push({ call, outcome: { ok: true, value: [] } }); else if (problem === undefined)",
   ),
-  bySeeds(
+  byLateCall(
+    'is executed once',
     'logAppliedTwice',
     'a repeated batch is applied again',
     'nameLog/batches.ts',
@@ -69,7 +70,8 @@ export const nameLog: readonly Mutant[] = [
     '...lost, ...absent,',
     '...lost,',
   ),
-  bySeeds(
+  bySituation(
+    'has just lost its volume',
     'logFourthVoter',
     'a replica that lost its volume becomes a voter beside its former self',
     'nameLog/voters.ts',
@@ -185,7 +187,8 @@ export const nameLog: readonly Mutant[] = [
     ' && voter.store === store',
     '',
   ),
-  bySeeds(
+  byLateCall(
+    'that changed nothing',
     'logLateCall',
     'an abandoned call takes effect after its repetition',
     'nameLog/batches.ts',

@@ -40,6 +40,15 @@ describe('an abandoned call', () => {
     expect(namesOn(a)).toEqual(['y', 'x']);
   });
 
+  it('is executed once, however often it arrives', () => {
+    const { world, a, c } = cluster(3);
+    const deliver = abandon(world, c, { type: 'read' });
+    const before = a.status()?.index ?? 0;
+    deliver();
+    deliver();
+    expect(a.status()?.index).toBe(before + 1);
+  });
+
   it.each([{ name: 'x' }, { address: '10.0.0.2' }])('frees no later allocation: %j', (selector) => {
     const { world, a, b, c, allocate, release } = cluster(3, poolsOf({ range: ['10.0.0.2'] }));
     allocate(c, 'x');

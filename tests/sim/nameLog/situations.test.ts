@@ -131,6 +131,15 @@ describe('the cluster', () => {
     expect(a.status()?.voters).toEqual(['n1', 'n3', 'n4', 'n5', 'n6']);
   });
 
+  it('does not add a successor beside a voter that has just lost its volume', () => {
+    const { world, a, b, c } = cluster(3);
+    world.destroy(c);
+    const successor = world.join();
+    for (const machine of world.machines) machine.learn(world.membership.length);
+    world.run(15_000, () => successor.status()?.hasJoined === true);
+    expect(successor.status()?.voters).toEqual([a.member, b.member, successor.member]);
+  });
+
   it('drops an absent fourth voter until it returns', () => {
     const { world, a, b, c, allocate } = cluster(4);
     b.crash();
