@@ -10,6 +10,7 @@ import { startEtcd } from './ipam/etcd.ts';
 import { createReplicas } from './ipam/hedgerow.ts';
 import { callers, measure, singles } from './ipam/measure.ts';
 import { growthTable, speedTable, stallTable } from './ipam/report.ts';
+import { valueBytes } from './ipam/subject.ts';
 import { circumstances, createSection, machine, progress } from './page.ts';
 
 const { values } = parseArgs({
@@ -53,8 +54,9 @@ try {
   for (const format of formats) await restored.call('import', join(home, format));
   await endPhase('importing all names');
 
-  section.print(`\`npm run bench -- --only ipam\` fills three members of etcd ${version}, then three replicas of \`openIpam\`, with ${names.toLocaleString('en')} random names of 44 bytes.
-Both use their default settings, loopback and the same disk. On etcd, an allocation is one gRPC transaction that writes a key for the name and one
+  section.print(`\`npm run bench -- --only ipam\` fills three members of etcd ${version}, then three replicas of \`openIpam\`, with ${names.toLocaleString('en')} random names of 44 bytes,
+each with a JSON value of ${valueBytes} bytes.
+Both use their default settings, loopback and the same disk. On etcd, an allocation is one gRPC transaction that writes a key for the name, with the value, and one
 for the address if neither exists.
 
 - The ${callers} callers are spread over the members, and are measured while they add the second half of the names. A single caller then adds ${singles} through each member.

@@ -9,7 +9,7 @@ import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { freePort } from '../../tests/support/freePort.ts';
 import { until } from '../../tests/support/until.ts';
 import { bind } from './etcdClient.ts';
-import { type Member, newName, timeCalls } from './subject.ts';
+import { type Member, newName, newValue, timeCalls } from './subject.ts';
 
 /** etcd does not retry a call that it forwarded to a dead leader, so the caller retries after this time. */
 const retryMs = 250;
@@ -58,10 +58,12 @@ function createMember(program: string, args: readonly string[], url: string): Me
   return {
     pid: () => Number(child.pid),
     allocate: (count, callers) =>
-      timeCalls(count, callers, () => bind(session, newName(), newAddress())),
+      timeCalls(count, callers, () => bind(session, newName(), newAddress(), newValue())),
     allocateEventually() {
-      const [name, address] = [newName(), newAddress()];
-      return until('etcd allocates', () => bind(session, name, address, retryMs).then(() => true));
+      const [name, address, value] = [newName(), newAddress(), newValue()];
+      return until('etcd allocates', () =>
+        bind(session, name, address, value, retryMs).then(() => true),
+      );
     },
     count: () => countNames(url),
     async start() {

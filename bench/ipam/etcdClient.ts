@@ -2,11 +2,14 @@
 
 import type { ClientHttp2Session, IncomingHttpHeaders } from 'node:http2';
 
-/** Encodes a length-delimited field of Protocol Buffers. The length must fit in one byte. */
+/** Encodes a length-delimited field of Protocol Buffers. */
 function field(number: number, ...parts: readonly (string | Buffer)[]): Buffer {
   const content = Buffer.concat(parts.map((part) => Buffer.from(part)));
-  if (content.length > 127) throw new Error(`A field of ${content.length} bytes is too long.`);
-  return Buffer.concat([Buffer.of((number << 3) | 2, content.length), content]);
+  return Buffer.concat([Buffer.of((number << 3) | 2, ...varint(content.length)), content]);
+}
+
+function varint(value: number): readonly number[] {
+  return value < 128 ? [value] : [(value & 127) | 128, ...varint(value >> 7)];
 }
 
 /** Encodes `TxnRequest.compare`. By default, it checks that the key's version is 0. */
@@ -17,18 +20,19 @@ const thenPut = (key: string, value: string): Buffer =>
 /** Encodes a `RangeRequest` in `TxnRequest.failure`. */
 const elseGet = (key: string): Buffer => field(3, field(1, field(1, key)));
 
-/** Binds the name and the address to each other, unless either is bound. */
+/** Binds the name and the address to each other, unless either is bound. The name's key also holds the value. */
 export function bind(
   session: ClientHttp2Session,
   name: string,
   address: string,
+  value: object,
   timeoutMs = 60_000,
 ): Promise<void> {
   const [nameKey, addressKey] = [`name/${name}`, `address/${address}`];
   const message = Buffer.concat([
     ifAbsent(nameKey),
     ifAbsent(addressKey),
-    thenPut(nameKey, address),
+    thenPut(nameKey, `${address} ${JSON.stringify(value)}`),
     thenPut(addressKey, name),
     elseGet(nameKey),
   ]);

@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import type { Ipam, IpamOptions } from '@hedgerow/node-agent';
 import { serve } from '../../tests/support/remote.ts';
 import { until } from '../../tests/support/until.ts';
-import { newName, timeCalls } from './subject.ts';
+import { newName, newValue, timeCalls } from './subject.ts';
 
 /** The longest gap between two ticks of a 10 ms timer, as elapsed time and as CPU time of the main thread. */
 export interface Stall {
@@ -40,10 +40,14 @@ const functions = {
   },
   invite: async () => library.must(await ipam.invite()),
   allocate: (count: number, callers: number) =>
-    timeCalls(count, callers, async () => library.must(await ipam.allocate(newName()))),
+    timeCalls(count, callers, async () =>
+      library.must(await ipam.allocate(newName(), { value: newValue() })),
+    ),
   allocateEventually() {
-    const name = newName();
-    return until('Hedgerow allocates', async () => library.must(await ipam.allocate(name)));
+    const [name, value] = [newName(), newValue()];
+    return until('Hedgerow allocates', async () =>
+      library.must(await ipam.allocate(name, { value })),
+    );
   },
   count: async () => library.must(await ipam.list()).allocations.length,
   export: async (file: string, format: 'json' | 'csv') =>

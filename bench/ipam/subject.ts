@@ -18,6 +18,19 @@ export function newName(): string {
   return Buffer.from(crypto.getRandomValues(new Uint8Array(32))).toString('base64');
 }
 
+/** The size of each name's value, as JSON. */
+export const valueBytes = 200;
+
+/** Returns a record with random text, such as a controller keeps for a peer. */
+export function newValue(): object {
+  const value = { owner: crypto.randomUUID(), createdMs: Date.now(), isEnabled: true, note: '' };
+  const note = crypto
+    .randomUUID()
+    .repeat(4)
+    .slice(0, valueBytes - JSON.stringify(value).length);
+  return { ...value, note };
+}
+
 /** Makes `count` calls, `callers` at a time, and returns the milliseconds of each. */
 export async function timeCalls(
   count: number,
