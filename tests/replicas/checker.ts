@@ -4,14 +4,15 @@
 // The checker walks through time, and keeps every candidate that explains the history so far. When a call ends, each candidate must
 // place it, possibly after other running calls.
 
-import type { Bindings, Completed, History } from './history.ts';
-import { apply, type State } from './model.ts';
+import type { Completed, History } from './history.ts';
+import { keyOf, type Table } from './model.ts';
+import { apply, covers, type State } from './unconfirmed.ts';
 
 /** The first answer that no order of the calls explains. */
 export interface Violation {
   readonly call: Completed;
   /** What the allocator may have held when the checker had to place the call. */
-  readonly possible: readonly Bindings[];
+  readonly possible: readonly Table[];
 }
 
 interface Candidate {
@@ -28,7 +29,7 @@ export function findViolation({ completed, unconfirmed }: History): Violation | 
     ...completed.map((call, id) => ({ type: 'end' as const, time: call.end, call, id })),
   ].sort((a, b) => a.time - b.time);
   let candidates: readonly Candidate[] = [
-    { state: { addresses: new Map(), spare: [] }, unplaced: new Map() },
+    { state: { table: { rows: new Map(), revision: 0 }, spare: [] }, unplaced: new Map() },
   ];
   for (const event of events) {
     if (event.type === 'unconfirmed') {
@@ -44,7 +45,7 @@ export function findViolation({ completed, unconfirmed }: History): Violation | 
     } else {
       const next = place(candidates, event.id);
       if (next.length === 0) {
-        const possible = candidates.map(({ state }) => Object.fromEntries(state.addresses));
+        const possible = candidates.map(({ state }) => state.table);
         return { call: event.call, possible };
       }
       candidates = next;
@@ -58,20 +59,15 @@ function place(candidates: readonly Candidate[], ending: number): readonly Candi
   const seen = new Map<string, readonly Candidate[]>();
   const queue = candidates.map(placeReads);
   for (const candidate of queue) {
-    const key = JSON.stringify([
-      [...candidate.unplaced.keys()],
-      [...candidate.state.addresses].sort(),
-    ]);
+    const key = `${[...candidate.unplaced.keys()]} ${keyOf(candidate.state.table)}`;
     const rivals = seen.get(key) ?? [];
-    if (rivals.some((rival) => covers(rival, candidate))) continue;
-    seen.set(key, [...rivals.filter((rival) => !covers(candidate, rival)), candidate]);
+    if (rivals.some((rival) => covers(rival.state, candidate.state))) continue;
+    seen.set(key, [...rivals.filter((rival) => !covers(candidate.state, rival.state)), candidate]);
     if (!candidate.unplaced.has(ending)) continue;
     for (const [id, call] of candidate.unplaced) {
-      const state = apply(candidate.state, call);
-      if (state === undefined) continue;
       const unplaced = new Map(candidate.unplaced);
       unplaced.delete(id);
-      queue.push(placeReads({ state, unplaced }));
+      for (const state of apply(candidate.state, call)) queue.push(placeReads({ state, unplaced }));
     }
   }
   return [...seen.values()].flat().filter(({ unplaced }) => !unplaced.has(ending));
@@ -80,15 +76,10 @@ function place(candidates: readonly Candidate[], ending: number): readonly Candi
 /** Places the reads that match the state as it is. They change nothing, so placing them later cannot explain more. */
 function placeReads({ state, unplaced }: Candidate): Candidate {
   const matches = (call: Completed): boolean =>
-    isRead(call) && apply({ ...state, spare: [] }, call) !== undefined;
+    isRead(call) && apply({ ...state, spare: [] }, call)[0]?.table === state.table;
   return { state, unplaced: new Map([...unplaced].filter(([, call]) => !matches(call))) };
 }
 
 function isRead(call: Completed): boolean {
-  return call.method === 'list' || call.method === 'lookup' || call.address === undefined;
-}
-
-/** Of two otherwise equal candidates, one that has all the spare changes of the other can explain whatever the other can. */
-function covers(one: Candidate, other: Candidate): boolean {
-  return other.state.spare.every((change) => one.state.spare.includes(change));
+  return call.method === 'list' || call.method === 'lookup';
 }

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { Random } from '@hedgerow/core/testing';
 import type { Cleanup } from '../support/cleanup.ts';
+import { mountLossyDisk } from '../support/lossyDisk.ts';
 import { createLan, type Host } from '../support/namespaces.ts';
 import { type Remote, startRemote } from '../support/remote.ts';
 import { createHome } from '../support/testNode.ts';
@@ -18,7 +19,7 @@ export interface Replica {
   remote(): Remote<Program>;
   /** Starts a process with the same options as at the first start. */
   start(): Promise<void>;
-  /** Kills the process, and waits until its calls are recorded. */
+  /** Kills the process, waits until its calls are recorded, and discards its unsynced writes. */
   kill(): Promise<void>;
 }
 
@@ -61,6 +62,7 @@ export async function createCluster(
       pools: [pool],
       ...(sponsor ? { join: await sponsor.remote().call('invite') } : { create: true }),
     };
+    const disk = await mountLossyDisk(cleanup, options.stateDir);
     const command = [...host.enter, process.execPath, join(project, programFile)];
     let remote: Remote<Program>;
     let calls: Promise<void>;
@@ -76,6 +78,7 @@ export async function createCluster(
       async kill() {
         await remote.kill();
         await calls;
+        await disk.cutPower();
       },
     };
     cleanup.add(name, replica.kill);

@@ -1,31 +1,57 @@
 // What the callers of a replicated allocator saw.
 
-/** The address of each name that has one. */
-export type Bindings = Readonly<Record<string, string>>;
-
-/** A call that succeeded. `address` is its answer, and is undefined if the name had none. */
-export type Answered =
-  | { readonly method: 'allocate'; readonly name: string; readonly address: string }
-  | {
-      readonly method: 'lookup' | 'release';
-      readonly name: string;
-      readonly address: string | undefined;
-    }
-  | { readonly method: 'list'; readonly bindings: Bindings };
-
-/** A change with an unknown outcome. It takes effect once at any time after its start, or never. */
-export interface Unconfirmed {
-  readonly method: 'allocate' | 'release';
-  readonly name: string;
-  readonly requested?: string | undefined;
-  readonly start: number;
+/** What a name holds. */
+export interface Held {
+  readonly address: string;
+  readonly value: unknown;
+  readonly revision: number;
 }
 
-/** A successful call with its times. All times of a history come from one clock. */
+/** A request that may change a name. Values are compared with `===`. */
+export interface Change {
+  readonly method: 'allocate' | 'release' | 'update';
+  readonly name: string;
+  readonly requested?: string | undefined;
+  readonly value?: unknown;
+  readonly newName?: string | undefined;
+  /** Equal for a rename and its repetitions. */
+  readonly renameId?: string | undefined;
+  readonly ifRevision?: number | undefined;
+}
+
+/** A change with its result, or with the code of its refusal. */
+export interface AnsweredChange extends Change {
+  readonly held?: Held | undefined;
+  readonly refusal?: string | undefined;
+}
+
+/** A call that the allocator answered. `held` is undefined if the name had nothing. */
+export type Answered =
+  | AnsweredChange
+  | { readonly method: 'lookup'; readonly name: string; readonly held: Held | undefined }
+  | { readonly method: 'list'; readonly bindings: Readonly<Record<string, Held>> };
+
+/**
+ * A change with an unknown outcome. It takes effect at most once, after its start. It cannot take effect after an answered change of one
+ * of its names that started after it was abandoned.
+ */
+export interface Unconfirmed extends Change {
+  readonly start: number;
+  readonly abandoned: number;
+}
+
+/** An answered call with its times. All times of a history come from one clock. */
 export type Completed = Answered & { readonly start: number; readonly end: number };
 
-/** Refused calls and failed reads are left out, because they must have no effect. */
+/** Unsent changes and failed reads are left out, because they must have no effect. */
 export interface History {
   readonly completed: readonly Completed[];
   readonly unconfirmed: readonly Unconfirmed[];
+}
+
+export function namesOf({
+  name,
+  newName = name,
+}: Pick<Change, 'name' | 'newName'>): readonly string[] {
+  return [name, newName];
 }

@@ -1,82 +1,102 @@
 // The sequential allocator that a history must match: a name has at most one address, and an address at most one name.
-//
-// An unconfirmed change has no deadline, so any valid order stays valid if that change moves to just before the first answer that
-// depends on it. The model therefore applies such changes only on demand, and the search never has to guess them.
+// The allocator chooses addresses and revisions, so the model leaves them open until a caller sees them.
 
-import type { Answered, Unconfirmed } from './history.ts';
+import type { AnsweredChange, Change, Held } from './history.ts';
+
+interface Row {
+  readonly address?: string | undefined;
+  readonly value: unknown;
+  readonly revision?: number | undefined;
+  readonly renameId?: string | undefined;
+}
 
 /** The allocator between two calls. */
-export interface State {
-  readonly addresses: ReadonlyMap<string, string>;
-  /** The unconfirmed changes that have started and have not taken effect. */
-  readonly spare: readonly Unconfirmed[];
+export interface Table {
+  readonly rows: ReadonlyMap<string, Row>;
+  /** The highest revision that a caller has seen. */
+  readonly revision: number;
 }
 
-interface Draft {
-  readonly addresses: Map<string, string>;
-  spare: readonly Unconfirmed[];
-}
-
-/** Returns the state after the call, or undefined if the call cannot have this answer. */
-export function apply(state: State, call: Answered): State | undefined {
-  const draft = { addresses: new Map(state.addresses), spare: state.spare };
-  return perform(draft, call) ? draft : undefined;
-}
-
-function perform(draft: Draft, call: Answered): boolean {
-  switch (call.method) {
-    case 'allocate':
-      return (
-        draft.addresses.get(call.name) === call.address || bind(draft, call.name, call.address)
-      );
-    case 'lookup':
-      return observe(draft, call.name, call.address);
-    case 'release':
-      if (!observe(draft, call.name, call.address)) return false;
-      draft.addresses.delete(call.name);
-      return true;
-    case 'list': {
-      const listed = Object.values(call.bindings);
-      if (new Set(listed).size < listed.length) return false;
-      const names = [...draft.addresses.keys(), ...Object.keys(call.bindings)];
-      return names.every((name) => observe(draft, name, call.bindings[name]));
-    }
-  }
-}
-
-/** Applies the unconfirmed changes after which the name has this address. Returns false if one is missing. */
-function observe(draft: Draft, name: string, address: string | undefined): boolean {
-  if (draft.addresses.get(name) === address) return true;
-  if (address === undefined) return unbind(draft, name);
-  // A request for this very address is spent first, because it can explain no other answer.
-  const isAllocated = spend(draft, 'allocate', name, address) || spend(draft, 'allocate', name);
-  return isAllocated && bind(draft, name, address);
-}
-
-function bind(draft: Draft, name: string, address: string): boolean {
-  for (const [holder, held] of draft.addresses) {
-    const isInTheWay = holder === name || held === address;
-    if (isInTheWay && !unbind(draft, holder)) return false;
-  }
-  draft.addresses.set(name, address);
-  return true;
-}
-
-function unbind(draft: Draft, name: string): boolean {
-  draft.addresses.delete(name);
-  return spend(draft, 'release', name);
-}
-
-function spend(
-  draft: Draft,
-  method: Unconfirmed['method'],
-  name: string,
-  requested?: string,
-): boolean {
-  const at = draft.spare.findIndex(
-    (change) => change.method === method && change.name === name && change.requested === requested,
+/** Equal for equal tables. */
+export function keyOf({ rows, revision }: Table): string {
+  const texts = Array.from(rows, ([name, row]) =>
+    [name, row.address, row.value, row.revision, row.renameId].join(),
   );
-  if (at < 0) return false;
-  draft.spare = draft.spare.toSpliced(at, 1);
-  return true;
+  return `${revision} ${texts.sort()}`;
+}
+
+/** Returns the table if a caller can see `held` in it, and otherwise undefined. It is the same object if nothing was open. */
+export function observe(table: Table, name: string, held: Held | undefined): Table | undefined {
+  const row = table.rows.get(name);
+  if (row === undefined || held === undefined) return row === held ? table : undefined;
+  const { address = held.address, revision = held.revision } = row;
+  if (address !== held.address || revision !== held.revision || row.value !== held.value)
+    return undefined;
+  if (row.address === address && row.revision === revision) return table;
+  return put({ ...table, revision: Math.max(table.revision, revision) }, name, { ...row, ...held });
+}
+
+/** Returns the table after a change that succeeds, or undefined if it cannot. */
+export function perform(table: Table, change: Change): Table | undefined {
+  const { method, name, requested, value } = change;
+  if (method === 'release') return without(table, name);
+  if (method === 'update') return update(table, change);
+  return table.rows.has(name) ? table : put(table, name, { address: requested, value });
+}
+
+/** Returns the table after a change, or undefined if the change cannot have this answer. */
+export function answer(table: Table, call: AnsweredChange): Table | undefined {
+  const { method, name, newName = name, held, refusal } = call;
+  if (refusal !== undefined) return isJustified(table, call) ? table : undefined;
+  if (method === 'release') {
+    const seen = observe(table, name, held);
+    return seen && without(seen, name);
+  }
+  if (held === undefined || !fulfils(held, call)) return undefined;
+  const next = perform(table, call);
+  // Revisions are 0 until all replicas have announced their feature level.
+  const isNewer = held.revision > table.revision || table.revision === 0;
+  if (next === undefined || (next !== table && !isNewer)) return undefined;
+  return observe(next, newName, held);
+}
+
+function fulfils(held: Held, { requested = held.address, value = held.value }: Change): boolean {
+  return requested === held.address && value === held.value;
+}
+
+function update(table: Table, change: Change): Table | undefined {
+  const { name, newName = name, ifRevision, renameId } = change;
+  const row = table.rows.get(name);
+  if (row === undefined) return isRepeatedRename(table, change) ? table : undefined;
+  if (ifRevision !== undefined && ifRevision !== (row.revision ?? ifRevision)) return undefined;
+  if (newName !== name && table.rows.has(newName)) return undefined;
+  const { requested: address = row.address, value = row.value } = change;
+  const isSame = newName === name && address === row.address && value === row.value;
+  if (isSame && ifRevision === undefined) return table;
+  return put(without(table, name), newName, { address, value, renameId });
+}
+
+function isRepeatedRename({ rows }: Table, { newName = '', renameId }: Change): boolean {
+  return renameId !== undefined && rows.get(newName)?.renameId === renameId;
+}
+
+/** Judges the refusals that only `update` has, and accepts all others. */
+function isJustified(table: Table, call: AnsweredChange): boolean {
+  const { name, newName = name, ifRevision, refusal } = call;
+  const row = table.rows.get(name);
+  if (refusal === 'unknown-name') return row === undefined && !isRepeatedRename(table, call);
+  if (refusal === 'name-taken') return newName !== name && table.rows.has(newName);
+  if (refusal !== 'wrong-revision') return true;
+  return row !== undefined && ifRevision !== undefined && row.revision !== ifRevision;
+}
+
+function put(table: Table, name: string, row: Row): Table | undefined {
+  for (const [other, { address }] of table.rows)
+    if (other !== name && address !== undefined && address === row.address) return undefined;
+  return { ...table, rows: new Map(table.rows).set(name, row) };
+}
+
+function without(table: Table, name: string): Table {
+  const rows = new Map(table.rows);
+  return rows.delete(name) ? { ...table, rows } : table;
 }

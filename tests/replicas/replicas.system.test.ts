@@ -11,10 +11,17 @@ import { createHome } from '../support/testNode.ts';
 import { findViolation } from './checker.ts';
 import { type Cluster, createCluster } from './cluster.ts';
 import { createProject, removeQuorumRead } from './project.ts';
-import { killAll, readFromIsolatedLeader, replaceAll, restartAll, startThree } from './schedule.ts';
+import {
+  killAll,
+  readFromIsolatedLeader,
+  repeatAbandonedChanges,
+  replaceAll,
+  restartAll,
+  startThree,
+} from './schedule.ts';
 
 const seed = Number(process.env['CHAOS_SEED'] ?? 1);
-const needs = { root: true, netns: true, binaries: ['nft', 'npm'] };
+const needs = { root: true, netns: true, binaries: ['nft', 'npm', 'mkfs.ext4'] };
 
 function keepEvidence({ home, recording }: Cluster): void {
   const folder = mkdtempSync(join(tmpdir(), 'hedgerow-replicas-'));
@@ -37,7 +44,7 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
       await killAll(cluster);
       const { completed, unconfirmed, problems } = cluster.recording;
       cluster.note(
-        `${completed.length} calls succeeded, and ${unconfirmed.length} are unconfirmed`,
+        `${completed.length} calls were answered, and ${unconfirmed.length} are unconfirmed`,
       );
       process.stderr.write(`${[...cluster.timeline, ...new Set(problems)].join('\n')}\n`);
       if (task.result?.state === 'fail') keepEvidence(cluster);
@@ -49,6 +56,7 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
   it('are linearizable while all three are replaced', async () => {
     cluster = await createCluster(cleanup, project, seed);
     await startThree(cluster);
+    await repeatAbandonedChanges(cluster);
     await replaceAll(cluster, new Random(seed));
     await readFromIsolatedLeader(cluster);
     await restartAll(cluster);
@@ -68,7 +76,7 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
     const { completed, unconfirmed } = cluster.recording;
     expect(findViolation({ completed, unconfirmed })).toBeDefined();
     // The changes alone still pass, so the reads cause the violation.
-    const changes = completed.filter(({ method }) => method === 'allocate' || method === 'release');
+    const changes = completed.filter(({ method }) => method !== 'lookup' && method !== 'list');
     expect(findViolation({ completed: changes, unconfirmed })).toBeUndefined();
   });
 });

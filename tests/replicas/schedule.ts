@@ -6,6 +6,7 @@ import { pick, shuffled } from '../support/shuffled.ts';
 import { until } from '../support/until.ts';
 import type { Cluster, Replica } from './cluster.ts';
 import { type Fault, kill, partition, pause } from './faults.ts';
+import type { Change } from './history.ts';
 import { record } from './workload.ts';
 
 const faults = [kill, pause, partition];
@@ -44,6 +45,51 @@ export async function readFromIsolatedLeader(cluster: Cluster): Promise<void> {
       await until(`${other.name} allocates`, () => call(other, 'allocate'));
     await call(leader, 'lookup');
   });
+}
+
+/**
+ * Abandons a change on an isolated follower, repeats it on the leader, and undoes it. TCP delivers the first attempt when the partition
+ * ends. The random callers pause, because a call of theirs would keep the follower from sending that attempt.
+ */
+export async function repeatAbandonedChanges(cluster: Cluster): Promise<void> {
+  const { recording } = cluster;
+  const call = ({ name, remote }: Replica, change: Omit<Change, 'name'>, timeoutMs = 60_000) =>
+    record(name, remote(), recording, { ...change, name: 'repeated', timeoutMs });
+  const changesOn = ({ remote }: Replica) => remote().call('changesOf', 'repeated');
+  const pairs = [
+    [{ method: 'allocate' }, { method: 'release' }],
+    [{ method: 'release' }, { method: 'allocate' }],
+    [
+      { method: 'update', value: 1 },
+      { method: 'update', value: 2 },
+    ],
+  ] as const;
+  for (const [change, undoing] of pairs) {
+    recording.isPaused = true;
+    const leader = await until('a replica leads', () => findLeader(cluster));
+    const follower = allBut(cluster, leader)[0] as Replica;
+    const list = () =>
+      record(follower.name, follower.remote(), recording, {
+        method: 'list',
+        name: '',
+        timeoutMs: 60_000,
+      });
+    await until('the name exists', () => call(leader, { method: 'allocate' }));
+    await until('the follower has answered its earlier calls', list);
+    cluster.note(`abandon ${change.method} on ${follower.name}`);
+    await partition(follower, async () => {
+      await call(follower, change, 200);
+      await until('the change is repeated', () => call(leader, change));
+      await until('the change is undone', () => call(leader, undoing));
+    });
+    // The follower stays idle until it has caught up, because a new call would replace the late one at the leader.
+    await until(
+      'the follower catches up',
+      async () => (await changesOn(follower)) === (await changesOn(leader)),
+    );
+    await until('the follower answers again', list);
+    recording.isPaused = false;
+  }
 }
 
 /** Replaces each replica in a different way. Each fault strikes once before a replacement, and once during one. */

@@ -5,6 +5,7 @@ import type { Random } from '@hedgerow/core/testing';
 import type { IpamAllocation } from '@hedgerow/node-agent';
 import type { Remote } from '../support/remote.ts';
 import { pick } from '../support/shuffled.ts';
+import { drawChange } from './changes.ts';
 import type { Answered, Completed, Unconfirmed } from './history.ts';
 import type { Program, Request } from './program.ts';
 
@@ -14,15 +15,14 @@ const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 /** The methods of each caller of a replica. One only reads, so that reads continue while changes wait for a quorum. */
 const callers: readonly (readonly Request['method'][])[] = [
   ['lookup', 'list'],
-  ['allocate', 'release'],
-  ['allocate', 'release', 'lookup'],
+  ['allocate', 'update', 'release'],
+  ['allocate', 'update', 'release', 'lookup'],
 ];
 
 /** After these codes, a change may still take effect. */
 const unknownOutcomes = ['unconfirmed', 'stopped'];
 /** After these codes, a change must never take effect. */
 const outages = ['not-ready', 'aborted', 'left'];
-const conflicts = ['taken', 'held'];
 
 /** The history of a run. Its times are those of the test process. */
 export interface Recording {
@@ -30,6 +30,8 @@ export interface Recording {
   readonly unconfirmed: Unconfirmed[];
   /** Crashes, malformed answers, and refusals that no fault explains. */
   readonly problems: string[];
+  /** While this is set, the random callers start no call. */
+  isPaused?: boolean;
 }
 
 /** Makes one call and records it. Returns whether it succeeded. */
@@ -39,26 +41,34 @@ export async function record(
   recording: Recording,
   request: Request,
 ): Promise<boolean> {
-  const { method, name, requested } = request;
+  const { method, name } = request;
   const start = performance.now();
   const result = await remote.call('perform', request).catch((error) => {
     if (!remote.wasKilled()) throw error;
     return { ok: false, error: { code: 'stopped' } } as const;
   });
+  const end = performance.now();
   if (result.ok) {
-    recording.completed.push({
-      ...answerTo(request, result.value),
-      start,
-      end: performance.now(),
-      replica,
-    });
-  } else if (unknownOutcomes.includes(result.error.code)) {
-    if (method === 'allocate' || method === 'release')
-      recording.unconfirmed.push({ method, name, requested, start });
-  } else if (![...outages, ...(requested ? conflicts : [])].includes(result.error.code)) {
+    recording.completed.push({ ...answerTo(request, result.value), start, end, replica });
+    return true;
+  }
+  const { code } = result.error;
+  const isChange = method !== 'lookup' && method !== 'list';
+  if (unknownOutcomes.includes(code)) {
+    if (isChange) recording.unconfirmed.push({ ...request, method, start, abandoned: end });
+  } else if (isChange && conflictsOf(request).includes(code)) {
+    recording.completed.push({ ...request, method, refusal: code, start, end, replica });
+  } else if (!outages.includes(code)) {
     recording.problems.push(`${replica}: ${method} ${name}: ${JSON.stringify(result.error)}`);
   }
-  return result.ok;
+  return false;
+}
+
+/** The refusals that other callers can cause. */
+function conflictsOf({ method, requested, value }: Request): readonly string[] {
+  const taken = requested ? ['taken'] : [];
+  if (method === 'update') return [...taken, 'unknown-name', 'name-taken', 'wrong-revision'];
+  return requested || value !== undefined ? [...taken, 'held'] : [];
 }
 
 /** Calls a replica until its process ends. Resolves when every call is recorded. */
@@ -71,7 +81,8 @@ export async function callAtRandom(
   async function runCaller(methods: readonly Request['method'][]): Promise<void> {
     try {
       while (!remote.wasKilled()) {
-        await record(replica, remote, recording, drawRequest(methods, random));
+        if (!recording.isPaused)
+          await record(replica, remote, recording, drawRequest(methods, recording, random));
         await sleep(random.below(100));
       }
     } catch (error) {
@@ -82,29 +93,30 @@ export async function callAtRandom(
   await Promise.all(callers.map(runCaller));
 }
 
-function drawRequest(methods: readonly Request['method'][], random: Random): Request {
+function drawRequest(
+  methods: readonly Request['method'][],
+  { completed }: Recording,
+  random: Random,
+): Request {
   const method = pick(random, methods);
-  const isSpecific = method === 'allocate' && random.chance(0.3);
-  return {
-    method,
-    name: pick(random, names),
-    requested: isSpecific ? `10.8.0.${2 + random.below(4)}` : undefined,
-    // Most calls outlast a takeover, so the library must retry them. A few are cancelled in flight.
-    timeoutMs: random.chance(0.02) ? random.below(10) : 15_000,
-  };
+  // Most calls outlast a takeover, so the library must retry them. A few are cancelled in flight.
+  const timeoutMs = random.chance(0.02) ? random.below(10) : 15_000;
+  if (method === 'lookup' || method === 'list')
+    return { method, name: pick(random, names), timeoutMs };
+  return { ...drawChange(method, names, completed, random), timeoutMs };
 }
 
 /** Throws if the answer is wrong in any state, as when it lists a name twice. */
 function answerTo(request: Request, allocations: readonly IpamAllocation[]): Answered {
-  const { method, name, requested } = request;
-  const bindings = Object.fromEntries(allocations.map((each) => [each.name, each.address]));
-  const address = bindings[name];
+  const { method, newName = request.name } = request;
+  const bindings = Object.fromEntries(
+    allocations.map(({ name, address, value, revision }) => [name, { address, value, revision }]),
+  );
+  const held = bindings[newName];
   if (method === 'list') {
     if (Object.keys(bindings).length === allocations.length) return { method, bindings };
-  } else if (address === undefined) {
-    if (method !== 'allocate' && allocations.length === 0) return { method, name, address };
-  } else if (allocations.length === 1 && address === (requested ?? address)) {
-    return { method, name, address };
+  } else if (allocations.length === (held ? 1 : 0)) {
+    return { ...request, method, held };
   }
   throw new Error(`${JSON.stringify(request)} returned ${JSON.stringify(allocations)}`);
 }
