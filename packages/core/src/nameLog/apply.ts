@@ -59,7 +59,7 @@ function remember(replica: Replica, entry: Entry): void {
   }
 }
 
-/** Reports each binding that `table` has and `other` lacks. A new value or revision releases nothing. */
+/** Reports each binding that `table` has and `other` lacks. A binding that got a new value is only `allocated` again. */
 function reportMissing(
   replica: Replica,
   type: NameChange['type'],
@@ -70,8 +70,9 @@ function reportMissing(
     for (const row of byAddress.values()) {
       const twin = other.byAddress(row.pool, row.address);
       const isUpdated = twin?.revision !== row.revision || twin?.value !== row.value;
-      if (twin?.name !== row.name || (type === 'allocated' && isUpdated))
-        report(replica, type, row);
+      // A name without a value may have been released and allocated again, and its watchers may know nothing of updates.
+      const isStillHeld = type === 'released' && twin?.value !== undefined;
+      if (twin?.name !== row.name || (isUpdated && !isStillHeld)) report(replica, type, row);
     }
 }
 
