@@ -130,11 +130,12 @@ it('invites and joins on volumes with fsGroup', async () => {
   expect(must(await b.invite())).toContain('.');
 });
 
-it('has ten methods, each of which checks its options, its signal, and that it is open', async () => {
+it('has twelve methods, each of which checks its options, its signal, and that it is open', async () => {
   const a = await open('a', { create: true });
-  expect(Object.values(a).filter((each) => typeof each === 'function')).toHaveLength(10);
+  expect(Object.values(a).filter((each) => typeof each === 'function')).toHaveLength(12);
   const waiting = (options: object) => [
     a.allocate('x', options),
+    a.update('x', { value: 1, ...options }),
     a.lookup('x', options),
     a.release('x', options),
     a.list(options),
@@ -182,7 +183,7 @@ it('restores an export into a new cluster, after reporting its conflicts', async
   });
   must(await b.release('phone'));
   expect(must(await b.import(backup))).toEqual({ added: 1, unchanged: 0 });
-  expect(must(await b.lookup('laptop'))).toEqual(laptop);
+  expect(must(await b.lookup('laptop'))).toEqual([{ ...laptop[0], revision: 2 }]);
 });
 
 it("watches another replica's changes until the signal or the close, and marks a stale list", async () => {

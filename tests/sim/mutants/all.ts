@@ -18,6 +18,7 @@ import { inheriting } from './inheriting.ts';
 import { limits } from './limits.ts';
 import { nameLog } from './nameLog.ts';
 import { names } from './names.ts';
+import { nameValues } from './nameValues.ts';
 import { offline } from './offline.ts';
 import { ordering } from './ordering.ts';
 import { recovering } from './recovering.ts';
@@ -60,6 +61,7 @@ export const mutants: readonly Mutant[] = [
   ...limits,
   ...names,
   ...nameLog,
+  ...nameValues,
   ...sharedNames,
   ...handover,
   ...zones,

@@ -4,7 +4,7 @@ import { type Mutant, mutant } from './types.ts';
 const tests = '../../../tests/sim/nameLog';
 type Parts = Parameters<typeof mutant>;
 
-function bySeeds(...parts: Parts): Mutant {
+export function bySeeds(...parts: Parts): Mutant {
   return { ...mutant(...parts), test: [`${tests}/simulate.test.ts`, 'keeps its invariants'] };
 }
 

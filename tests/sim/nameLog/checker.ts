@@ -83,7 +83,7 @@ function withChanges(
   mirror: Map<string, string>,
   changes: readonly NameChange[],
 ): Map<string, string> {
-  for (const { type, address, name } of changes) {
+  for (const { type, address, name } of changes.filter(({ pool }) => pool === 'vpn')) {
     if (type === 'released') mirror.delete(address);
     else if (mirror.has(address))
       throw new Violation(`${address} has two names: ${mirror.get(address)} and ${name}`);

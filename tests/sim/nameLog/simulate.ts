@@ -5,6 +5,7 @@ import { faults, type Stage } from './faults.ts';
 import { none, type Operation } from './linearizable.ts';
 import type { Machine } from './machine.ts';
 import { checkLostVolume } from './tolerance.ts';
+import { Updates, updatedPools } from './updates.ts';
 import { poolsOf, World } from './world.ts';
 
 /** What a run did. */
@@ -12,7 +13,7 @@ export interface Run {
   readonly violation: string | undefined;
   /** One line per fault. */
   readonly trace: readonly string[];
-  /** The number of answered calls, of reported losses, and of the faults of each kind. */
+  /** The number of answered calls and updates, of reported losses, and of the faults of each kind. */
   readonly counts: ReadonlyMap<string, number>;
 }
 
@@ -22,11 +23,16 @@ const names = Array.from({ length: 20 }, (_, at) => `device${at}`);
 
 export function simulateNameLog(seed: number): Run {
   const sizes = { names: seed % 2 ? 8 : 100, tailRows: seed % 3 ? 24 : 2000, chunkRows: 8 };
-  const world = new World(seed, [3, 1, 3, 2, 3, 5, 4][seed % 7] ?? 3, poolsOf({}), sizes);
+  const pools = poolsOf({}, ...updatedPools);
+  const world = new World(seed, [3, 1, 3, 2, 3, 5, 4][seed % 7] ?? 3, pools, sizes);
   const checker = new Checker();
   const trace: string[] = [];
   const counts = new Map<string, number>();
-  world.observe = (machine, output) => checker.observe(machine, output);
+  const updates = new Updates({ world, checker }, faultsEndMs);
+  world.observe = (machine, output) => {
+    checker.observe(machine, output);
+    updates.observe(machine, output);
+  };
   let violation: string | undefined;
   try {
     disturb({ world, checker }, (kind, victim) => {
@@ -35,12 +41,14 @@ export function simulateNameLog(seed: number): Run {
     });
     settle({ world, checker });
     checker.checkHistories();
+    updates.checkHistory();
   } catch (error) {
     if (!(error instanceof Violation)) throw error;
     violation = `seed ${seed}, at ${world.nowMs} ms: ${error.message}`;
   }
   counts
     .set('answered calls', checker.answered)
+    .set('answered updates', updates.completed.filter(({ method }) => method === 'update').length)
     .set('reported losses', Number(checker.hasReportedLoss));
   return { violation, trace, counts };
 }
