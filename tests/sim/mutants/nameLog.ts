@@ -292,7 +292,7 @@ export const nameLog: readonly Mutant[] = [
     '',
   ),
   byRule(
-    'invalid entry',
+    'follows entry 2',
     'logVotesBlindly',
     'a replica votes for an invalid entry',
     'nameLog/voting.ts',

@@ -25,14 +25,16 @@ export function simulateForks(seed: number): number {
   work(world, world.machines);
   world.run(1000);
 
-  const restored = new Map(backups.filter(() => random.chance(0.4)).reverse());
+  const restored = new Map(
+    backups.filter((_, place) => random.chance(place === 0 ? 0.7 : 0.25)).reverse(),
+  );
   const healthy = world.machines.filter((machine) => !restored.has(machine));
   const confirmed = healthy.flatMap(tableOf);
   world.isolate(...restored.keys());
   if (random.chance(0.5)) world.isolate(world.pick(world.machines));
   world.run(100);
   for (const [machine, backup] of restored) machine.restore(backup, 'device');
-  work(world, [...restored.keys()]);
+  work(world, [...restored.keys()], 100);
   work(world, world.machines);
 
   world.rates = { lose: 0.1, duplicate: 0.1, delay: 0.05, slowDisk: 0.05 };
@@ -52,8 +54,8 @@ function reboot(machine: Machine): void {
 }
 
 /** Allocates new names for three seconds. No name is ever released. */
-function work(world: World, machines: readonly Machine[]): void {
-  const calls = machines.length === 0 ? 0 : 1 + world.random.below(40);
+function work(world: World, machines: readonly Machine[], maxCalls = 10): void {
+  const calls = machines.length === 0 ? 0 : 1 + world.random.below(maxCalls);
   for (let made = 0; made < calls; made++) {
     const requests = [{ name: `device${world.newId()}`, pools: ['vpn'] }];
     world.pick(machines).call({ type: 'allocate', requests }, 2000, () => {});

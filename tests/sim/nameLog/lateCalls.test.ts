@@ -79,6 +79,7 @@ describe('an abandoned call', () => {
     release(a, 'x');
     world.run(pauseMs);
     for (const machine of world.machines) machine.crash();
+    world.run(100);
     for (const machine of world.machines) machine.start();
     world.run(3000);
     deliver();
