@@ -1,4 +1,5 @@
 // Tests that replicas found at most one cluster, and keep it available when one returns with an empty volume.
+import { EventEmitter, once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { must } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -43,14 +44,14 @@ it.each([
 it('serves only once all listed replicas have joined, also after an interrupted founding', async () => {
   const { begin, open, volume } = site;
   /** Stops all replicas at the moment of the founding, and returns the founder's number. */
-  async function interrupt() {
-    const founding = Promise.withResolvers<number>();
+  async function interrupt(): Promise<number> {
+    const founding = new EventEmitter();
     const all = [0, 1, 2].map((at) => {
       const warn = (_: object, line: string) =>
-        line.includes('founding a new') && founding.resolve(at);
+        line.includes('founding a new') && founding.emit('founder', at);
       return begin(at, { log: { debug() {}, info() {}, warn, error() {} } });
     });
-    const founder = await founding.promise;
+    const [founder] = await once(founding, 'founder');
     await Promise.all(all.map(({ stop }) => stop()));
     return founder;
   }
