@@ -78,3 +78,10 @@ it('updates a name in a pool that has reached its limit', () => {
     value: [{ ...moves[0], name: 'new', revision: 1 }],
   });
 });
+
+it('stores the value of a new name once', () => {
+  const { world, a, allocate } = cluster(1);
+  allocate(a, 'laptop', { value: '"sales"' });
+  world.run(1000);
+  expect([...a.disk.values()].filter((row) => row.includes('sales'))).toHaveLength(1);
+});

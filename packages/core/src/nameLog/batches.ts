@@ -10,6 +10,7 @@ import { maxEntryRequests, silenceMs } from './limits.ts';
 import { type Batch, batchSize } from './messages.ts';
 import { type Leader, type QueuedBatch, type Replica, send } from './replica.ts';
 import type { Row } from './rows.ts';
+import { omitSentValues } from './values.ts';
 
 /** Queues a batch in place of its sender's previous one. */
 export function enqueue({ storage }: Replica, { batches }: Leader, batch: Batch): void {
@@ -53,7 +54,9 @@ export function executeBatches(replica: Replica, { batches, recent }: Leader): r
     batches.delete(member);
     recent.add(subjects, index);
     size += batchSize(batch);
-    const outcomes = batch.commands.map((command) => execute(space, command));
+    const outcomes = batch.commands.map((command) =>
+      omitSentValues(command, execute(space, command)),
+    );
     sessions.push({ kind: 'session', member, batch: batch.id, index, outcomes });
   }
   return [...draft.rows(), ...sessions];

@@ -8,6 +8,7 @@ import { maxRequests, retryMs } from './limits.ts';
 import { type Message, sizeOf } from './messages.ts';
 import { contact, type Forwarded, leaderOf, otherMembers, type Replica, send } from './replica.ts';
 import type { NameCommand } from './types.ts';
+import { restoreSentValues } from './values.ts';
 
 /** Returns the member to forward calls to: the leader, or a reachable member that is in contact with the leader. */
 export function routeToLeader(replica: Replica): MemberId | undefined {
@@ -71,7 +72,11 @@ export function collectAnswers(replica: Replica): void {
   if (forwarded.commands[0]?.type === 'suspend') replica.storage.update({ hasForked: false });
   for (const [place, call] of forwarded.calls.entries()) {
     const outcome = session.outcomes[place];
-    if (outcome && forwarded.awaited.has(call)) replica.answers.push({ call, outcome });
+    if (outcome && forwarded.awaited.has(call))
+      replica.answers.push({
+        call,
+        outcome: restoreSentValues(forwarded.commands[place], outcome),
+      });
   }
 }
 

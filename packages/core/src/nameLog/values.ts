@@ -1,4 +1,6 @@
 /** Checks and compares the values of names. The log carries each value as JSON text. */
+import { ok } from '../result.ts';
+import type { NameCommand, NameOutcome } from './types.ts';
 
 /** True if the text is valid JSON. */
 export function isJson(text: string): boolean {
@@ -23,4 +25,28 @@ export function withSortedKeys(text: string): string {
     if (typeof part !== 'object' || part === null || Array.isArray(part)) return part;
     return Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)));
   });
+}
+
+/** Removes the values that the sender of an allocation already has from its result, which every replica stores. */
+export function omitSentValues(command: NameCommand, outcome: NameOutcome): NameOutcome {
+  if (command.type !== 'allocate' || !outcome.ok) return outcome;
+  return ok(
+    outcome.value.map(({ value, ...rest }, at) =>
+      value === command.requests[at]?.value ? rest : { ...rest, value },
+    ),
+  );
+}
+
+/** The inverse of `omitSentValues`. */
+export function restoreSentValues(
+  command: NameCommand | undefined,
+  outcome: NameOutcome,
+): NameOutcome {
+  if (command?.type !== 'allocate' || !outcome.ok) return outcome;
+  return ok(
+    outcome.value.map((binding, at) => {
+      const value = binding.value ?? command.requests[at]?.value;
+      return value === undefined ? binding : { ...binding, value };
+    }),
+  );
 }
