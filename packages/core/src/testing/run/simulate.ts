@@ -18,6 +18,7 @@ import { containerHoldings, waitForAddress } from '../events/index.ts';
 import { Cluster, checkScript, codeOf } from '../world/index.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
 import { followAdvice } from './operator.ts';
+import { overrideCopies } from './overrideCopies.ts';
 
 /** The result of a run. */
 export interface Outcome {
@@ -148,6 +149,7 @@ function withdrawalMs({ nodes }: Cluster): number {
  */
 function finish(cluster: Cluster, most: number, { operator, fillsPools }: ClusterOptions): void {
   cluster.heal();
+  overrideCopies(cluster);
   if (operator === 'early') followAdvice(cluster, most);
   if (!cluster.runUntil(cluster.nowMs + reclaimDueMs(cluster) + settleMs, most)) return;
   for (const node of cluster.nodes) {

@@ -36,7 +36,12 @@ function canDecide(cluster: World, healthy: readonly NameReplica[]): boolean {
   const [latest] = healthy.map(statusOf).sort((a, b) => b.index - a.index);
   if (latest === undefined) return false;
   const runs = (member: string): boolean => healthy.some(({ node }) => node.member === member);
-  if (latest.voters.filter(runs).length * 2 > latest.voters.length) return true;
+  // A restored replica has no vote while it waits for an absent peer, or until a majority has admitted its new store.
+  const voting = healthy.filter((replica) => {
+    const { unconfirmedBy, hasJoined } = statusOf(replica);
+    return latest.voters.includes(replica.node.member) && hasJoined && unconfirmedBy.every(runs);
+  });
+  if (voting.length * 2 > latest.voters.length) return true;
   return cluster.nodes.every(({ member }) => runs(member) || hasDeparted(cluster, member));
 }
 

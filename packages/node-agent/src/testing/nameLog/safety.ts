@@ -32,11 +32,18 @@ export class NameSafety {
     else this.#cluster.violated('S23', what);
   }
 
-  /** Notes whether an agent has started on a disk that was rolled back. A restore that it recognizes excuses no fork. */
+  /**
+   * Notes whether an agent has started on a disk that was rolled back. A restore that it recognizes excuses no fork,
+   * unless `--alone` skips the confirmation.
+   */
   started(replica: NameReplica, earlier: NameReplica | undefined): void {
-    if (!earlier?.rows.size || earlier.rows === replica.rows) return;
-    this.#restored.add(replica.node.member);
-    if (!replica.node.disk.isCopied) this.#doubtedIndex = this.#highestIndex + 1;
+    if (earlier === undefined) return;
+    const { member, disk } = replica.node;
+    const isRestored = earlier.rows.size > 0 && earlier.rows !== replica.rows;
+    const wasUnconfirmed = Boolean(earlier.names.status()?.unconfirmedBy.length);
+    if (isRestored) this.#restored.add(member);
+    if ((isRestored || wasUnconfirmed) && !disk.isCopied)
+      this.#doubtedIndex = this.#highestIndex + 1;
   }
 
   /** Checks that a replica may take part in the log. */

@@ -1,0 +1,27 @@
+/** The operator's step for a copied state directory whose peers are permanently off: one start with `--alone`. */
+import { awaitedByCopy } from '../../cluster/register/index.ts';
+import type { Machine, World } from '../contract/index.ts';
+
+/** How long the operator lets a copy wait for its peers, in milliseconds. */
+const patienceMs = 120_000;
+
+/** Restarts each copy that waits for a machine which will not return. Repeats while any copy is unconfirmed. */
+export function overrideCopies(cluster: World): void {
+  if (!cluster.nodes.some(({ disk, isGone }) => disk.isCopied && !isGone)) return;
+  cluster.after(patienceMs, () => {
+    for (const node of cluster.nodes.filter(waitsForLostPeer)) {
+      cluster.say(() => `— the operator starts the copy on ${node.name} with --alone`);
+      node.crash('advice', false);
+      node.start({ isAlone: true });
+    }
+    overrideCopies(cluster);
+  });
+}
+
+function waitsForLostPeer({ cluster, state, replica, member, isGone }: Machine): boolean {
+  if (state === undefined || replica === undefined || state.isInDoubt || isGone) return false;
+  const machinesOf = (each: string): number =>
+    cluster.nodesOf(each).filter((node) => !node.isGone).length;
+  const awaited = awaitedByCopy({ state, env: { replica } });
+  return machinesOf(member) === 1 && awaited.some((each) => machinesOf(each) === 0);
+}
