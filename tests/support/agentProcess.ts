@@ -23,6 +23,7 @@ export interface AgentPlace {
 export interface AgentStatus {
   readonly member: string;
   readonly state: string;
+  readonly notices?: readonly { readonly code: string }[];
   readonly pools: readonly {
     readonly name: string;
     readonly prefix: string;

@@ -41,12 +41,12 @@ describe('the framer', () => {
 
   it('returns one frame for equal answers to a sync, however long', () => {
     const frameOf = createFramer(squeezer);
-    const answer = (byte: number): Message => {
+    const answer = (byte: number): Message & { update: Uint8Array } => {
       return { type: 'syncUpdate', update: new Uint8Array(256 * 1024).fill(byte), more: false };
     };
     const [first, equal, other] = [1, 1, 2].map((byte) => frameOf(answer(byte), newest));
     expect(equal).toBe(first);
-    const message = messageIn(other);
+    const message = messageIn(other) as ReturnType<typeof answer>;
     expect(Buffer.compare(message.update, answer(2).update)).toBe(0);
   });
 });
