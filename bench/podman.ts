@@ -1,5 +1,5 @@
 // How long `podman run --rm` takes on a network of Hedgerow, and on Podman's own bridge beside it: for the figures in
-// docs/how-to/podman.md. Started by hand, as root: `node -C hedgerow-source bench/podman.ts [ROUNDS]`.
+// bench/README.md. Started by hand, as root: `node -C hedgerow-source bench/podman.ts [ROUNDS]`.
 
 import { createPodmanHosts } from '../tests/callers/podmanHost.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';

@@ -86,7 +86,8 @@ function agent(report: string): string {
   return `## The agent
 
 An idle agent in [a cluster of ${memory.nodes}](${running.link}) uses ${memory.figure} MB, and ${cpu.figure} ms of CPU per minute.
-Machine: ${running.machine}. The report also has [the cost of a host with names on](${sourceOf(report, 'Names in DNS').link}).
+Machine: ${running.machine}. The report also has [the cost of a host with names on](${sourceOf(report, 'Names in DNS').link}),
+and [Podman's start time](../../bench/README.md#podmans-start-time).
 
 Start time and memory grow with the number of members:
 

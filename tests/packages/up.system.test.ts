@@ -1,5 +1,5 @@
 // `hedgerow up` and `down` from the Debian package, on three bare hosts behind a router that drops container addresses.
-// The tests share the hosts, in order. They run the quick start of README.md and the end of docs/getting-started.md,
+// The tests share the hosts, in order. They run the quick start of README.md and the start of docs/getting-started.md,
 // and check the sample output of `up`, `status` and `doctor` in the docs. The last test has a host of its own.
 
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -111,6 +111,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     const script = readme.after('On the second host:').replace(install, '');
     const second = await birch.sh(script.replace('TOKEN', tokenIn(first)));
     expect(second).toContain('3 packets received');
+    expectSample(second, readme, 'reaches `web` on the first:');
     expect(second).toContain('Hosts: birch (this host), alder.');
     token = tokenIn(second);
     expect(second).toMatch(/Step 1 of \d: Join.*here use default\..*On the next host,/s);
@@ -196,7 +197,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     }
   });
 
-  it('ends the tutorial with a download', async () => {
+  it('begins the tutorial with a download', async () => {
     const started = await alder.sh(tutorial.after('with Docker:'));
     const fetch = tutorial.after('the printed address:').replace('ADDRESS', lastLine(started));
     expect(await birch.sh(fetch)).toBe(started.slice(0, 12));

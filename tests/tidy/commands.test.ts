@@ -58,6 +58,7 @@ it('diagnostics and runbooks quote no command and no option that is not there', 
   const pages = [
     'docs/reference/diagnostics.md',
     'docs/reference/causes.md',
+    'docs/how-to/troubleshooting.md',
     ...globSync('docs/runbooks/*.md', { cwd: root }),
   ];
   const quoted = pages.flatMap((page) =>

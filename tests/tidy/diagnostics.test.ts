@@ -38,6 +38,14 @@ it('the runbook of an alarm names its code', () => {
   expect(silent.map(([code]) => code)).toEqual([]);
 });
 
+it('a section of the troubleshooting page names the codes that link to it', () => {
+  const linked = sections
+    .flatMap(({ entries }) => entries)
+    .filter(({ runbook }) => runbook.includes('troubleshooting.md#'));
+  expect(linked.length).toBeGreaterThan(10);
+  for (const { code, runbook } of linked) expect(sectionAt(runbook)).toContain(`\`${code}\``);
+});
+
 it('the index of the runbooks lists each under the codes that point to it', () => {
   const rows = read('docs/runbooks/README.md').split('\n');
   const unlisted = [...Object.entries(alarms), ...Object.entries(waits)].filter(

@@ -30,7 +30,6 @@ export interface ContainerFindingArguments {
   'kernel-module': { missing: Remedied & { readonly module: string } };
 }
 
-const runbook = 'docs/runbooks/host-setup.md';
 const steps = ['Apply the remedy that `hedgerow doctor` prints, and run it again.'];
 
 /** The findings about containers, which the catalogue `findings` includes. */
@@ -40,7 +39,7 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
     severity: 'critical',
     impact: 'Containers on that network lose the same packets.',
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       attach: ({ network, detail, remedy }) => ({
         message: `${network} cannot attach a container: ${detail}`,
@@ -80,7 +79,7 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
     severity: 'critical',
     impact: 'The runtime may be unable to start containers on Hedgerow, or to publish their ports.',
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       'network-removed': ({ name }) => ({
         message: `the ${name} network hedgerow has been removed, for example by a prune`,
@@ -114,7 +113,7 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
     severity: 'critical',
     impact: 'Containers on this host reach others only by address.',
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#a-name-does-not-resolve',
     messages: {
       failed: ({ origin, detail }) => ({
         message: `a lookup in hedgerow.internal from ${origin} failed: ${detail}`,
@@ -128,7 +127,7 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
     severity: 'critical',
     impact: 'Container interfaces, the tunnel or the firewall rules cannot be created.',
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       missing: ({ module, remedy }) => ({
         message: `the kernel cannot load the module ${module}`,

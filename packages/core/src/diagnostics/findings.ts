@@ -100,7 +100,6 @@ export interface FindingArguments extends ContainerFindingArguments {
   };
 }
 
-const runbook = 'docs/runbooks/host-setup.md';
 const steps = ['Apply the remedy that `hedgerow doctor` prints, and run it again.'];
 const reinstall = 'reinstall it with "hedgerow install --bin-dir DIRECTORY"';
 const noContainer = 'no container can start on this node';
@@ -132,7 +131,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'critical',
     impact: 'The node opens no blocks and updates no routes.',
     steps: ['Start the agent. If it exits, read its log.'],
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       'no-answer': ({ detail, hasRunDirectory }) => ({
         message: hasRunDirectory
@@ -204,7 +203,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'warning',
     impact: 'No node allocates new addresses from it.',
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       disabled: ({ pool }) => ({
         message: `pool ${pool} is disabled, so containers get no new addresses from it`,
@@ -217,7 +216,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'info',
     impact: 'If it boots alone, its containers wait until it reaches them.',
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       unset: () => ({
         message:
@@ -232,7 +231,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'critical',
     impact: 'The service or the container networks may be missing.',
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       interrupted: () => ({
         message: '"hedgerow up" did not finish',
@@ -257,7 +256,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'critical',
     impact: 'Other members cannot connect to this node.',
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#a-host-cannot-join-or-connect',
     messages: {
       closed: ({ address }) => ({
         message: `nothing answers on ${address}, where the agent should listen`,
@@ -299,7 +298,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'warning',
     impact: 'Join tokens expire too early or too late.',
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#a-host-cannot-join-or-connect',
     messages: {
       skewed: ({ offsets, isOwn }) => ({
         message: `join tokens may be rejected, or accepted after they expire: ${offsets.join(', ')}`,
@@ -312,7 +311,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'critical',
     impact: noTraffic,
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       sysctl: ({ family, setting }) => ({
         message: `this host does not forward IPv${family}: its containers cannot reach other hosts`,
@@ -325,7 +324,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'critical',
     impact: noTraffic,
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       drops: ({ chain, pool, command }) => ({
         message: `the chain ${chain} drops packets of pool ${pool}: its containers cannot reach those of other nodes`,
@@ -347,7 +346,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'critical',
     impact: 'Containers may not reach other nodes or outside networks.',
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       differs: ({ part, changes, detail }) => ({
         message: `the ${part} in the kernel and the agent's settings differ. A repair would run: ${changes.slice(0, 5).join('; ')}${changes.length > 5 ? '; --json lists the rest' : ''}`,
@@ -367,7 +366,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'warning',
     impact: 'Any machine that reaches the UDP port can send packets to containers.',
     steps,
-    runbook,
+    runbook: 'docs/how-to/host-networking.md#vxlan',
     messages: {
       'no-filter': ({ detail, command }) => ({
         message: detail,
@@ -380,7 +379,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'critical',
     impact: noTraffic,
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       unreadable: ({ detail }) => ({ message: detail, remedy: 'install iproute2' }),
       off: () => ({
@@ -422,7 +421,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'critical',
     impact: noTraffic,
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       'no-proxy': ({ bridge, command }) => ({
         message: `containers on ${bridge} cannot reach those of other nodes`,
@@ -445,7 +444,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'critical',
     impact: 'CNI runtimes cannot start containers on Hedgerow networks.',
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       missing: ({ directories }) => ({
         message: `the plugin hedgerow-ipam was not found in ${directories.join(', ')}`,
@@ -463,7 +462,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     severity: 'critical',
     impact: 'CNI runtimes cannot start containers on it.',
     steps,
-    runbook,
+    runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       none: ({ directories }) => ({
         message: `no network in ${directories.join(', ')} uses hedgerow-ipam`,

@@ -158,7 +158,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     impact: 'Packets to those prefixes go to hosts of that cluster.',
     steps,
     risk: risks.flushRoutes,
-    runbook: 'docs/runbooks/host-setup.md',
+    runbook: 'docs/how-to/troubleshooting.md#the-wrong-container-answers',
     messages: {
       'other-cluster': ({ prefix, command }) => ({
         message: `routes into ${prefix} belong to another cluster, whose agent is not running here: packets to that prefix go to hosts of that cluster`,
