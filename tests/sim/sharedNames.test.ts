@@ -5,6 +5,7 @@ import {
   allCheckers,
   type Cluster,
   defaultPools,
+  type FaultEvent,
   simulate,
   survivableFaultEvents,
 } from '@hedgerow/core/testing';
@@ -15,7 +16,19 @@ import {
   sharedNamesServed,
 } from '../../packages/node-agent/src/testing/nameLog/workload.ts';
 
-const faultEvents = [...survivableFaultEvents, sharedNames];
+const moveDisk: FaultEvent = {
+  name: 'moveDisk',
+  hourly: () => 0,
+  draw: () => [],
+  play({ nodes: [node] }) {
+    if (node === undefined) return undefined;
+    node.crash('stop', false);
+    node.disk.isCopied = true;
+    node.start();
+    return `${node.name} restarts on another disk`;
+  },
+};
+const faultEvents = [...survivableFaultEvents, moveDisk, sharedNames];
 
 function at(seconds: number, name: string, args?: Parameters<typeof action>[2]): Action {
   const event = faultEvents.find((each) => each.name === name);
@@ -77,6 +90,11 @@ it('forms no majority of a restored voter and two that lag', () => {
     at(120, 'partition', { apart: [0, 1], lastsMs: 90_000 }),
     at(120, 'restore', { node: 2, writes: 1 }),
   ]);
+});
+
+it('serves again after --alone if a moved voter waits for a dead one', () => {
+  const cluster = play(3, [at(200, 'dieBeyond', { node: 2 }), at(210, 'moveDisk')]);
+  expect(linesWith(cluster, /with --alone/)).toHaveLength(1);
 });
 
 it('reports the loss when the majority that had the latest names is force-forgotten', () => {
