@@ -3,6 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { decodeMessage } from '../../../packages/core/src/nameLog/wire.ts';
 import { cluster } from './cluster.ts';
 import { simulateForks } from './forks.ts';
+import type { Machine } from './machine.ts';
+import type { World } from './world.ts';
 
 /** Restores `a` from when it was alone, and lets it make its history the longer one in isolation. */
 function forked(others: number) {
@@ -118,6 +120,15 @@ describe('a copied store', () => {
     expect(allocate(c, 'y')).toBe('10.0.0.3');
   });
 
+  it('does not keep a leader serving that has no other voter', () => {
+    const { world, a, b, c } = cluster(3);
+    c.crash();
+    world.run(100);
+    b.restore(b.disk, 'files');
+    world.run(5000);
+    expect(a.status()).toMatchObject({ state: 'no-quorum', missing: [c.member] });
+  });
+
   it('does not count another copy as a witness', () => {
     const { world, a, b, c } = cluster(5);
     a.crash();
@@ -144,6 +155,39 @@ describe('a copied store', () => {
     world.run(5000, () => !b.isCopied);
     a.crash();
     expect(allocate(c, 'y')).toBe('10.0.0.3');
+  });
+});
+
+describe('the revision of a lost update matches no later update', () => {
+  function update(world: World, on: Machine, value: string, ifRevision?: number) {
+    return world.ask(on, { type: 'update', name: 'desktop', poolCount: 1, value, ifRevision });
+  }
+  const revisionOn = ({ log }: Machine) => log?.table.byName('vpn', 'desktop')?.revision;
+  const refused = { error: { code: 'wrong-revision' } };
+
+  it('after a lost majority', () => {
+    const { world, a, b, c, allocate, remove } = cluster(3);
+    allocate(c, 'desktop', { value: '"first"' });
+    world.run(1000);
+    c.crash();
+    update(world, a, '"lost"');
+    const lost = revisionOn(a);
+    remove('forced', a, b);
+    world.run(1000);
+    c.start();
+    update(world, c, '"new"');
+    expect(update(world, c, '"stale"', lost)).toMatchObject(refused);
+  });
+
+  it('after a fork', () => {
+    const { world, a, b, allocate, heal } = forked(2);
+    allocate(b, 'phone', { value: '"first"' });
+    update(world, a, '"first"');
+    update(world, a, '"lost"');
+    const lost = revisionOn(a);
+    heal();
+    update(world, b, '"new"');
+    expect(update(world, b, '"stale"', lost)).toMatchObject(refused);
   });
 });
 

@@ -8,6 +8,7 @@ import { contact, type Electorate, type Replica } from './replica.ts';
 import { isRolledBack } from './rollback.ts';
 import { type Row, votersIn } from './rows.ts';
 import type { Voter } from './types.ts';
+import { skipLostRevisions } from './values.ts';
 import { isLost, isMajority } from './voters.ts';
 
 /** True if the table has no voters yet, or too few are left for a majority. */
@@ -63,6 +64,8 @@ export function censusRows(
   const rows: Row[] = inherited.filter(({ kind }) => kind !== 'voters' && kind !== 'authors');
   rows.push({ kind: 'voters', voters, index: head.at.index + 1 });
   if (mayHaveLost) rows.push({ kind: 'unverified', isSet: true });
+  const last = inherited.findLast((row) => row.kind === 'revision')?.last ?? table.revision;
+  if (mayHaveLost && last > 0) rows.push({ kind: 'revision', last: skipLostRevisions(last) });
   return rows;
 }
 

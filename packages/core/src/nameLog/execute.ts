@@ -11,7 +11,7 @@ import type { Draft } from './draft.ts';
 import { bindingOf } from './rows.ts';
 import type { NameBinding, NameCommand, NameOutcome, NameRefusal, NameRequest } from './types.ts';
 import { update } from './update.ts';
-import { isSameValue } from './values.ts';
+import { isSameValue, skipLostRevisions } from './values.ts';
 import { checkUnbound, refuseDisabled, unbind, type Workspace } from './workspace.ts';
 
 type Command<Type> = Extract<NameCommand, { type: Type }>;
@@ -22,9 +22,14 @@ export function execute(space: Workspace, command: NameCommand): NameOutcome {
   if (command.type === 'allocate') return allocate(space, command);
   if (command.type === 'update') return update(space, command);
   if (command.type === 'release') return release(space, command);
-  if (command.type === 'suspend') space.draft.isUnverified = true;
+  if (command.type === 'suspend') suspend(space.draft);
   if (command.type === 'resume') space.draft.isUnverified = false;
   return ok([]);
+}
+
+function suspend(draft: Draft): void {
+  draft.isUnverified = true;
+  draft.revision = skipLostRevisions(draft.revision);
 }
 
 function allocate(space: Workspace, { requests, exclude = [] }: Command<'allocate'>): NameOutcome {

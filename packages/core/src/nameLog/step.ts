@@ -52,6 +52,7 @@ function notePeer(replica: Replica, from: MemberId, message: Message): void {
     isLeaving,
     hasLeader,
     marks,
+    isUnconfirmed: message.isUnconfirmed,
     storedIndex,
     isRival,
     heardMs: nowMs,

@@ -27,6 +27,14 @@ export function withSortedKeys(text: string): string {
   });
 }
 
+/**
+ * Moves the revision counter beyond those of lost changes, which callers may still hold. A counter that has not started
+ * stays at 0, because older replicas cannot read it.
+ */
+export function skipLostRevisions(last: number): number {
+  return last === 0 ? 0 : last + 1_000_000_000;
+}
+
 /** Removes the values that the sender of an allocation already has from its result, which every replica stores. */
 export function omitSentValues(command: NameCommand, outcome: NameOutcome): NameOutcome {
   if (command.type !== 'allocate' || !outcome.ok) return outcome;

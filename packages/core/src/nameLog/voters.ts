@@ -25,9 +25,10 @@ export function isVoter(voters: readonly Voter[], member: MemberId, store: strin
   return voters.some((voter) => voter.member === member && voter.store === store);
 }
 
-/** True if the voter is reachable, and still has its store. */
+/** True if the voter is reachable, and can vote: it still has its store, which awaits no confirmation. */
 export function isReachable(replica: Replica, { member, store }: Voter): boolean {
-  return contact(replica, member)?.store === store;
+  const peer = contact(replica, member);
+  return peer?.store === store && !peer.isUnconfirmed;
 }
 
 /** True if the voter will never vote again, because its member has departed or has another store. */
