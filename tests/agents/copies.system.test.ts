@@ -143,6 +143,27 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('a cluster', 
     expect(await allocated(moved, 'laptop')).toEqual(await allocated(a, 'laptop'));
   });
 
+  it('checks a copy although `alone` was left in the options', async () => {
+    await Promise.all((await cluster(2)).map((each) => each.close()));
+    await (await open('b', { alone: true })).close();
+    move('b');
+    const moved = await open('b', { alone: true });
+    expect(causes(moved)).toContain('copied');
+    await moved.close();
+    await (await open('b')).close();
+    must(await (await open('b', { alone: true })).agent.untilReady());
+  });
+
+  it('keeps a clone stopped although `adopt` was left in the options', async () => {
+    const [, b] = await cluster(2);
+    must(await b.agent.untilReady());
+    copy('b', 'twin');
+    const twin = await open('twin', { adopt: true });
+    await until('the clone knows', () => causes(twin).includes('disowned'));
+    await Promise.all([b.close(), twin.close()]);
+    expect(causes(await open('twin', { adopt: true }))).toContain('disowned');
+  });
+
   it('warns once of a copy without peers, and not of a rename or new permissions', async () => {
     await (await open('a', { create: true })).close();
     move('a');

@@ -128,6 +128,7 @@ describe('agent refuses', () => {
     const otherRun = join(home, 'elsewhere');
     const second = await node.cli('agent', '--listen', '/ip4/127.0.0.1/tcp/0');
     expectRefused(second, /already serves/);
+    expectRefused(await node.cli('agent', '--alone'), /systemctl\s+stop.*systemctl\s+start/s);
     const third = spawnSync(
       hedgerow,
       ['agent', '--state', node.place.stateDir, '--run', otherRun],

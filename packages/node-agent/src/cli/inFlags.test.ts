@@ -8,6 +8,12 @@ it('options of the library are flags on the command line; other words in backquo
   );
 });
 
+it.each(['alone', 'adopt'])('a start with `%s` is named as a whole command', (option) => {
+  expect(inFlags(`start the agent once with \`${option}\`.`)).toBe(
+    `start the agent once with \`hedgerow agent --${option}\`.`,
+  );
+});
+
 it('each option of an agent has the flag that the command line takes', () => {
   const keys = new Set(allOptions.map(({ key }) => `--${key}`));
   const options = ['stateDir', 'runDir', 'listen', 'advertise', 'nodeAddresses'];

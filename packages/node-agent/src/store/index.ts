@@ -5,6 +5,7 @@ export { renewMarker, wasCopied } from './marker.ts';
 export { newStoreId } from './meta.ts';
 export { type DamagedState, damagedState, moveState, setAside } from './moveState.ts';
 export { importedNameNote } from './notes.ts';
+export { repeatedOverrides, storeOverrides } from './overrides.ts';
 export { exportedSchema, schemaOf, schemaOf623671a } from './schema.ts';
 export {
   authorityKeyPath,

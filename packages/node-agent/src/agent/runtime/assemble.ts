@@ -23,7 +23,7 @@ import {
   nodeFiles,
   type RunDirectory,
 } from '../../rundir/index.ts';
-import { importedNameNote, type State, wasCopied } from '../../store/index.ts';
+import { importedNameNote, repeatedOverrides, type State, wasCopied } from '../../store/index.ts';
 import { Guests } from '../admission/access.ts';
 import { createRollCall, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
@@ -115,7 +115,7 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   if (!bootId.ok) return bootId;
   const register = store.loadRegister();
   if (!register.ok) return register;
-  const copied = wasCopied(options.stateDir, store);
+  const copied = needsConfirmation(options, state);
   if (!copied.ok) return copied;
   const known = { genesis, register: register.value };
   const [pools, { tuning = {}, zone = '' }] = [replica.pools.current, options];
@@ -140,9 +140,17 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
     shell,
     lateStore,
     votes,
-    isCopied: copied.value && options.alone !== true,
+    isCopied: copied.value,
     bootId: bootId.value,
   });
+}
+
+/** True if the state directory is a copy, and no newly set `alone` confirms it. */
+function needsConfirmation(options: AgentOptions, { store }: State): Result<boolean> {
+  const repeated = repeatedOverrides(store, options);
+  if (!repeated.ok) return repeated;
+  if (options.alone && !repeated.value.includes('alone')) return ok(false);
+  return wasCopied(options.stateDir, store);
 }
 
 /** Returns the name that this node had in release 0.1.0, if `hedgerow import 623671a` converted it. */

@@ -7,7 +7,7 @@ import { bindingsShape } from '@hedgerow/core/internal/names';
 import * as z from 'zod';
 import type { MachineIds } from '../../contract/agent.ts';
 import { readMachine } from '../../host/machine/machine.ts';
-import { loadClones, type Store } from '../../store/index.ts';
+import { loadClones, repeatedOverrides, type Store } from '../../store/index.ts';
 import { noteBlind } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 
@@ -31,6 +31,13 @@ export function startOf(parts: Parts): Result<Start> {
   if (!marks.ok) return marks;
   const clones = loadClones(state.store);
   if (!clones.ok) return clones;
+  const repeated = repeatedOverrides(state.store, options);
+  if (!repeated.ok) return repeated;
+  for (const name of repeated.value)
+    parts.log.warn(
+      {},
+      `the previous start had \`${name}\` too, so it overrides no check for a copied state directory or a disowned clone. Remove it. To use it again, start once without it first`,
+    );
   const earlierStarts = loadStarts(state.store);
   if (!earlierStarts.ok) return earlierStarts;
   const bootNonce = randomBytes(16).toString('hex');
@@ -48,13 +55,13 @@ export function startOf(parts: Parts): Result<Start> {
     ...noted.value,
     earlierStarts: earlierStarts.value,
     clones: clones.value,
-    isAdopted: options.adopt === true,
+    isAdopted: options.adopt === true && !repeated.value.includes('adopt'),
     isCopied: parts.isCopied,
     ...offline,
     ...(marks.value === undefined ? {} : { offlineMarks: marks.value }),
     probesHoldDowns: options.holdDownProbe !== 'off',
     names: loadNames(state.store),
-    ...(alone ? { isAlone: true } : {}),
+    ...(alone && !parts.isCopied ? { isAlone: true } : {}),
   });
 }
 

@@ -13,7 +13,7 @@ import {
   livingMembers,
 } from '@hedgerow/core/internal/copies';
 import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
-import { renewMarker, storeClones } from '../../store/index.ts';
+import { renewMarker, storeClones, storeOverrides } from '../../store/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { withNames } from '../status/reports.ts';
@@ -33,6 +33,7 @@ class Copies {
   #isRunning = false;
   #isConfirmed: boolean;
   #isMarked = false;
+  #areOverridesStored = false;
   #unstored: CloneRecord | undefined;
   #hasFailed = false;
 
@@ -72,13 +73,17 @@ class Copies {
   }
 
   #work(): void {
-    const { state, options } = this.#parts;
+    const { state, options, isCopied } = this.#parts;
     if (this.#unstored && this.#succeeds(storeClones(state.store, this.#unstored)))
       this.#unstored = undefined;
     this.#isConfirmed ||= this.#checkPeers();
     if (this.#isConfirmed)
       this.#isMarked ||= this.#succeeds(renewMarker(options.stateDir, state.store));
-    if (this.#isRunning && (this.#unstored || !this.#isMarked)) this.#timer.start();
+    // An override counts as used only once its effect is stored, so that a failed start can be repeated.
+    if (!this.#unstored && (this.#isMarked || isCopied))
+      this.#areOverridesStored ||= this.#succeeds(storeOverrides(state.store, options));
+    const isDone = !this.#unstored && this.#isMarked && this.#areOverridesStored;
+    if (this.#isRunning && !isDone) this.#timer.start();
     else this.#timer.stop();
   }
 

@@ -48,18 +48,23 @@ export const agent: CommandSpec = {
       import('../../api/socket.ts'),
       import('../createLog.ts'),
     ]);
+    const { adopt = false, alone = false } = command.opts<Words>();
+    const socket = apiSocketPath(config.run);
     // Check for a running agent before writing anything: two agents in one run directory would undo each other's work.
-    const free = await clearSocket(apiSocketPath(config.run));
+    const free = await clearSocket(socket, adopt || alone ? stopServiceFirst(socket) : undefined);
     if (!free.ok) return free;
     const member = await joinAgain(config, io);
     if (!member.ok) return member;
     const log = createLog(config.logLevel);
-    const { adopt = false, alone = false } = command.opts<Words>();
     await nextTurn();
     const created = await createAgent({ ...agentOptions(config, log), adopt, alone });
     return created.ok ? runUntilEnd(context, created.value, log) : created;
   },
 };
+
+function stopServiceFirst(socket: string): string {
+  return `Another agent already serves ${socket}. Stop it ("systemctl stop hedgerow"), and repeat this command. While it runs, follow any steps that "hedgerow status" shows. Then press Ctrl-C and start the agent as usual ("systemctl start hedgerow").`;
+}
 
 async function runUntilEnd(
   { config, io }: CommandContext,
