@@ -6,13 +6,17 @@ import { type Diagnostic, refusal, waiting } from '@hedgerow/core/internal/diagn
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AgentHandle } from '../api/index.ts';
 import { type ApiServer, startApi } from '../api/server.ts';
+import type { AddressReport } from '../contract/addresses.ts';
 import type { LeaveReport } from '../contract/departures.ts';
 import type { NodeReport, Status } from '../contract/status.ts';
+import { tunnelNetwork } from '../support/holderNames.ts';
 import { envIn, type Ran, runCommand } from './testCli.ts';
 
 let base: string;
 let server: ApiServer | undefined;
+let addresses: readonly Partial<AddressReport>[];
 beforeEach(() => {
+  addresses = [{ network: tunnelNetwork }, { network: 'pods' }];
   base = mkdtempSync(join(tmpdir(), 'hg-leave-'));
   mkdirSync(join(base, 'run'));
   writeFileSync(join(base, 'config.yaml'), '');
@@ -32,7 +36,11 @@ async function serve(reports: readonly LeaveReport[], first?: Result<LeaveReport
     if (report.state === 'left') setTimeout(() => server?.close(), 20);
     return report;
   };
-  const agent: Partial<AgentHandle> = { leave: () => first ?? ok(leaving()), leaving };
+  const agent: Partial<AgentHandle> = {
+    leave: () => first ?? ok(leaving()),
+    leaving,
+    listAddresses: async () => addresses as AddressReport[],
+  };
   const started = await startApi(join(base, 'run'), agent as AgentHandle);
   if (!started.ok) throw new Error(started.error.message);
   server = started.value;
@@ -58,6 +66,29 @@ describe('leave', () => {
     ]);
     expect(ran).toMatchObject({ code: 0, out: expect.stringMatching(/has left.* has stopped/) });
     expect(existsSync(join(base, 'run', 'api.sock'))).toBe(false);
+  });
+
+  const grant = (isConnected: boolean): Diagnostic =>
+    waiting('acknowledgement', 'several', { member: 'birch', count: 9, isConnected });
+
+  test('mentions neither grants nor containers if only the cooldown remains', async () => {
+    addresses = [{ network: tunnelNetwork }, { network: 'vpn', durable: true }];
+    const blocks = waiting('leaving', 'containers', { blocks: 1 });
+    await serve([...[blocks, blocks, grant(true)].map(leaving), left]);
+    expect(await hedgerow('leave')).toMatchObject({
+      code: 0,
+      err: 'waiting: this node is leaving once the cooldown of any released addresses ends',
+    });
+  });
+
+  test('reports a grant once its recipient has disconnected', async () => {
+    await serve([...[true, true, false].map(grant).map(leaving), left]);
+    expect((await hedgerow('leave')).err).toBe(`waiting: ${grant(false).message}`);
+  });
+
+  test('reports a grant to a connected member at the timeout', async () => {
+    await serve([leaving(grant(true))]);
+    expect((await hedgerow('leave --timeout 0s')).err).toContain(grant(true).message);
   });
 
   test('ends with what is wrong where the node was forgotten meanwhile', async () => {
@@ -100,6 +131,7 @@ describe.each([
       status: () => ({ member: 'alder', state: 'ready', peers: [{}] }) as unknown as Status,
       nodes: async () => nodes as unknown as NodeReport[],
       aboutForget: () => ok({ member: 'birch' }),
+      listAddresses: async () => addresses,
       leave: tell,
       orderLeave: tell,
     };
@@ -120,6 +152,12 @@ describe.each([
       expect.stringContaining(`${name} use 2 addresses`),
     ]);
     expect(await leave(2, name)).toEqual([true, expect.stringContaining(`Type ${name}`)]);
+  });
+
+  test("discounts this node's tunnel address only for its own leave", async () => {
+    addresses = [{ network: tunnelNetwork }];
+    const [isTold] = await leave(1, 'no');
+    expect(isTold).toBe(name === 'alder');
   });
 
   test('does not ask a script, with --yes, or without containers', async () => {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { GiveUpOrder } from '@hedgerow/core/entries';
-import { identityOf, refusal } from '@hedgerow/core/internal/diagnostics';
+import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { type Call, callAgent, type Encoded } from '../../api/index.ts';
 import type { ForgetReport, LeaveReport } from '../../contract/departures.ts';
 import {
@@ -30,6 +30,7 @@ import {
 } from '../forgetAdvice.ts';
 import { waitOutContact } from '../forgetWait.ts';
 import { checkLeaveOf, waitUntilAbleToLeave } from '../leaveCheck.ts';
+import { followLeave, hasNoContainers } from '../leaveProgress.ts';
 import { readRoster } from '../roster.ts';
 import { leaveWarning } from '../sponsors.ts';
 import type { Caller, CommandContext, CommandSpec } from './types.ts';
@@ -420,7 +421,7 @@ export async function leaveCluster(
   if (key !== undefined) {
     io.err(`warning: ${key} is an authority key. Copy it to a safe place. ${withoutKey}.`);
   }
-  const last = await waitFor(progress(context), hasEnded, timeoutMs);
+  const last = await followLeave(context, timeoutMs);
   if (!last.ok) return last;
   if (last.value.message !== undefined) return refuse('quarantined', last.value.message);
   // The agent cancels its leave if it becomes the last member. The repeated request returns its refusal.
@@ -498,6 +499,8 @@ async function confirmLeave(
   const node = nodes.value.find((each) => each.member === (member ?? status.value.member));
   const used = node?.told?.pools.reduce((sum, pool) => sum + pool.used, 0) ?? 0;
   if (node === undefined || used === 0) return ok(undefined);
+  // The count includes addresses that do not delay a leave, such as the tunnel's.
+  if (member === undefined && (await hasNoContainers(config.run))) return ok(undefined);
   const who = nameOrId(node);
   io.err(
     `Containers on ${who} use ${plural(used, 'address')}. Once it leaves, no container can start there, and it finishes only when ` +
@@ -512,24 +515,6 @@ async function rightsLost({ config }: Caller, member?: string): Promise<string |
   const members = await callAgent(config.run, 'GET /v1/members');
   if (!status.ok || !members.ok) return undefined;
   return leaveWarning(members.value, member ?? status.value.member);
-}
-
-function hasEnded({ state }: LeaveReport): boolean {
-  return state !== 'leaving';
-}
-
-/** Returns a function that polls the leave. It prints each reason for waiting once, even if its numbers change. */
-function progress({ config, io }: Caller): () => Promise<Result<LeaveReport>> {
-  const told = new Set<string>();
-  return async () => {
-    const answer = await callAgent(config.run, 'GET /v1/leave');
-    for (const each of answer.ok ? answer.value.waiting : []) {
-      const about = identityOf(each);
-      if (!told.has(about)) io.err(`waiting: ${each.message}`);
-      told.add(about);
-    }
-    return answer;
-  };
 }
 
 /** Waits until the agent has closed its API and its database, so that another can start. False after the timeout. */

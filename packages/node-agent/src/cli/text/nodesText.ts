@@ -24,6 +24,7 @@ export function nodesText(
     return [
       node.name || '?',
       stateText(node, peer, colour),
+      hostAddress(node),
       node.zone,
       useText(node),
       version,
@@ -32,7 +33,7 @@ export function nodesText(
     ];
   });
   // Leave the column of node names untitled, because a title would widen it when the names are short.
-  const titles = ['', 'STATE', 'ZONE', 'IN USE', 'VERSION', 'UP', 'ID'];
+  const titles = ['', 'STATE', 'ADDRESS', 'ZONE', 'IN USE', 'VERSION', 'UP', 'ID'];
   const more = all.length - rows.length;
   const end = more > 0 ? `\n  and ${more} more: hedgerow member ls` : '';
   return `${plural(all.length, 'node')}${totalText(all)}\n${titled(titles, rows)}${end}`;
@@ -47,6 +48,12 @@ function plainNodes({ peers, member, name }: Known): readonly NodeReport[] {
     return { ...plain, member: peer.member, name: peer.name, state };
   });
   return [{ ...plain, member, name, state: 'here' }, ...others];
+}
+
+/** The first address or host name that a member advertises. IPv6 comes last, because it widens the table. */
+function hostAddress({ dial }: NodeReport): string {
+  const multiaddr = dial.find((each) => !each.startsWith('/ip6/')) ?? dial[0];
+  return multiaddr?.split('/')[2] ?? '';
 }
 
 function totalText(nodes: readonly NodeReport[]): string {

@@ -99,6 +99,17 @@ describe('nodes', () => {
     );
   });
 
+  test.each([
+    [['/ip6/fd00::2/tcp/4710', '/ip4/192.0.2.2/tcp/4710', '/ip4/10.0.0.2/tcp/4710'], '192.0.2.2'],
+    [['/ip6/fd00::2/tcp/4710'], 'fd00::2'],
+    [['/dns/birch.example/tcp/4710'], 'birch.example'],
+  ])('that advertise %j are shown at %s, even while unreachable', (dial, address) => {
+    const silent: NodeReport = { ...known, member: '12D3b', state: 'silent', dial };
+    const text = statusText({ ...status, nodes: [silent] }, plain);
+    expect(text).toMatch(/^ +STATE +ADDRESS +ID$/m);
+    expect(text).toContain(`ago  ${address}  12D3b`);
+  });
+
   test('are cut short where there are many, and those with troubles stay', () => {
     const many = Array.from({ length: 30 }, (_, at): NodeReport => {
       return { ...known, member: `12D3${at}`, state: at === 29 ? 'silent' : 'connected' };
