@@ -133,7 +133,8 @@ function firstFailure(codes) {
 
 /** One file of `examples/`, by its name; it runs on the sources and needs no build. */
 function runExample(tools, [name = 'embed', ...args]) {
-  const names = readdirSync(join(root, 'examples')).map((file) => basename(file, '.ts'));
+  const files = readdirSync(join(root, 'examples')).filter((file) => file.endsWith('.ts'));
+  const names = files.map((file) => basename(file, '.ts'));
   if (names.includes(name)) return run(tools, `examples/${name}.ts`, args);
   throw new Failure(`There is no example "${name}". There are: ${names.join(', ')}.`);
 }

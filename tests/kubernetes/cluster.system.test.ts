@@ -13,6 +13,7 @@ import { addressOf, importing, nodeNames } from './lab/lab.ts';
 import { labNeeds } from './lab/tools.ts';
 import { attach, attachmentDefinitions } from './multus.ts';
 import { sharedLab, timeout } from './sharedLab.ts';
+import { testStatefulSet } from './statefulSet.ts';
 import {
   expectConnected,
   hedgerowInManager,
@@ -151,6 +152,9 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
       const members = JSON.parse(await lab().sh(`${hedgerowInManager} member ls --json`));
       expect(members).toMatchObject(Array(3).fill({ role: 'operator' }));
     });
+
+    // This comes before the pool becomes sticky, so that a restarted pod gets another address.
+    describe('with the WireGuard controller', () => testStatefulSet(lab));
 
     it('adds and changes pools when the edited files are applied', async () => {
       edit(config, (text) => text.replace(/^pool:\n.*\n/m, page.file(config)));

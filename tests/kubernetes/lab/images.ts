@@ -29,21 +29,28 @@ export async function busyboxArchive(folder: string): Promise<string> {
   copyFileSync('/bin/busybox', join(bin, 'busybox'));
   for (const name of ['sh', 'sleep', 'ip', 'ping', 'httpd', 'wget', 'mkdir', 'chmod', 'timeout'])
     symlinkSync('busybox', join(bin, name));
+  return imageArchive(folder, busyboxImage, {
+    Cmd: ['sh', '-c', 'trap exit TERM; sleep 365d & wait'],
+  });
+}
+
+/** Builds an image with this name and configuration from the files in `FOLDER/root`. */
+export async function imageArchive(folder: string, name: string, config: object): Promise<string> {
   const layer = join(folder, 'layer.tar');
-  await mustRun('tar', ['-cf', layer, '-C', join(folder, 'root'), 'bin']);
+  await mustRun('tar', ['-cf', layer, '-C', join(folder, 'root'), '.']);
   const digest = createHash('sha256').update(readFileSync(layer)).digest('hex');
   const files = {
     'config.json': {
       os: 'linux',
       architecture: process.arch === 'x64' ? 'amd64' : process.arch,
-      config: { Env: ['PATH=/bin'], Cmd: ['sh', '-c', 'trap exit TERM; sleep 365d & wait'] },
+      config: { Env: ['PATH=/bin'], ...config },
       rootfs: { type: 'layers', diff_ids: [`sha256:${digest}`] },
     },
-    'manifest.json': [{ Config: 'config.json', RepoTags: [busyboxImage], Layers: ['layer.tar'] }],
+    'manifest.json': [{ Config: 'config.json', RepoTags: [name], Layers: ['layer.tar'] }],
   };
-  for (const [name, value] of Object.entries(files))
-    writeFileSync(join(folder, name), JSON.stringify(value));
-  const archive = join(folder, 'busybox.tar');
+  for (const [file, value] of Object.entries(files))
+    writeFileSync(join(folder, file), JSON.stringify(value));
+  const archive = join(folder, 'image.tar');
   await mustRun('tar', ['-cf', archive, '-C', folder, 'layer.tar', ...Object.keys(files)]);
   return archive;
 }

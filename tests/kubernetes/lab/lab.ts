@@ -1,5 +1,5 @@
 // A real Kubernetes cluster on one machine: a control machine and three nodes, each with another containerd, on a network that has
-// no way out. It has no pod network and no cluster DNS.
+// no way out. It has no pod network, and no cluster DNS unless a test starts dns.sh.
 
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

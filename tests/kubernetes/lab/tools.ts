@@ -13,7 +13,7 @@ export const labNeeds: Needs = {
   root: true,
   netns: true,
   binaries: [
-    ...['micromamba', 'apt-get', 'dpkg-deb', 'readelf', 'openssl', 'busybox'],
+    ...['micromamba', 'apt-get', 'dpkg-deb', 'readelf', 'openssl', 'busybox', 'curl', 'dnsmasq'],
     ...['containerd', 'runc', 'ip', 'iptables', 'nft', 'ptp', 'nsenter', 'unshare'],
   ],
 };

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '../../support/until.ts';
-import { type ControlPlane, flags, kubeconfigOf } from './controlPlane.ts';
+import { type ControlPlane, controlAddress, flags, kubeconfigOf } from './controlPlane.ts';
 import { busyboxImage } from './images.ts';
 import { type Machine, patienceMs } from './machine.ts';
 
@@ -39,6 +39,8 @@ export function startKubelet(
     kind: 'KubeletConfiguration',
     authentication: { x509: { clientCAFile: certificate } },
     authorization: { mode: 'AlwaysAllow' },
+    clusterDNS: [controlAddress],
+    clusterDomain: 'cluster.local',
     failSwapOn: false,
     oomScoreAdj: 0,
     // The disk and the memory are the real machine's: the kubelet must neither measure them nor evict pods or images for them.

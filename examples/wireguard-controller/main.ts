@@ -1,0 +1,32 @@
+// One replica of a WireGuard controller. All replicas run with the same variables, from their first start on.
+import { once } from 'node:events';
+import { must, openIpam } from 'hedgerow';
+import { createApi } from './http.ts';
+import { routesOf } from './routes.ts';
+
+function required(name: string): string {
+  const value = process.env[name];
+  if (!value) throw new Error(`Set the environment variable ${name}.`);
+  return value;
+}
+
+// A container's first process ignores SIGTERM unless it handles it. A replica can be ended at any point of its start.
+const exit = (): never => process.exit();
+process.on('SIGTERM', exit);
+
+const token = required('API_TOKEN');
+const ipam = must(
+  await openIpam({
+    stateDir: '/data/ipam',
+    pools: ['vpn=10.8.0.0/20', 'vpn6=fd00:8::/112'],
+    replicas: required('REPLICAS').split(','),
+    secret: required('REPLICA_SECRET'),
+    http: '0.0.0.0:9710', // /readyz and /metrics
+  }),
+);
+const server = createApi(routesOf(ipam), token).listen(8080);
+console.log('serving on port 8080');
+
+await once(process.off('SIGTERM', exit), 'SIGTERM');
+await once(server.close(), 'close');
+await ipam.close();
