@@ -1,4 +1,5 @@
 // Three replicas of a WireGuard controller allocate the addresses of peers. Run it with `npm run example -- wireguard`.
+// The folder wireguard-controller has a whole application, with its deployment.
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
 // The WireGuard controller outside the checkout, with the packed library, and the base of its image.
 
-import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { packLibrary } from '../../scripts/package/formats/npmPackages.ts';
@@ -34,7 +34,7 @@ export async function installController(home: string): Promise<Controller> {
 export async function layNodeRoot(folder: string): Promise<void> {
   const { stdout } = await mustRun('ldd', [process.execPath]);
   for (const file of [...(stdout.match(/\/\S+/g) ?? []), '/bin/busybox'])
-    cpSync(file, join(folder, file), { dereference: true });
+    cpSync(realpathSync(file), join(folder, file));
   cpSync(process.execPath, join(folder, 'bin/node'));
   for (const name of ['sh', 'mkdir', 'chown']) symlinkSync('busybox', join(folder, 'bin', name));
 }

@@ -1,5 +1,5 @@
 // The library's tarball installs without a network, and works with no other package installed.
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -44,9 +44,14 @@ it('runs the first example of the guide, which founds only on request and keeps 
   expect(await node('app.mjs')).toMatchObject(printed);
 });
 
-it('runs the rest of the guide, which prints what its comments say', async () => {
-  const program = laterExamples.filter((block) => block !== unitTest).join('');
-  const { stdout, stderr } = await node('--input-type=module', '-e', program);
+it.each([
+  ['library', laterExamples.filter((block) => block !== unitTest)],
+  ['invitations', examplesOf('docs/how-to/invitations.md')],
+])('runs the replicas of the %s guide, which print what the comments say', async (name, blocks) => {
+  const [folder, program] = [join(project, name), blocks.join('')];
+  mkdirSync(folder);
+  const words = ['-C', folder, process.execPath, '--input-type=module', '-e', program];
+  const { stdout, stderr } = await mustRun('env', words, { env: { IPAM_SECRET: 's'.repeat(32) } });
   expect(stdout.trim().split('\n')).toEqual(program.match(/(?<=; \/\/ ).*/g));
   expect(stderr).toBe('');
 });
