@@ -36,7 +36,12 @@ test('a small heap refuses oversized files, and restores a full pool of the long
     writeFileSync(`${home}/${at}`, content());
     return `${home}/${at}`;
   });
-  const flags = ['--max-old-space-size=256', '--conditions=hedgerow-source'];
+  // With the default young generation, V8 runs one full collection after another once this heap is half full.
+  const flags = [
+    '--max-old-space-size=256',
+    '--max-semi-space-size=4',
+    '--conditions=hedgerow-source',
+  ];
   const program = `${import.meta.dirname}/largeImport.fixture.ts`;
   const { stdout } = await promisify(execFile)(process.execPath, [
     ...flags,
