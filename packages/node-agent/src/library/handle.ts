@@ -54,6 +54,7 @@ type Named<T = readonly IpamAllocation[]> = Promise<Result<T>>;
 /** Creates the object that `openIpam` returns. */
 export function ipamHandle(agent: Agent, membership: Membership): Ipam {
   const closing = new AbortController();
+  const poolNames = trackPools(agent);
 
   function check<T extends object>(options: T, expected: OptionKinds<T>): Result<T> {
     return closing.signal.aborted ? closed() : checkExactly(options, expected);
@@ -67,11 +68,11 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
   return {
     id: agent.member,
     agent,
-    ...addressMethods(agent, check),
+    ...addressMethods(agent, poolNames, check),
     watch(options = {}) {
       const given = check(options, scopeKinds);
       if (!given.ok) return withPublicCode(given);
-      const pools = selectPools(agent, options);
+      const pools = selectPools(poolNames(), options);
       return pools.ok ? ok(watchChanges(agent, closing.signal, options)) : withPublicCode(pools);
     },
     async setPool(spec, options = {}) {
@@ -101,6 +102,7 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
 
 function addressMethods(
   agent: Agent,
+  poolNames: () => readonly string[],
   check: typeof checkExactly,
 ): Pick<Ipam, 'allocate' | 'update' | 'lookup' | 'release' | 'list' | 'export' | 'import'> {
   const isRemoved = trackRemoval(agent);
@@ -115,7 +117,7 @@ function addressMethods(
     if (!given.ok) return withPublicCode(given);
     if (options.signal?.aborted) return aborted();
     if (isRemoved()) return removed();
-    const pools = selectPools(agent, options);
+    const pools = selectPools(poolNames(), options);
     const outcome = pools.ok ? await call(pools.value) : pools;
     const awaitsUpgrade = !outcome.ok && outcome.error.code === 'too-old';
     return withPublicCode(outcome, awaitsUpgrade ? 'not-ready' : 'failed');
@@ -124,7 +126,7 @@ function addressMethods(
   return {
     allocate: (name, options = {}) =>
       inPools(options, kinds.allocate, async (pools) => {
-        const fallbacks = checkFallbacks(agent, options);
+        const fallbacks = checkFallbacks(poolNames(), options);
         if (!fallbacks.ok) return fallbacks;
         const { signal, ...rest } = options;
         const request = { ...rest, ...(signal && { signal }), name, pools };
@@ -163,6 +165,18 @@ function addressMethods(
   };
 }
 
+/** Returns a function that lists the `durable=only` pools. The agent's report of all pools is too costly for each call. */
+function trackPools(agent: Agent): () => readonly string[] {
+  let names: readonly string[] | undefined;
+  agent.on('pools', () => {
+    names = undefined;
+  });
+  return () => {
+    names ??= agent.pools().flatMap(({ name, durable }) => (durable === 'only' ? name : []));
+    return names;
+  };
+}
+
 /** Returns a function that tells whether the replica has learned of its own removal. */
 function trackRemoval(agent: Agent): () => boolean {
   let isRemoved = false;
@@ -180,7 +194,10 @@ function checkName(name: string): Result<unknown> {
   return given.ok ? checkHolderName(name) : given;
 }
 
-function checkFallbacks(agent: Agent, { pools, fallbackPools = {} }: IpamRequest): Result<unknown> {
+function checkFallbacks(
+  all: readonly string[],
+  { pools, fallbackPools = {} }: IpamRequest,
+): Result<unknown> {
   const fallbacks = Object.values(fallbackPools).flat();
   if (fallbacks.length === 0) return ok(undefined);
   if (pools === undefined)
@@ -188,11 +205,10 @@ function checkFallbacks(agent: Agent, { pools, fallbackPools = {} }: IpamRequest
       'bad-option',
       '`fallbackPools` needs `pools`, which names the pools to try first.',
     );
-  return selectPools(agent, { pools: fallbacks });
+  return selectPools(all, { pools: fallbacks });
 }
 
-function selectPools(agent: Agent, { pools }: IpamScope): Result<readonly string[]> {
-  const all = agent.pools().flatMap(({ name, durable }) => (durable === 'only' ? name : []));
+function selectPools(all: readonly string[], { pools }: IpamScope): Result<readonly string[]> {
   if (all.length === 0)
     return refuse(
       'unknown-pool',

@@ -46,11 +46,15 @@ export function replicateNames(parts: Parts, { telling }: Pick<Tasks, 'telling'>
 async function report(parts: Parts, changes: readonly NameChange[]): Promise<void> {
   const all: DurableEvent[] = [];
   const at = new Date().toISOString();
-  await eachInTurns(changes, ({ type, ...binding }) => {
-    all.push({ type, ...allocationFor(parts, binding) });
+  const isWatched = parts.events.listenerCount('durable') > 0;
+  await eachInTurns(changes, (change) => {
     // The value stays out of the log, because it may hold secrets.
-    const { value: _, ...logged } = binding;
-    parts.log.info({ code: type, at, ...logged, durable: true }, `address ${type}`);
+    const { type, pool, address, name, revision } = change;
+    if (isWatched) all.push({ type, ...allocationFor(parts, change) });
+    parts.log.info(
+      { code: type, at, pool, address, name, revision, durable: true },
+      `address ${type}`,
+    );
   });
-  parts.events.emit('durable', all);
+  if (isWatched) parts.events.emit('durable', all);
 }
