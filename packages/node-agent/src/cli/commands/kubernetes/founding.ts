@@ -29,15 +29,18 @@ interface Settled {
 /**
  * Creates a cluster unless the join Secret or its backup has a token. Returns undefined if neither has one, but this
  * node is already a member. The caller then stores a new token of that member's cluster.
+ *
+ * Calls `onCreated` once its token is stored. `isFirst` can still be false, if the agent's pod activates the member first.
  */
 export async function ensureCluster(
   context: CommandContext,
   setting: Setting,
+  onCreated?: () => void,
 ): Promise<Result<Settled | undefined>> {
   const { client } = setting;
   const secret = await syncSecrets(setting);
   if (!secret.ok)
-    return secret.error.code === 'conflict' ? ensureCluster(context, setting) : secret;
+    return secret.error.code === 'conflict' ? ensureCluster(context, setting, onCreated) : secret;
   const token = valueIn(secret.value, tokenKey);
   if (token !== undefined) return settle(context, `${token}`);
   const pools = parsePools(context.config.newCluster.pools);
@@ -52,9 +55,10 @@ export async function ensureCluster(
   const made = await found(context, setting, pools.value);
   if (!made.ok) return made;
   const written = await writeValue(client, secret.value, tokenKey, made.value);
+  if (written.ok) onCreated?.();
   // Call `ensureCluster` again, which copies the token to the backup Secret before the cluster gets its first member.
   return written.ok || written.error.code === 'conflict'
-    ? ensureCluster(context, setting)
+    ? ensureCluster(context, setting, onCreated)
     : written;
 }
 

@@ -68,13 +68,10 @@ export async function manage(
 
 async function round(manager: Manager): Promise<Result<unknown>> {
   const { context, client, authoritySecret, log } = manager;
-  const cluster = await ensureCluster(context, manager);
+  const cluster = await ensureCluster(context, manager, () =>
+    log.info({}, 'created the cluster, with this node as its first member'),
+  );
   if (!cluster.ok) return cluster;
-  if (cluster.value?.isFirst)
-    log.info(
-      {},
-      `created the cluster ${cluster.value.network}, with this node as its first member`,
-    );
   const status = await callAgent(context.config.run, 'GET /v1/status');
   if (!status.ok) {
     if (status.error.code !== 'agent-down') return status;
