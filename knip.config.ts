@@ -18,7 +18,7 @@ const config: KnipConfig = {
         // Started by .ci/run.
         'scripts/setup/hasSuite.mjs',
         // Started by scripts/tasks.mjs.
-        'scripts/{package/prepare,release/main,test/soak}.ts',
+        'scripts/{package/prepare,package/prepareLibrary,release/main,test/soak}.ts',
         // Loaded by vitest.
         'scripts/test/progressReporter.mjs',
         // Started by the build, as programs of their own.
@@ -57,6 +57,8 @@ const config: KnipConfig = {
         ...programsIn('tests'),
         'generators/main.ts',
         'compat/{record,recordUp,surfaceRecord}.ts',
+        // Started by the tests of large imports.
+        'agents/largeImport.fixture.ts',
         // Started by deprecated.test.ts.
         'compat/examples623671a/*.ts',
         // Started by hand: each says how in its first lines.
