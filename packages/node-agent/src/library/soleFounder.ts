@@ -71,9 +71,22 @@ async function showTicket(address: string, ticket: string): Promise<Server> {
 }
 
 /** The peer's ticket, or undefined if it is absent. Any other listener, such as an agent, counts as `running`. */
-function ticketAt(peer: string, signal: AbortSignal | undefined): Promise<string | undefined> {
+async function ticketAt(
+  peer: string,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  const first = await probe(peer, signal);
+  // A loser that closes its port resets the connections that it has not accepted yet, and would look like an agent.
+  return first.wasReset ? (await probe(peer, signal)).found : first.found;
+}
+
+function probe(
+  peer: string,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly found: string | undefined; readonly wasReset: boolean }> {
   const socket = connect({ ...endpointOf(peer), timeout: probeMs, ...(signal && { signal }) });
   let found: string | undefined;
+  let wasReset = false;
   socket.on('connect', () => {
     found = running;
   });
@@ -81,8 +94,11 @@ function ticketAt(peer: string, signal: AbortSignal | undefined): Promise<string
     if (text.startsWith(ticketPrefix)) found = text;
     socket.destroy();
   });
-  socket.on('timeout', () => socket.destroy()).on('error', () => {});
-  return new Promise((resolve) => socket.on('close', () => resolve(found)));
+  socket.on('timeout', () => socket.destroy());
+  socket.on('error', ({ code }: NodeJS.ErrnoException) => {
+    wasReset = code === 'ECONNRESET';
+  });
+  return new Promise((resolve) => socket.on('close', () => resolve({ found, wasReset })));
 }
 
 function endpointOf(address: string): { readonly host: string | undefined; readonly port: number } {
