@@ -59,7 +59,7 @@ const config: KnipConfig = {
         'compat/{record,recordUp,surfaceRecord}.ts',
         // Started by the tests of large imports.
         'agents/largeImport.fixture.ts',
-        // Started by deprecated.test.ts.
+        // Started by deprecated.slow.test.ts.
         'compat/examples623671a/*.ts',
         // Started by hand: each says how in its first lines.
         'model/register/deep.ts',

@@ -35,7 +35,7 @@ const KINDS: readonly Kind[] = [
       'packages/core/src/replica/published.test.ts',
       'packages/node-agent/src/agent/tasks/probeHoldDowns.test.ts',
       'packages/node-agent/src/agent/runtime/shell.test.ts',
-      'tests/agents/unavailable.test.ts',
+      'tests/agents/unavailable.slow.test.ts',
     ],
     options: { maxWorkers: 2, pool },
   },

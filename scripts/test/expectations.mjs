@@ -17,5 +17,5 @@ export const WHOLE = [
 export const BY_NAME = {
   'tests/kubernetes/chart.system.test.ts': 'is the source of the generated files',
   'tests/sim/guide.soak.test.ts': 'lists every event',
-  'tests/sim/mutants.test.ts': 'fits the source',
+  'tests/sim/mutants.slow.test.ts': 'fits the source',
 };

@@ -12,10 +12,13 @@ const PROGRESS = join(root, 'scripts', 'test', 'progressReporter.mjs');
 
 /** The command of each tier, and what it covers. tiers.mjs assigns the files. */
 const TIERS = {
-  quick: ['npm test', 'units, properties, sampled simulations, the plugin, agents on loopback'],
+  quick: [
+    'npm test',
+    'units, properties, short simulations, and the agent, plugin and library end to end',
+  ],
   system: [
     'npm run test:system',
-    'namespaces, real runtimes, packages, browser, upgrade (as root)',
+    'clusters of agents, longer simulations, real runtimes, packages, browser, upgrade (as root)',
   ],
   soak: ['npm run test:soak', 'long simulations, exhaustive models, mutants, the long red team'],
 };

@@ -4,8 +4,12 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../setup/paths.mjs';
 
-/** The tier of a test file: `*.system.test.ts` and `*.soak.test.ts` name theirs, and every other file is quick. */
+/**
+ * The tier of a test file: `*.system.test.ts` and `*.soak.test.ts` name theirs. `*.slow.test.ts` needs no more than a
+ * quick test, but runs in the system tier. Every other file is quick.
+ */
 export function tierOf(file) {
+  if (file.endsWith('.slow.test.ts')) return 'system';
   return /\.(system|soak)\.test\.ts$/.exec(file)?.[1] ?? 'quick';
 }
 

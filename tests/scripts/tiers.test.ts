@@ -23,6 +23,7 @@ it('every test file of the project runs in its tier', () => {
 it.each([
   ['packages/core/src/pool/pool.test.ts', 'quick'],
   ['tests/compat/new.system.test.ts', 'system'],
+  ['tests/agents/new.slow.test.ts', 'system'],
   ['tests/network/new.test.ts', 'quick'],
   ['tests/network/new.soak.test.ts', 'soak'],
 ])('%s is in the %s tier', (file, tier) => {
@@ -37,8 +38,8 @@ it('a file that creates network namespaces is named *.system.test.ts or *.soak.t
 });
 
 it('the soak tier runs all cases of a file that samples them', () => {
-  expect(tierOf('tests/sim/mainMix.test.ts')).toBe('quick');
-  expect(testFiles('soak')).toContain('tests/sim/mainMix.test.ts');
+  expect(tierOf('tests/sim/mainMix.slow.test.ts')).toBe('system');
+  expect(testFiles('soak')).toContain('tests/sim/mainMix.slow.test.ts');
   vi.stubEnv('TEST_TIER', 'quick');
   expect(sample([1, 2, 3, 4, 5], 2)).toEqual([1, 3, 5]);
   vi.stubEnv('TEST_TIER', 'soak');

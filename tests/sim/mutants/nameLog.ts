@@ -5,7 +5,7 @@ const tests = '../../../tests/sim/nameLog';
 type Parts = Parameters<typeof mutant>;
 
 export function bySeeds(...parts: Parts): Mutant {
-  return { ...mutant(...parts), test: [`${tests}/simulate.test.ts`, 'keeps its invariants'] };
+  return { ...mutant(...parts), test: [`${tests}/simulate.slow.test.ts`, 'keeps its invariants'] };
 }
 
 function bySituation(test: string, ...parts: Parts): Mutant {

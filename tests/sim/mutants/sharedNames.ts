@@ -5,7 +5,7 @@ const view = '../../node-agent/src/agent/runtime/nameLogView.ts';
 const replica = '../../node-agent/src/agent/runtime/sharedNames.ts';
 
 function killedBy(test: string, ...parts: Parameters<typeof mutant>): Mutant {
-  return { ...mutant(...parts), test: ['../../../tests/sim/sharedNames.test.ts', test] };
+  return { ...mutant(...parts), test: ['../../../tests/sim/sharedNames.slow.test.ts', test] };
 }
 
 export const sharedNames: readonly Mutant[] = [

@@ -1,5 +1,5 @@
 // Each bug that the simulator found has a test or situation that passes on the source, and fails when the fix is reverted.
-// mutants.test.ts checks that all patches fit the source.
+// mutants.slow.test.ts checks that all patches fit the source.
 import { afterAll, describe, expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
 import { kill } from './mutants/kill.ts';
