@@ -97,6 +97,7 @@ function probe(
   socket.on('timeout', () => socket.destroy());
   socket.on('error', ({ code }: NodeJS.ErrnoException) => {
     wasReset = code === 'ECONNRESET';
+    if (wasReset) found ??= running;
   });
   return new Promise((resolve) => socket.on('close', () => resolve({ found, wasReset })));
 }
