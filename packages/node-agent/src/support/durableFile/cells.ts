@@ -37,8 +37,11 @@ export function cellOfValue(json: string | undefined): string {
   return escapeInvisible(/^[{[]/.test(json) ? json : `'${json}`);
 }
 
-/** Reads a cell as JSON. An empty cell has no value, and plain text, such as a description, is a string. */
-export function valueOfCell(cell: string): Result<unknown> {
+/**
+ * Reads a cell as JSON. An empty cell has no value, and plain text, such as a description, is a string. In the column
+ * that an export writes, text that only starts like JSON is a damaged value.
+ */
+export function valueOfCell(cell: string, isExportColumn: boolean): Result<unknown> {
   if (cell === '') return ok(undefined);
   const json = cell.replace(/^'/, '');
   try {
@@ -46,7 +49,10 @@ export function valueOfCell(cell: string): Result<unknown> {
     // Keep the text if a number would change it, as for the version 1.10 or a long serial number.
     return ok(typeof value === 'number' && `${value}` !== json ? cell : value);
   } catch {
-    if (!/^([{["]|$)/.test(json)) return ok(cell);
-    return refuse('bad-file', 'is not valid JSON, or is cut off. Correct that row');
+    if (!isExportColumn || !/^([{["]|$)/.test(json)) return ok(cell);
+    return refuse(
+      'bad-file',
+      'is not valid JSON, or is cut off. Correct that row. If the column holds plain text, rename it and choose it with `columns`',
+    );
   }
 }

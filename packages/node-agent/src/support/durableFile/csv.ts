@@ -55,8 +55,11 @@ export async function parseCsv(
     if (!added.ok) return added;
   }
   const end = bytes.toString('latin1', bytes.length - 1);
-  if (last?.row !== row || end === '\n' || end === '\r') return ok(undefined);
-  if (!isCut(header, { cells: last.cells, previous, file: bytes })) return ok(undefined);
+  if (end === '\n' || end === '\r') return ok(undefined);
+  const endsInHeader = row === header.row;
+  const endsInRow =
+    last?.row === row && isCut(header, { cells: last.cells, previous, file: bytes });
+  if (!endsInHeader && !endsInRow) return ok(undefined);
   return badFile(
     `it seems to be cut off inside row ${row}. Copy the file again, or end that row with a line break if it is complete`,
   );
@@ -80,7 +83,7 @@ function addRow(
     return badFile(
       `row ${row} has more cells than the header. Put double quotes around a cell that contains ${JSON.stringify(delimiter)}`,
     );
-  const value = valueOfCell(cell);
+  const value = valueOfCell(cell, titles[at.value] === 'value');
   if (!value.ok) return badFile(`the value in row ${row} ${value.error.message}`);
   return list.add({ row, name: nameOfCell(name), address, pool: nameOfCell(pool) }, value.value);
 }

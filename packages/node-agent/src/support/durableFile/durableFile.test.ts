@@ -152,3 +152,19 @@ test.each(['json', 'csv'] as const)(
     expect(Buffer.byteLength(text) * maxNames).toBeLessThan(maxAddressListBytes);
   },
 );
+
+test.each(['[old] laptop', "'[old] laptop", '{tbd}', '"Bob" laptop', "'"])(
+  'the description %s in a foreign file is a string',
+  async (text) => {
+    const file = `name,address,Description\na,10.8.0.2,"${text.replaceAll('"', '""')}"`;
+    const rows = await parseFile(file, undefined, { columns: { value: 'Description' } });
+    expect(must(rows)).toMatchObject([{ value: JSON.stringify(text) }]);
+  },
+);
+
+test('every cut inside the header is refused', async () => {
+  const header = 'name,address,pool,value\n';
+  expect(must(await parseFile(header))).toEqual([]);
+  for (let end = 1; end < header.length; end += 1)
+    expect((await parseFile(header.slice(0, end))).ok, header.slice(0, end)).toBe(false);
+});
