@@ -93,6 +93,10 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('a cluster', 
     expect(causes(restarted)).toContain('disowned');
     expect(restarted.agent.status().waiting).toEqual([]);
     expect([await serves(restarted), await serves(a)]).toEqual([false, false]);
+    expect(await restarted.list()).toMatchObject({
+      error: { code: 'not-ready', message: expect.stringMatching(/clone.*`adopt`.*openIpam/) },
+    });
+    expect(restarted.agent.status().alarms[0]?.message).toContain('openIpam');
     await restarted.close();
 
     if (c) await open('c');
@@ -129,6 +133,9 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('a cluster', 
     const restored = await open('b');
     expect(await Promise.all([lagging, restored].map(serves))).toEqual([false, false]);
     expect(causes(restored)).toContain('copied');
+    expect(await restored.allocate('any', { waitMs: 1 })).toMatchObject({
+      error: { code: 'not-ready', message: expect.stringMatching(/restored.*Start a or.*`alone`/) },
+    });
     await open('a');
     await allocated(restored, 'phone');
     expect(await allocated(restored, 'laptop')).toEqual(laptop);

@@ -99,6 +99,8 @@ export function effectText({
     return 'Only offline blocks are usable, so containers with fixed addresses in other blocks wait.';
   if (code !== 'quorum') return `${title}.`;
   const allocation = args['allocation'];
+  if (allocation === 'no-containers')
+    return 'This node has no quorum, and cannot leave its cluster.';
   if (allocation === 'continues') return 'This node has no quorum, and cannot open more blocks.';
   if (allocation === 'expires' || allocation === 'offline')
     return 'This node has no quorum, and can use its blocks only for a limited time.';

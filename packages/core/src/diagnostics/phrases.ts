@@ -39,7 +39,7 @@ export function stillRunning(
  * flag, or end a quotation. Members choose their own names.
  */
 export function memberWord(name: string | undefined, id: string): string {
-  return name !== undefined && /^\w[\w.-]*$/.test(name) ? name : id;
+  return name !== undefined && /^\w[\w.:-]*$/.test(name) ? name : id;
 }
 
 /** The override for a copied state directory that its peers cannot confirm. */

@@ -20,6 +20,7 @@ export type Allocation =
   | 'offline'
   | 'expired'
   | 'no-block'
+  | 'no-containers'
   | 'quarantined';
 
 type Request = Shortage & {
@@ -160,6 +161,7 @@ const allocations: Readonly<Record<Allocation, (limit: string) => string>> = {
     ` It allocates from its offline blocks for at most ${limit} (half the hold-down) after it last confirmed them.`,
   expired: () => ' It may no longer use its unconfirmed blocks, so containers get no addresses.',
   'no-block': () => ' It has no open block, so containers get no addresses.',
+  'no-containers': () => '',
   quarantined: () => '',
 };
 

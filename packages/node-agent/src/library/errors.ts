@@ -39,6 +39,10 @@ export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
   failed: [],
 };
 
+/** Replaces the message of `unverified`. The leader writes that one, and cannot know that the caller is a program. */
+const unverified =
+  'The pools may have lost their latest allocations, so devices may use addresses that seem free. Compare export() with your devices, then pass the list of all pools to import() with `complete`.';
+
 /** Gives an error its public code, or `fallback` if it has none. A code that changes is kept as `cause`. */
 export function withPublicCode<T>(
   result: Result<T>,
@@ -47,7 +51,8 @@ export function withPublicCode<T>(
   if (result.ok) return result;
   const cause = result.error.code;
   const code = publicCodeOf(cause) ?? fallback;
-  return { ok: false, error: { ...result.error, code, ...(code !== cause && { cause }) } };
+  const message = code === 'unverified' ? unverified : result.error.message;
+  return { ok: false, error: { ...result.error, code, message, ...(code !== cause && { cause }) } };
 }
 
 function publicCodeOf(cause: string): IpamErrorCode | undefined {

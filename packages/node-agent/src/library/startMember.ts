@@ -1,5 +1,7 @@
 /** Starts the agent of a replica whose state directory has a member. */
+
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { forLibrary } from '../agent/runtime/audience.ts';
 import { endOf } from '../agent/runtime/memberEnd.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { openState } from '../store/index.ts';
@@ -23,7 +25,7 @@ export async function startMember(
   const membership = loadMembership(options.stateDir, invitation);
   if (!membership.ok) return membership;
   await nextTurn();
-  const started = await createAgent(options);
+  const started = await createAgent(forLibrary(options));
   return started.ok ? ok({ agent: started.value, membership: membership.value }) : started;
 }
 

@@ -1,4 +1,5 @@
 /** The operations that list pools and plan changes to them. */
+
 import { must, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import {
   bitsOf,
@@ -59,6 +60,7 @@ import { suggest } from '../../support/suggest.ts';
 import { addressCount } from '../../support/text.ts';
 import { checkLevel } from '../admission/levels.ts';
 import { restMsOf } from '../runtime/assemble.ts';
+import { stepsFor } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { emptyZonesOf, outsideZoneOf, zoneChangeWarnings } from '../status/zones.ts';
@@ -298,7 +300,7 @@ function planAddition(parts: Needs, text: string, writer: MemberId): Result<Addi
   const sound = checkPools([...allPools(parts), pool]);
   if (!sound.ok) {
     const inner = allPools(parts).find(({ prefix }) => isWider(pool.prefix, prefix));
-    const instead = inner ? `, or run "hedgerow pool grow ${inner.name} ${pool.prefix}"` : '';
+    const instead = inner ? `, or ${stepsFor(parts.options).grow(inner.name, pool.prefix)}` : '';
     return refuseUnchanged({ ...sound.error, message: sound.error.message + instead });
   }
   const readable = checkSettings(parts, pool);
@@ -336,20 +338,21 @@ function refuseUnchanged({ code, message }: Refusal): Result<never> {
 }
 
 /** Describes the keystone's owner, which adds pools, in words that complete "it waits ...". */
-function waitsFor({ genesis, env, shell, state }: Needs): string {
+function waitsFor({ genesis, env, shell, state, options }: Needs): string {
+  const steps = stepsFor(options);
   const keystone = keystoneOf(genesis);
   const { view, members } = env.replica;
   const piece = keystone && view.lookup(keystone.pool, keystone.prefix);
   if (piece === undefined) return 'for an owner of the first pool';
   const { owner, prefix, disputed } = piece;
   if (disputed) {
-    return `until the dispute over ${prefix} of pool ${piece.pool} is resolved, because its owner adds pools: see "hedgerow status"`;
+    return `until the dispute over ${prefix} of pool ${piece.pool} is resolved, because its owner adds pools: see ${steps.status}`;
   }
   const name = memberWord(members.get(owner)?.name, owner);
-  if (owner === state.key.member) return 'for this node: see "hedgerow status"';
+  if (owner === state.key.member) return `for this node: see ${steps.status}`;
   const whose = `for ${name}, which owns ${prefix} of pool ${piece.pool} and therefore adds pools`;
   if (shell.state.peers.get(owner)?.connected === true) return whose;
-  return `${whose}, but is not connected: start it, or run "hedgerow forget ${name}" if it is permanently off`;
+  return `${whose}, but is not connected: start it, or ${steps.forget(name)} if it is permanently off`;
 }
 
 /** See `Agent.planGrowth`. */

@@ -2,6 +2,7 @@
  * Runs this node's replica of the name log, which holds the names of all `durable=only` pools. The calls and messages
  * of one turn of the event loop share one write to the disk. The log learns of a write only after it is durable.
  */
+
 import { randomBytes } from 'node:crypto';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -15,12 +16,14 @@ import {
   type NameLogStatus,
   type NameTableReader,
 } from '@hedgerow/core/internal/nameLog';
+import type { AgentOptions } from '../../contract/agent.ts';
 import type { State } from '../../store/index.ts';
 import { realTimers, type Timers } from '../../support/timers.ts';
 import { nextTurn, oncePerTurn } from '../../support/turns.ts';
 import { nameLogView, type ViewSources } from './nameLogView.ts';
 import { durablePools } from './poolKinds.ts';
 import type { Shell } from './shell.ts';
+import { unanswered } from './unanswered.ts';
 
 interface Needs extends ViewSources {
   readonly state: {
@@ -28,6 +31,7 @@ interface Needs extends ViewSources {
     readonly store: Pick<State['store'], 'storeId' | 'persistNameLog'>;
   };
   readonly shell: Pick<Shell, 'state'>;
+  readonly options?: AgentOptions;
 }
 
 /** The callbacks through which the name log's replica reaches the rest of the agent. */
@@ -68,18 +72,14 @@ const viewMs = 1_000;
 /** A start loads this many rows in one turn of the event loop. */
 const rowsPerTurn = 500;
 
-const unanswered = {
-  'not-ready':
-    'This node reaches no quorum of the members that store the names of this pool. Nothing was changed. "hedgerow status" shows why.',
-  unconfirmed:
-    'No quorum has confirmed the change yet, and it may still take effect. Repeat the request; "hedgerow status" shows what this node waits for.',
+const refusals = {
   storage:
     'This node cannot write its database, because its disk is full or failing. A change may still take effect. Free space in the state directory, then repeat the request.',
   aborted: 'The caller stopped waiting; nothing was changed.',
   stopped: 'This agent was stopped. A change that it had sent may still take effect.',
 } as const;
 
-const refusalOf = (code: keyof typeof unanswered): Outcome => refuse(code, unanswered[code]);
+const refusalOf = (code: keyof typeof refusals): Outcome => refuse(code, refusals[code]);
 
 /** Runs this node's replica of the name log. It is idle until the cluster has a `durable=only` pool. */
 export class SharedNames {
@@ -198,7 +198,7 @@ export class SharedNames {
   ): void {
     if (this.#ports === undefined) return resolve(refusalOf('stopped'));
     if (signal?.aborted) return resolve(refusalOf('aborted'));
-    if (!this.#isRunning) return resolve(refusalOf('not-ready'));
+    if (!this.#isRunning) return resolve(unanswered(this.#node, this.status(), 'not-ready'));
     const number = this.#log.call(command);
     this.#flushSoon();
     // Listen on a derived signal, because Node warns if many calls add listeners to the same one.
@@ -243,14 +243,7 @@ export class SharedNames {
     const mayApply = this.#log.cancel(number);
     const outcome = mayApply && !call?.isRead ? 'unconfirmed' : code;
     if (code === 'not-ready' && this.storageProblem !== undefined) call?.end(refusalOf('storage'));
-    else call?.end(refuse(outcome, unanswered[outcome] + this.#unreachableText()));
-  }
-
-  /** Returns a sentence that names the unreachable members for which the name log waits, or '' if there are none. */
-  #unreachableText(): string {
-    const { members } = this.#node.env.replica;
-    const names = this.status()?.missing.map((member) => members.get(member)?.name || member);
-    return names?.length ? ` Unreachable: ${names.join(', ')}.` : '';
+    else call?.end(unanswered(this.#node, this.status(), outcome));
   }
 
   #tick(): void {

@@ -3,6 +3,7 @@ import { commandLineName, sparing } from './recovery.ts';
 
 test.each([
   ['a unique name', 'birch.example-1', 'birch.example-1'],
+  ['a host and port as its name', 'ipam-0:5710', 'ipam-0:5710'],
   ['a name that another member has too', 'alder', 'Kb'],
   ['a name that is the id of another member', 'Ka', 'Kb'],
   ['a name that a shell would run', 'x; reboot', 'Kb'],

@@ -76,6 +76,22 @@ function node({
 }
 
 describe('the status of a node', () => {
+  it('raises an alarm for an entry that the name log refused', () => {
+    const parts = node();
+    const invalidEntry = { member: 'Kb', detail: 'entry 4 follows entry 2' };
+    Object.assign(parts.env.replica, { pools: { current: new Map() } });
+    Object.assign(parts.sharedNames, {
+      status: () => ({ state: 'serving', voters: [], invalidEntry }),
+    });
+    expect(statusOf(parts).alarms).toMatchObject([
+      {
+        code: 'names-invalid',
+        message: expect.stringMatching(/birch.*entry 4 follows entry 2/),
+        runbook: 'docs/runbooks/name-log.md#alarm-names-invalid',
+      },
+    ]);
+  });
+
   it('shows a duplicate before other alarms, with its runbook', () => {
     const parts = node();
     const args = { address: '10.0.0.7', pool: 'default', container: 'web', member: 'Kb' };

@@ -34,6 +34,7 @@ import { forwardingProblems } from '../../host/machine/forwarding.ts';
 import { type RouteProblem, routeModeOf } from '../../host/routes/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
+import { alarmFor } from '../runtime/audience.ts';
 import { heldInForce } from '../runtime/findings.ts';
 import { listenOf } from '../runtime/network.ts';
 import { otherClusters } from '../runtime/otherClusters.ts';
@@ -80,7 +81,7 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
   const duplicates = [...sharedWithMachines(parts.findings.foreign), ...parts.reports.duplicates];
   const pending = [
     ...waitingForOffline(parts),
-    ...waitingOf(node, env).map((each) => whileDialling(dials, withExpiry(parts, each))),
+    ...waitingOf(node, env).map((each) => whileDialling(dials, withAllocation(parts, each))),
     ...waitingForNames(parts),
     ...waitingForHoldDowns(node),
     ...dialsOf(dials, isLast(parts)),
@@ -111,7 +112,7 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
     ),
     alarms: [
       ...duplicates,
-      ...alarmsOf(node),
+      ...alarmsOf(node).map((each) => alarmFor(parts.options, each)),
       ...otherClusters(dials),
       ...alarmsForNames(parts),
     ].map(({ member, countsLive, ...each }) => described(parts, 'alarm', each)),
@@ -124,12 +125,14 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
 }
 
 /**
- * Corrects the waiting entry `quorum` if plugins have already stopped allocating. Only the run directory knows when an
- * earlier start last confirmed the blocks, so the reducer cannot tell.
+ * Corrects the waiting entry `quorum` if no pool serves containers, or plugins have already stopped allocating. Only
+ * the run directory knows when an earlier start last confirmed the blocks, so the reducer cannot tell.
  */
-function withExpiry({ runDirectory }: StatusSources, entry: Waiting): Waiting {
+function withAllocation({ pools, runDirectory }: StatusSources, entry: Waiting): Waiting {
   if (entry.code !== 'quorum') return entry;
   const args = entry.args as WaitingArguments['quorum']['unreachable'];
+  if (pools.length === 0)
+    return waiting('quorum', 'unreachable', { ...args, allocation: 'no-containers' });
   if (args.allocation !== 'expires' || !runDirectory.hasExpired()) return entry;
   return waiting('quorum', 'unreachable', { ...args, allocation: 'expired' });
 }

@@ -9,6 +9,7 @@ import { bytesOf } from '@hedgerow/core/replica';
 import type { RunDirectory } from '../../rundir/index.ts';
 import { type DepartureNeeds, onForgotten, resumeLeave } from '../operations/departures.ts';
 import { pruneTokens } from '../operations/tokens.ts';
+import { alarmFor } from '../runtime/audience.ts';
 import { noteEnd, onLeft } from '../runtime/memberEnd.ts';
 import { learnPeers } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -185,7 +186,7 @@ function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
       return tasks.host.look();
     case 'alarm':
       noteEnd(parts, event.alarm);
-      events.emit('alarm', event.alarm);
+      events.emit('alarm', alarmFor(parts.options, event.alarm));
       return;
     case 'clones':
       return tasks.copies.store(event.record);

@@ -1,0 +1,62 @@
+/** Explains why the name log did not answer a call. */
+import { type Result, refuse } from '@hedgerow/core';
+import { alarmsOf, type Env, type NodeState } from '@hedgerow/core/cluster';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { aloneIfCurrent } from '@hedgerow/core/internal/diagnostics';
+import type { NameLogStatus } from '@hedgerow/core/internal/nameLog';
+import type { AgentOptions } from '../../contract/agent.ts';
+import { alarmFor, stepsFor } from './audience.ts';
+
+interface Needs {
+  readonly env: Env;
+  readonly shell: { readonly state: NodeState };
+  readonly options?: AgentOptions;
+}
+
+const outcomes = {
+  'not-ready': 'Nothing was changed.',
+  unconfirmed: 'No quorum has confirmed the change yet, and it may still take effect.',
+  aborted: 'The caller stopped waiting; nothing was changed.',
+} as const;
+
+/** The refusal of a call without an answer. With the code `unconfirmed`, its change may still take effect. */
+export function unanswered(
+  node: Needs,
+  log: NameLogStatus | undefined,
+  code: keyof typeof outcomes,
+): Result<never> {
+  const outcome = outcomes[code];
+  const ownCause = quarantineText(node) ?? copyText(node, log);
+  if (ownCause !== undefined) return refuse(code, `${ownCause}. ${outcome}`);
+  const { status } = stepsFor(node.options);
+  const text = {
+    'not-ready': `This node reaches no quorum of the members that store the names of this pool. ${outcome} ${status} shows why.`,
+    unconfirmed: `${outcome} Repeat the request; ${status} shows what this node waits for.`,
+    aborted: outcome,
+  }[code];
+  const unreachable = namesOf(node, log?.missing ?? []);
+  return refuse(code, unreachable === '' ? text : `${text} Unreachable: ${unreachable}.`);
+}
+
+function quarantineText({ shell: { state }, options }: Needs): string | undefined {
+  if (!state.isInDoubt) return undefined;
+  // The original raises `seen-by-guardian`, and is not quarantined for it.
+  const clone = alarmsOf(state).find(
+    ({ code, cause }) => code === 'clone' && cause !== 'seen-by-guardian',
+  );
+  return clone === undefined
+    ? `This node is quarantined. The alarms in ${stepsFor(options).status} show why`
+    : `This node is quarantined: ${alarmFor(options, clone).message}`;
+}
+
+function copyText(node: Needs, log: NameLogStatus | undefined): string | undefined {
+  const awaited = log?.unconfirmedBy.filter((member) => member !== node.shell.state.member) ?? [];
+  if (awaited.length === 0) return undefined;
+  return `The state directory was copied, moved or restored, so this node does not vote until its peers confirm it. Start ${namesOf(node, awaited)} or repair the network. ${aloneIfCurrent}`;
+}
+
+/** Lists each name once, because a replica that lost its volume has the name of its predecessor. */
+function namesOf({ env }: Needs, members: readonly MemberId[]): string {
+  const names = members.map((member) => env.replica.members.get(member)?.name || member);
+  return [...new Set(names)].join(', ');
+}
