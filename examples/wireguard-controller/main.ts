@@ -24,6 +24,14 @@ const ipam = must(
     http: '0.0.0.0:9710', // /readyz and /metrics
   }),
 );
+// A removed replica serves no call. The orchestrator restarts it, and it then joins anew if it is still listed.
+function restart(): never {
+  console.error('This replica was removed from its cluster.');
+  process.exit(1);
+}
+ipam.agent.on('left', restart);
+ipam.agent.on('alarm', ({ code }) => code === 'forgotten' && restart());
+
 const server = createApi(routesOf(ipam), token).listen(8080);
 console.log('serving on port 8080');
 

@@ -33,6 +33,8 @@ it.each([
   [{ replicas: ['localhost:70000'] }, 'HOST:PORT'],
   [{ replicas: ['[::1]:4710', '[0::1]:4710'] }, 'twice'],
   [{ listen: [] }, 'fixed port'],
+  [{ log: console.log }, 'such as `console`'],
+  [{ log: { info() {} } }, 'debug, info, warn and error'],
   [{ create: true }, 'Remove `create`'],
 ])('refuses %j, and creates nothing', async (options: object, text) => {
   expect(await site.begin(0, options).result).toMatchObject({

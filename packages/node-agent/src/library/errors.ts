@@ -70,7 +70,7 @@ export function aborted(): IpamResult<never> {
 export function removed(): IpamResult<never> {
   return refuse(
     'left',
-    'This replica is leaving its cluster, or was removed. Use another replica, or open an empty `stateDir` with `join`.',
+    'This replica is leaving its cluster, or was removed. Use another replica. If `replicas` lists this one, close it and open it again. With invitations, open an empty `stateDir` with `join`.',
   );
 }
 

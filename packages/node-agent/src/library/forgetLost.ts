@@ -45,7 +45,7 @@ export function createForgetter(running: Running): Forgetter {
 }
 
 /** Finds each member by its name or id. Codes: those of `aboutForget`. */
-export function reportsOn(agent: Agent, names: readonly string[]): Result<readonly ForgetReport[]> {
+function reportsOn(agent: Agent, names: readonly string[]): Result<readonly ForgetReport[]> {
   const reports: ForgetReport[] = [];
   for (const name of names) {
     const report = agent.aboutForget(name);

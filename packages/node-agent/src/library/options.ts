@@ -6,6 +6,7 @@ import { checkExactly } from '../agent/operations/guard.ts';
 import { checkAgentOptions, tuningNames } from '../agent/setup/checkOptions.ts';
 import type { AgentOptions } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
+import type { Log } from '../contract/log.ts';
 import { parseAgentAddress } from '../transport/agentAddress.ts';
 import { withPublicCode } from './errors.ts';
 import { type Invitation, parseInvitation } from './invitation.ts';
@@ -48,6 +49,11 @@ export function settingsOf(options: IpamOptions): Result<Settings> {
   // The general check would quote the value.
   if (options?.secret !== undefined && typeof options.secret !== 'string')
     return refuse('bad-option', '`secret` must be a string.');
+  if (options?.log !== undefined && !isLog(options.log))
+    return refuse(
+      'bad-option',
+      '`log` must be an object with the methods debug, info, warn and error, such as `console` or a pino logger.',
+    );
   const given = checkExactly(options, optionKinds);
   if (!given.ok) return given;
   const {
@@ -76,6 +82,11 @@ export function settingsOf(options: IpamOptions): Result<Settings> {
     invitation: invitation.value,
     list: list.value,
   });
+}
+
+function isLog(log: Log | null): boolean {
+  const levels = ['debug', 'info', 'warn', 'error'] as const;
+  return levels.every((level) => typeof log?.[level] === 'function');
 }
 
 function agentOptionsOf(given: AgentOptions): Result<AgentOptions> {

@@ -6,7 +6,8 @@ import type { ForgetReport } from '../contract/departures.ts';
 import type { IpamRemoval } from '../contract/ipam.ts';
 import { nameOrId } from '../support/text.ts';
 import { aborted } from './errors.ts';
-import { createForgetter, reportsOn } from './forgetLost.ts';
+import { createForgetter } from './forgetLost.ts';
+import { aloneAdvice, areVotesWithheld, awaitsConfirmation, needsAlone } from './quorumAdvice.ts';
 import type { Running } from './startMember.ts';
 
 /**
@@ -41,9 +42,15 @@ async function removeLost(
   signal: AbortSignal | undefined,
 ): Promise<Result<void>> {
   const { agent } = running;
-  const found = reportsOn(agent, replicas);
-  if (!found.ok) return found;
-  const members = found.value.map(({ member }) => member);
+  const lost: ForgetReport[] = [];
+  for (const replica of replicas) {
+    const found = findLost(agent, replica);
+    if (!found.ok) return found;
+    lost.push(found.value);
+  }
+  const able = await checkRemainingVote(agent, lost, signal);
+  if (!able.ok) return able;
+  const members = lost.map(({ member }) => member);
   const forget = createForgetter(running);
   return untilRemoved(replicas.join(', '), signal, async () => {
     const waiting = forget(members);
@@ -55,6 +62,45 @@ async function removeLost(
   });
 }
 
+/** Finds a lost replica. Its successor may already have its name, so a shared name means the only unreachable member. */
+function findLost(agent: Agent, replica: string): Result<ForgetReport> {
+  const found = agent.aboutForget(replica);
+  if (found.ok || found.error.code !== 'ambiguous') return found;
+  const [lost, ...others] = unreachableNamed(agent, replica);
+  if (lost !== undefined && others.length === 0) return agent.aboutForget(lost);
+  return ambiguous(agent, replica, found.error.message);
+}
+
+function unreachableNamed(agent: Agent, name: string): readonly string[] {
+  return agent
+    .status()
+    .peers.filter((each) => each.name === name && !each.connected && !each.apart && !each.gone)
+    .map(({ member }) => member);
+}
+
+function ambiguous(agent: Agent, name: string, message: string): Result<never> {
+  const ids = unreachableNamed(agent, name).join(', ');
+  return refuse('ambiguous', ids === '' ? message : `${message} Unreachable: ${ids}.`);
+}
+
+/** Refuses a forced removal that could never finish, because the remaining replicas do not vote. */
+async function checkRemainingVote(
+  agent: Agent,
+  lost: readonly ForgetReport[],
+  signal: AbortSignal | undefined,
+): Promise<Result<unknown>> {
+  if (awaitsConfirmation(agent)) return notVoting('cannot-remove');
+  const needsForce = lost.some(({ preview }) => preview?.forceWith.length);
+  if (needsForce || !areVotesWithheld(agent)) return ok(undefined);
+  // The lookup waits for an election that is under way.
+  const quorum = await agent.findDurable({ name: agent.member, signal });
+  return !quorum.ok && quorum.error.code === 'not-ready' ? notVoting('cannot-remove') : quorum;
+}
+
+function notVoting(code: 'cannot-remove' | 'not-ready'): Result<never> {
+  return refuse(code, `The running replicas form no quorum. Nothing was changed. ${aloneAdvice}`);
+}
+
 /** Removes a replica from a cluster that has a quorum, and waits until the removal is complete. */
 export async function removeReplica(
   agent: Agent,
@@ -63,22 +109,19 @@ export async function removeReplica(
 ): Promise<Result<void>> {
   if (signal?.aborted) return aborted();
   const found = agent.aboutForget(replica);
-  if (!found.ok && found.error.code === 'ambiguous') {
-    const down = (await agent.nodes()).filter(
-      ({ name, state }) => name === replica && state === 'silent',
-    );
-    const ids = down.map(({ member }) => member).join(', ');
-    return ids === '' ? found : refuse('ambiguous', `${found.error.message} Unreachable: ${ids}.`);
-  }
+  if (!found.ok && found.error.code === 'ambiguous')
+    return ambiguous(agent, replica, found.error.message);
   if (!found.ok && found.error.code !== 'self') return found;
   if (found.ok) {
     // Look up an arbitrary name to check for a quorum, without which the removal could not finish.
     const quorum = await agent.findDurable({ name: found.value.member, signal });
-    if (!quorum.ok && quorum.error.code === 'not-ready')
+    if (!quorum.ok && quorum.error.code === 'not-ready') {
+      if (needsAlone(agent)) return notVoting('not-ready');
       return refuse(
         'not-ready',
         `${quorum.error.message} If those replicas are permanently lost, pass them all to remove() with \`force\`.`,
       );
+    }
     if (!quorum.ok) return quorum;
   }
   const step = found.ok ? removalOf(agent, found.value.member) : () => leave(agent);

@@ -7,15 +7,13 @@ import { checkUnused } from '../../store/index.ts';
 import type { PollService } from '../../transport/types.ts';
 import { withKeyAdvice } from '../errors.ts';
 import { createInvitation } from '../invitation.ts';
+import { aloneAdvice, forceAdvice, needsAlone } from '../quorumAdvice.ts';
 import type { Running } from '../startMember.ts';
 import { type Answer, type ClusterAnswer, questionShape } from './messages.ts';
 import type { Self } from './self.ts';
 
 /** Each invitation is a row in the database, so a replica reuses one for this many milliseconds. */
 const reuseMs = 60_000;
-
-const noQuorum =
-  'The cluster has no quorum. Start its other replicas. If their volumes are lost, call remove() with `force` on a replica that has kept its volume.';
 
 /** Creates the service that answers for this replica, before and after its agent starts. */
 export function pollService(self: Self): PollService {
@@ -51,7 +49,11 @@ export function noteHolders({ notes }: Self, agent: Agent, members: readonly str
 
 /** True if the agent is leaving, or has learned of its removal. */
 export function hasEnded(agent: Agent): boolean {
-  if (agent.leaving().state !== 'no') return true;
+  return agent.leaving().state !== 'no' || isExpelled(agent);
+}
+
+/** True if the agent has learned that it was forgotten or revoked. */
+export function isExpelled(agent: Agent): boolean {
   return agent.status().alarms.some(({ code }) => code === 'forgotten' || code === 'revoked');
 }
 
@@ -68,7 +70,10 @@ function createInviter(): (running: Running) => Pick<ClusterAnswer, 'invitation'
   let last: Result<string> | undefined;
   let madeMs = 0;
   return ({ agent, membership }) => {
-    if (agent.status().sharedNames?.state !== 'serving') return { obstacle: noQuorum };
+    if (agent.status().sharedNames?.state !== 'serving') {
+      const advice = needsAlone(agent) ? aloneAdvice : forceAdvice;
+      return { obstacle: `The cluster has no quorum. ${advice}` };
+    }
     if (!last?.ok || performance.now() - madeMs > reuseMs) {
       last = withKeyAdvice(createInvitation(agent, membership, { ttlMs: 5 * reuseMs }));
       madeMs = performance.now();

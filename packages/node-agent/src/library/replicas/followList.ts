@@ -39,6 +39,7 @@ async function follow(self: Self, running: Running, signal: AbortSignal): Promis
   async function round(): Promise<void> {
     if (holders && superseded(self, agent, holders).length === 0) return;
     if (hasEnded(agent)) return;
+    const noted = self.notes.value.holders;
     const poll = await pollReplicas(self, signal);
     signal.throwIfAborted();
     const own = clustersIn(poll).filter(({ network }) => network === agent.network);
@@ -48,6 +49,7 @@ async function follow(self: Self, running: Running, signal: AbortSignal): Promis
       own.map(({ member }) => member),
     );
     holders = settledHolders(poll, agent.network);
+    if (holders) dropUnadmitted(self, agent, noted);
     const members = holders ? dueHere(self, agent, holders) : [];
     if (members.length === 0) return;
     const outcome = await remove(members);
@@ -62,6 +64,13 @@ async function follow(self: Self, running: Running, signal: AbortSignal): Promis
     await round();
     await sleep(roundMs, undefined, { signal });
   }
+}
+
+/** Drops those of the `noted` holders that never joined. One that joins later, with a longer list, must not count as superseded. */
+function dropUnadmitted({ notes }: Self, agent: Agent, noted: readonly string[]): void {
+  const members = new Set(agent.members().map(({ member }) => member));
+  const holders = notes.value.holders.filter((each) => members.has(each) || !noted.includes(each));
+  notes.update({ holders });
 }
 
 /** The members that have held an entry, and hold none now. One that never started has no duties, and cannot be forgotten. */

@@ -1,5 +1,5 @@
 /** Opens a replica that has the options `replicas` and `secret`. */
-import { ok, type Result } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxVoters } from '@hedgerow/core/internal/nameLog';
 import { withPortSharing } from '../../agent/runtime/portSharing.ts';
 import { archive, memberIn } from '../../agent/setup/joinAnew.ts';
@@ -8,10 +8,10 @@ import type { IpamOptions } from '../../contract/ipam.ts';
 import { checkUnused } from '../../store/index.ts';
 import { preloadLibp2p } from '../../transport/index.ts';
 import { withServers } from '../createAgent.ts';
-import { removed } from '../errors.ts';
 import type { Settings } from '../options.ts';
+import { forceAdvice } from '../quorumAdvice.ts';
 import { type Running, startMember } from '../startMember.ts';
-import { hasEnded, pollService } from './answer.ts';
+import { hasEnded, isExpelled, pollService } from './answer.ts';
 import { clustersIn, failuresIn, isFoundingComplete } from './decide.ts';
 import { enterCluster } from './enter.ts';
 import { followList } from './followList.ts';
@@ -26,6 +26,18 @@ const removalCheckMs = 3_000;
 
 /** Founds, joins or reopens, and then keeps the members in line with the list. A refusal leaves nothing running. */
 export async function openListed(
+  settings: Settings,
+  list: ReplicaList,
+  options: IpamOptions,
+): Promise<Result<Running>> {
+  for (;;) {
+    const opened = await openOnce(settings, list, options);
+    if (opened.ok || opened.error.code !== 'just-removed') return opened;
+  }
+}
+
+/** After the code `just-removed`, the state directory records the removal, so the next attempt joins anew or refuses. */
+async function openOnce(
   settings: Settings,
   list: ReplicaList,
   { cluster = 'ipam', signal = new AbortController().signal }: IpamOptions,
@@ -70,9 +82,19 @@ async function archiveIfRemoved(self: Self, signal: AbortSignal): Promise<Result
     const poll = await pollReplicas(self, AbortSignal.any([signal, timeout]));
     if (!clustersIn(poll).some(({ isAskerGone }) => isAskerGone)) return ok(undefined);
   }
-  if (end === 'revoked' || !self.entries.includes(self.notes.value.entry ?? '')) return removed();
+  if (end === 'revoked')
+    return refuse('left', 'This replica was revoked. To join as a new one, erase its `stateDir`.');
+  if (!isListed(self))
+    return refuse(
+      'left',
+      'This replica was removed, and `replicas` does not list it. Add its entry to join again, or stop it and erase its `stateDir`.',
+    );
   self.log.info({ member }, 'this replica was removed but is listed: joining as a new member');
   return archive(stateDir);
+}
+
+function isListed({ entries, notes }: Self): boolean {
+  return entries.includes(notes.value.entry ?? '');
 }
 
 /** Starts the agent without its servers, which must neither allocate nor report readiness during a founding. */
@@ -99,11 +121,11 @@ async function checkJoined(
   signal: AbortSignal,
 ): Promise<Result<void> | string> {
   const { entries, notes } = self;
-  if (hasEnded(agent)) return removed();
+  if (hasEnded(agent)) return checkRemoval(agent);
   const voters = agent.status().sharedNames?.voters ?? [];
   const isSpare = entries.length > maxVoters && voters.length >= maxVoters;
   if (!voters.includes(agent.member) && !isSpare)
-    return 'This replica has joined, and a majority of the others must give it a vote.';
+    return `This replica has joined, and a majority of the others must give it a vote. ${forceAdvice}`;
   if (!notes.value.isFounding) return ok(undefined);
   const members = agent.members().filter(({ isGone, name }) => !isGone && name !== '').length;
   if (!isFoundingComplete(entries.length, { members, voters: voters.length })) {
@@ -113,4 +135,13 @@ async function checkJoined(
       return `A new cluster serves once every listed replica has joined. ${failuresIn(poll)}`.trim();
   }
   return notes.update({ isFounding: false });
+}
+
+/** Waits for a leave to finish, because the others may still need this replica's vote. */
+function checkRemoval(agent: Agent): Result<never> | string {
+  const { state, message = 'A quarantine has interrupted its leave.' } = agent.leaving();
+  if (state === 'left' || isExpelled(agent))
+    return refuse('just-removed', 'This replica was removed while it opened.');
+  if (state === 'quarantined') return refuse('left', `This replica was removed. ${message}`);
+  return 'This replica was removed, and joins anew once the others have taken over its duties.';
 }
