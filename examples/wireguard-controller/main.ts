@@ -25,9 +25,10 @@ const ipam = must(
   }),
 );
 // A removed replica serves no call. The orchestrator restarts it, and it then joins anew if it is still listed.
-function restart(): never {
+function restart(): void {
   console.error('This replica was removed from its cluster.');
-  process.exit(1);
+  // The others need a moment to receive its last messages.
+  setTimeout(() => process.exit(1), 2_000);
 }
 ipam.agent.on('left', restart);
 ipam.agent.on('alarm', ({ code }) => code === 'forgotten' && restart());

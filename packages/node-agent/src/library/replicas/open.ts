@@ -1,4 +1,5 @@
 /** Opens a replica that has the options `replicas` and `secret`. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxVoters } from '@hedgerow/core/internal/nameLog';
 import { withPortSharing } from '../../agent/runtime/portSharing.ts';
@@ -23,6 +24,8 @@ import { keepTrying } from './waiting.ts';
 
 /** A replica that reopens waits at most this many milliseconds to learn whether it was removed meanwhile. */
 const removalCheckMs = 3_000;
+/** A replica that has left keeps running for this many milliseconds, so that the others receive its last messages. */
+const lingerMs = 2_000;
 
 /** Founds, joins or reopens, and then keeps the members in line with the list. A refusal leaves nothing running. */
 export async function openListed(
@@ -62,6 +65,7 @@ async function openOnce(
     ? await keepTrying(self, signal, () => checkJoined(self, agent, signal))
     : ok(undefined);
   if (!ready.ok) {
+    if (agent.leaving().state === 'left') await sleep(lingerMs);
     await agent.stop();
     return ready;
   }
