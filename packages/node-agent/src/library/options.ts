@@ -84,8 +84,9 @@ export function settingsOf(options: IpamOptions): Result<Settings> {
   });
 }
 
+/** Does not demand `debug`: it is so rarely called that programs for 0.3.0 could omit it. */
 function isLog(log: Log | null): boolean {
-  const levels = ['debug', 'info', 'warn', 'error'] as const;
+  const levels = ['info', 'warn', 'error'] as const;
   return levels.every((level) => typeof log?.[level] === 'function');
 }
 
