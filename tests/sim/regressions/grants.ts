@@ -4,6 +4,21 @@ import { existing, type Regression } from './regression.ts';
 export const grants: readonly Regression[] = [
   existing('fencedBlockCirculates'),
   {
+    name: 'requestedBlockGrantedBack',
+    says: "a requested block refills its donor's reserve before the requester can open it",
+    patches: [
+      {
+        file: 'cluster/commit/fold.ts',
+        search: 'grantable(turn, estate, batch)',
+        replace: 'grantable(turn, estate, [])',
+      },
+    ],
+    test: [
+      'cluster/commit/fold.test.ts',
+      'grant other space than a block that the same write opens',
+    ],
+  },
+  {
     ...existing('staleProvesRollback'),
     fix: '20c7a26d',
     test: [

@@ -36,6 +36,12 @@ describe('intents that are folded into one write', () => {
     expect(result.applied).toHaveLength(1);
   });
 
+  it('grant other space than a block that the same write opens', () => {
+    const result = folded(grant, commit('10.0.0.64/26'));
+    expect(kinds(result)).toEqual(['grant', 'commit']);
+    expect(result.estate.outbox[0]?.record.body.prefix).toBe('10.0.0.192/26');
+  });
+
   it('are answered when they are grants and nothing can be given', () => {
     const { applied, said } = folded({ ...grant, minLeft: 1_023 });
     expect([applied, said]).toEqual([[], ['b: refusal no-reserve']]);

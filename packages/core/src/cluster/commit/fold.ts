@@ -12,6 +12,7 @@ import {
   type Holding,
   pickGrant,
   reservedBlock,
+  without,
 } from '../../estate/index.ts';
 import { isSameTarget, promiseOf } from '../../estate/promises.ts';
 import type { Refusal } from '../../result.ts';
@@ -60,7 +61,7 @@ export function fold(turn: Turn, intents: readonly Intent[]): Folded {
     // Refuse a grant to a member that this same write bars for a force-forget: the census would have to take the grant
     // back at once.
     const isLate = intent.kind === 'grant' && shut.has(intent.to);
-    const change = isLate ? undefined : changeOf(turn, estate, intent);
+    const change = isLate ? undefined : changeOf(turn, estate, intent, intents);
     if (change === undefined) {
       if (intent.kind === 'grant') refuseGrant(turn, intent);
       else applied.push({ intent });
@@ -101,8 +102,26 @@ function whomItShuts(intent: Intent): MemberId | undefined {
     : undefined;
 }
 
-/** Turns a queued write into a change of the current estate. Undefined if it changes nothing there. */
-function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefined {
+/**
+ * The space for a grant that names no prefix. It omits the blocks that the same write opens. A block that has just
+ * arrived for a waiting container would otherwise go back to its donor, which is refilling its reserve.
+ */
+function grantable(turn: Turn, estate: Estate, batch: readonly Intent[]): Estate {
+  let { holdings } = estateFor(turn, 'grant', estate);
+  for (const each of batch) {
+    if (each.kind === 'change' && each.change.kind === 'commit')
+      holdings = without(holdings, each.change.pool, prefixOf(each.change.block));
+  }
+  return { ...estate, holdings };
+}
+
+/** Turns a queued write of `batch` into a change of the current estate. Undefined if it changes nothing there. */
+function changeOf(
+  turn: Turn,
+  estate: Estate,
+  intent: Intent,
+  batch: readonly Intent[],
+): Change | undefined {
   if (intent.kind === 'change' && intent.change.kind === 'accept')
     return fitted(estate, intent.change);
   if (intent.kind === 'change')
@@ -121,7 +140,7 @@ function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefine
   const durable = intent.keepsDurable && withdrawnDurable(state, usable, intent);
   const prefix =
     intent.prefix === undefined
-      ? pickGrant(estateFor(turn, 'grant', estate), pool, length, minLeft)
+      ? pickGrant(grantable(turn, estate, batch), pool, length, minLeft)
       : (promised ?? durable?.prefix ?? reservedBlock(usable, pool, prefixOf(intent.prefix)));
   if (prefix === undefined) return undefined;
   const body = grantBody(usable, state.network, pool.name, prefix, intent.to);
