@@ -84,14 +84,15 @@ const deciding: readonly Mutant[] = [
     '2 * entriesLeftBy(replica, computed.base) > entriesAfterCut(replica)',
     'false',
   ),
-  one(
-    'minorityGrows',
-    'checkpointNewQuorum',
-    'a quorum needs none of the previous voters',
-    vote,
-    'if (previous === undefined) return true;',
-    'return true;',
-  ),
+  {
+    name: 'checkpointNewQuorum',
+    says: 'a quorum needs none of the previous voters',
+    situation: 'minorityGrows',
+    patches: [
+      { file: vote, search: 'if (previous === undefined) return true;', replace: 'return true;' },
+      { file: vote, search: ' && hasPreviousMajority(turn, passes)', replace: '' },
+    ],
+  },
   one(
     'wrongCutFirst',
     'checkpointOnePause',

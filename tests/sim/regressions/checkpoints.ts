@@ -6,6 +6,18 @@ export const checkpoints: readonly Regression[] = [
   { ...existing('cutBeforeRescue'), fix: 'ccafea15' },
   { ...existing('checkpointAsIfJoining'), fix: '326832e3' },
   {
+    name: 'quorumByForgetting',
+    says: 'each side of a partition decides a checkpoint after it forgets a few members of the other',
+    patches: [
+      {
+        file: 'cluster/checkpoints/vote.ts',
+        search: ' && hasPreviousMajority(turn, passes)',
+        replace: '',
+      },
+    ],
+    test: ['cluster/checkpoints/checkpoints.test.ts', 'needs a majority of the previous voters'],
+  },
+  {
     name: 'retiredCountsAsAccepted',
     says: 'a grant that a take-back published counts as accepted by its retired recipient',
     fix: '7d38c949',

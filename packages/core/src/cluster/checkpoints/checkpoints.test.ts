@@ -89,6 +89,26 @@ describe('a checkpoint', () => {
     expect(five.flatMap((member) => cluster.of(member).alarms)).toEqual([]);
   });
 
+  it('needs a majority of the previous voters while so many remain', () => {
+    // The interval is long, so that the guardians are replaced before the next checkpoint.
+    const cluster = new TestCluster([...'abcdef'], { ...tuning, checkpointMs: 400_000 });
+    const forget = (member: string) => {
+      cluster.down(member);
+      cluster.does('a', { type: 'forget', member, now: true });
+      age(cluster);
+    };
+    for (const member of 'abcdef') announce(cluster, member);
+    age(cluster);
+    forget('f');
+    forget('e');
+    // Three of four members are a quorum. But d, e and f could have formed one in the same way.
+    cluster.down('d');
+    age(cluster);
+    expect(statusOf(cluster, 'a').generation).toBe(1);
+    forget('d');
+    expect(statusOf(cluster, 'a').generation).toBe(2);
+  });
+
   it('lets members join and get space afterwards', () => {
     const cluster = upgraded(five);
     age(cluster);

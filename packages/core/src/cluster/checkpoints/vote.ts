@@ -154,7 +154,18 @@ function isQuorum(
 ): boolean {
   const others = new Set(voters.filter((member) => !passes(member)));
   if (voters.length - others.size < checkpointQuorum(voters.length)) return false;
-  return areFewPreviousVoters(turn, others);
+  return areFewPreviousVoters(turn, others) && hasPreviousMajority(turn, passes);
+}
+
+/**
+ * True if a majority of the previous checkpoint's voters satisfies `passes`, or if too few of them remain to form one.
+ * Without this rule, each side of a partition could reach a quorum by forgetting a few members of the other.
+ */
+function hasPreviousMajority(turn: Turn, passes: (member: MemberId) => boolean): boolean {
+  const previous = turn.env.replica.checkpoint?.base.voters ?? [];
+  if (2 * previous.filter(passes).length > previous.length) return true;
+  const living = new Set(livingMembers(turn));
+  return 2 * previous.filter((member) => living.has(member)).length <= previous.length;
 }
 
 /** True if `others` contains fewer than half of the previous checkpoint's voters. */

@@ -129,7 +129,7 @@ function uncut(node: Machine): string | undefined {
 /**
  * True if the cluster can decide a checkpoint: a quorum of the living members can vote, all living members have the
  * required feature level, and no dispute is open. The living members that cannot vote must also make up less than half
- * of the last checkpoint's voters.
+ * of the last checkpoint's voters. While a majority of those voters remains, such a majority must be able to vote.
  */
 function canDecide(cluster: World, { present, admissions, view, checkpoint }: Replica): boolean {
   const living = [...present.keys()].filter((member) => admissions.isAdmitted(member));
@@ -138,7 +138,9 @@ function canDecide(cluster: World, { present, admissions, view, checkpoint }: Re
   const previous = checkpoint?.base.voters ?? [];
   const silent = machines.filter((nodes) => !voting.includes(nodes));
   const missed = silent.filter(([node]) => previous.includes(node?.member ?? ''));
+  const remaining = previous.filter((member) => living.includes(member)).length;
   return (
+    (2 * remaining <= previous.length || 2 * (remaining - missed.length) > previous.length) &&
     (missed.length === 0 || 2 * missed.length < previous.length) &&
     living.length >= leastVoters &&
     voting.length >= checkpointQuorum(living.length) &&
