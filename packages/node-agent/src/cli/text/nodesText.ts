@@ -1,5 +1,6 @@
 /** The table of members in `hedgerow status`, with departed and unreachable ones first. */
 import type { NodeReport, PeerStatus, Status } from '../../contract/status.ts';
+import { hostAddress } from '../../support/outage.ts';
 import { plural, shortId, timeText } from '../../support/text.ts';
 import { type Screen, tint, titled } from './terminal.ts';
 
@@ -24,7 +25,7 @@ export function nodesText(
     return [
       node.name || '?',
       stateText(node, peer, colour),
-      hostAddress(node),
+      hostAddress(node.dial),
       node.zone,
       useText(node),
       version,
@@ -48,12 +49,6 @@ function plainNodes({ peers, member, name }: Known): readonly NodeReport[] {
     return { ...plain, member: peer.member, name: peer.name, state };
   });
   return [{ ...plain, member, name, state: 'here' }, ...others];
-}
-
-/** The first address or host name that a member advertises. IPv6 comes last, because it widens the table. */
-function hostAddress({ dial }: NodeReport): string {
-  const multiaddr = dial.find((each) => !each.startsWith('/ip6/')) ?? dial[0];
-  return multiaddr?.split('/')[2] ?? '';
 }
 
 function totalText(nodes: readonly NodeReport[]): string {

@@ -1,0 +1,43 @@
+/** Recognizes the conditions that only mean "another host does not answer", so that a message can say that once. */
+
+/** A waiting entry of the status, or a finding of `doctor`. */
+interface Condition {
+  readonly code?: string;
+  readonly cause?: string;
+  readonly args?: Readonly<Record<string, unknown>>;
+}
+
+/** The dial failures of a host or an agent that is off. Others, such as a wrong key, have their own remedies. */
+const silentFaults: ReadonlySet<unknown> = new Set(['refused', 'unreachable', 'no-answer']);
+
+const consequences: ReadonlySet<string> = new Set([
+  'start/no-quorum',
+  'start/confirmation',
+  'start/offline',
+  'start/offline-expired',
+  'quorum/unreachable',
+  'space/no-quorum',
+  'peer/isolated',
+]);
+
+/** True for a connection that failed because no agent answered. */
+export function isUnanswered({ code, cause, args }: Condition): boolean {
+  return code === 'connection' && (cause === 'all-moved' || silentFaults.has(args?.['fault']));
+}
+
+/** True for a condition that ends when the other hosts answer again. */
+export function followsFromOutage({ code, cause }: Condition): boolean {
+  return consequences.has(`${code}/${cause}`);
+}
+
+/** The first address or host name that a member advertises. IPv6 comes last, because it is the longest. */
+export function hostAddress(dial: readonly string[]): string {
+  const multiaddr = dial.find((each) => !each.startsWith('/ip6/')) ?? dial[0];
+  return multiaddr?.split('/')[2] ?? '';
+}
+
+/** Names a host with its address, if it advertises one: `h1 (192.168.1.10)`. */
+export function hostText(name: string, dial: readonly string[] = []): string {
+  const address = hostAddress(dial);
+  return address === '' ? name : `${name} (${address})`;
+}
