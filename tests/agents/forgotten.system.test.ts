@@ -214,7 +214,10 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     expect(await added()).toMatchObject({
       code: 11,
       msg: 'the agent is starting and has not yet confirmed which blocks this node owns',
-      details: expect.stringMatching(/may have been reclaimed by other nodes; .*guardians/),
+      // The agent names the missing hosts once a dial has failed.
+      details: expect.stringMatching(
+        /may have been reclaimed by other nodes; .*(guardians|this host cannot reach)/,
+      ),
     });
     for (const [node] of others) node.start(...timing);
     await agent.untilReady();

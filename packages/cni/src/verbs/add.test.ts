@@ -150,7 +150,7 @@ describe('ADD', () => {
     node.writeAgent(agent);
     expect(add(node, 'c1', { waitMs: 10 }).answer).toMatchObject({
       code: 11,
-      msg: 'this node cannot open a block of pool default',
+      msg: 'cannot allocate an address of pool default',
       details: 'no quorum',
     });
   });

@@ -73,7 +73,7 @@ export function noSpaceMessage(
   const agent = readAgent(host, place);
   const file = agent.ok ? agent.value : undefined;
   const isBlocked = file !== undefined && (!file.ready || file.pools[pool]?.isBlocked === true);
-  return isBlocked ? `this node cannot open a block of pool ${pool}` : message;
+  return isBlocked ? `cannot allocate an address of pool ${pool}` : message;
 }
 
 /**

@@ -5,7 +5,9 @@ import { wishId } from '@hedgerow/core/internal/noSpace';
 import { isIsolated } from '@hedgerow/core/internal/recovery';
 import type { Status } from '../../contract/status.ts';
 import type { Readiness } from '../../rundir/index.ts';
+import { followsFromOutage, isUnanswered } from '../../support/outage.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { missingHostsText } from './missingHosts.ts';
 
 const noContainers =
   'it serves no containers: name another pool, or allocate with `hedgerow addr add`';
@@ -34,21 +36,29 @@ function supplyNote(state: NodeState, pool: string): Readiness['pools'][string] 
   return { ...note, shortage: { kind: shortage.kind, checkedMs: shortage.checkedWallMs, wish } };
 }
 
+/** What the node waits for, apart from space. `outage` replaces the entries that it explains. */
+function reasonsOf({ state, waiting }: Status, outage: string | undefined): readonly string[] {
+  const entries = waiting.filter(({ code }) => code !== 'space');
+  const phase = givesAddresses(state) ? [] : [state];
+  if (outage === undefined) return [...phase, ...entries.map(({ message }) => message)];
+  const others = entries.filter((each) => !isUnanswered(each) && !followsFromOutage(each));
+  return [...(state === 'joining' ? [] : phase), outage, ...others.map(({ message }) => message)];
+}
+
 /** What agent.json tells plugins. */
 export function readinessOf(
-  { pools: all, shell, reports }: Pick<Parts, 'pools' | 'shell' | 'reports'>,
+  { env, pools: all, shell, reports }: Pick<Parts, 'env' | 'pools' | 'shell' | 'reports'>,
   status: Status,
 ): Readiness {
-  const reasons = status.waiting
-    .filter((each) => each.code !== 'space')
-    .map((each) => each.message);
+  const outage = missingHostsText(status, env.replica.members);
   const pools: Record<string, Readiness['pools'][string]> = {};
   const alarms = status.alarms.map(({ message }) => message);
   // A quarantined node gets no more space, so the plugin's error must name the alarms.
   const stop = shell.state.quarantined ? alarms.join('; ') : '';
   for (const { name } of all) {
     const space = status.waiting.find((each) => each.code === 'space' && each.pool === name);
-    const reason = stop || space?.message;
+    const missing = space && followsFromOutage(space) ? outage : undefined;
+    const reason = stop || missing || space?.message;
     const isBlocked = space?.cause === 'no-quorum' || space?.cause === 'storage';
     const why = reason === undefined ? {} : { reason, ...(isBlocked ? { isBlocked } : {}) };
     pools[name] = { ...why, ...supplyNote(shell.state, name) };
@@ -64,7 +74,7 @@ export function readinessOf(
     ...(reports.allocationLeftMs && { leftMs: reports.allocationLeftMs }),
     ...(isIsolated(shell.state) ? { isIsolated: true } : {}),
     ...(offlineUntilMs === undefined ? {} : { offlineUntilMs }),
-    reasons: [...alarms, ...(ready ? [] : [status.state]), ...reasons],
+    reasons: [...alarms, ...reasonsOf(status, outage)],
     pools,
   };
 }

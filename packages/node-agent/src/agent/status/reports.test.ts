@@ -263,6 +263,47 @@ describe('what plugins are told', () => {
     expect(pools.six).toEqual({ reason: cutOff.message, isBlocked: true });
   });
 
+  describe('while other hosts are off', () => {
+    const failed = (target: string, fault = 'no-answer') =>
+      waiting('connection', 'failed', { target, fault, detail: fault });
+    const start = waiting('start', 'confirmation', { members: ['Kb'] });
+    function told(...entries: ReturnType<typeof statusOf>['waiting']) {
+      const parts = node();
+      const members = parts.env.replica.members as Map<string, unknown>;
+      members.set('Kb', { name: 'h1', dial: ['/ip4/192.0.2.1/tcp/4710'] });
+      members.set('Kc', { name: 'h3', dial: [] });
+      return readinessOf(parts, { ...status, state: 'joining', waiting: entries });
+    }
+
+    it('is the missing host, and one command with its risk', () => {
+      const { reasons, pools } = told(
+        waiting('start', 'offline-expired', { time: 'noon' }),
+        start,
+        waiting('space', 'no-quorum', { pool: 'six', free: 0 }),
+        waiting('connection', 'all-moved', {}),
+        failed('/ip4/192.0.2.1/tcp/4710'),
+        failed('Kb'),
+      );
+      expect(reasons).toEqual([
+        'this host cannot reach h1 (192.0.2.1). Start h1. If it is permanently off, run `hedgerow forget h1`; forgetting a running host duplicates addresses',
+      ]);
+      expect(pools.six).toEqual({ reason: reasons[0], isBlocked: true });
+    });
+
+    it('suggests no forget for several hosts, and keeps other causes', () => {
+      const clock = waiting('start', 'offline-clock', { time: 'noon' });
+      expect(told(clock, start, failed('Kb'), failed('Kc')).reasons).toEqual([
+        expect.stringMatching(/h1 \(192.0.2.1\), h3\. Start them.*`hedgerow doctor`$/),
+        clock.message,
+      ]);
+    });
+
+    it('blames no host that answers, or that this node does not need', () => {
+      expect(told(start, failed('Kb', 'wrong-key')).reasons.join()).not.toContain('forget');
+      expect(told(failed('Kb')).reasons.join()).not.toContain('forget');
+    });
+  });
+
   it('names the state of a node that does not serve; one that is cut off serves', () => {
     expect(readinessOf(node(), { ...status, state: 'leaving' })).toMatchObject({
       ready: false,

@@ -1,0 +1,37 @@
+/** The reason that a refused container gets while this node waits for hosts that do not answer. */
+import type { MemberId } from '@hedgerow/core/crypto';
+import { memberWord } from '@hedgerow/core/internal/diagnostics';
+import type { Status } from '../../contract/status.ts';
+import { followsFromOutage, hostText, isUnanswered } from '../../support/outage.ts';
+import { listed, printable } from '../../support/text.ts';
+import { commandLineName } from './recovery.ts';
+
+/** The most hosts to name. `agent.json` limits the length of a reason. */
+const mostHosts = 3;
+
+/**
+ * Names the missing hosts and the next command. Undefined if this node does not wait for them, or if an alarm or a
+ * rejected connection shows that starting them may not help.
+ */
+export function missingHostsText(
+  { alarms, waiting }: Pick<Status, 'alarms' | 'waiting'>,
+  members: ReadonlyMap<MemberId, { readonly name: string; readonly dial: readonly string[] }>,
+): string | undefined {
+  if (alarms.length > 0 || !waiting.some(followsFromOutage)) return undefined;
+  const failed = waiting.filter(({ code }) => code === 'connection');
+  if (!failed.every(isUnanswered)) return undefined;
+  const targets = new Set(failed.map(({ args }) => String(args?.['target'])));
+  const missing = [...targets].filter((target) => members.has(target));
+  const [first] = missing;
+  if (first === undefined) return undefined;
+  const hosts = missing.map((member) => {
+    const { name, dial } = members.get(member) ?? {};
+    return printable(hostText(memberWord(name, member), dial));
+  });
+  const cause = `this host cannot reach ${listed(hosts, mostHosts)}`;
+  if (missing.length > 1)
+    return `${cause}. Start them. If they run or are permanently off, run \`hedgerow doctor\``;
+  const name = commandLineName(members, first);
+  // The command and its risk share a sentence, because a long reason is cut between sentences.
+  return `${cause}. Start ${name}. If it is permanently off, run \`hedgerow forget ${name}\`; forgetting a running host duplicates addresses`;
+}
