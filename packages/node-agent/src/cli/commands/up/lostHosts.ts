@@ -1,7 +1,10 @@
 /** Tells the user of `up` how to remove the hosts that do not answer. */
 import { memberWord } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../../api/index.ts';
+import { followsFromOutage } from '../../../support/outage.ts';
 import { listed, nameOrId } from '../../../support/text.ts';
+import type { Diagnosis } from '../../doctor/diagnose.ts';
+import type { Diagnosed } from '../../doctor/findings.ts';
 import { forceCommand, keyLost, keyNeeded, storedKeyPath } from '../../forgetAdvice.ts';
 import type { Roster } from '../../roster.ts';
 import type { Caller } from '../types.ts';
@@ -41,10 +44,34 @@ export async function lostHosts(
     plain.length > 0 && operator !== undefined && operator.member !== status.member;
   const place = isElsewhere ? `on ${nameOrId(operator)}` : 'here';
   const lines = [
-    `\nNo answer from ${listed(unreachable.map(nameOrId))}. A host that will return needs no command.`,
+    `\nNo answer from ${listed(unreachable.map(nameOrId))}. A host that will return needs no command. If it is on, run "hedgerow doctor".`,
     ...(forced.size > 0 && !isKeyStored ? [keyNeeded, keyLost] : []),
     `To replace a dead host, make sure that it stays off, or its addresses can be duplicated. Then run ${place}:`,
     ...commands.map((command) => `  ${command}`),
   ];
   return { commands, lines };
+}
+
+/** The recovery steps that the lines of `lostHosts` replace. */
+const replacedSteps: ReadonlySet<string> = new Set([
+  'check-others',
+  'reconnect',
+  'forget',
+  'force-forget',
+]);
+
+/** Removes the warnings and recovery steps that the lines of `lostHosts` would repeat. Problems always stay. */
+export function withoutLostHosts({ problems, findings: all, recovery }: Diagnosis): Diagnosis {
+  const findings = all.filter((each) => each.level !== 'warning' || !isAboutLostHost(each));
+  const warnings = findings.filter(({ level }) => level === 'warning').length;
+  const isPlanNeeded =
+    findings.some(({ args }) => args?.['hasPlan'] === true) ||
+    recovery?.some(({ action }) => !replacedSteps.has(action));
+  return { problems, warnings, findings, ...(recovery && isPlanNeeded && { recovery }) };
+}
+
+function isAboutLostHost(finding: Diagnosed): boolean {
+  const { code, cause } = finding;
+  if (code === 'peer' && cause === 'unreachable') return true;
+  return code === 'space-unreachable' || followsFromOutage(finding);
 }

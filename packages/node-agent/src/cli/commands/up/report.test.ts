@@ -3,10 +3,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must, ok, refuse } from '@hedgerow/core';
+import { recoveryStep, waiting } from '@hedgerow/core/internal/diagnostics';
 import { expect, it, onTestFinished } from 'vitest';
 import type { AgentHandle } from '../../../api/index.ts';
 import { startApi } from '../../../api/server.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
+import { type Finding, fault } from '../../doctor/findings.ts';
 import type { Caller } from '../types.ts';
 import { explainFailure, printClosingLines } from './report.ts';
 import type { UpRequest } from './request.ts';
@@ -18,6 +20,7 @@ async function serve({
   role = 'operator',
   json = false,
   pools = [] as object[],
+  status = {},
 } = {}): Promise<Caller> {
   const folder = mkdtempSync(join(tmpdir(), 'hg-report-'));
   const members = names.map((name, at) => ({
@@ -26,7 +29,14 @@ async function serve({
     ...(at === 0 ? { role: 'operator' } : { role, by: names[0] }),
   }));
   const agent = {
-    status: () => ({ member: 'birch', name: 'birch', network: 'c1', routes: 'vxlan', pools }),
+    status: () => ({
+      member: 'birch',
+      name: 'birch',
+      network: 'c1',
+      routes: 'vxlan',
+      pools,
+      ...status,
+    }),
     members: () => members,
     pools: () => [],
     nodes: async () =>
@@ -54,10 +64,11 @@ async function printed(
   state: 'new' | 'member',
   request: Partial<UpRequest> = {},
   problems = 0,
+  diagnosis: Partial<Diagnosis> = {},
 ): Promise<string> {
   const { io, out } = new FakeHost();
   const facts = { runtimes: [], hasService: true, membership: { state, hasRun: true } };
-  const doctor = { findings: [], problems, warnings: 0 } as unknown as Diagnosis;
+  const doctor = { findings: [], problems, warnings: 0, ...diagnosis };
   expect((await printClosingLines({ config, io }, facts, request, doctor)).ok).toBe(problems === 0);
   return out.join('\n');
 }
@@ -132,4 +143,45 @@ it('does not suggest ending the cluster during an outage', async () => {
   const text = await printed(await serve({ dead: 'alder' }), 'member');
   expect(text).toContain('pass your saved copy');
   expect(text).not.toContain('down --force');
+});
+
+function outage(...more: readonly Finding[]): Partial<Diagnosis> {
+  const context = { nameOf: String, isOperator: true, holdDownMs: 1000, removalInMs: 130_000 };
+  const findings = [
+    fault('peer', 'isolated', {}),
+    fault('peer', 'unreachable', { target: 'alder', detail: 'no answer' }),
+    ...more,
+  ];
+  return {
+    findings: findings.map((each) => ({ check: 'agent', ...each })),
+    recovery: (['check-others', 'reconnect'] as const).map((action) =>
+      recoveryStep({ action, members: ['alder'] }, context),
+    ),
+  };
+}
+
+it('reports a dead host once, and keeps the whole diagnosis in JSON', async () => {
+  const text = await printed(await serve({ dead: 'alder' }), 'member', {}, 0, outage());
+  expect(text).toMatch(/No answer from alder.*can be duplicated.*hedgerow forget alder/s);
+  expect(text).not.toMatch(/130 s|run "hedgerow up"|recovery steps|no problems/);
+  const json = await printed(await serve({ dead: 'alder', json: true }), 'member', {}, 0, outage());
+  expect(JSON.parse(json).doctor).toMatchObject(outage());
+});
+
+it('keeps a problem beside a dead host, with the steps that it refers to', async () => {
+  const diagnosis = outage(fault('no-allocation', 'no-block', { hasPlan: true }));
+  expect(await printed(await serve({ dead: 'alder' }), 'member', {}, 1, diagnosis)).toMatch(
+    /doctor: 1 problem\n.*steps below.*\nrecovery steps\n/s,
+  );
+});
+
+it.each([
+  ['confirmation', 'This host is not ready. Start alder,'],
+  ['copied', 'every reason'],
+] as const)('after a timeout in the start phase %s, says "%s"', async (cause, text) => {
+  const entry = waiting('start', cause, { members: ['alder'] });
+  const status = { state: 'joining', alarms: [], waiting: [entry] };
+  const caller = await serve({ dead: 'alder', status });
+  const failure = await explainFailure(caller, { code: 'timeout', message: 'every reason' });
+  expect(refusalOf(failure)).toContain(text);
 });

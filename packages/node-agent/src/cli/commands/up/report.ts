@@ -6,6 +6,7 @@ import { dnsDomain, dnsProbePath } from '@hedgerow/core/internal/podNames';
 import { callAgent } from '../../../api/index.ts';
 import type { Status } from '../../../contract/status.ts';
 import { modeOfUp, routeModeOf, scriptFile, scriptState } from '../../../host/routes/index.ts';
+import { followsFromOutage, isUnanswered } from '../../../support/outage.ts';
 import { listed, nameOrId, plural } from '../../../support/text.ts';
 import { alreadySaid, say } from '../../answer.ts';
 import { acrossRestart, waitFor } from '../../ask.ts';
@@ -16,7 +17,7 @@ import { isFounder, type Roster, readRoster } from '../../roster.ts';
 import { binDirs, confDirs } from '../doctor.ts';
 import type { Caller, CommandContext } from '../types.ts';
 import type { UpFacts } from './facts.ts';
-import { lostHosts } from './lostHosts.ts';
+import { lostHosts, withoutLostHosts } from './lostHosts.ts';
 import { shortCluster } from './membership.ts';
 import { type NextHost, nextHostLines, nextToken, runningOperators, safeSize } from './nextHost.ts';
 import { networkPools } from './pools.ts';
@@ -73,8 +74,10 @@ export async function printClosingLines(
   const todo = stillToDo(roster, await storedKeyPath(caller));
   const entry = request.token ? 'joined' : 'founded';
   const outcome = membership.state === 'member' ? 'remained' : entry;
+  const hasLostHosts = lost.lines.length > 0;
+  const survival = `To survive the loss of ${runningOperators(roster).some(isFounder) ? 'the first' : 'another'} host: ${todo.join(', and ')}.`;
   const lines = [
-    `\ndoctor: ${doctorText(doctor, io)}\n`,
+    doctorParagraph(doctor, hasLostHosts, io),
     clusterText(outcome, roster),
     isReady
       ? await upText(config.run, roster.status)
@@ -84,8 +87,7 @@ export async function printClosingLines(
     ...(hasService || scriptState(config.state) !== 'edited'
       ? []
       : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
-    `To survive the loss of ${runningOperators(roster).some(isFounder) ? 'the first' : 'another'} host: ${todo.join(', and ')}.`,
-    ...lost.lines,
+    ...(hasLostHosts ? lost.lines : [survival]),
     '',
     ...nextHostLines(roster, next, flags),
     ...(request.hidesToken ? [hiddenTokenNote] : []),
@@ -110,7 +112,7 @@ export async function printClosingLines(
 
 /**
  * If `up` timed out, appends the commands that remove unreachable hosts to its error message, because the node may be
- * waiting for those hosts.
+ * waiting for those hosts. If it waits for nothing else, one sentence replaces that message.
  */
 export async function explainFailure(
   caller: Caller,
@@ -118,8 +120,26 @@ export async function explainFailure(
 ): Promise<Result<never>> {
   if (code !== 'timeout') return refuse(code, message);
   const roster = await readRoster(caller.config.run);
-  const advice = roster.ok ? (await lostHosts(caller, roster.value)).lines : [];
-  return refuse(code, [message, ...advice].join('\n'));
+  if (!roster.ok) return refuse(code, message);
+  const { lines } = await lostHosts(caller, roster.value);
+  const { status, unreachable } = roster.value;
+  const cause =
+    lines.length > 0 && waitsOnlyForHosts(status)
+      ? `This host is not ready. Start ${listed(unreachable.map(nameOrId))}, then repeat this command.`
+      : message;
+  return refuse(code, [cause, ...lines].join('\n'));
+}
+
+function waitsOnlyForHosts({ state, alarms, waiting }: Status): boolean {
+  if (state !== 'joining' || alarms.length > 0) return false;
+  return waiting.every((each) => isUnanswered(each) || followsFromOutage(each));
+}
+
+/** The findings of `doctor`. Empty if the lines about lost hosts cover them all. */
+function doctorParagraph(doctor: Diagnosis, hasLostHosts: boolean, io: Caller['io']): string {
+  const shown = hasLostHosts ? withoutLostHosts(doctor) : doctor;
+  if (hasLostHosts && shown.findings.length === 0 && shown.recovery === undefined) return '';
+  return `\ndoctor: ${doctorText(shown, io)}\n`;
 }
 
 async function upText(runDir: string, { pools }: Status): Promise<string> {
