@@ -49,6 +49,7 @@ function isEffect({ code, cause, args = {} }: Reported, present: Present): boole
     case 'quorum/unreachable':
     case 'start/confirmation':
     case 'start/offline':
+    case 'start/offline-expired':
     case 'leaving/no-recipient':
       return present.waiting('connection');
     case 'space/owners-unreachable':
@@ -97,6 +98,8 @@ export function effectText({
     return `This node has ${args['free'] === 0 ? 'no' : 'few'} free addresses of pool ${args['pool']}.`;
   if (code === 'start' && cause === 'offline')
     return 'Only offline blocks are usable, so containers with fixed addresses in other blocks wait.';
+  if (code === 'start' && cause === 'offline-expired')
+    return `This host could start containers alone until ${args['time']}.`;
   if (code !== 'quorum') return `${title}.`;
   const allocation = args['allocation'];
   if (allocation === 'no-containers')

@@ -279,9 +279,9 @@ export const waits: Catalogue<WaitingArguments> = {
       offline: () =>
         'only offline blocks are usable until other members confirm the state of this node. Start them or repair the network',
       'offline-expired': ({ time }) =>
-        `the offline blocks expired at ${time}, half the hold-down after this node last confirmed them. Restore the connection to its guardians`,
+        `the offline blocks expired at ${time}, half the hold-down after this node last confirmed them. Start the other hosts`,
       'offline-clock': ({ time }) =>
-        `the offline blocks stay closed, because the clock is unset or was set back: it has already shown ${time}. Set the clock, or restore the connection to the guardians`,
+        `the offline blocks stay closed, because the clock is unset or was set back: it has already shown ${time}. Set the clock, or start the other hosts`,
       suspended: () =>
         `this node was suspended and may have been forgotten. It allocates no new addresses until other members confirm its blocks. ${aloneIfLast}`,
     },

@@ -80,6 +80,13 @@ test('a register on one disk is reported beside the unreachable member, and hide
   for (const { message } of entries) expect(textOf({ waiting: entries })).toContain(message);
 });
 
+test('expired offline blocks are an effect of the unreachable member', () => {
+  const expired = waiting('start', 'offline-expired', { time: 'noon' });
+  expect(textOf({ waiting: [expired, down] })).toMatch(
+    /^cause\n {2}- no connection to birch.*effect\n.*alone until noon/s,
+  );
+});
+
 test('a removed node is not told to repair its connections', () => {
   const text = textOf({ alarms: [alarm('revoked', 'revoked', {})], waiting: [down, quorum] });
   expect(text).toMatch(/^ALARMS\n.*revoked/);

@@ -10,20 +10,27 @@ import {
   warningText,
 } from '@hedgerow/core/internal/diagnostics';
 import { type Notice, noticesOf } from '../../contract/notices.ts';
-import type { RecoveryStatus, Status, StatusAdvice } from '../../contract/status.ts';
+import type { NodeReport, RecoveryStatus, Status, StatusAdvice } from '../../contract/status.ts';
 import { type Tone, tint } from './terminal.ts';
+import { withHostLines } from './unansweredHosts.ts';
 
 /** The most alarms to list for one code and, without `--verbose`, the most waiting entries for one cause. */
 const maxAlike = 3;
 /** The most waiting entries to list for one cause with `--verbose`. */
 const maxVerbose = 8;
 
+type StatusWithNodes = Status & { readonly nodes?: readonly NodeReport[] };
+
 type Paragraph = readonly [title: string, tone: Tone, lines: readonly string[]];
 
 /**
  * The paragraphs of `hedgerow status` on what is wrong and what to do. Without `isVerbose`, a healthy node has none.
  */
-export function healthText(status: Status, colour: boolean, isVerbose: boolean): readonly string[] {
+export function healthText(
+  status: StatusWithNodes,
+  colour: boolean,
+  isVerbose: boolean,
+): readonly string[] {
   const { host, membership } = noticesOf(status);
   const notices = [...host, ...membership];
   const warnings = notices.filter(({ severity }) => severity !== 'info');
@@ -46,12 +53,13 @@ function everything({ waiting, recovery = [] }: Status): readonly Paragraph[] {
   ];
 }
 
-function causeAndNextStep(status: Status): readonly Paragraph[] {
+function causeAndNextStep(status: StatusWithNodes): readonly Paragraph[] {
   const { causes, effects } = causesAndEffects(status);
   const sentences = [...new Set(effects.map(effectText))];
   const effect = `  ${sentences.join(' ')} Details: hedgerow status --verbose`;
+  const lines = waitingLines(withHostLines(causes, status.nodes ?? []), maxAlike);
   return [
-    [causes.some(isFault) ? 'cause' : 'waiting', 'doubtful', waitingLines(causes, maxAlike)],
+    [causes.some(isFault) ? 'cause' : 'waiting', 'doubtful', lines],
     ['effect', 'doubtful', effects.length === 0 ? [] : [effect]],
     ['next', 'doubtful', nextLines(status, causes)],
   ];

@@ -69,14 +69,14 @@ function containersText(status: Status): readonly string[] {
   if (hasOpenBlock === undefined || (state !== 'isolated' && state !== 'joining')) return [];
   if (!hasOpenBlock || areBlocksExpired)
     return [
-      'Containers cannot start: this node has no usable block. Running containers keep their addresses.',
+      'Containers cannot start: this host has no usable address. Running containers keep their addresses.',
     ];
   const full = waiting.filter(({ code, args }) => code === 'space' && args?.['free'] === 0);
   if (full.length > 0)
     return [
       `Containers cannot start in pool ${listed(full.map(({ pool = '' }) => pool))}: this node has no free address there.`,
     ];
-  return ["Containers can start while this node's open blocks have free addresses."];
+  return ['Containers can start while this host has usable addresses left.'];
 }
 
 function selfText({ member, cluster, network, zone, version, upMs, listen }: Status): string {

@@ -1,0 +1,20 @@
+import { waiting } from '@hedgerow/core/internal/diagnostics';
+import { expect, test } from 'vitest';
+import { withHostLines } from './unansweredHosts.ts';
+
+const address = '/ip4/192.0.2.1/tcp/4710';
+const nodes = [{ member: 'K1', name: 'h1', dial: [address] }];
+const failed = (target: string, fault = 'no-answer') =>
+  waiting('connection', 'failed', { target, fault, detail: fault });
+
+test('a host that is off takes one line, with its address', () => {
+  const entries = [waiting('connection', 'all-moved', {}), failed(address), failed('K1')];
+  expect(withHostLines(entries, nodes)).toMatchObject([
+    { message: expect.stringContaining('no connection to h1 (192.0.2.1): it does not answer') },
+  ]);
+});
+
+test('a rejected connection and an unknown address keep their messages', () => {
+  const entries = [failed('K1', 'wrong-key'), failed('/ip4/192.0.2.9/tcp/4710')];
+  expect(withHostLines(entries, nodes)).toEqual(entries);
+});

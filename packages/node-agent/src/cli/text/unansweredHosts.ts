@@ -1,0 +1,36 @@
+/** Shortens the failed connections in `hedgerow status` to one line for each host that does not answer. */
+import type { NodeReport, Status } from '../../contract/status.ts';
+import { hostText, isUnanswered } from '../../support/outage.ts';
+import { nameOrId } from '../../support/text.ts';
+
+type Entry = Status['waiting'][number];
+
+/** Rewords the unanswered dials of known hosts, and omits the entries that repeat them. Other entries are unchanged. */
+export function withHostLines(
+  entries: readonly Entry[],
+  nodes: readonly Pick<NodeReport, 'member' | 'name' | 'dial'>[],
+): readonly Entry[] {
+  const targets = new Set(entries.filter(isUnanswered).map(targetOf));
+  const hosts = nodes.filter(({ member }) => targets.has(member));
+  const addresses = new Set(hosts.flatMap(({ dial }) => dial.map(withoutId)));
+  return entries.flatMap((entry) => {
+    if (!isUnanswered(entry)) return entry;
+    // With a single missing host, it is far more likely that the host is off than that all addresses have changed.
+    if (entry.cause === 'all-moved') return hosts.length === 1 ? [] : entry;
+    const host = hosts.find(({ member }) => member === targetOf(entry));
+    if (host === undefined) return addresses.has(targetOf(entry)) ? [] : entry;
+    const why =
+      entry.args?.['fault'] === 'refused'
+        ? 'nothing listens at its port. Start Hedgerow there'
+        : 'it does not answer. Check that it is on and has this address';
+    return { ...entry, message: `no connection to ${hostText(nameOrId(host), host.dial)}: ${why}` };
+  });
+}
+
+function targetOf({ args }: Entry): string {
+  return String(args?.['target']);
+}
+
+function withoutId(multiaddr: string): string {
+  return multiaddr.replace(/\/p2p\/\w+$/, '');
+}
