@@ -402,7 +402,6 @@ export const waits: Catalogue<WaitingArguments> = {
     ],
     risk: risks.forget,
     riskyCauses: ['owners-unreachable'],
-    next: 'hedgerow pool ls',
     runbook: 'docs/runbooks/full-pool.md',
     messages: {
       requesting: request,

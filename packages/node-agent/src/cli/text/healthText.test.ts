@@ -98,6 +98,11 @@ test('a pool that no donor has reported empty is not said to be too small', () =
   expect(textOf({ waiting: [asking] }, true)).not.toContain('pool grow');
 });
 
+test('a full pool gets one command', () => {
+  const full = waiting('space', 'full', { ...short, isRestricted: false });
+  expect(textOf({ waiting: [full] }).match(/hedgerow \w+ \w+/g)).toEqual(['hedgerow pool grow']);
+});
+
 test('a force-forget appears only with the checks before it', () => {
   const status = { waiting: [down], recovery: plan('check-others', 'reconnect', 'force-forget') };
   expect(textOf(status)).toMatch(/next\n {2}1\. Start birch.*\n.*--verbose$/);
