@@ -36,7 +36,7 @@ export async function followLeave(
 }
 
 /** Every leave makes grants, and a connected member normally acknowledges them at once. */
-function isRoutine({ code, args }: Reason): boolean {
+export function isRoutine({ code, args }: Reason): boolean {
   return code === 'acknowledgement' && args?.['isConnected'] === true;
 }
 

@@ -116,3 +116,13 @@ test('the risk stands beside a destructive command in a step, a message and a re
     /hedgerow forget.*\n +Risk: /,
   );
 });
+
+test('a leaving node mentions grants only if their recipient is not connected, or with --verbose', () => {
+  const leaving = (isConnected: boolean): Partial<Status> => ({
+    state: 'leaving',
+    waiting: [waiting('acknowledgement', 'several', { member: 'birch', count: 9, isConnected })],
+  });
+  expect(textOf(leaving(true))).toBe('');
+  expect(textOf(leaving(true), true)).toContain('not acknowledged');
+  expect(textOf(leaving(false))).toContain('birch is not connected');
+});

@@ -11,6 +11,7 @@ import {
 } from '@hedgerow/core/internal/diagnostics';
 import { type Notice, noticesOf } from '../../contract/notices.ts';
 import type { NodeReport, RecoveryStatus, Status, StatusAdvice } from '../../contract/status.ts';
+import { isRoutine } from '../leaveProgress.ts';
 import { type Tone, tint } from './terminal.ts';
 import { withHostLines } from './unansweredHosts.ts';
 
@@ -37,13 +38,19 @@ export function healthText(
   const advice = isVerbose ? notices.filter(({ severity }) => severity === 'info') : [];
   const paragraphs: readonly Paragraph[] = [
     ['ALARMS', 'bad', alarmLines(status.alarms)],
-    ...(isVerbose ? everything(status) : causeAndNextStep(status)),
+    ...(isVerbose ? everything(status) : causeAndNextStep(withoutRoutine(status))),
     ['warnings', 'doubtful', noticeLines(warnings, isVerbose)],
     ['advice', 'quiet', noticeLines(advice, isVerbose)],
   ];
   return paragraphs
     .filter(([, , lines]) => lines.length > 0)
     .map(([title, tone, lines]) => [tint(title, tone, colour), ...lines].join('\n'));
+}
+
+/** Omits the grants by which a leaving node hands its space to connected members. */
+function withoutRoutine(status: Status): Status {
+  if (status.state !== 'leaving') return status;
+  return { ...status, waiting: status.waiting.filter((each) => !isRoutine(each)) };
 }
 
 function everything({ waiting, recovery = [] }: Status): readonly Paragraph[] {
