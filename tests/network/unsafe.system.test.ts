@@ -121,7 +121,7 @@ describe.skipIf(blocked)('three of five machines are lost for good', () => {
     const shown = ({ name, id }: HostNode): string => `${name} (${id.slice(0, 16)})`;
     const who = lost.map(shown);
     expect(said.stderr).toContain(
-      `Force-forget ${who.join(', ')} without a quorum of guardians: you confirm that each is permanently off.`,
+      `Force-forget ${who.join(', ')}: you confirm that each is permanently off.`,
     );
     for (const each of who) expect(said.stdout).toContain(`${each} is forgotten: `);
     expect(said.stdout).toContain(`Heir: ${shown(heir())}.`);

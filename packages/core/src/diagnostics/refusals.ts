@@ -109,7 +109,7 @@ export const refusals: Catalogue<RefusalArguments> = {
       'no-guardians': ({ member }) =>
         `no guardians are known for ${member}, so only its own disk records what it owned: start it and run \`hedgerow leave\` on it, or, if that disk is lost, forget it with \`unsafe\``,
       'needs-force': ({ member, command }) =>
-        `${member} has no quorum of reachable guardians, as in any cluster of two, so only a force-forget removes it. If every machine that this command names is permanently off, run \`${command}\``,
+        `${member} needs a force-forget, because too few hosts answer. If every host that this command names is permanently off, run \`${command}\``,
       'not-signed': () =>
         "no authority of this cluster signed the order for this node as the heir: pass an authority's key with `authorityKey`",
       behind: () =>

@@ -39,7 +39,7 @@ import type { Caller, CommandContext, CommandSpec } from './types.ts';
 const maxRows = 8;
 
 const offlineRisk =
-  'A node with --offline-blocks (the default of "hedgerow up") also allocates after a reboot, without reaching any member, and can duplicate addresses: make sure that it cannot boot again.';
+  'A host with --offline-blocks (the default of "hedgerow up") can duplicate addresses even if it boots alone: make sure that it cannot boot again.';
 
 function durableLines({ durable, keepsDurable }: ForgetReport, released?: number): string[] {
   if (!durable) return [];
@@ -67,7 +67,7 @@ export function forgetPlanText(
     ...rows,
     ...(more > 0 ? [`  and ${plural(more, 'more prefix')}`] : []),
     ...durableLines(report, releaseDurable),
-    `All its space passes permanently to this node or to one of its guardians. ${restText('Addresses that may have been in use', report, now)}`,
+    `Its addresses pass permanently to a remaining host. ${restText('Addresses that may have been in use', report, now)}`,
     'Power it off first: if it still runs, new containers will get the same addresses as its containers.',
     offlineRisk,
     'It can return only as a new member, with an empty state directory.',
@@ -98,19 +98,17 @@ export function unsafePlanText(
     return `  ${whoText(each)}: ${addressCount(size)} in ${plural(each.owned.length, 'prefix')}`;
   });
   return [
-    `Force-forget ${who} without a quorum of guardians: you confirm that each is permanently off.`,
+    `Force-forget ${who}: you confirm that each is permanently off.`,
     ...reports.flatMap((each) =>
       each.answers === undefined ? [] : `${whoText(each)} SEEMS TO BE RUNNING: ${each.answers}`,
     ),
-    'According to this node, they own:',
+    'They own:',
     ...rows,
-    'This node polls every remaining member, and takes over the part of that space that no other member owns.',
-    'A member that answers rejects their grants and stops guarding their registers. This cannot be undone after the',
-    `first answer. ${first === undefined ? '' : restText('ALL of these addresses, used or not,', first, now)}`,
-    'Addresses can be duplicated if one of them still runs, or if a running member is unknown to this node.',
-    `The remaining members that this node knows: ${remaining}.`,
-    'STOP if a host is missing, such as one that joined while this node was off. Wait until "hedgerow member ls" lists it here.',
-    'This node may be the one that is cut off: check on those machines that they are off.',
+    `This host takes over their addresses. This cannot be undone, even if the command fails partway.\n${first === undefined ? '' : restText('ALL of these addresses, used or not,', first, now)}`,
+    'Addresses can be duplicated if one of them still runs, or if a running host is missing below.',
+    `The remaining hosts that this one knows: ${remaining}.`,
+    'STOP if a host is missing, such as one that joined while this host was off. Wait until "hedgerow member ls" lists it here.',
+    'This host may be the one that is cut off: check on those machines that they are off.',
     offlineRisk,
   ].join('\n');
 }
