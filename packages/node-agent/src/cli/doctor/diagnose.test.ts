@@ -380,6 +380,16 @@ test('a diagnosis begins with what is wrong', () => {
   expect(doctorText(diagnose(well), { colour: false })).toMatch(/^no problems found\n/);
 });
 
+test('the text folds the warnings that follow from an unreachable host', () => {
+  const start = waitingFor('start', 'confirmation', { members: ['cedar'] });
+  const facts = { ...well, agent: { status: { ...status, waiting: [start] } } };
+  const tries = [{ name: 'cedar', address: '192.0.2.3:4710', problem: 'no answer' }];
+  const text = doctorText(diagnose({ ...facts, tries }), { colour: false });
+  expect(text).toMatch(/^2 warnings\n.*cedar at .*\n.*do: .*\n.*causes 1 more warning,/);
+  expect(text).not.toContain(start.message);
+  expect(doctorText(diagnose(facts), { colour: false })).toContain(start.message);
+});
+
 test('a node without a quorum that still has addresses is only a warning', () => {
   const low = waitingFor('space', 'no-quorum', { pool: 'default', free: 3 });
   const { status: cutOff } = waiting('quorum');

@@ -1,5 +1,6 @@
 /** Formats the result of `hedgerow doctor` as text. */
 
+import { followsFromOutage } from '../../support/outage.ts';
 import { plural } from '../../support/text.ts';
 import { recoveryLines } from '../text/healthText.ts';
 import { type Screen, type Tone, tint } from '../text/terminal.ts';
@@ -20,12 +21,14 @@ export function doctorText(
   { colour }: Screen,
 ): string {
   const width = Math.max(...findings.map(({ check }) => check.length));
-  const lines = findings.flatMap(({ level, check, code, message, todo, risk }) => {
-    const [sign, tone] = signs[level === 'ok' && code !== undefined ? 'advice' : level];
-    const line = `  ${tint(sign.padEnd(7), tone, colour)}  ${check.padEnd(width)}  ${message}`;
-    const notes = [todo && `do: ${todo}`, risk && `risk: ${risk}`].filter(Boolean);
-    return [line, ...notes.map((note) => `${' '.repeat(width + 13)}${note}`)];
-  });
+  const lines = withEffectsFolded(findings).flatMap(
+    ({ level, check, code, message, todo, risk }) => {
+      const [sign, tone] = signs[level === 'ok' && code !== undefined ? 'advice' : level];
+      const line = `  ${tint(sign.padEnd(7), tone, colour)}  ${check.padEnd(width)}  ${message}`;
+      const notes = [todo && `do: ${todo}`, risk && `risk: ${risk}`].filter(Boolean);
+      return [line, ...notes.map((note) => `${' '.repeat(width + 13)}${note}`)];
+    },
+  );
   const found = [
     ...(problems > 0 ? [plural(problems, 'problem')] : []),
     ...(warnings > 0 ? [plural(warnings, 'warning')] : []),
@@ -34,4 +37,19 @@ export function doctorText(
   return [found.length === 0 ? 'no problems found' : found.join(', '), ...lines, ...plan].join(
     '\n',
   );
+}
+
+/** Replaces the warnings that follow from an unreachable host with one line, because their remedies compete with its own. */
+function withEffectsFolded(findings: readonly Diagnosed[]): readonly Diagnosed[] {
+  const host = findings.findLast(({ code, cause }) => code === 'peer' && cause === 'unreachable');
+  const effects = findings.filter((each) => each.level === 'warning' && followsFromOutage(each));
+  if (host === undefined || effects.length === 0) return findings;
+  const summary: Diagnosed = {
+    level: 'warning',
+    check: host.check,
+    message: `this causes ${plural(effects.length, 'more warning')}, which --json lists`,
+  };
+  return findings
+    .filter((each) => !effects.includes(each))
+    .flatMap((each) => (each === host ? [each, summary] : each));
 }
