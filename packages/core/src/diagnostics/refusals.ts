@@ -2,7 +2,7 @@
  * Refusals of operator commands that the state of the node or the cluster causes. A refusal of bad input is worded by the parser
  * that finds it.
  */
-import { forceForget, joinAnew, names, stillRunning } from './phrases.ts';
+import { forceForget, joinAnew, memberWord, names, stillRunning } from './phrases.ts';
 import type { Catalogue, None } from './types.ts';
 
 type Peer = { readonly member: string };
@@ -71,8 +71,12 @@ export interface RefusalArguments {
 /** `node` names the member that would leave, unless it is this node. */
 type Leaver = { readonly node?: string };
 
-const startOrForget =
-  'Start each or repair the network. If one is permanently off, run `hedgerow forget NAME` first.';
+function needsHosts({ members, node = 'This host' }: Members & Leaver): string {
+  const cause = `${node} cannot leave without an answer from ${names(members)}`;
+  if (members.length > 1)
+    return `${cause}. Start them. If they run or are permanently off, run \`hedgerow doctor\`.`;
+  return `${cause}. Start it or repair the network. If it is permanently off, run \`hedgerow forget ${memberWord(members[0], 'NAME')}\` first.`;
+}
 
 const orOtherDirectory = 'name its run directory with --run';
 
@@ -177,12 +181,9 @@ export const refusals: Catalogue<RefusalArguments> = {
     ],
     runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
-      'no-recipient': ({ members }) =>
-        `This node cannot leave, because no member that could take its space answers: ${names(members)}. ${startOrForget}`,
-      guardians: ({ members, node = 'This node' }) =>
-        `${node} cannot leave, because it has no quorum without these unreachable guardians: ${names(members)}. ${startOrForget}`,
-      needed: ({ members, node = 'This node' }) =>
-        `${node} cannot leave, because it guards a register or has an unfinished grant of these unreachable members: ${names(members)}. ${startOrForget}`,
+      'no-recipient': needsHosts,
+      guardians: needsHosts,
+      needed: needsHosts,
       migration: ({ addresses, node = 'This node' }) =>
         `${node} cannot leave while addresses of the old allocator are in use on it: ${names(addresses)}. Remove the containers or interfaces that have them. \`hedgerow migration status\` lists them all.`,
       'hold-down': ({ time }) =>

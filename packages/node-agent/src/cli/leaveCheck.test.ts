@@ -31,12 +31,12 @@ it.each([
   ['ab', heldOn('b'), 'may leave', 'may leave'],
   ['a', holdDown, 'may leave', 'may leave'],
   ['ab', {}, 'may leave', 'may leave'],
-  ['aB', {}, 'answers: B.', 'answers: B.'],
-  ['aB', { state: 'leaving' }, 'may leave', 'answers: B.'],
+  ['aB', {}, 'from B.', 'hedgerow forget B'],
+  ['aB', { state: 'leaving' }, 'may leave', 'from B.'],
   ['aB', { alarms: [{ code: 'forgotten' }] }, 'may leave', 'may leave'],
-  ['abC', {}, 'members: C.', 'members: C.'],
-  ['abCD', {}, 'guardians: C, D.', 'guardians: C, D.'],
-  ['abcdE', {}, 'may leave', 'members: E.'],
+  ['abC', {}, 'from C.', 'from C.'],
+  ['abCD', {}, 'from C, D.', 'from C, D.'],
+  ['abcdE', {}, 'may leave', 'from E.'],
   ['ab', holdDown, 'in 24 h', 'in 24 h'],
   ['ab', { pools: [{ holdDownExtended: true }] }, 'extended', 'extended'],
   ['ab', { state: 'quarantined' }, 'may leave', 'quarantined'],
@@ -53,8 +53,8 @@ it.each([
 it.each([
   ['ab', heldOn('a'), /may leave/],
   ['ab', heldOn('b'), /^b cannot leave.*10.0.0.1/],
-  ['abC', {}, /^b cannot leave.*members: C/],
-  ['abCD', {}, /^b cannot leave.*guardians: C, D/],
+  ['abC', {}, /^b cannot leave.*from C/],
+  ['abCD', {}, /^b cannot leave.*from C, D/],
   ['abcdE', {}, /may leave/],
 ])('judges an order to b in the cluster %s with %j', (letters, more, verdict) => {
   const checked = checkLeaveOf(rosterOf(letters, more), 'b');
