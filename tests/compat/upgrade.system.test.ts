@@ -122,7 +122,9 @@ describe.each(releases)('a cluster of %s', (release) => {
       expect(await a.json('addr', 'rm', 'peer')).toEqual(durable);
 
       for (const node of nodes)
-        expect(await workload.listedOn(node)).toEqual(workload.liveOn(node));
+        expect(await workload.listedOn(node)).toEqual(
+          [...workload.liveOn(node), ...names.values()].sort(),
+        );
       await workload.end(oldest.flatMap((containers) => containers.slice(0, 2)));
       await workload.fill(nodes, usable);
       expect(workload.faults).toEqual([]);
