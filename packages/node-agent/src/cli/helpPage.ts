@@ -33,7 +33,7 @@ const flagGroups: Readonly<Record<string, readonly string[]>> = {
     'rest',
     'hold-down-probe',
   ],
-  'Files and output': ['config', 'state', 'run', 'log-level', 'json'],
+  'Files and logging': ['config', 'state', 'run', 'log-level'],
   Tuning: [
     'leak-collection',
     'low-free',
