@@ -16,6 +16,9 @@ interface Reading {
   readonly capacity?: number;
 }
 
+/** Characters per piece of an export. Joining one piece per row would stall the event loop. */
+const pieceLength = 65_536;
+
 /**
  * Returns the text of a file, or undefined if it would be too large to import. Its only control characters are line feeds,
  * so it is safe to print.
@@ -25,9 +28,14 @@ export async function formatFile(
   format: 'json' | 'csv',
 ): Promise<string | undefined> {
   const pieces: Buffer[] = [];
-  await eachInTurns(format === 'csv' ? formatCsv(rows) : formatJson(rows), (text) =>
-    pieces.push(Buffer.from(text)),
-  );
+  let pending = '';
+  await eachInTurns(format === 'csv' ? formatCsv(rows) : formatJson(rows), (text) => {
+    pending += text;
+    if (pending.length < pieceLength) return;
+    pieces.push(Buffer.from(pending));
+    pending = '';
+  });
+  pieces.push(Buffer.from(pending));
   // Without a byte order mark, Excel does not assume UTF-8.
   if (format === 'csv' && !pieces.every((piece) => isAscii(piece)))
     pieces.unshift(Buffer.from('\ufeff'));
