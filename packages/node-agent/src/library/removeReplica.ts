@@ -89,6 +89,11 @@ async function checkRemainingVote(
   lost: readonly ForgetReport[],
   signal: AbortSignal | undefined,
 ): Promise<Result<unknown>> {
+  const remaining = agent
+    .members()
+    .filter(({ member, isGone }) => !isGone && !lost.some((each) => each.member === member));
+  // A sole survivor needs no vote, and no peer remains that could confirm it.
+  if (remaining.length === 1) return ok(undefined);
   if (awaitsConfirmation(agent)) return notVoting('cannot-remove');
   const needsForce = lost.some(({ preview }) => preview?.forceWith.length);
   if (needsForce || !areVotesWithheld(agent)) return ok(undefined);
