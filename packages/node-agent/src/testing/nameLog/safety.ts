@@ -7,11 +7,21 @@ import type { Machine, World } from '@hedgerow/core/testing';
 import { devicePool } from './pool.ts';
 import type { NameReplica } from './replica.ts';
 
+/** The table after one entry. */
+interface Outcome {
+  readonly voters: readonly string[];
+  readonly bindings: readonly string[];
+}
+
+function textOf({ voters, bindings }: Outcome): string {
+  return [...voters, ...bindings].join(' ');
+}
+
 /** Checks S23 in one run. */
 export class NameSafety {
   readonly #cluster: World;
   /** The voters and names after each entry. */
-  readonly #tables = new Map<number, string>();
+  readonly #tables = new Map<number, Outcome>();
   /** The status of each machine's replica when it last changed. */
   readonly #statuses = new Map<Machine, NameLogStatus>();
   /** The members whose disks have lost votes. */
@@ -68,13 +78,29 @@ export class NameSafety {
     const bindings = names.table
       .list(devicePool.name)
       .map(({ name, address }) => `${name}=${address}`);
-    const table = [...voters, ...bindings.sort()].join(' ');
+    const table = { voters, bindings: bindings.sort() };
     const agreed = this.#tables.get(index) ?? table;
-    this.#cluster.say(() => `${node.name} has applied entry ${index} of the name log: ${table}`);
-    if (agreed !== table) this.contradicted(`entry ${index} gave both [${agreed}] and [${table}]`);
+    const text = textOf(table);
+    this.#cluster.say(() => `${node.name} has applied entry ${index} of the name log: ${text}`);
+    const expected = this.#allowsCensus(index) ? { ...agreed, voters } : agreed;
+    if (textOf(expected) !== text)
+      this.contradicted(`entry ${index} gave both [${textOf(agreed)}] and [${text}]`);
     this.#tables.set(index, table);
     this.#statuses.set(node, status);
     this.#highestIndex = Math.max(this.#highestIndex, index);
+  }
+
+  /**
+   * True if a census may decide this entry again, with the same names but new voters: half of the entry's voters have
+   * departed, and all remaining members are behind it. That includes one that had stored only its vote before a crash.
+   */
+  #allowsCensus(index: number): boolean {
+    const isLost = (member: string): boolean => hasDeparted(this.#cluster, member);
+    const voters = this.#tables.get(index - 1)?.voters;
+    if (voters === undefined || voters.filter(isLost).length * 2 < voters.length) return false;
+    return [...this.#statuses].every(
+      ([{ member }, status]) => status.index < index || isLost(member),
+    );
   }
 
   /** True until every machine that can still run has applied an entry after the doubted one. */
