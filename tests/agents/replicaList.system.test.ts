@@ -35,6 +35,26 @@ it('survives the loss of each volume in turn, and a full stop', async () => {
   expect(a.agent.status().alarms).toEqual([]);
 });
 
+it('removes a former self after all replicas that saw it have lost their volumes', async () => {
+  const { open, openThree, wipe, entries } = await createSite(cleanup);
+  const all = await openThree();
+  const laptop = await allocate(all[0], 'laptop');
+  async function restartEach(replicas: readonly string[], whileDown = (_: number) => {}) {
+    for (const at of [0, 1, 2] as const) {
+      await all[at].close();
+      whileDown(at);
+      all[at] = await open(at, { replicas });
+      await allocate(all[at], 'laptop');
+    }
+  }
+  // No member is removed while the fourth entry is silent.
+  await restartEach(entries.slice(0, 4));
+  await restartEach(entries.slice(0, 4), wipe);
+  await restartEach(entries.slice(0, 3));
+  await untilOnly(...all);
+  expect(must(await all[0].lookup('laptop'))).toEqual(laptop);
+});
+
 it('founds nothing while a replica is silent, and recovers a lost majority only by force', async () => {
   const { begin, open, openThree, wipe, volume } = await createSite(cleanup);
   const all = await openThree();

@@ -8,7 +8,7 @@ import { listenForPolls } from '../../transport/replicaPoll.ts';
 import { joinInvited } from '../firstStart.ts';
 import { parseInvitation } from '../invitation.ts';
 import { pollService } from './answer.ts';
-import { firstStep } from './decide.ts';
+import { clustersIn, firstStep } from './decide.ts';
 import { addressOf } from './list.ts';
 import { pollReplicas } from './poll.ts';
 import { onOwnPort } from './ports.ts';
@@ -55,11 +55,16 @@ async function attempt(
 ): Promise<Result<unknown> | string> {
   const { notes, entries, start, log } = self;
   const toldEntry = notes.value.entry;
-  const step = firstStep(await pollReplicas(self, signal, { wantsInvitation: true }), start);
+  const poll = await pollReplicas(self, signal, { wantsInvitation: true });
+  const step = firstStep(poll, start);
   if (step.type === 'wait') return step.why;
   // The members must learn this replica's entry before it joins, or they could not remove it after another lost volume.
   if (toldEntry !== notes.value.entry) return 'This replica has just found its entry.';
-  const marked = notes.update({ isFounding: step.type === 'found' || step.isFounding });
+  const marked = notes.update({
+    isFounding: step.type === 'found' || step.isFounding,
+    // The replicas that saw a former holder may lose their volumes before it is removed.
+    holders: [...new Set(clustersIn(poll).flatMap(({ holders }) => holders))],
+  });
   if (!marked.ok) return marked;
   if (step.type === 'found') {
     if (founding.pools.length === 0)

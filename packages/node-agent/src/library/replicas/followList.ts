@@ -49,7 +49,7 @@ async function follow(self: Self, running: Running, signal: AbortSignal): Promis
       own.map(({ member }) => member),
     );
     holders = settledHolders(poll, agent.network);
-    if (holders) dropUnadmitted(self, agent, noted);
+    if (holders && knowsAll(agent, holders)) dropUnadmitted(self, agent, noted);
     const members = holders ? dueHere(self, agent, holders) : [];
     if (members.length === 0) return;
     const outcome = await remove(members);
@@ -64,6 +64,12 @@ async function follow(self: Self, running: Running, signal: AbortSignal): Promis
     await round();
     await sleep(roundMs, undefined, { signal });
   }
+}
+
+/** False for a replica that has just joined, until it has received the list of members. */
+function knowsAll(agent: Agent, holders: readonly ClusterAnswer[]): boolean {
+  const members = agent.members().map(({ member }) => member);
+  return holders.every(({ member }) => members.includes(member));
 }
 
 /** Drops those of the `noted` holders that never joined. One that joins later, with a longer list, must not count as superseded. */
