@@ -1,5 +1,10 @@
 /** The recovery plan of a node, for `status` and `doctor`. */
-export { holdDownLeftMs, isHoldDownExtended, isServing } from '../cluster/blocks/index.ts';
+export {
+  holdDownLeftMs,
+  isHoldDownExtended,
+  isServing,
+  wantedForProbe,
+} from '../cluster/blocks/index.ts';
 export { hasSynchronized, seemsAlive } from '../cluster/members/index.ts';
 export {
   dueForProbe,

@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { formatPrefix } from '../../address/index.ts';
 import type { Promised } from '../../estate/types.ts';
+import { judgeRequested } from '../exchange/certain.ts';
 import { dueForProbe, waitingForHoldDowns } from '../reducer/report.ts';
 import { granted, pieceOf } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
+import { wantedForProbe } from './probeOrder.ts';
 import { holdDownLeftMs, isHoldDownExtended, postpone, startHoldDowns } from './rests.ts';
 
 const minute = 60_000;
@@ -51,6 +54,33 @@ describe('a hold-down whose time is over', () => {
     expect(due(node)).toEqual(['10.0.1.64/26']);
     report(node, '10.0.1.64/26');
     expect([resting(node), causes(node)]).toEqual([[], []]);
+  });
+
+  it('ends batch by batch, and leaves the rest due', () => {
+    const node = heir();
+    report(node, '10.0.1.192/26');
+    expect(due(node)).toEqual(['10.0.1.0/25', '10.0.1.128/26']);
+    report(node, '10.0.1.0/26', { answered: ['10.0.1.7'] });
+    report(node, '10.0.1.64/26');
+    report(node, '10.0.1.128/26');
+    expect([resting(node), causes(node)]).toEqual([['10.0.1.0/26 resting'], ['answers']]);
+  });
+
+  it('ignores a batch if the former owner was in contact during its probe', () => {
+    const node = heir();
+    postpone(node.turn());
+    report(node, '10.0.1.192/26');
+    expect(resting(node)).toEqual([`${whole} resting`]);
+  });
+
+  it('wants the block first that another node has requested', () => {
+    const turn = heir().turn();
+    const wanted = [...turn.state.pools.values()].flatMap((pool) => {
+      judgeRequested(turn, pool, '10.0.1.128/26');
+      judgeRequested(turn, pool, '10.0.1.128/26');
+      return wantedForProbe(turn.state, pool).map(formatPrefix);
+    });
+    expect(wanted).toEqual(['10.0.1.128/26']);
   });
 
   it.each(['b', 'c'])('ends without a probe if its block is promised to member %s', (member) => {

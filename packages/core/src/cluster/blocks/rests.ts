@@ -12,7 +12,7 @@ import {
   subtract,
 } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
-import type { Holding } from '../../estate/index.ts';
+import { containing, type Holding } from '../../estate/index.ts';
 import type { Input, Piece } from '../contract/index.ts';
 import {
   blockKey,
@@ -152,7 +152,7 @@ export function valueChanged({ state, env }: Turn): void {
     if (use !== 'resting') continue;
     const key = blockKey(pool, prefix);
     keys.add(key);
-    if (rests.has(key) || continuesExtended(state, pool, prefix)) continue;
+    if (rests.has(key) || continuesProbed(state, env.nowMs, pool, prefix)) continue;
     const restMs = Math.min(state.tuning.forgetRestMs, inheritedEndMs(state, record) - env.nowMs);
     rests.set(key, env.nowMs + Math.max(restMs, leastRestMs(state)));
   }
@@ -161,18 +161,18 @@ export function valueChanged({ state, env }: Turn): void {
 }
 
 /**
- * Copies the deadline and cause of an extended hold-down to `prefix`, which remains of a holding after a probe has
- * released other parts. Returns false if no extended hold-down covers `prefix`.
+ * Copies the deadline and cause of an expired or extended hold-down to `prefix`, which remains of a holding after a
+ * probe has released other parts. Returns false if no such hold-down covers `prefix`.
  */
-function continuesExtended(state: NodeState, pool: string, prefix: Cidr): boolean {
+function continuesProbed(state: NodeState, nowMs: number, pool: string, prefix: Cidr): boolean {
   const { rests, extended } = sliceOf(state, 'blocks');
-  for (const [key, extension] of extended) {
+  for (const [key, untilMs] of rests) {
+    const extension = extended.get(key);
+    if (extension === undefined && untilMs > nowMs) continue;
     const [name, whole = ''] = key.split(' ');
-    const untilMs = rests.get(key);
-    if (name !== pool || untilMs === undefined || !covers(prefixOf(whole), prefixOf(prefix)))
-      continue;
+    if (name !== pool || !covers(prefixOf(whole), prefixOf(prefix))) continue;
     rests.set(blockKey(pool, prefix), untilMs);
-    extended.set(blockKey(pool, prefix), extension);
+    if (extension !== undefined) extended.set(blockKey(pool, prefix), extension);
     return true;
   }
   return false;
@@ -188,6 +188,8 @@ function continuesExtended(state: NodeState, pool: string, prefix: Cidr): boolea
  * register stays small.
  */
 const mostParts = 64;
+/** Likewise, the blocks that answer may split this node's hold-downs into at most this many holdings in all. */
+const mostHoldDowns = 256;
 
 /** The holdings whose hold-down has expired and that wait for a probe, the most overdue first. */
 export function overdueHoldDowns(state: NodeState, nowMs: number): readonly Holding[] {
@@ -200,20 +202,27 @@ export function overdueHoldDowns(state: NodeState, nowMs: number): readonly Hold
     .sort((one, other) => endMs(one) - endMs(other));
 }
 
-/** Ends the hold-down of the blocks in which no address answered. The others are probed again after a heartbeat. */
+/**
+ * Ends the hold-down of the probed blocks in which no address answered. The others are probed again after a heartbeat.
+ * A result may cover only a part of a holding, whose other parts then stay due.
+ */
 export function onProbed(turn: Turn, result: Extract<Input, { type: 'probed' }>): void {
   const { state, env } = turn;
   const { pool, prefix, answered, failure } = result;
-  const key = blockKey(pool, prefix);
+  const held = estateOf(state).holdings.filter(({ use }) => use === 'resting');
+  const holding = containing(held, pool, prefixOf(prefix));
+  if (holding === undefined) return;
+  const key = blockKey(pool, holding.prefix);
+  const isWhole = holding.prefix === prefix;
   const blockLength = state.pools.get(pool)?.blockLength;
   // Check the deadline again, because the hold-down may have been extended while its addresses were probed.
   const isOver = (state.rests.get(key) ?? Number.POSITIVE_INFINITY) <= env.nowMs;
   if (!isOver || blockLength === undefined || state.quarantined) return;
   const own = sliceOf(state, 'blocks');
-  own.rests.set(key, env.nowMs + state.tuning.heartbeatMs);
+  if (isWhole) own.rests.set(key, env.nowMs + state.tuning.heartbeatMs);
   if (answered.length > 0) own.extended.set(key, { cause: 'answers', addresses: answered });
   else if (failure !== undefined) own.extended.set(key, { cause: 'probe-failed', detail: failure });
-  else own.extended.delete(key);
+  else if (isWhole || own.extended.get(key)?.cause !== 'answers') own.extended.delete(key);
   if (failure !== undefined) return;
   const live = answered.flatMap((text) => {
     const address = parseAddress(text);
@@ -221,6 +230,7 @@ export function onProbed(turn: Turn, result: Extract<Input, { type: 'probed' }>)
   });
   const silent = subtract(prefixOf(prefix), live).map(formatPrefix);
   if (silent.length > mostParts) return;
+  if (live.length > 0 && held.length + silent.length > mostHoldDowns) return;
   for (const part of silent)
     intend(turn, { kind: 'change', change: { kind: 'rested', pool, prefix: part } });
 }

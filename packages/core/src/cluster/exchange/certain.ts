@@ -14,7 +14,13 @@ import {
   reservedBlock,
 } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { estateFor, isClosable, shutEmpty, yieldKept } from '../blocks/index.ts';
+import {
+  estateFor,
+  isClosable,
+  noteRequestedInHoldDown,
+  shutEmpty,
+  yieldKept,
+} from '../blocks/index.ts';
 import { type BlockStock, maxCounted } from '../contract/index.ts';
 import { isInReach } from '../members/index.ts';
 import {
@@ -133,7 +139,10 @@ export function judgeRequested(turn: Turn, pool: Pool, block: Cidr, seen?: Block
   if (prefix.length !== pool.blockLength) return stays('not-a-block');
   const use = containing(estate.holdings, pool.name, prefix)?.use;
   if (use === undefined || isAwaitedHere(state, pool.name, block)) return stays('moving');
-  if (use === 'resting') return stays('hold-down');
+  if (use === 'resting') {
+    noteRequestedInHoldDown(turn, { pool: pool.name, prefix: block });
+    return stays('hold-down');
+  }
   const usable = estateFor(turn, 'grantNamed');
   const verdict = use === 'committed' ? judgeOpen(turn, pool, block, seen) : {};
   if (verdict.why?.cause === 'in-use') return verdict;

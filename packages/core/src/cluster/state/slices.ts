@@ -57,6 +57,8 @@ export interface Slices extends PublicSlices {
       | { readonly cause: 'probe-failed'; readonly detail: string }
     >;
     probesHoldDowns: boolean;
+    /** The latest blocks in hold-down that other nodes have requested for a container, newest first. */
+    requestedInHoldDown?: readonly Piece[];
     /** Blocks with an address that is live on this host without a claim, by `blockKey`. Replaced at each change. */
     held: ReadonlyMap<string, Piece>;
     /** The number of the latest request to the run directory, by `blockKey`, until the block is withdrawn. */

@@ -31,7 +31,9 @@ vi.mock('../runtime/poolsHere.ts', () => ({
 vi.mock('@hedgerow/core/internal/recovery', () => ({
   dueForProbe: ({ register }: Parts['shell']['state']) =>
     register.value.estate.holdings.filter(({ use }) => use === 'resting'),
+  wantedForProbe: () => wanted.map(prefixOf),
 }));
+const wanted = vi.hoisted((): string[] => []);
 const noAuthorities = { current: [], ever: new Set<string>() };
 const info = vi.fn();
 const probeExempt: Parts['probeExempt'] = new Map();
@@ -39,6 +41,7 @@ afterEach(() => {
   vi.useRealTimers();
   info.mockClear();
   probeExempt.clear();
+  wanted.length = 0;
 });
 vi.mock('@hedgerow/core/entries', async (original) => ({
   ...(await original<object>()),
@@ -49,14 +52,22 @@ vi.mock('@hedgerow/core/register', async (original) => ({
   decodeProof: () => ({ ok: true, value: { owner: 'former' } }),
 }));
 
-/** The result for a prefix that was committed with the fields `before`, and is in hold-down after a restart of the agent. */
-async function probed(
+/** What the probe found in all batches: the first failure, or else the addresses that answered. */
+async function probed(...given: Parameters<typeof reports>): Promise<unknown> {
+  const all = await reports(...given);
+  expect(all).not.toEqual([]);
+  const failed = all.find(({ failure }) => failure !== undefined);
+  return failed?.failure ?? [...new Set(all.flatMap(({ answered }) => answered))];
+}
+
+/** The reports for a prefix that was committed with the fields `before`, and is in hold-down after a restart of the agent. */
+async function reports(
   prefix: string,
   pool: object = {},
   before: object = {},
   created: object = {},
   inherited: object = {},
-): Promise<unknown> {
+): Promise<readonly { prefix: string; answered: string[]; failure?: string }[]> {
   const plain = { name: 'p', prefix: '10.0.0.0/8', blockLength: 32, subnet: 'pool' } as const;
   const pools = new Pools([{ ...plain, ...created }], noAuthorities);
   vi.useFakeTimers();
@@ -73,14 +84,19 @@ async function probed(
   ]) {
     const state = {
       rests: new Map(phase.use === 'resting' ? [[prefix, 0]] : []),
-      tuning: { heartbeatMs: 1_000 },
+      tuning: { heartbeatMs: 60_000 },
       register: { value: { estate: { holdings: [{ pool: 'p', prefix, record: 'r', ...phase }] } } },
     };
     const task = probeHoldDowns({
       pools: [{ ...plain, ...pool }],
       shell: { state, dispatch },
       state: { store },
-      env: { replica: { members, pools, ids: () => [] } },
+      env: {
+        replica: { members, pools, ids: () => [] },
+        get nowMs() {
+          return Date.now();
+        },
+      },
       routes: { setTemporary: vi.fn() },
       probeExempt,
       log: { info, warn: vi.fn() },
@@ -88,11 +104,10 @@ async function probed(
       events: new EventEmitter(),
     } as unknown as Parts);
     task.start?.();
-    await vi.advanceTimersByTimeAsync(2_000);
+    await vi.advanceTimersByTimeAsync(20_000);
     task.stop?.();
   }
-  const { answered, failure } = dispatch.mock.lastCall?.[0] ?? {};
-  return failure ?? answered;
+  return dispatch.mock.calls.map(([report]) => report);
 }
 
 it.each([{ range: ['10.1.31.1-10.1.31.6'] }, { exclude: ['10.1.31.7/32'] }])(
@@ -120,6 +135,13 @@ it('probes addresses that have left the ranges of the pool', async () => {
 
 it('probes all of a prefix that is larger than a round', async () => {
   expect(await probed('10.1.0.0/19')).toEqual(['10.1.31.7']);
+});
+
+it('reports each batch once, the wanted one first', async () => {
+  wanted.push('10.1.9.64/26');
+  const batches = (await reports('10.1.0.0/20')).map(({ prefix }) => prefix);
+  expect(batches).toEqual(['10.1.8.0/22', '10.1.0.0/22', '10.1.4.0/22', '10.1.12.0/22']);
+  expect(info).toHaveBeenCalledTimes(4);
 });
 
 it('keeps all of a very large prefix while its first blocks answer, and no longer', async () => {

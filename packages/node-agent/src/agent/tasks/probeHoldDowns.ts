@@ -9,6 +9,7 @@ import { networkInterfaces } from 'node:os';
 import {
   contains,
   enclosingPrefix,
+  formatPrefix,
   lastAddress,
   overlaps,
   parseAddress,
@@ -20,7 +21,7 @@ import type { Holding } from '@hedgerow/core/estate';
 import { bindingsOf } from '@hedgerow/core/internal/durable';
 import { addressOf } from '@hedgerow/core/internal/durableClaims';
 import { Pools } from '@hedgerow/core/internal/pool';
-import { dueForProbe } from '@hedgerow/core/internal/recovery';
+import { dueForProbe, wantedForProbe } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import { decodeProof } from '@hedgerow/core/register';
 import type { Replica } from '@hedgerow/core/replica';
@@ -44,7 +45,7 @@ import {
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
 import type { Task } from '../runtime/tasks.ts';
-import { addressesToProbe } from './probeTargets.ts';
+import { addressesToProbe, batchesOf, batchSize } from './probeTargets.ts';
 import { every } from './schedule.ts';
 
 type Needs = Pick<
@@ -62,15 +63,16 @@ type Needs = Pick<
   | 'probeExempt'
 >;
 
-/**
- * The most addresses in one round of the hold-down probe, which then takes about a minute. A larger prefix has a round
- * to itself.
- */
-const mostAddresses = 4_096;
+/** The last result of each batch, by its prefix: what was logged, and when it was reported. */
+type Results = Map<string, { readonly text: string; readonly atMs: number }>;
 
-/** One holding in hold-down, with the addresses that containers may have, and what the hold-down probe found. */
+const never = Number.MIN_SAFE_INTEGER;
+
+/** One batch of a holding in hold-down, with the addresses that containers may have, and what the hold-down probe found. */
 interface Subject {
   readonly holding: Holding;
+  /** The batch: the prefix of the holding, or a part of it. */
+  readonly prefix: string;
   readonly targets: readonly ProbeTarget[];
   /** True if the prefix is too large to probe completely. */
   readonly isSample: boolean;
@@ -90,8 +92,7 @@ interface Round {
   readonly pool: Pool;
   readonly subjects: readonly Subject[];
   readonly hosts: FormerHosts;
-  /** The last result that was logged for each prefix. */
-  readonly logged: Map<string, string>;
+  readonly results: Results;
   readonly signal: AbortSignal;
 }
 
@@ -102,21 +103,28 @@ export function probeHoldDowns(parts: Needs): Task {
   const { writesRoutes } = routeModeOf(options);
   const stop = new AbortController();
   const formerHosts = trackFormerHosts(parts);
-  const logged = new Map<string, string>();
+  const results: Results = new Map();
+  const lastRoundMs = new Map<string, number>();
   let running: Promise<void> | undefined;
   const look = (): void => {
     const hosts = writesRoutes ? formerHosts() : {};
     pruneExemptions(parts);
-    if (shell.state.rests.size === 0) return logged.clear();
+    if (shell.state.rests.size === 0) return results.clear();
     const due = running === undefined ? dueForProbe(shell.state, env.nowMs) : [];
-    if (due.length === 0) return;
-    const pool = parts.pools.find(({ name }) => name === due[0]?.pool);
-    if (pool === undefined) return;
-    const subjects = subjectsOf(parts, pool, due);
-    const round = { parts, pool, subjects, hosts, logged, signal: stop.signal };
-    running = run(round).finally(() => {
-      running = undefined;
-    });
+    // Pools take turns, so that one whose addresses keep answering delays no other.
+    const byPool = [...Map.groupBy(due, ({ pool }) => pool)].sort(
+      ([one], [other]) => (lastRoundMs.get(one) ?? never) - (lastRoundMs.get(other) ?? never),
+    );
+    for (const [name, holdings] of byPool) {
+      const pool = parts.pools.find((each) => each.name === name);
+      const subjects = pool === undefined ? [] : subjectsOf(parts, pool, holdings, results);
+      if (pool === undefined || subjects.length === 0) continue;
+      lastRoundMs.set(name, env.nowMs);
+      running = run({ parts, pool, subjects, hosts, results, signal: stop.signal }).finally(() => {
+        running = undefined;
+      });
+      return;
+    }
   };
   const timer = every(Math.min(1_000, shell.state.tuning.heartbeatMs), look);
   // React to reclaim records at once. A checkpoint that waited for the `forget` can drop them before the timer fires.
@@ -149,18 +157,38 @@ function pruneExemptions({ probeExempt, pools, shell }: Needs): void {
   }
 }
 
-function subjectsOf(parts: Needs, pool: Pool, due: readonly Holding[]): readonly Subject[] {
+/** Chooses the batches of the next round: the wanted ones, then the other new ones, then those probed longest ago. */
+function subjectsOf(
+  parts: Needs,
+  pool: Pool,
+  due: readonly Holding[],
+  results: Results,
+): readonly Subject[] {
   const subjects: Subject[] = [];
-  const versions = Pools.versions(parts.env.replica.pools, pool);
+  const { shell, env } = parts;
+  const versions = Pools.versions(env.replica.pools, pool);
   const [withoutHosts] = withoutHostsHere(parts, [{ ...pool, exclude: [] }]);
   const hosts = (withoutHosts?.exclude ?? []).map(prefixOf);
   const exclusions = (pool.exclude ?? []).map(prefixOf);
+  const wanted = wantedForProbe(shell.state, pool);
+  const batches = due.flatMap((holding) => {
+    const whole = prefixOf(holding.prefix);
+    // The hold-down of a block with durable addresses ends only as a whole.
+    const all =
+      holding.durableKeys === undefined ? batchesOf(pool, versions, hosts, whole) : [whole];
+    return all.flatMap((prefix) => {
+      const probedAtMs = results.get(formatPrefix(prefix))?.atMs ?? never;
+      if (env.nowMs - probedAtMs < shell.state.tuning.heartbeatMs) return [];
+      const rank = wanted.findIndex((each) => overlaps(each, prefix));
+      return { holding, prefix, probedAtMs, rank: rank < 0 ? wanted.length : rank };
+    });
+  });
+  batches.sort((one, other) => one.probedAtMs - other.probedAtMs || one.rank - other.rank);
   let total = 0;
-  for (const holding of due.filter((each) => each.pool === pool.name)) {
-    const prefix = prefixOf(holding.prefix);
+  for (const { holding, prefix } of batches) {
     const { addresses, isSample } = addressesToProbe(pool, versions, hosts, prefix);
     total += addresses.length;
-    if (total > mostAddresses && subjects.length > 0) break;
+    if (total > batchSize && subjects.length > 0) break;
     // Skip inherited durable addresses. Their devices keep running, and no container can get those addresses.
     const durable = new Set(bindingsOf(holding).map(addressOf));
     const targets = addresses
@@ -172,28 +200,36 @@ function subjectsOf(parts: Needs, pool: Pool, due: readonly Holding[]): readonly
         .filter(({ address }) => near.some((each) => contains(each, address)))
         .map(({ text }) => text),
     );
-    subjects.push({ holding, targets, isSample, excluded, answered: new Set(), ways: new Set() });
+    subjects.push({
+      holding,
+      prefix: formatPrefix(prefix),
+      targets,
+      isSample,
+      excluded,
+      answered: new Set(),
+      ways: new Set(),
+    });
   }
   return subjects;
 }
 
 async function run(round: Round): Promise<void> {
-  const { shell, log } = round.parts;
+  const { shell, env, log } = round.parts;
   await probeAll(round).catch((error: Error) => {
     for (const subject of round.subjects) subject.failure = error.message;
   });
   if (round.signal.aborted) return;
   for (const subject of round.subjects) {
-    const { pool, prefix } = subject.holding;
-    const { answered, isSample } = subject;
+    const { pool } = subject.holding;
+    const { prefix, answered, isSample } = subject;
     // If only a sample of the prefix was probed, treat any answer as a failed probe. The blocks outside the sample then
     // stay in hold-down too.
     if (isSample && answered.size > 0)
       subject.failure ??= `${[...answered][0]} answered, and ${prefix} is too large to probe completely`;
     const failed = subject.failure === undefined ? undefined : { failure: subject.failure };
     const result = `the hold-down of ${prefix} ${resultText(subject)}`;
-    if (round.logged.get(prefix) !== result) log.info({ pool }, result);
-    round.logged.set(prefix, result);
+    if (round.results.get(prefix)?.text !== result) log.info({ pool }, result);
+    round.results.set(prefix, { text: result, atMs: env.nowMs });
     shell.dispatch({ type: 'probed', pool, prefix, answered: [...answered], ...failed });
   }
 }
@@ -269,11 +305,8 @@ async function probeLinks(round: Round, near: Neighbourhood): Promise<void> {
 async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void> {
   const { parts, pool, subjects, hosts } = round;
   const ways = subjects.map((subject) => {
-    const {
-      targets,
-      holding: { prefix, record },
-    } = subject;
-    const former = [...(hosts[prefix] ?? []), ...(hosts[record] ?? [])];
+    const { targets, prefix, holding } = subject;
+    const former = [...(hosts[holding.prefix] ?? []), ...(hosts[holding.record] ?? [])];
     if (former.length === 0 && subject.ways.size === 0 && targets.length > 0)
       subject.failure ??= `the host of the former owner of ${prefix} is unknown, so it cannot be probed`;
     const routes = former.flatMap((told) => routeTo(parts, told, prefix, near) ?? []);

@@ -1,5 +1,5 @@
 /** Chooses the addresses of a prefix to which the hold-down probe sends packets. */
-import { type Address, type Prefix, prefixOf } from '@hedgerow/core/address';
+import { type Address, halves, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
 import { countSpans, type Span, spanOf, withoutSpans } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
@@ -7,6 +7,8 @@ import type { Pool } from '@hedgerow/core/pool';
 /** Probing this many addresses takes 17 minutes. Of a prefix with more, only a sample is probed. */
 const maxComplete = 65_536;
 const sampleSize = 1_024;
+/** The most addresses in one round of the probe, which then takes 16 s for each link or host that it tries. */
+export const batchSize = 1_024;
 
 /** The addresses to probe in one prefix. */
 export interface ProbeAddresses {
@@ -25,16 +27,7 @@ export function addressesToProbe(
   hosts: readonly Prefix[],
   prefix: Prefix,
 ): ProbeAddresses {
-  const whole = [spanOf(prefix)];
-  const listed = versions.map(bookPool).flatMap(({ ranges = whole, statics = [] }) => {
-    return [...ranges, ...statics];
-  });
-  const notExcluded = versions.flatMap(({ exclude = [] }) =>
-    withoutSpans(whole, exclude.map(prefixOf).map(spanOf)),
-  );
-  const neverAllocated = [...withoutSpans(whole, listed), ...withoutSpans(whole, notExcluded)];
-  const spans = withoutSpans(whole, [...neverAllocated, ...hosts.map(spanOf)]);
-
+  const spans = spansToProbe(versions, hosts, prefix);
   const book = bookPool({ ...pool, exclude: [] });
   const hasNoRole = (address: Address): boolean => {
     const reason = reservedReason(book, blockOf(book, address), address);
@@ -43,6 +36,38 @@ export function addressesToProbe(
   const isSample = countSpans(spans) > maxComplete;
   const addresses = isSample ? sampleOf(spans) : spans.flatMap(addressesIn);
   return { addresses: addresses.filter(hasNoRole), isSample };
+}
+
+/**
+ * Divides a prefix into batches, whose hold-downs can end one by one. A batch has whole blocks. A prefix of which only
+ * a sample is probed stays whole, because the sample stands for all of it.
+ */
+export function batchesOf(
+  pool: Pool,
+  versions: readonly Pool[],
+  hosts: readonly Prefix[],
+  prefix: Prefix,
+): readonly Prefix[] {
+  const count = countSpans(spansToProbe(versions, hosts, prefix));
+  if (count <= batchSize || count > maxComplete || prefix.length >= pool.blockLength)
+    return [prefix];
+  return (halves(prefix) ?? []).flatMap((half) => batchesOf(pool, versions, hosts, half));
+}
+
+function spansToProbe(
+  versions: readonly Pool[],
+  hosts: readonly Prefix[],
+  prefix: Prefix,
+): readonly Span[] {
+  const whole = [spanOf(prefix)];
+  const listed = versions.map(bookPool).flatMap(({ ranges = whole, statics = [] }) => {
+    return [...ranges, ...statics];
+  });
+  const notExcluded = versions.flatMap(({ exclude = [] }) =>
+    withoutSpans(whole, exclude.map(prefixOf).map(spanOf)),
+  );
+  const neverAllocated = [...withoutSpans(whole, listed), ...withoutSpans(whole, notExcluded)];
+  return withoutSpans(whole, [...neverAllocated, ...hosts.map(spanOf)]);
 }
 
 function addressesIn({ family, first, last }: Span): readonly Address[] {
