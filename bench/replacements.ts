@@ -24,13 +24,13 @@ interface Sample {
   readonly kilobytes: number;
 }
 
-/** The size that the file has once SQLite has merged its write-ahead log into it. */
+/** The size that the file has once SQLite has merged its write-ahead log into it, without the reserved room. */
 function kilobytesOf(home: string, stateDir: string): number {
   const copy = mkdtempSync(join(home, 'copy-'));
   for (const name of ['hedgerow.db', 'hedgerow.db-wal'])
     if (existsSync(join(stateDir, name))) copyFileSync(join(stateDir, name), join(copy, name));
   const database = new DatabaseSync(join(copy, 'hedgerow.db'));
-  database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
+  database.exec('VACUUM; PRAGMA wal_checkpoint(TRUNCATE)');
   database.close();
   const { size } = statSync(join(copy, 'hedgerow.db'));
   rmSync(copy, { recursive: true });

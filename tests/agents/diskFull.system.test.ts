@@ -1,11 +1,20 @@
-// A donor whose disk is full: nothing leaves it that it could not store, it says so, and it goes on by itself
-// when there is room again.
+// A node whose disk is full works from the room that it has reserved. Without that room, nothing leaves it that it
+// could not store, it says so, and it goes on by itself when there is room again.
 
-import { rmSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { appendFileSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { must } from '@hedgerow/core';
 import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, describe, expect, it } from 'vitest';
+import {
+  readRecord,
+  writeRecord,
+} from '../../packages/node-agent/src/integrations/restart/shutdownRecord.ts';
+import { openState } from '../../packages/node-agent/src/store/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
+import { mountLossyDisk } from '../support/lossyDisk.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 import { fillUp, mountSmallDisk } from '../support/smallDisk.ts';
@@ -14,11 +23,62 @@ import { until } from '../support/until.ts';
 
 const onDemand = ['--low-free', '1', '--high-free', '1000', '--reserve-blocks', '0'];
 
-describe.skipIf(requires({ root: true, netns: true, binaries: ['mount', 'umount'] }))(
+describe.skipIf(requires({ root: true, netns: true, binaries: ['mount', 'umount', 'mkfs.ext4'] }))(
   'a full disk',
   () => {
     const cleanup: Cleanup = createCleanup();
     afterEach(() => cleanup.run());
+
+    it('lets a node start again and again, although another program takes every free block', async () => {
+      const node = await createNode(cleanup, createHome(cleanup), 'a');
+      const { stateDir } = node.place;
+      await mountSmallDisk(cleanup, stateDir, '16m');
+      await node.init('default=10.82.0.0/24,block=30');
+      let agent = node.start(...onDemand);
+      await agent.untilReady();
+      const given = new Set<string>();
+      for (const end of ['stop', 'kill', 'stop'] as const) {
+        takeAll(stateDir);
+        await agent[end]();
+        takeAll(stateDir);
+        const { stdout } = await node.cli('doctor');
+        expect(stdout).toContain('has room for 0 MiB more');
+        takeAll(stateDir);
+        agent = node.start(...onDemand);
+        await agent.untilReady();
+        // These containers need new blocks.
+        for (let pod = 0; pod < 6; pod++)
+          given.add(addressOf(await node.cni('ADD', `pod-${given.size}`)));
+        expect((await agent.status()).alarms).toEqual([]);
+      }
+      expect(given.size).toBe(18);
+    });
+
+    it('keeps thousands of writes, and the record of Podman, through restarts and a power cut', async () => {
+      const node = await createNode(cleanup, createHome(cleanup), 'a');
+      const { stateDir } = node.place;
+      const disk = await mountLossyDisk(cleanup, stateDir, '32M');
+      await node.init('default=10.82.0.0/24');
+      let { store } = must(openState(stateDir));
+      must(store.reserveRoom());
+      must(writeRecord(stateDir, []));
+      for (const count of [300, 2, 1]) {
+        takeAll(stateDir);
+        const runs = Array.from({ length: count }, () => `${randomUUID()} 1`);
+        must(writeRecord(stateDir, runs));
+        for (let write = 0; write < 1_000; write++)
+          must(store.putNotes({ test: runs[0] + String(write) }, 'boot'));
+        store.close();
+        takeAll(stateDir);
+        await disk.cutPower();
+        takeAll(stateDir);
+        ({ store } = must(openState(stateDir)));
+        expect(must(store.note('test'))).toBe(`${runs[0]}999`);
+        expect(must(readRecord(stateDir))).toEqual(runs);
+      }
+      store.close();
+      expect(readdirSync(stateDir).filter((name) => name.startsWith('.'))).toEqual([]);
+    });
 
     it('stops a donor from giving, and nothing else', async () => {
       const home = createHome(cleanup);
@@ -91,4 +151,13 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['mount', 'umount'
 /** The parts of `map --json` that are compared. */
 interface Map {
   readonly pools: readonly { readonly shares: readonly { readonly name: string }[] }[];
+}
+
+/** Appends to a log until the disk has no free block. */
+function takeAll(directory: string): void {
+  for (const size of [1 << 20, 4096]) {
+    expect(() => {
+      for (;;) appendFileSync(join(directory, 'logs'), Buffer.alloc(size));
+    }).toThrow('ENOSPC');
+  }
 }

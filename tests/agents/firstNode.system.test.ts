@@ -118,7 +118,11 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
     expect((await callCni({ ...call, verb: 'DEL' })).ok).toBe(true);
     const back = await birch.cli('rejoin', token, '--wait=50s');
     expect(back.stderr).toContain(`hedgerow forget ${member}`);
-    expect(readdirSync(join(stateDir, `damaged-${member}`)).sort()).toEqual(['hedgerow.db', 'key']);
+    expect(readdirSync(join(stateDir, `damaged-${member}`)).sort()).toEqual([
+      'hedgerow.db',
+      'hedgerow.db-wal',
+      'key',
+    ]);
     const again = birch.start(...timing);
     // The old member counts as the third one, so the new one gets no guardians and no space until it is gone.
     await until('status advises a force-forget', async () =>

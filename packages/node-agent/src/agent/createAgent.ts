@@ -30,6 +30,7 @@ import { watchNames } from './tasks/names.ts';
 import { createOwnerHints } from './tasks/ownerHints.ts';
 import { answerRequests, repeatKeys } from './tasks/peerMessages.ts';
 import { probeHoldDowns } from './tasks/probeHoldDowns.ts';
+import { reserveRoom } from './tasks/reserveRoom.ts';
 import { replicateNames } from './tasks/sharedNames.ts';
 import { sweepProbes } from './tasks/sweepProbes.ts';
 import { createTelling } from './tasks/telling.ts';
@@ -146,6 +147,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     probeHoldDowns(parts),
     repeatKeys(parts),
     sweepProbes(parts),
+    reserveRoom(parts),
   ];
   for (const task of order) task.start?.();
   // These tasks stop last, because the reducer's effects call them.

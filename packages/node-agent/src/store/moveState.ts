@@ -8,6 +8,7 @@ import { loadKey } from '../identity/keys/index.ts';
 import { linkDurably, mkdirDurably, removeDurably, renameDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 import { markersIn } from './marker.ts';
+import { logPath } from './room.ts';
 import { checkUnused, draftKeyPath, finishKey, keyPath, openState } from './state.ts';
 import { prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath } from './store.ts';
@@ -18,11 +19,16 @@ import { databasePath } from './store.ts';
  * `checkUnused`.
  */
 export function moveState(from: string, to: string): Result<void> {
-  const state = openState(from);
+  const state = openState(from, { releasesRoom: true });
   if (!state.ok) return state;
   const { member } = state.value.key;
   // Close the store before the move, because closing merges the write-ahead log into the database file.
   state.value.store.close();
+  if (existsSync(logPath(databasePath(from))))
+    return refuse(
+      'state-io',
+      `The state in ${from} could not be moved, because its disk is full or failing. Free some space, then repeat this command.`,
+    );
   const prepared = prepareStateDirectory(to);
   if (!prepared.ok) return prepared;
   const unused = checkUnused(to);
@@ -76,7 +82,7 @@ export function setAside(directory: string, { folder }: DamagedState): Result<vo
   const database = databasePath(directory);
   try {
     mkdirDurably(folder, 0o700);
-    for (const path of [database, `${database}-wal`, `${database}-journal`, keyPath(directory)]) {
+    for (const path of [database, logPath(database), `${database}-journal`, keyPath(directory)]) {
       if (!existsSync(path)) continue;
       renameDurably(path, join(folder, basename(path)));
     }

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type AgentKey, createKey, loadKey, writeKey } from '../identity/keys/index.ts';
-import { removeDurably, renameDurably } from '../support/disk.ts';
+import { removeDrafts, removeDurably, renameDurably } from '../support/disk.ts';
+import { namesIn } from '../support/files.ts';
 import { createStore } from './createStore.ts';
 import { checkStateDirectory, checkStatePath, prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath, openStore, type StoreOptions } from './store.ts';
@@ -77,9 +78,26 @@ export function openState(directory: string, options: StoreOptions = {}): Result
   const store = openStore(directory, options);
   if (!store.ok) return store;
   const key = ownKey(directory, store.value.identity.member);
-  if (key.ok) return ok({ key: key.value, store: store.value });
-  store.value.close();
-  return key;
+  if (!key.ok) {
+    store.value.close();
+    return key;
+  }
+  removeLeftovers(directory);
+  return ok({ key: key.value, store: store.value });
+}
+
+/** The temporary names of a key and of a database that were being created. */
+const unfinished = /^(key\.\w+\.new|hedgerow\.db\.[0-9a-f]{12}\.new(-journal)?)$/;
+
+/** Removes the files of interrupted writes, which can hold keys. Call it only while a whole state is open and locked. */
+function removeLeftovers(directory: string): void {
+  removeDrafts(directory);
+  try {
+    for (const name of namesIn(directory))
+      if (unfinished.test(name)) removeDurably(join(directory, name));
+  } catch {
+    // The state is usable, and the next start tries again.
+  }
 }
 
 function checkWhole(directory: string): Result<void> {

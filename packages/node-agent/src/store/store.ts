@@ -10,6 +10,7 @@ import { readMeta } from './meta.ts';
 import { nameLogRows } from './nameLogRows.ts';
 import { notesOf } from './notes.ts';
 import { registerRow } from './registerRow.ts';
+import { roomOf } from './room.ts';
 import { checkRows } from './rowSums.ts';
 import { checkSchema } from './schema.ts';
 import { tokensOf } from './tokens.ts';
@@ -20,6 +21,8 @@ import { checkpointRow, updateLog } from './updateLog.ts';
 export interface StoreOptions {
   /** Refuse to grow beyond this many bytes, as if the disk were full. Unlimited by default. */
   readonly maxBytes?: number;
+  /** Keep no empty write-ahead log after `close`, so that the database is a single file. */
+  readonly releasesRoom?: boolean;
 }
 
 /** The database in a state directory. */
@@ -59,6 +62,7 @@ function storeOn(database: DatabaseSync, path: string, options: StoreOptions): S
   const acceptors = acceptorRows(database, path);
   if (!acceptors.ok) return acceptors;
   const { append, load, numberOf, read, compact } = updateLog(database, path);
+  const notes = notesOf(database, path);
   let last = loaded.value;
 
   const persist = (write: Write): Stored<void> => {
@@ -89,9 +93,10 @@ function storeOn(database: DatabaseSync, path: string, options: StoreOptions): S
     compact,
     ...checkpointRow(database, path),
     ...nameLogRows(database, path),
-    ...notesOf(database, path),
+    ...notes,
     ...tokensOf(database, path),
-    close: () => database.close(),
+    ...roomOf(database, path, notes),
+    ...(options.releasesRoom ? { close: () => database.close() } : {}),
   });
 }
 

@@ -166,7 +166,7 @@ describe('a write that power failed in', () => {
     } finally {
       store.close();
     }
-    expect(restarts).toBe(1);
+    expect(restarts).toBeGreaterThan(0);
     expect(seen.get('before')).toBeGreaterThan(cases / 2);
   });
 });

@@ -118,6 +118,8 @@ export interface Store {
   revokeToken(id: MemberId): Stored<boolean>;
   /** Removes the tokens in `ids` with all their recorded uses, and also the records in `uses`, in one transaction. */
   dropTokens(ids: readonly MemberId[], uses: readonly TokenUse[]): Stored<void>;
+  /** Takes disk space in advance for later writes, unless the store has enough or the disk is nearly full. */
+  reserveRoom(): Stored<void>;
   /** Closes the database and releases its lock. No method may be called afterwards. */
   close(): void;
 }

@@ -1,6 +1,9 @@
 /**
  * The only module that changes persistent files, apart from SQLite. When a function returns, its change survives a power
  * cut. A cut before that leaves the whole old or the whole new file. Each function throws the errors of `node:fs`.
+ *
+ * A new file is first written under a hidden name, its draft. Writing, renaming or removing a file also removes the
+ * drafts of it that a crash has left.
  */
 import {
   closeSync,
@@ -8,6 +11,7 @@ import {
   fchmodSync,
   fsyncSync,
   linkSync,
+  lstatSync,
   mkdirSync,
   openSync,
   renameSync,
@@ -17,6 +21,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { namesIn } from './files.ts';
 
 type Contents = string | Uint8Array;
 
@@ -38,7 +43,12 @@ export function createDurably(path: string, contents: Contents, mode: number): v
       if (!hasCode(error, 'EPERM', 'ENOTSUP', 'ENOSYS')) throw error;
       // The file system has no hard links, like FAT on a stick for the authority key. Reserve the name, then fill it.
       closeSync(openSync(path, 'wx', mode));
-      renameSync(draft, path);
+      try {
+        renameSync(draft, path);
+      } catch (failure) {
+        discard(path);
+        throw failure;
+      }
     }
   });
 }
@@ -60,12 +70,14 @@ export function linkDurably(existing: string, path: string): void {
 /** Renames a file, whose contents must be synced already, within one file system. */
 export function renameDurably(from: string, to: string): void {
   renameSync(from, to);
+  removeDrafts(dirname(from), basename(from));
   for (const directory of new Set([dirname(to), dirname(from)])) syncDirectory(directory);
 }
 
 /** Removes a file or link if it exists. With `recursive`, also a directory and its contents, which is not atomic. */
 export function removeDurably(path: string, options: { readonly recursive?: true } = {}): void {
   rmSync(path, { ...options, force: true });
+  removeDrafts(dirname(path), basename(path));
   // Sync even if nothing was there, because an earlier attempt may have been killed before its sync.
   if (existsSync(dirname(path))) syncDirectory(dirname(path));
 }
@@ -84,24 +96,96 @@ export function rmdirDurably(path: string): void {
   syncDirectory(dirname(path));
 }
 
-/** Lets `place` use a hidden name beside `path`, then removes that name and syncs the directory. */
-function withDraft(path: string, place: (draft: string) => void): void {
-  // Use the global `crypto`, which Node loads on first use. An import would load it for every command.
-  const unique = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).toString('hex');
-  const draft = join(dirname(path), `.${basename(path)}.${unique}`);
+/**
+ * Overwrites an existing file, which on most file systems needs no free space if the file does not grow. This is not
+ * atomic: a power cut can leave a mix of the old and the new contents.
+ */
+export function overwriteDurably(path: string, contents: Contents): void {
+  const file = openSync(path, 'r+');
   try {
-    place(draft);
+    writeFileSync(file, contents);
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
+/**
+ * Calls `mayRemove`. If that removes the file at `path`, puts the file back with `head` as its first bytes, so that no
+ * other program can take its disk space. Where that fails, the file stays removed.
+ */
+export function keepDiskSpace(path: string, head: Uint8Array, mayRemove: () => void): void {
+  const draft = draftOf(path);
+  attempt(() => linkSync(path, draft));
+  try {
+    mayRemove();
+    attempt(() => {
+      // Write only to a file that has no other name, because another process may be using it otherwise.
+      if (lstatSync(draft).nlink !== 1 || existsSync(path)) return;
+      overwriteDurably(draft, head);
+      linkSync(draft, path);
+    });
   } finally {
     discard(draft);
+    attempt(() => syncDirectory(dirname(path)));
+  }
+}
+
+const draftName = /^\.(.+)\.[0-9a-f]{12}$/s;
+
+/**
+ * Removes the drafts in a directory, or only those of the file `name`. A crash leaves them, and they can hold a key.
+ * A process that is still writing one of them starts its write again. Never throws.
+ */
+export function removeDrafts(directory: string, name?: string): void {
+  const drafts = namesIn(directory).filter((each) => {
+    const target = draftName.exec(each)?.[1];
+    return target !== undefined && (name === undefined || target === name);
+  });
+  for (const each of drafts) discard(join(directory, each));
+  if (drafts.length > 0) attempt(() => syncDirectory(directory));
+}
+
+function draftOf(path: string): string {
+  // Use the global `crypto`, which Node loads on first use. An import would load it for every command.
+  const unique = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).toString('hex');
+  return join(dirname(path), `.${basename(path)}.${unique}`);
+}
+
+/** Lets `place` use a hidden name beside `path`, then removes that name and syncs the directory. */
+function withDraft(path: string, place: (draft: string) => void): void {
+  removeDrafts(dirname(path), basename(path));
+  for (;;) {
+    const draft = draftOf(path);
+    try {
+      place(draft);
+      break;
+    } catch (error) {
+      if (!isLostDraft(error, draft)) throw error;
+    } finally {
+      discard(draft);
+    }
   }
   syncDirectory(dirname(path));
 }
 
+/** True if a finished draft could not be put in place because another process has removed it. */
+function isLostDraft(error: unknown, draft: string): boolean {
+  const { syscall } = error as NodeJS.ErrnoException;
+  if (!hasCode(error, 'ENOENT') || (syscall !== 'rename' && syscall !== 'link')) return false;
+  return lstatSync(draft, { throwIfNoEntry: false }) === undefined;
+}
+
+/** Nothing reads a draft, and an error here would hide the reason why a write failed. */
 function discard(draft: string): void {
+  attempt(() => rmSync(draft, { force: true }));
+}
+
+function attempt(step: () => void): void {
   try {
-    rmSync(draft, { force: true });
+    step();
   } catch {
-    // Nothing reads a draft, and this error would hide the reason why the write failed.
+    // The caller's result does not depend on this step.
   }
 }
 

@@ -75,6 +75,7 @@ it('leaves alone what the user has stopped, run or removed meanwhile', async () 
 
 it.each([
   ['netavark: plugin "hedgerow" failed: exit code 1', 1],
+  ['saving container state: database or disk is full', 1],
   ['crun: executable file not found', 0],
 ])('after "%s", %i container waits', async (startError, count) => {
   const all = [container('web')];

@@ -37,6 +37,8 @@ interface Network {
 
 /** Podman's errors for a failed network set-up, with netavark and with its CNI backend. */
 const networkFailure = /plugin "hedgerow"|plugin type=/;
+/** The errors of Podman and its database for a full disk. */
+const diskFull = /no space left on device|disk is full|disk quota exceeded/i;
 /** The text that Podman and netavark put before the plugin's own message. */
 const netavarkPreamble = /^.*plugin "hedgerow" failed: exit code \d+, message: /s;
 
@@ -107,7 +109,7 @@ async function settle(
     return true;
   }
   const { message } = started.error;
-  if (networkFailure.test(message)) {
+  if (networkFailure.test(message) || diskFull.test(message)) {
     log.waits(Name, message.replace(netavarkPreamble, ''));
     return false;
   }

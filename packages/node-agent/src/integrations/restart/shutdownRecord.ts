@@ -1,10 +1,15 @@
-/** Stores which runs of Podman containers the last shutdown interrupted, one per line. */
-import { readFileSync } from 'node:fs';
+/**
+ * Stores which runs of Podman containers the last shutdown interrupted, one per line. Empty lines pad the file, so that
+ * a shutdown can overwrite it on a full disk.
+ */
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { removeDurably, writeDurably } from '../../support/disk.ts';
+import { overwriteDurably, writeDurably } from '../../support/disk.ts';
 
 const fileName = 'podman-running';
+/** Room for 800 containers. */
+const leastBytes = 64 * 1024;
 
 /**
  * Reads the list of container runs that the last shutdown interrupted. A missing file reads as an empty list. Code:
@@ -12,24 +17,33 @@ const fileName = 'podman-running';
  */
 export function readRecord(stateDir: string): Result<readonly string[]> {
   try {
-    return ok(readFileSync(join(stateDir, fileName), 'utf8').split('\n'));
+    return ok(readFileSync(join(stateDir, fileName), 'utf8').match(/.+/g) ?? []);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return ok([]);
     return refuse('install', `Cannot read which Podman containers ran at shutdown: ${error}`);
   }
 }
 
-/** Atomically replaces the list of container runs that the shutdown interrupts. Code: `install`. */
+/** Replaces the list of container runs that the shutdown interrupts. Code: `install`. */
 export function writeRecord(stateDir: string, runs: readonly string[]): Result<undefined> {
   const path = join(stateDir, fileName);
   try {
-    if (runs.length === 0) removeDurably(path);
-    else writeDurably(path, runs.join('\n'), 0o600);
+    if (runs.length > 0 || existsSync(stateDir)) replace(path, runs.join('\n'));
     return ok(undefined);
   } catch (error) {
     return refuse(
       'install',
       `Cannot record which Podman containers run: ${error}. After the boot, start them with "podman start".`,
     );
+  }
+}
+
+function replace(path: string, text: string): void {
+  try {
+    writeDurably(path, text.padEnd(leastBytes, '\n'), 0o600);
+  } catch (error) {
+    if (!existsSync(path)) throw error;
+    // If a power cut interrupts this, a torn line matches no run, and an old line only a run that has not resumed yet.
+    overwriteDurably(path, text.padEnd(statSync(path).size, '\n'));
   }
 }

@@ -1,0 +1,72 @@
+/**
+ * Disk space that the database holds in advance, so that a node starts and opens blocks on a full disk.
+ *
+ * The space is inside the database's own files: free pages, and a write-ahead log that SQLite overwrites in a circle.
+ * It is never returned to the file system, where another program could take it. A copy-on-write file system, such as
+ * Btrfs or ZFS, needs free space even to overwrite a file, so this is no guarantee there.
+ */
+import { statfsSync, statSync } from 'node:fs';
+import type { DatabaseSync } from 'node:sqlite';
+import { ok } from '@hedgerow/core';
+import { keepDiskSpace } from '../support/disk.ts';
+import { guarded, type Stored } from './database.ts';
+import type { Store } from './types.ts';
+
+/** The size of the log, and of the free pages. */
+const roomBytes = 1024 * 1024;
+const pageBytes = 4096;
+/** The log starts again after this many pages. The rest of its room is for the transaction that passes this mark. */
+const logPages = 200;
+/** No room is taken from a disk with less free space than this. */
+const leastFreeBytes = 8 * roomBytes;
+/** SQLite reads a log without a valid header as empty: sqlite.org/fileformat.html#wal_file_format. */
+const blankHeader = new Uint8Array(32);
+
+const fillerNote = 'filler';
+
+/** The write-ahead log of the database at `path`. */
+export function logPath(path: string): string {
+  return `${path}-wal`;
+}
+
+/** Creates the store's methods that take and keep the room. */
+export function roomOf(
+  database: DatabaseSync,
+  path: string,
+  { putNotes }: Pick<Store, 'putNotes'>,
+): Pick<Store, 'reserveRoom' | 'close'> {
+  database.exec(`PRAGMA wal_autocheckpoint = ${logPages}`);
+  return {
+    reserveRoom(): Stored<void> {
+      const free = guarded(path, () => database.prepare('PRAGMA freelist_count').get());
+      if (!free.ok) return free;
+      const hasPages = Number(free.value?.['freelist_count']) * pageBytes >= roomBytes / 2;
+      if ((hasPages && hasLogRoom(path)) || freeBytes(path) < leastFreeBytes) return ok(undefined);
+      // Writing the filler grows both files, and deleting it shrinks neither.
+      const filled = putNotes({ [fillerNote]: '-'.repeat(roomBytes) }, 'boot');
+      return filled.ok ? putNotes({ [fillerNote]: undefined }) : filled;
+    },
+    close(): void {
+      // SQLite deletes the log once it has merged it into the database.
+      if (hasLogRoom(path)) keepDiskSpace(logPath(path), blankHeader, () => database.close());
+      else database.close();
+    },
+  };
+}
+
+function hasLogRoom(path: string): boolean {
+  try {
+    return statSync(logPath(path)).size >= roomBytes;
+  } catch {
+    return false;
+  }
+}
+
+function freeBytes(path: string): number {
+  try {
+    const { bavail, bsize } = statfsSync(path);
+    return bavail * bsize;
+  } catch {
+    return 0;
+  }
+}
