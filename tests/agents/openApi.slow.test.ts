@@ -138,6 +138,7 @@ it('every route answers as the document says', async () => {
     call('GET /v1/node/routes', { member: cluster.agent('birch').member }),
   );
   await call('GET /v1/map');
+  await call('GET /v1/names');
   await call('GET /v1/disputes');
 
   await call('POST /v1/tokens', { uses: 2 });

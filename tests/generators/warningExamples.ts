@@ -45,6 +45,27 @@ export const warningExamples: Examples<WarningArguments> = {
     invalid: [{ name: 'my group.shop.default' }],
     files: [{ detail: 'ENOSPC' }],
   },
+  'dns-conflict': {
+    shared: [
+      {
+        names: ['db'],
+        projects: [
+          { project: 'shop', hosts: ['alder'], isRemoved: false },
+          { project: 'blog', hosts: ['birch'], isRemoved: false },
+        ],
+      },
+    ],
+    passed: [
+      {
+        names: ['db'],
+        projects: [
+          { project: 'shop', hosts: ['alder'], isRemoved: true },
+          { project: 'blog', hosts: ['birch'], isRemoved: false },
+        ],
+      },
+    ],
+    hidden: [{ name: 'db', client: 'wiki-app-1', container: 'wiki-db-1' }],
+  },
   'server-down': { start: [{ option: 'http', detail: 'EADDRINUSE' }] },
   'state-copied': { unconfirmed: [{ members: ['birch'] }], 'no-peers': [{}] },
   'few-keys': { one: [{}], two: [{}] },

@@ -90,6 +90,7 @@ export type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from './contract/
 export type {
   BlockUse,
   Counts,
+  DnsName,
   ForeignStatus,
   GuardianStatus,
   HoldingStatus,

@@ -21,6 +21,7 @@ const VOLATILE: readonly string[] = [
   `${AGENT}allocator/ticket.ts`,
   `${AGENT}api/socket.ts`,
   `${AGENT}host/dns/hostsFiles.ts`,
+  `${AGENT}host/dns/podmanLabels.ts`,
   `${AGENT}host/leaks/sandboxes.ts`,
   `${AGENT}host/routes/published.ts`,
   `${AGENT}integrations/docker/names.ts`,

@@ -20,6 +20,14 @@ type Promotion = {
   readonly sponsors: readonly string[];
 };
 
+/** `project` is '' for the containers outside Compose. `isRemoved`: the project no longer has a container with the names. */
+type Rival = {
+  readonly project: string;
+  readonly hosts: readonly string[];
+  readonly isRemoved: boolean;
+};
+type Rivalry = { readonly names: readonly string[]; readonly projects: readonly Rival[] };
+
 /** The arguments of each cause of each warning. */
 export interface WarningArguments {
   overlap: {
@@ -60,6 +68,11 @@ export interface WarningArguments {
     invalid: { readonly name: string };
     files: { readonly detail: string };
   };
+  'dns-conflict': {
+    shared: Rivalry;
+    passed: Rivalry;
+    hidden: { readonly name: string; readonly client: string; readonly container: string };
+  };
   'server-down': { start: { readonly option: string; readonly detail: string } };
   'few-keys': { one: None; two: None };
 }
@@ -94,6 +107,19 @@ function conflicting(args: Network): string {
 function unsafeVms({ pool, pod, others }: Vms): string {
   const who = others === 0 ? `${pod} has an address` : `${pod} and ${others} more have addresses`;
   return `the KubeVirt pod ${who} of pool ${pool}: unless the VM uses masquerade, a live migration would release it while the guest still uses it, and another pod could get it`;
+}
+
+function rival({ project, hosts, isRemoved }: Rival): string {
+  const who = project === '' ? 'a container outside Compose' : `project ${project}`;
+  return `${who} (${isRemoved ? 'until recently ' : ''}on ${names(hosts)})`;
+}
+
+function shortNames(all: readonly string[]): string {
+  return `the short ${all.length === 1 ? 'name' : 'names'} ${names(all.map((name) => `"${name}"`))}`;
+}
+
+function fullName({ names: [name], projects }: Rivalry): string {
+  return `${name}.${projects.findLast(({ project }) => project !== '')?.project}.hedgerow.internal`;
 }
 
 function promote({ member, name }: Promotion): string {
@@ -340,7 +366,28 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
       }),
       files: ({ detail }) => ({
         message: `the agent cannot update the names of containers: ${detail}`,
-        remedy: 'Make sure that the run directory is writable and has free space',
+        remedy: 'Make sure that the run and state directories are writable and have free space',
+      }),
+    },
+  },
+  'dns-conflict': {
+    title: 'A short name has more than one meaning',
+    severity: 'warning',
+    impact: 'Clients that use the short name get no answer, or reach the wrong container.',
+    steps,
+    runbook: 'docs/how-to/names.md#short-names',
+    messages: {
+      shared: (args) => ({
+        message: `Hedgerow does not resolve ${shortNames(args.names)}, claimed by ${args.projects.map(rival).join(' and ')}`,
+        remedy: `Use full names, such as ${fullName(args)}. "hedgerow names" lists them`,
+      }),
+      passed: (args) => ({
+        message: `${shortNames(args.names)} passed from ${args.projects.map(rival).join(' to ')}`,
+        remedy: `Stop any client of the former, and use full names, such as ${fullName(args)}`,
+      }),
+      hidden: ({ name, client, container }) => ({
+        message: `in ${client}, "${name}" leads to ${name}.hedgerow.internal, and not to ${container} on its own network`,
+        remedy: `Remove the DNS option "ndots" from ${client}, and use full names for containers on other hosts`,
       }),
     },
   },

@@ -1,7 +1,14 @@
 /** Operations that report on this node and the cluster. */
 import { ok, refuse } from '@hedgerow/core';
 import * as z from 'zod';
-import type { MapReport, NodeAlarm, NodeReport, NodeRoutes, Status } from '../contract/status.ts';
+import type {
+  DnsName,
+  MapReport,
+  NodeAlarm,
+  NodeReport,
+  NodeRoutes,
+  Status,
+} from '../contract/status.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 
 const whichPool = z.strictObject({ pool: z.string().min(1).max(63).optional() });
@@ -13,6 +20,7 @@ export interface StatusRoutes {
   'GET /v1/nodes': Route<Nothing, readonly NodeReport[]>;
   'GET /v1/node/alarms': Route<{ readonly member: string }, readonly NodeAlarm[]>;
   'GET /v1/node/routes': Route<{ readonly member: string }, NodeRoutes>;
+  'GET /v1/names': Route<Nothing, readonly DnsName[]>;
   'GET /v1/map': Route<{ readonly pool?: string | undefined }, MapReport>;
 }
 
@@ -52,6 +60,12 @@ export const status: Handlers<StatusRoutes> = {
       const why = `${member} is not a connected member's id, or its agent is too old. Run "hedgerow doctor" on that node.`;
       return routes === undefined ? refuse('no-answer', why) : ok(routes);
     },
+  },
+  'GET /v1/names': {
+    id: 'listDnsNames',
+    summary: 'The DNS names of containers, with their addresses and hosts',
+    input: nothing,
+    run: (agent) => ok(agent.dnsNames()),
   },
   'GET /v1/map': {
     id: 'getMap',

@@ -111,6 +111,16 @@ export const testAgent: AgentHandle = {
   ],
   askNode: async () => undefined,
   askRoutes: async () => ({ mode: 'vxlan', port: 4710, addresses: ['10.0.0.2'] }),
+  dnsNames: () => [
+    {
+      name: 'db.shop',
+      address: '10.0.0.2',
+      member: status.member,
+      host: 'alder',
+      project: 'shop',
+      state: 'served',
+    },
+  ],
   askAlarms: async () => [{ code: 'wiped', message: 'a block was deleted' }],
   map: (name): MapReport => ({
     network: status.network,

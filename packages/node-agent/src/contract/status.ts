@@ -306,6 +306,24 @@ export interface NodeTold {
   readonly pools: readonly PoolUse[];
 }
 
+/** One address of a container's DNS name: a row of `GET /v1/names`. */
+export interface DnsName {
+  /** The name without `.hedgerow.internal`. */
+  readonly name: string;
+  readonly address: string;
+  /** The member on which the container runs. */
+  readonly member: MemberId;
+  /** That member's name. */
+  readonly host: string;
+  /** The container's Compose project, if it has one. */
+  readonly project?: string;
+  /**
+   * Whether this node answers with the address. `conflict`: more than one project claims the name. `omitted`: a limit
+   * is reached, or the member is unreachable and a reachable one has the name.
+   */
+  readonly state: 'served' | 'conflict' | 'omitted';
+}
+
 /** How a member routes container traffic: the response of `GET /v1/node/routes`. */
 export interface NodeRoutes {
   /** The member's option `routes`. */
@@ -393,6 +411,8 @@ export interface StatusMethods {
    * release that does not report its routes.
    */
   askRoutes(member: MemberId): Promise<NodeRoutes | undefined>;
+  /** Lists the DNS names of the cluster's containers, sorted by name. It is empty while the option `dns` is off. */
+  dnsNames(): readonly DnsName[];
   map(pool?: string): MapReport;
   /** Events since the agent started, oldest first: the last 1,000, or those after entry number `after`. */
   journal(after?: number): readonly JournalEntry[];

@@ -15,3 +15,8 @@ export function dnsHostsPath(root: string): string {
 export function dnsProbePath(root: string): string {
   return `${dnsHostsPath(root)}/probe`;
 }
+
+/** Returns the file with a Podman container's labels as JSON. While the driver fetches them, it has the suffix `.pending`. */
+export function podmanLabelsPath(root: string, containerId: string): string {
+  return `${root}/dns/podman-${containerId}`;
+}

@@ -28,6 +28,7 @@ export function statusMethods({ parts, ending }: Binding): StatusMethods {
     askNode: (member) => askNode(parts, member),
     askRoutes: (member) => askRoutes(parts, member),
     askAlarms: (member) => askAlarms(parts, member),
+    dnsNames: () => parts.tasks.dns.list(),
     map: (pool) => {
       const { view, members } = env.replica;
       return mapReport({ network, member, pools: parts.pools, members, view }, pool);

@@ -1,6 +1,7 @@
 /** The shape of background work, and what each task offers to the rest of the agent. Only a task changes its own state. */
 import type { CloneRecord, Effect } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
+import type { DnsName } from '../../contract/status.ts';
 
 /** Creating a task starts no timer and writes nothing. `createAgent` starts and stops all tasks in a fixed order. */
 export interface Task {
@@ -63,6 +64,8 @@ export interface Tasks {
     disconnected(): void;
     /** Answers a member's question about the DNS names of containers. Returns undefined for any other question. */
     answer(question: Uint8Array, from: MemberId): Uint8Array | undefined;
+    /** See `Agent.dnsNames`. */
+    list(): readonly DnsName[];
   };
   readonly effects: Task;
   readonly host: Task & {

@@ -9,15 +9,21 @@ import { attachmentsPath } from '@hedgerow/core/claims';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { seemsAlive } from '@hedgerow/core/internal/recovery';
-import { dockerNamesPath } from '../../host/dns/dockerFile.ts';
+import type { DnsName } from '../../contract/status.ts';
+import { readClaims, writeClaims } from '../../host/dns/claimsFile.ts';
+import { dockerNamesPath, type Neighbour } from '../../host/dns/dockerFile.ts';
 import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
+import { prunePodmanLabels } from '../../host/dns/podmanLabels.ts';
+import { nameOrId } from '../../support/text.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
 import { locate, ownerIn } from '../operations/addressViews.ts';
 import { placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
+import { namedIn } from '../status/peers.ts';
 import { NameExchange } from './dnsExchange.ts';
 import { localNames, servedMembers } from './dnsLocal.ts';
+import { type NameTable, nameTable } from './dnsTable.ts';
 import { every, inSequence } from './schedule.ts';
 
 /** The delay before the DNS names are updated, so that one update covers several changes. */
@@ -59,6 +65,8 @@ class NameService {
     this.#write();
   });
   readonly #warnings: Record<Job, readonly Condition[]> = { read: [], write: [] };
+  #table: NameTable | undefined;
+  #neighbours: readonly Neighbour[] = [];
   #isConnecting = true;
   #isRunning = false;
 
@@ -118,6 +126,10 @@ class NameService {
     return this.#exchange.answer(question, from);
   }
 
+  list(): readonly DnsName[] {
+    return this.#table?.rows() ?? [];
+  }
+
   /**
    * Returns a function that schedules `work`, and merges the calls within `batchMs` into one run. `work` returns the
    * warnings that apply until its next run.
@@ -148,8 +160,16 @@ class NameService {
   async #readClaims(): Promise<readonly Condition[]> {
     for (const watch of this.#watches) watch.renew();
     const rows = await this.#parts.runDirectory.listAddresses();
-    const { list, warnings } = localNames(placeOf(this.#parts), rows);
-    this.#exchange.publish(list);
+    const place = placeOf(this.#parts);
+    const { list, projects, neighbours, isPending, warnings } = localNames(place, rows);
+    this.#exchange.publish(list, projects);
+    if (neighbours.length > 0 || this.#neighbours.length > 0) this.#write();
+    this.#neighbours = neighbours;
+    if (isPending) setTimeout(this.#read, retryMs).unref();
+    prunePodmanLabels(
+      place.root,
+      rows.map(({ container }) => container),
+    );
     return warnings;
   }
 
@@ -161,11 +181,20 @@ class NameService {
 
   #writeFiles(): readonly Condition[] {
     const warnings = this.#updateMembers();
-    const { shell, env } = this.#parts;
+    const { shell, env, options } = this.#parts;
     const { state } = shell;
     const isReachable = (member: MemberId): boolean =>
       member === state.member || this.#isConnecting || seemsAlive({ state, env }, member);
-    writeHosts(placeOf(this.#parts).root, this.#exchange.served(isReachable));
+    this.#table = nameTable({
+      byMember: this.#exchange.byMember(),
+      claims: this.#table?.claims ?? readClaims(options.stateDir),
+      neighbours: this.#neighbours,
+      nowMs: Date.now(),
+      isReachable,
+      hostOf: (member) => nameOrId(namedIn(env, member)),
+    });
+    writeHosts(placeOf(this.#parts).root, this.#table.served);
+    writeClaims(options.stateDir, this.#table.claims);
     return warnings;
   }
 
@@ -183,7 +212,10 @@ class NameService {
 
   #report(job: Job, warnings: readonly Condition[]): void {
     this.#warnings[job] = warnings;
-    this.#parts.reports.dnsWarnings = Object.values(this.#warnings).flat();
+    this.#parts.reports.dnsWarnings = [
+      ...Object.values(this.#warnings).flat(),
+      ...(this.#table?.warnings ?? []),
+    ];
   }
 }
 

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
 import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
-import { fromDisplayName, listOf, withinLimits } from '../../host/dns/names.ts';
+import { fromDisplayName, listOf, servedRecords, withinLimits } from '../../host/dns/names.ts';
 import { NameExchange } from './dnsExchange.ts';
 
 const json = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
@@ -29,8 +29,12 @@ async function alderWith(reply: unknown) {
   onTestFinished(() => exchange.stop());
   exchange.setMembers(['alder', 'birch'], () => listOf([['stored', '10.0.1.1']]));
   await exchange.ask('birch');
-  const served = (isReachable = true): string[] =>
-    [...exchange.served((member) => isReachable || member === 'alder').values()].flat().map(String);
+  const served = (isReachable = true): string[] => {
+    const all = new Map([...exchange.byMember()].map(([member, { records }]) => [member, records]));
+    return [...servedRecords(all, (member) => isReachable || member === 'alder').values()]
+      .flat()
+      .map(String);
+  };
   return { exchange, birch, owners, served };
 }
 
@@ -88,8 +92,8 @@ it('replaces a whole list after an announcement, or in turn', async () => {
 
 it('announces only changes, and leaves other questions alone', async () => {
   const { exchange, birch } = await alderWith([]);
-  exchange.publish(listOf([['web', '10.0.0.1']]));
-  exchange.publish(listOf([['web', '10.0.0.1']]));
+  exchange.publish(listOf([['web', '10.0.0.1']]), []);
+  exchange.publish(listOf([['web', '10.0.0.1']]), []);
   expect(birch.questions).toEqual(['names', 'changed']);
   expect(exchange.answer(json({ type: 'names' }), 'birch')).toEqual(json([['web', ['10.0.0.1']]]));
   expect(exchange.answer(json({ type: 'totals' }), 'birch')).toBeUndefined();
@@ -97,11 +101,23 @@ it('announces only changes, and leaves other questions alone', async () => {
 
 it('prefers a reachable member, and drops one that has ended', async () => {
   const { exchange, served } = await alderWith([db, ['cache', ['10.0.1.1']]]);
-  exchange.publish(listOf([['db', '10.0.0.1']]));
+  exchange.publish(listOf([['db', '10.0.0.1']]), []);
   expect(served()).toEqual(['db,10.0.0.1', 'db,10.0.1.1', 'cache,10.0.1.1']);
   expect(served(false)).toEqual(['db,10.0.0.1', 'cache,10.0.1.1']);
   exchange.setMembers(['alder'], () => new Map());
   expect(served()).toEqual(['db,10.0.0.1']);
+});
+
+it('exchanges projects, and only names with 0.3.0', async () => {
+  const projects = [{ name: 'shop', addresses: ['10.0.1.1'], stopped: ['web'] }];
+  const { exchange, birch } = await alderWith({ names: [db], projects });
+  expect(exchange.byMember().get('birch')).toEqual({ records: [['db', '10.0.1.1']], projects });
+  birch.reply = [db];
+  await exchange.ask('birch');
+  expect(exchange.byMember().get('birch')).toEqual({ records: [['db', '10.0.1.1']] });
+  exchange.publish(listOf([['db', '10.0.1.1']]), projects);
+  const answer = exchange.answer(json({ type: 'names', withProjects: true }), 'birch');
+  expect(answer).toEqual(json({ names: [db], projects }));
 });
 
 it('bounds addresses, names and bytes', () => {

@@ -6,13 +6,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberId } from '@hedgerow/core/crypto';
 import * as z from 'zod';
+import type { MemberNames } from '../../host/dns/claims.ts';
 import {
   dnsLimits,
   listOf,
   type NameList,
   type NameRecord,
+  type Project,
   recordsOf,
-  servedRecords,
 } from '../../host/dns/names.ts';
 import type { Transport } from '../../transport/index.ts';
 import { boundedList, decode } from '../operations/addressQueries.ts';
@@ -29,6 +30,8 @@ interface Cluster extends Pick<Transport, 'query'> {
 
 interface Source {
   list: NameList;
+  /** Undefined until the member has told its projects. */
+  projects?: readonly Project[] | undefined;
   /** A cache of the DNS records in `list` whose addresses the member owns. */
   owned?: readonly NameRecord[] | undefined;
   readonly ask: (flag: boolean) => Promise<void>;
@@ -42,11 +45,24 @@ const askPauseMs = 250;
 /** After a question without a reply, the pause before the next attempt doubles between these bounds. */
 const retryMs = { first: 2000, longest: 300_000 };
 
-const questions = z.object({ type: z.enum(['names', 'changed']) });
+/** 0.3.0 ignores `withProjects`, and replies with its names alone. */
+const questions = z.object({
+  type: z.enum(['names', 'changed']),
+  withProjects: z.boolean().optional(),
+});
 const entries = boundedList(
   z.tuple([z.string(), boundedList(z.string(), 2 * dnsLimits.addresses)]),
   dnsLimits.names,
 );
+const project = z.object({
+  name: z.string().max(253),
+  addresses: boundedList(z.string(), 2 * dnsLimits.addresses * dnsLimits.names),
+  stopped: boundedList(z.string(), dnsLimits.names),
+});
+const replies = z.union([
+  z.object({ names: entries, projects: boundedList(project, 2 * dnsLimits.names).optional() }),
+  entries.transform((names) => ({ names, projects: undefined })),
+]);
 
 function encode(value: unknown): Uint8Array {
   return Buffer.from(JSON.stringify(value));
@@ -82,8 +98,8 @@ export class NameExchange {
   }
 
   /** Sets this node's list of DNS names, and tells the other members if it has changed. */
-  publish(list: NameList): void {
-    if (!this.#store(this.#cluster.self, list)) return;
+  publish(list: NameList, projects: readonly Project[] | undefined): void {
+    if (!this.#store(this.#cluster.self, list, projects)) return;
     for (const member of this.#others()) void this.#query(member, 'changed');
   }
 
@@ -106,8 +122,13 @@ export class NameExchange {
   answer(bytes: Uint8Array, from: MemberId): Uint8Array | undefined {
     const question = decode(questions, bytes);
     if (question === undefined) return undefined;
-    if (question.type === 'names')
-      return encode([...(this.#sources.get(this.#cluster.self)?.list ?? [])]);
+    if (question.type === 'names') {
+      const { list, projects } = this.#sources.get(this.#cluster.self) ?? {
+        list: [],
+        projects: [],
+      };
+      return encode(question.withProjects ? { names: [...list], projects } : [...list]);
+    }
     void this.ask(from);
     return encode({});
   }
@@ -121,16 +142,16 @@ export class NameExchange {
     this.#cluster.onChange();
   }
 
-  /** Returns the DNS records to serve for each member, without those for addresses that the member does not own. */
-  served(isReachable: (member: MemberId) => boolean): ReadonlyMap<MemberId, readonly NameRecord[]> {
-    const byMember = new Map<MemberId, readonly NameRecord[]>();
+  /** Returns the DNS names of each member, without those for addresses that the member does not own. */
+  byMember(): ReadonlyMap<MemberId, MemberNames> {
+    const byMember = new Map<MemberId, MemberNames>();
     for (const [member, source] of this.#sources) {
       source.owned ??= recordsOf(source.list).filter(
         ([, address]) => this.#cluster.ownerOf(address) === member,
       );
-      byMember.set(member, source.owned);
+      byMember.set(member, { records: source.owned, projects: source.projects });
     }
-    return servedRecords(byMember, isReachable);
+    return byMember;
   }
 
   /** Stops querying other members about DNS names. */
@@ -144,7 +165,7 @@ export class NameExchange {
   async #query(member: MemberId, type: 'names' | 'changed'): Promise<Uint8Array | undefined> {
     const source = this.#sources.get(member);
     if (source === undefined || this.#isStopped) return undefined;
-    const reply = await this.#cluster.query(member, encode({ type }));
+    const reply = await this.#cluster.query(member, encode({ type, withProjects: true }));
     if (typeof reply !== 'string') {
       source.retries = 0;
       return reply;
@@ -168,16 +189,19 @@ export class NameExchange {
 
   async #fetch(member: MemberId): Promise<void> {
     const reply = await this.#query(member, 'names');
-    const sent = reply && decode(entries, reply);
-    if (sent !== undefined) this.#store(member, listOf(recordsOf(new Map(sent))));
+    const sent = reply && decode(replies, reply);
+    if (sent !== undefined)
+      this.#store(member, listOf(recordsOf(new Map(sent.names))), sent.projects);
     await sleep(askPauseMs, undefined, { ref: false });
   }
 
   /** Replaces a member's list of DNS names, and returns true if the list has changed. */
-  #store(member: MemberId, list: NameList): boolean {
+  #store(member: MemberId, list: NameList, projects: readonly Project[] | undefined): boolean {
     const source = this.#sources.get(member);
-    if (source === undefined || isDeepStrictEqual(source.list, list)) return false;
+    if (source === undefined) return false;
+    if (isDeepStrictEqual([source.list, source.projects], [list, projects])) return false;
     source.list = list;
+    source.projects = projects;
     source.owned = undefined;
     this.#cluster.onChange();
     return true;

@@ -1,10 +1,17 @@
 /** Reads the names of this node's containers from the run directory, and applies the limits on names and members. */
+/// <reference lib="es2024.collection" />
 import type { RunPlace } from '@hedgerow/core/claims';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { aliasesOf } from '@hedgerow/core/internal/podNames';
 import type { AddressReport } from '../../contract/addresses.ts';
-import { endpointKey, readDockerNames } from '../../host/dns/dockerFile.ts';
+import { withProject } from '../../host/dns/compose.ts';
+import {
+  type DockerFile,
+  endpointKey,
+  type Neighbour,
+  readDockerFile,
+} from '../../host/dns/dockerFile.ts';
 import {
   dnsLimits,
   fromDisplayName,
@@ -12,8 +19,11 @@ import {
   listOf,
   type NameList,
   type NameRecord,
+  noProject,
+  type Project,
   withinLimits,
 } from '../../host/dns/names.ts';
+import { readPodmanLabels } from '../../host/dns/podmanLabels.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 
 /** Returns the members whose containers this node serves in DNS, and a warning if the limit on members omits some. */
@@ -26,28 +36,95 @@ export function servedMembers(all: readonly MemberId[]): {
   return { members: all.slice(0, limit), warnings };
 }
 
-/** Returns the DNS names of these allocations for other members, and warnings about the names that it omits. */
-export function localNames(
-  place: RunPlace,
-  rows: readonly AddressReport[],
-): { readonly list: NameList; readonly warnings: readonly Condition[] } {
-  const docker = readDockerNames(place.root);
-  const records = rows.flatMap(
-    ({ address, network, container, interface: ifname, pod, durable }) => {
-      if (durable) return [];
-      const names = docker[endpointKey(container, address)] ?? [
-        ...(pod === undefined ? [] : [fromDisplayName(pod)]),
-        ...aliasesOf(nodeFiles, place, { network, containerId: container, ifname }),
-      ];
-      return names.map((name): NameRecord => [name.toLowerCase(), address]);
-    },
+/** The DNS names of this node's containers. */
+export interface LocalNames {
+  readonly list: NameList;
+  /** Undefined while the Docker driver is that of 0.3.0. */
+  readonly projects: readonly Project[] | undefined;
+  readonly neighbours: readonly Neighbour[];
+  /** True while the labels of a Podman container are awaited. */
+  readonly isPending: boolean;
+  /** Warnings about the omitted names. */
+  readonly warnings: readonly Condition[];
+}
+
+interface Named {
+  readonly address: string;
+  readonly project: string;
+  readonly names: readonly string[];
+  readonly isPending?: true;
+}
+
+/** The most projects, and the most names of stopped containers, that a list has beyond those of running containers. */
+const mostStopped = 300;
+
+/** Returns the DNS names of these allocations for other members. */
+export function localNames(place: RunPlace, rows: readonly AddressReport[]): LocalNames {
+  const docker = readDockerFile(place.root);
+  const named = namedIn(place, docker, rows);
+  const records = named.flatMap(({ address, names }) =>
+    names.map((name): NameRecord => [name.toLowerCase(), address]),
   );
   const all = listOf(records);
-  const list = withinLimits(all);
+  const listed = new Set([...withinLimits(all).values()].flat());
+  const running = named.filter(({ address }) => listed.has(address));
+  const projects = docker.details && projectsOf(running, docker.details.projects);
+  const list = withinLimits(all, Buffer.byteLength(JSON.stringify(projects ?? [])));
   const warnings: Condition[] = [];
   const invalid = records.find(([name]) => !isDnsName(name));
   if (invalid) warnings.push(warning('dns-incomplete', 'invalid', { name: invalid[0] }));
   if (list.size < all.size)
     warnings.push(warning('dns-incomplete', 'names', { count: all.size, limit: list.size }));
-  return { list, warnings };
+  const neighbours = docker.details?.neighbours ?? [];
+  return { list, projects, neighbours, isPending: named.some((each) => each.isPending), warnings };
+}
+
+function namedIn(
+  place: RunPlace,
+  docker: DockerFile,
+  rows: readonly AddressReport[],
+): readonly Named[] {
+  const projectOf = new Map(
+    docker.details?.projects.flatMap(({ name, endpoints }) => endpoints.map((key) => [key, name])),
+  );
+  return rows.flatMap(
+    ({ address, network, container, interface: ifname, pod, durable }): Named[] => {
+      if (durable) return [];
+      const key = endpointKey(container, address);
+      const names = docker.names[key];
+      if (names !== undefined)
+        return [{ address, names, project: projectOf.get(key) ?? noProject }];
+      const labels = readPodmanLabels(place.root, container);
+      // Publish no name before its project is known, or it would seem to collide with that project's other containers.
+      if (labels === 'pending')
+        return [{ address, names: [], project: noProject, isPending: true }];
+      const own = pod === undefined ? [] : [fromDisplayName(pod)];
+      const aliases = aliasesOf(nodeFiles, place, { network, containerId: container, ifname });
+      return [{ address, ...withProject(labels, [...own, ...aliases]) }];
+    },
+  );
+}
+
+function projectsOf(
+  running: readonly Named[],
+  ofDocker: readonly Pick<Project, 'name' | 'stopped'>[],
+): readonly Project[] {
+  // Containers outside Compose come last, because a host may have any number of stopped ones.
+  const known = ofDocker
+    .toSorted((a, b) => Number(a.name === noProject) - Number(b.name === noProject))
+    .slice(0, mostStopped);
+  const stopped = known
+    .flatMap(({ name, stopped }) => stopped.map((each) => [name, each.toLowerCase()] as const))
+    .filter(([, name]) => isDnsName(name))
+    .slice(0, mostStopped);
+  const stoppedOf = Map.groupBy(stopped, ([project]) => project);
+  const runningOf = Map.groupBy(running, ({ project }) => project);
+  return [...new Set([...runningOf.keys(), ...known.map(({ name }) => name)])]
+    .filter((name) => name.length <= 253)
+    .sort()
+    .map((name) => ({
+      name,
+      addresses: name === noProject ? [] : (runningOf.get(name) ?? []).map((each) => each.address),
+      stopped: (stoppedOf.get(name) ?? []).map(([, each]) => each),
+    }));
 }

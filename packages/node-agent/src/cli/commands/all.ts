@@ -18,6 +18,7 @@ import { join, rejoin } from './join.ts';
 import { kubernetesCommands } from './kubernetes.ts';
 import { keyCommands, memberCommands } from './members.ts';
 import { migrationCommands } from './migrations.ts';
+import { names } from './names.ts';
 import { podmanRestart } from './podmanRestart.ts';
 import { poolAdd, poolGrow } from './poolSpace.ts';
 import { poolCommands } from './pools.ts';
@@ -37,6 +38,7 @@ export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
     ...durableCommands,
     ...durableFileCommands,
     ...addressCommands,
+    names,
     map,
   ],
   'Members and keys': [...memberCommands, leave, rejoin, ...keyCommands, ...authorityCommands],

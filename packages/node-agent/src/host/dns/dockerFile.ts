@@ -4,6 +4,32 @@ import { textOrEmpty } from '../../support/files.ts';
 /** This maps each `endpointKey` to the container's name, followed by its aliases. */
 export type DockerNames = Readonly<Record<string, readonly string[]>>;
 
+/** A container that shares a network with `client`, which tries short names in our domain before it asks Docker. */
+export interface Neighbour {
+  readonly client: string;
+  readonly container: string;
+  readonly names: readonly string[];
+  /** The container's addresses on all its networks. */
+  readonly addresses: readonly string[];
+}
+
+/** The content of the file. The driver of 0.3.0 writes no `details`. */
+export interface DockerFile {
+  readonly names: DockerNames;
+  readonly details:
+    | {
+        readonly projects: readonly {
+          readonly name: string;
+          /** The `endpointKey` of each address of its running containers. */
+          readonly endpoints: readonly string[];
+          /** The names of its stopped containers. */
+          readonly stopped: readonly string[];
+        }[];
+        readonly neighbours: readonly Neighbour[];
+      }
+    | undefined;
+}
+
 /** Returns the path of the file in which the Docker driver lists the names of containers. */
 export function dockerNamesPath(runDir: string): string {
   return `${runDir}/dns/docker.json`;
@@ -14,11 +40,22 @@ export function endpointKey(mac: string, address: string): string {
   return `${mac.replaceAll(':', '-')} ${address}`;
 }
 
-/** Reads the container names that the Docker driver wrote. A missing or malformed file yields no names. */
-export function readDockerNames(runDir: string): DockerNames {
+/** Returns the text of the file. The names are at its top level, where the agent of 0.3.0 reads them. */
+export function dockerFileText({ names, details }: DockerFile): string {
+  return JSON.stringify({ ...names, details });
+}
+
+/** Reads what the Docker driver wrote. A missing or malformed file yields no containers. */
+export function readDockerFile(runDir: string): DockerFile {
   try {
-    return { ...JSON.parse(textOrEmpty(dockerNamesPath(runDir))) };
+    const { details, ...names } = JSON.parse(textOrEmpty(dockerNamesPath(runDir)));
+    return { names, details };
   } catch {
-    return {};
+    return { names: {}, details: { projects: [], neighbours: [] } };
   }
+}
+
+/** Reads only the container names from the Docker driver's file. */
+export function readDockerNames(runDir: string): DockerNames {
+  return readDockerFile(runDir).names;
 }

@@ -8,6 +8,23 @@ export type NameList = ReadonlyMap<string, readonly string[]>;
 /** This pairs a name with one of its addresses. */
 export type NameRecord = readonly [name: string, address: string];
 
+/** The containers of one Compose project on one member. */
+export interface Project {
+  readonly name: string;
+  /** The addresses of its running containers. */
+  readonly addresses: readonly string[];
+  /** The names of its stopped containers. */
+  readonly stopped: readonly string[];
+}
+
+/** The containers outside Compose count as one project with this name. */
+export const noProject = '';
+
+/** Maps the address of each running container to the name of its project. */
+export function projectsByAddress(projects: readonly Project[]): ReadonlyMap<string, string> {
+  return new Map(projects.flatMap(({ name, addresses }) => addresses.map((each) => [each, name])));
+}
+
 export const dnsLimits = {
   /** The most members whose DNS names a node serves, because it opens at most this many on-demand connections. */
   members: 64,
@@ -65,9 +82,9 @@ export function recordsOf(list: NameList): readonly NameRecord[] {
   );
 }
 
-/** Truncates a member's list of DNS names to the count and size in `dnsLimits`. */
-export function withinLimits(list: NameList): NameList {
-  let bytes = 0;
+/** Truncates a member's list of DNS names to the count and size in `dnsLimits`, of which `usedBytes` are taken. */
+export function withinLimits(list: NameList, usedBytes = 0): NameList {
+  let bytes = usedBytes;
   const fitting = [...list].slice(0, dnsLimits.names).filter((entry) => {
     bytes += JSON.stringify(entry).length + 1;
     return bytes <= dnsLimits.listBytes;

@@ -22,7 +22,8 @@ it('keeps the names of containers current while names are on', { timeout: 120_00
     if (url.startsWith('/events')) {
       streams.push(response);
       response.flushHeaders();
-    } else response.end(JSON.stringify(url === '/containers/json' ? [{ Id: 'c' }] : container));
+    } else
+      response.end(JSON.stringify(url === '/containers/json?all=1' ? [{ Id: 'c' }] : container));
   }).listen(engine);
   await once(docker, 'listening');
   writeHosts(runDir, new Map());

@@ -9,10 +9,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { agentPath } from '@hedgerow/core/claims';
 import { dnsProbePath } from '@hedgerow/core/internal/podNames';
 import type { Log } from '../../contract/log.ts';
-import { type DockerNames, dockerNamesPath, endpointKey } from '../../host/dns/dockerFile.ts';
+import { dockerFileText, dockerNamesPath } from '../../host/dns/dockerFile.ts';
 import { ensureDirectory, replaceFile } from '../../host/dns/hostsFiles.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
-import { get } from './engine.ts';
+import { ContainerNames } from './containerNames.ts';
 
 interface Options {
   readonly runDir: string;
@@ -21,29 +21,18 @@ interface Options {
   readonly log: Pick<Log, 'warn'>;
 }
 
-interface Endpoint {
-  readonly MacAddress?: string;
-  readonly IPAddress?: string;
-  readonly GlobalIPv6Address?: string;
-  readonly Aliases?: readonly string[] | null;
-}
-
-interface Inspected {
-  readonly Name: string;
-  readonly Config?: { readonly Hostname?: string };
-  readonly NetworkSettings?: { readonly Networks?: Readonly<Record<string, Endpoint>> | null };
-}
-
 /** The driver collects Docker's events for this long, and then lists the containers once. */
 const batchMs = 200;
 /** The driver waits this long before it retries a failed listing of the containers. */
 const retryMs = 2000;
+/** The driver lists the containers again this long after Docker could not inspect one of them. */
+const incompleteMs = 5000;
 /** In case it missed an event, the driver lists the containers this often. */
 const refreshMs = 600_000;
 
 const filters = {
   type: ['container', 'network'],
-  event: ['start', 'die', 'rename', 'connect', 'disconnect'],
+  event: ['start', 'die', 'destroy', 'rename', 'connect', 'disconnect'],
 };
 const eventsPath = `/events?filters=${encodeURIComponent(JSON.stringify(filters))}`;
 
@@ -54,6 +43,7 @@ const eventsPath = `/events?filters=${encodeURIComponent(JSON.stringify(filters)
 export class NameFollower {
   readonly #options: Options;
   readonly #watch: TreeWatch;
+  readonly #containers: ContainerNames;
   #events: ClientRequest | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** True if the driver must list Docker's containers again. It does so only while the option `dns` is on. */
@@ -63,6 +53,7 @@ export class NameFollower {
 
   constructor(options: Options) {
     this.#options = options;
+    this.#containers = new ContainerNames(options.engine);
     this.#watch = new TreeWatch(dirname(dockerNamesPath(options.runDir)), 1, () => this.#wake());
   }
 
@@ -89,7 +80,7 @@ export class NameFollower {
   }
 
   async #update(signal: AbortSignal): Promise<void> {
-    const { runDir, engine } = this.#options;
+    const { runDir } = this.#options;
     const path = dockerNamesPath(runDir);
     const wasDue = this.#isDue;
     this.#isDue = false;
@@ -106,7 +97,10 @@ export class NameFollower {
     if (!wasDue) return;
     this.#listAfter(refreshMs);
     this.#events ??= this.#subscribe();
-    replaceFile(path, JSON.stringify(await listNames(engine, signal)));
+    const { file, isComplete } = await this.#containers.list(signal);
+    replaceFile(path, dockerFileText(file));
+    // Without the stream of events, Docker may have been stopped, and a call would start it again.
+    if (!isComplete && this.#events !== undefined) this.#listAfter(incompleteMs);
   }
 
   #subscribe(): ClientRequest {
@@ -152,26 +146,4 @@ function subscribe(socketPath: string, onChange: () => void): ClientRequest {
     onChange();
   });
   return call.on('error', () => call.destroy()).end();
-}
-
-/** Inspects each running container, because Docker's list omits the aliases, which include the names of Compose services. */
-async function listNames(engine: string, signal: AbortSignal): Promise<DockerNames> {
-  const names: Record<string, readonly string[]> = {};
-  const listed = (await get(engine, '/containers/json', signal)) as readonly { Id: string }[];
-  for (const { Id } of listed) {
-    const found = (await get(engine, `/containers/${Id}/json`, signal)) as Inspected | undefined;
-    if (found === undefined) continue;
-    // Use the host name only if it is not Docker's default, which is the beginning of the container's id.
-    const hostname = found.Config?.Hostname ?? '';
-    const own = [
-      found.Name.slice(1),
-      ...(Id.slice(0, 12) === hostname || hostname === '' ? [] : [hostname]),
-    ];
-    for (const endpoint of Object.values(found.NetworkSettings?.Networks ?? {})) {
-      const { MacAddress = '', IPAddress, GlobalIPv6Address, Aliases } = endpoint;
-      for (const address of [IPAddress, GlobalIPv6Address])
-        if (address) names[endpointKey(MacAddress, address)] = [...own, ...(Aliases ?? [])];
-    }
-  }
-  return names;
 }

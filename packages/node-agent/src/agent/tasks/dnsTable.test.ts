@@ -1,0 +1,120 @@
+// A short name never mixes two projects, and never passes from one to the other unannounced.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { expect, it, onTestFinished } from 'vitest';
+import { claimMs, type MemberNames } from '../../host/dns/claims.ts';
+import { readClaims, writeClaims } from '../../host/dns/claimsFile.ts';
+import type { Neighbour } from '../../host/dns/dockerFile.ts';
+import { nameTable } from './dnsTable.ts';
+
+const none: MemberNames = { records: [], projects: [] };
+const untold: MemberNames = { records: [], projects: undefined };
+
+function runs(project: string, address: string, service = 'db'): MemberNames {
+  const names = project === '' ? [service] : [service, `${service}.${project}`];
+  return {
+    records: names.map((name) => [name, address]),
+    projects: [{ name: project, addresses: [address], stopped: [] }],
+  };
+}
+
+function stopped(project: string): MemberNames {
+  return { records: [], projects: [{ name: project, addresses: [], stopped: ['db'] }] };
+}
+
+const shop = runs('shop', '10.0.0.1');
+const blog = runs('blog', '10.0.1.1');
+
+/** Returns a host that sees the lists of alder and birch. It restarts between any two looks. */
+function createHost(neighbours: readonly Neighbour[] = []) {
+  const stateDir = mkdtempSync(`${tmpdir()}/claims-`);
+  onTestFinished(() => rmSync(stateDir, { recursive: true }));
+  let nowMs = 1;
+  return (alder: MemberNames, birch: MemberNames, laterMs = 0) => {
+    nowMs += laterMs;
+    const table = nameTable({
+      byMember: new Map(Object.entries({ alder, birch })),
+      claims: readClaims(stateDir),
+      neighbours,
+      nowMs,
+      isReachable: () => true,
+      hostOf: (member) => member,
+    });
+    writeClaims(stateDir, table.claims);
+    const records = [...table.served.values()].flat();
+    return {
+      db: records.filter(([name]) => name === 'db').map(([, address]) => address),
+      rows: table.rows().map(({ name, host, state }) => `${name} ${host} ${state}`),
+      said: table.warnings.map(({ message }) => message).join('\n'),
+    };
+  };
+}
+
+it('serves all replicas of one project', () => {
+  const seen = createHost()(shop, runs('shop', '10.0.1.1'));
+  expect(seen).toMatchObject({ db: ['10.0.0.1', '10.0.1.1'], said: '' });
+});
+
+it('withholds a name of two projects until the second is removed, and names both', () => {
+  const look = createHost();
+  look(shop, none);
+  expect(look(shop, blog)).toEqual({
+    db: [],
+    rows: [
+      'db alder conflict',
+      'db birch conflict',
+      'db.blog birch served',
+      'db.shop alder served',
+    ],
+    said: expect.stringMatching(/"db".*shop \(on alder\) and project blog \(on birch\)/),
+  });
+  expect(look(shop, stopped('blog')).db).toEqual([]);
+  expect(look(shop, runs('blog', '10.0.1.2', 'web')).db).toEqual([]);
+  expect(look(shop, none)).toMatchObject({ db: ['10.0.0.1'], said: '' });
+});
+
+it.each([
+  ['is stopped', stopped('shop')],
+  ['has a host that does not answer', untold],
+])('never passes a name on while its project %s', (_, alder) => {
+  const look = createHost();
+  look(shop, none);
+  look(alder, none);
+  expect(look(alder, blog, 10 * claimMs.remembered).db).toEqual([]);
+});
+
+it.each([
+  ['was removed', none, claimMs.least],
+  ['has only clients', runs('shop', '10.0.0.2', 'web'), claimMs.withClients],
+])('passes a name on late, and says so, if its project %s', (_, alder, lastsMs) => {
+  const look = createHost();
+  look(shop, none);
+  expect(look(alder, blog)).toMatchObject({ db: [], said: expect.stringMatching(/shop.*blog/) });
+  expect(look(alder, blog, lastsMs - 1).db).toEqual([]);
+  expect(look(alder, blog, 1)).toMatchObject({
+    db: ['10.0.1.1'],
+    said: expect.stringMatching(/passed from project shop .* to project blog/),
+  });
+  expect(look(alder, blog, claimMs.remembered).said).toBe('');
+});
+
+it('does not mix a project with a container outside Compose', () => {
+  const look = createHost();
+  expect(look(runs('', '10.0.0.1'), blog).db).toEqual([]);
+  expect(look(stopped(''), blog).db).toEqual([]);
+  expect(look(none, blog).db).toEqual(['10.0.1.1']);
+});
+
+it('is not disturbed by a project that never ran, or by a host of 0.3.0', () => {
+  expect(createHost()(shop, stopped('blog')).db).toEqual(['10.0.0.1']);
+  const old = { ...runs('shop', '10.0.1.1'), projects: undefined };
+  expect(createHost()(shop, old).db).toEqual(['10.0.0.1', '10.0.1.1']);
+});
+
+it('warns if a name hides a container on the network of its client', () => {
+  const own = { client: 'wiki-app-1', container: 'wiki-db-1', names: ['wiki-db-1', 'db'] };
+  const saidWith = (address: string): string =>
+    createHost([{ ...own, addresses: [address] }])(shop, none).said;
+  expect(saidWith('172.18.0.2')).toMatch(/wiki-app-1, "db" .* not to wiki-db-1/);
+  expect(saidWith('10.0.0.1')).toBe('');
+});

@@ -1,0 +1,58 @@
+/** Decides which of the members' DNS names this host serves, and explains the others. */
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { Condition } from '@hedgerow/core/internal/diagnostics';
+import type { DnsName } from '../../contract/status.ts';
+import { type MemberNames, type NameClaim, settleClaims } from '../../host/dns/claims.ts';
+import type { Neighbour } from '../../host/dns/dockerFile.ts';
+import { type NameRecord, projectsByAddress, servedRecords } from '../../host/dns/names.ts';
+import { conflictWarnings, hiddenWarnings } from './dnsConflicts.ts';
+
+interface Inputs {
+  readonly byMember: ReadonlyMap<MemberId, MemberNames>;
+  /** The claims of the previous table. */
+  readonly claims: readonly NameClaim[];
+  readonly neighbours: readonly Neighbour[];
+  readonly nowMs: number;
+  isReachable(member: MemberId): boolean;
+  hostOf(member: MemberId): string;
+}
+
+/** The DNS names of the cluster, as one host sees them at one moment. */
+export interface NameTable {
+  readonly served: ReadonlyMap<MemberId, readonly NameRecord[]>;
+  readonly claims: readonly NameClaim[];
+  readonly warnings: readonly Condition[];
+  /** Lists all names, including those that this host does not serve. */
+  rows(): readonly DnsName[];
+}
+
+/** Computes the table of DNS names. It is pure. */
+export function nameTable(inputs: Inputs): NameTable {
+  const { byMember, hostOf } = inputs;
+  const { claims, withheld, passed } = settleClaims(inputs.claims, byMember, inputs.nowMs);
+  const undisputed = new Map(
+    [...byMember].map(([member, { records }]) => [
+      member,
+      records.filter(([name]) => !withheld.has(name)),
+    ]),
+  );
+  const served = servedRecords(undisputed, inputs.isReachable);
+  const warnings = [
+    ...conflictWarnings({ withheld, passed }, hostOf),
+    ...hiddenWarnings(inputs.neighbours, [...undisputed.values()].flat()),
+  ];
+  const rowsOf = ([member, { records, projects }]: [MemberId, MemberNames]): DnsName[] => {
+    const projectOf = projectsByAddress(projects ?? []);
+    const isServed = new Set(served.get(member));
+    return records.map((record) => {
+      const [name, address] = record;
+      const project = projectOf.get(address);
+      const reason = withheld.has(name) ? 'conflict' : 'omitted';
+      const state = isServed.has(record) ? 'served' : reason;
+      return { name, address, member, host: hostOf(member), ...(project && { project }), state };
+    });
+  };
+  const rows = (): readonly DnsName[] =>
+    [...byMember].flatMap(rowsOf).sort((a, b) => a.name.localeCompare(b.name));
+  return { served, claims, warnings, rows };
+}

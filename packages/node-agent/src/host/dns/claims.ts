@@ -1,0 +1,151 @@
+/**
+ * Decides which Compose project a DNS name leads to. A name that two projects claim leads to neither. A claim outlasts
+ * its containers, so that a name does not pass to another project during a restart or a redeployment. It is pure.
+ */
+/// <reference lib="es2024.collection" />
+import { type NameRecord, noProject, type Project, projectsByAddress } from './names.ts';
+
+/** A project has this name, or had it recently. */
+export interface NameClaim {
+  readonly name: string;
+  readonly project: string;
+  /** The members on which the project's containers last ran with the name. */
+  readonly members: readonly string[];
+  /** True if this host has resolved the name to the project, so that clients may depend on it. */
+  readonly wasServed: boolean;
+  /** Since when no container of the project has the name, in milliseconds since the epoch. */
+  readonly goneAt?: number | undefined;
+}
+
+/** The names of one member. `projects` is undefined until the member has told them, which 0.3.0 never does. */
+export interface MemberNames {
+  readonly records: readonly NameRecord[];
+  readonly projects: readonly Project[] | undefined;
+}
+
+/** The result of `settleClaims`. */
+export interface Settlement {
+  /** The claims to pass to the next call. */
+  readonly claims: readonly NameClaim[];
+  /** The names that must not resolve, each with its competing claims. */
+  readonly withheld: ReadonlyMap<string, readonly NameClaim[]>;
+  /** The names that now lead to another project than before, each with the former claim and the present one. */
+  readonly passed: ReadonlyMap<string, readonly NameClaim[]>;
+}
+
+const hourMs = 3_600_000;
+
+/** How long a claim lasts after the last container with the name was removed. */
+export const claimMs: Readonly<Record<'least' | 'withClients' | 'remembered', number>> = {
+  /** This covers a redeployment. */
+  least: hourMs / 4,
+  /** This applies if the name led to the project, and the project still has containers, which may be its clients. */
+  withClients: 24 * hourMs,
+  /** Until then, the claim only serves to report that the name has passed to another project. */
+  remembered: 48 * hourMs,
+};
+
+/** The most claims to remember. Those that have ended go first. */
+const mostClaims = 20_000;
+
+/** What the members' lists say at one moment. */
+interface Present {
+  /** The claims of running containers, by `keyOf`. */
+  readonly running: ReadonlyMap<string, NameClaim>;
+  readonly stopped: ReadonlySet<string>;
+  /** The projects that have any container. */
+  readonly projects: ReadonlySet<string>;
+  /** The members whose projects are unknown. */
+  readonly untold: ReadonlySet<string>;
+  readonly nowMs: number;
+}
+
+/** Updates the claims from the members' lists, and finds the names that more than one project claims. */
+export function settleClaims(
+  previous: readonly NameClaim[],
+  byMember: ReadonlyMap<string, MemberNames>,
+  nowMs: number,
+): Settlement {
+  const present = presentIn(byMember, nowMs);
+  const all = new Map(previous.map((claim) => [keyOf(claim), renewed(claim, present)]));
+  for (const [key, claim] of present.running) if (!all.has(key)) all.set(key, claim);
+  const recent = [...all.values()].filter((each) => ageOf(each, present) < claimMs.remembered);
+  const isRunning = (claim: NameClaim): boolean => present.running.has(keyOf(claim));
+  const claims: NameClaim[] = [];
+  const withheld = new Map<string, readonly NameClaim[]>();
+  const passed = new Map<string, readonly NameClaim[]>();
+  for (const [name, rivals] of Map.groupBy(recent, (claim) => claim.name)) {
+    const standing = rivals.filter((claim) => stands(claim, present));
+    if (standing.length > 1) withheld.set(name, standing);
+    const served = standing.length === 1 ? standing.find(isRunning) : undefined;
+    const former = rivals.findLast((claim) => claim !== served && claim.wasServed);
+    if (served && former) passed.set(name, [former, served]);
+    for (const claim of rivals)
+      if (rivals.length > 1 || mayCollide(claim))
+        claims.push(claim === served ? { ...claim, wasServed: true } : claim);
+  }
+  claims.sort((a, b) => ageOf(a, present) - ageOf(b, present));
+  return { claims: claims.slice(0, mostClaims), withheld, passed };
+}
+
+function keyOf({ name, project }: Pick<NameClaim, 'name' | 'project'>): string {
+  return `${name} ${project}`;
+}
+
+function presentIn(byMember: ReadonlyMap<string, MemberNames>, nowMs: number): Present {
+  const running = new Map<string, NameClaim>();
+  const [stopped, projects, untold] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  for (const [member, told] of byMember) {
+    if (told.projects === undefined) {
+      untold.add(member);
+      continue;
+    }
+    for (const { name: project, stopped: names } of told.projects) {
+      if (project !== noProject) projects.add(project);
+      for (const name of names) stopped.add(keyOf({ name, project }));
+    }
+    const projectOf = projectsByAddress(told.projects);
+    for (const [name, address] of told.records) {
+      const claim = { name, project: projectOf.get(address) ?? noProject, wasServed: false };
+      const members = new Set(running.get(keyOf(claim))?.members).add(member);
+      running.set(keyOf(claim), { ...claim, members: [...members] });
+    }
+  }
+  return { running, stopped, projects, untold, nowMs };
+}
+
+/**
+ * A stopped container keeps a claim but makes none, so that a project that was stopped long ago disturbs no other. A
+ * member that has not answered since this agent's start keeps its claims too.
+ */
+function renewed({ goneAt, ...claim }: NameClaim, present: Present): NameClaim {
+  const running = present.running.get(keyOf(claim));
+  if (running !== undefined) return { ...claim, members: running.members };
+  const isKept =
+    present.stopped.has(keyOf(claim)) ||
+    (goneAt === undefined && claim.members.some((member) => present.untold.has(member)));
+  return isKept ? claim : { ...claim, goneAt: goneAt ?? present.nowMs };
+}
+
+function ageOf({ goneAt }: NameClaim, { nowMs }: Present): number {
+  return nowMs - (goneAt ?? nowMs);
+}
+
+/** True if the claim keeps other projects from the name. Removing a project that came second frees the name at once. */
+function stands(claim: NameClaim, present: Present): boolean {
+  if (claim.goneAt === undefined) return true;
+  const hasContainers = present.projects.has(claim.project);
+  if (!claim.wasServed && !hasContainers) return false;
+  const lastsMs = claim.wasServed && hasContainers ? claimMs.withClients : claimMs.least;
+  return ageOf(claim, present) < lastsMs;
+}
+
+/**
+ * False for the many names that are not worth remembering: those of containers outside Compose, those that contain
+ * their project, and container ids.
+ */
+function mayCollide({ name, project }: NameClaim): boolean {
+  if (project === noProject || /^[0-9a-f]{12}$/.test(name)) return false;
+  const isOfContainer = /[-_](\d+|[0-9a-f]{12})$/.test(name) && name.startsWith(project);
+  return !isOfContainer && !name.endsWith(`.${project}`);
+}

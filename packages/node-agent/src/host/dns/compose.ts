@@ -1,0 +1,20 @@
+/** Reads the labels that Docker Compose and podman-compose put on a container. It is pure. */
+import { noProject } from './names.ts';
+
+/** A container's labels. */
+export type Labels = Readonly<Record<string, string | undefined>>;
+
+/**
+ * Returns a container's project, and its names with `SERVICE.PROJECT` added. That name requires the service among
+ * `names`, because a container of `compose run` has the labels too, and so has one whose image Compose built.
+ */
+export function withProject(
+  labels: Labels,
+  names: readonly string[],
+): { readonly project: string; readonly names: readonly string[] } {
+  const project = labels['com.docker.compose.project']?.toLowerCase() ?? noProject;
+  const service = labels['com.docker.compose.service'] ?? '';
+  if (project !== noProject && names.includes(service))
+    return { project, names: [...names, `${service}.${project}`] };
+  return { project: 'com.docker.compose.oneoff' in labels ? project : noProject, names };
+}

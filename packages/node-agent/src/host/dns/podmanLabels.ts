@@ -1,0 +1,38 @@
+/** Reads the labels of Podman's containers, which the Podman driver fetches shortly after each start. */
+import { rmSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { podmanLabelsPath } from '@hedgerow/core/internal/podNames';
+import { namesIn, textOrEmpty } from '../../support/files.ts';
+import type { Labels } from './compose.ts';
+
+/** After this long, a container whose labels have not arrived counts as having none. */
+const patienceMs = 15_000;
+/** The driver writes before the container has an address, so a file without an allocation stays this long. */
+const keptMs = 600_000;
+
+function ageOf(path: string): number {
+  return Date.now() - (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? -Infinity);
+}
+
+/** Returns a container's labels, or `pending` while the driver fetches them. Containers of other runtimes have none. */
+export function readPodmanLabels(runDir: string, container: string): Labels | 'pending' {
+  const path = podmanLabelsPath(runDir, container);
+  // Look at the pending file first, because the driver renames it to the final one.
+  const isPending = Math.abs(ageOf(`${path}.pending`)) < patienceMs;
+  try {
+    return { ...JSON.parse(textOrEmpty(path)) };
+  } catch {
+    return isPending ? 'pending' : {};
+  }
+}
+
+/** Removes the old files of all containers but these. */
+export function prunePodmanLabels(runDir: string, containers: readonly string[]): void {
+  const prefix = podmanLabelsPath(runDir, '');
+  const wanted = new Set(containers.map((container) => podmanLabelsPath(runDir, container)));
+  for (const name of namesIn(dirname(prefix))) {
+    const path = join(dirname(prefix), name);
+    if (name.startsWith(basename(prefix)) && !wanted.has(path) && ageOf(path) > keptMs)
+      rmSync(path, { force: true });
+  }
+}

@@ -1,0 +1,158 @@
+/** Lists the names and projects of Docker's containers. A container that Docker cannot inspect never holds up the others. */
+/// <reference lib="es2024.collection" />
+import { setTimeout as sleep } from 'node:timers/promises';
+import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { type Labels, withProject } from '../../host/dns/compose.ts';
+import { type DockerFile, endpointKey, type Neighbour } from '../../host/dns/dockerFile.ts';
+import { get } from './engine.ts';
+
+interface Endpoint {
+  readonly MacAddress?: string;
+  readonly IPAddress?: string;
+  readonly GlobalIPv6Address?: string;
+  readonly Aliases?: readonly string[] | null;
+}
+
+interface Attached {
+  readonly NetworkSettings?: { readonly Networks?: Readonly<Record<string, Endpoint>> | null };
+}
+
+/** A row of Docker's list, which Docker serves without waiting for any container. It omits host name and aliases. */
+interface Listed extends Attached {
+  readonly Id: string;
+  readonly Names?: readonly string[] | null;
+  readonly State?: string;
+  readonly Labels?: Labels | null;
+}
+
+interface Inspected extends Attached {
+  readonly Name: string;
+  readonly Config?: { readonly Hostname?: string };
+  readonly HostConfig?: {
+    readonly DnsSearch?: readonly string[] | null;
+    readonly DnsOptions?: readonly string[] | null;
+  };
+}
+
+/** One container on one network. It has no addresses while it is stopped. */
+interface Attachment {
+  readonly container: string;
+  readonly network: string;
+  readonly project: string;
+  readonly names: readonly string[];
+  readonly mac: string;
+  readonly addresses: readonly string[];
+  /** True if the container tries a short name in our domain before it asks Docker for it. */
+  readonly searchesFirst: boolean;
+}
+
+/** A listing waits this long for one container. Docker does not answer while it starts or stops that container. */
+const patienceMs = 1000;
+const stoppedStates: ReadonlySet<string | undefined> = new Set(['created', 'exited', 'dead']);
+
+/** Lists Docker's containers, and remembers the last inspection of each for the times when Docker gives none. */
+export class ContainerNames {
+  readonly #engine: string;
+  readonly #known = new Map<string, Inspected>();
+  /** The containers whose inspection has not returned. */
+  readonly #pending = new Set<string>();
+
+  constructor(engine: string) {
+    this.#engine = engine;
+  }
+
+  /** Throws if Docker does not list its containers. `isComplete` is false if a running container could not be inspected. */
+  async list(signal: AbortSignal): Promise<{ file: DockerFile; isComplete: boolean }> {
+    const rows = (await get(this.#engine, '/containers/json?all=1', signal)) as readonly Listed[];
+    const ids = new Set(rows.map(({ Id }) => Id));
+    for (const id of this.#known.keys()) if (!ids.has(id)) this.#known.delete(id);
+    const attachments: Attachment[] = [];
+    let isComplete = true;
+    for (const row of rows) {
+      const isRunning = !stoppedStates.has(row.State);
+      const isDue = isRunning || !this.#known.has(row.Id);
+      const isFresh = isDue && (await this.#inspect(row.Id, signal));
+      if (isRunning && !isFresh) isComplete = false;
+      attachments.push(...attachmentsOf(row, this.#known.get(row.Id), isFresh));
+    }
+    return { file: fileOf(attachments), isComplete };
+  }
+
+  /** Returns true if Docker answered in time. A later answer serves the next listing. */
+  async #inspect(id: string, signal: AbortSignal): Promise<boolean> {
+    if (this.#pending.has(id)) return false;
+    this.#pending.add(id);
+    const answered = get(this.#engine, `/containers/${id}/json`, signal)
+      .then((found) => {
+        if (found !== undefined) this.#known.set(id, found as Inspected);
+        return found !== undefined;
+      })
+      .catch(() => false)
+      .finally(() => this.#pending.delete(id));
+    return Promise.race([answered, sleep(patienceMs, false, { ref: false })]);
+  }
+}
+
+/** Unless the inspection is fresh, the container's name and addresses come from Docker's list. */
+function attachmentsOf(
+  row: Listed,
+  inspected: Inspected | undefined,
+  isFresh: boolean,
+): readonly Attachment[] {
+  // Docker's list also has a name with two slashes for each legacy link.
+  const listedName = row.Names?.find((name) => name.lastIndexOf('/') === 0);
+  const container = (isFresh ? inspected?.Name : listedName)?.slice(1) ?? row.Id.slice(0, 12);
+  // Use the host name only if it is not Docker's default, which is the beginning of the container's id.
+  const hostname = inspected?.Config?.Hostname ?? '';
+  const own = ['', row.Id.slice(0, 12)].includes(hostname) ? [container] : [container, hostname];
+  const endpoints = (isFresh ? inspected : row)?.NetworkSettings?.Networks ?? {};
+  const labels = row.Labels ?? {};
+  return Object.entries(endpoints).map(([network, endpoint]) => {
+    const inspectedEndpoint = inspected?.NetworkSettings?.Networks?.[network];
+    const aliases = inspectedEndpoint ? (inspectedEndpoint.Aliases ?? []) : composeAliases(labels);
+    return {
+      container,
+      network,
+      ...withProject(labels, [...own, ...aliases]),
+      mac: endpoint.MacAddress ?? '',
+      addresses: [endpoint.IPAddress, endpoint.GlobalIPv6Address].flatMap((each) => each || []),
+      searchesFirst: searchesFirst(inspected),
+    };
+  });
+}
+
+/** Returns the alias that Compose gives each container of a service. */
+function composeAliases(labels: Labels): readonly string[] {
+  const service = labels['com.docker.compose.service'];
+  return service && labels['com.docker.compose.oneoff'] === 'False' ? [service] : [];
+}
+
+function searchesFirst(inspected: Inspected | undefined): boolean {
+  const { DnsSearch, DnsOptions } = inspected?.HostConfig ?? {};
+  const isSearched = (DnsSearch ?? []).some((domain) => domain.replace(/\.$/, '') === dnsDomain);
+  return isSearched && (DnsOptions ?? []).some((option) => /^ndots:[1-9]/.test(option));
+}
+
+function fileOf(attachments: readonly Attachment[]): DockerFile {
+  const keysOf = ({ mac, addresses }: Attachment): readonly string[] =>
+    addresses.map((address) => endpointKey(mac, address));
+  const names = attachments.flatMap((each) => keysOf(each).map((key) => [key, each.names]));
+  const projects = [...Map.groupBy(attachments, ({ project }) => project)].map(([name, all]) => ({
+    name,
+    endpoints: all.flatMap(keysOf),
+    stopped: [...new Set(all.flatMap((each) => (each.addresses.length > 0 ? [] : each.names)))],
+  }));
+  const neighbours = neighboursOf(attachments.filter(({ addresses }) => addresses.length > 0));
+  return { names: Object.fromEntries(names), details: { projects, neighbours } };
+}
+
+function neighboursOf(running: readonly Attachment[]): readonly Neighbour[] {
+  const byContainer = Map.groupBy(running, ({ container }) => container);
+  const clients = running.filter((each) => each.searchesFirst);
+  return running.flatMap(({ container, network, names }) => {
+    const client = clients.find((each) => each.network === network && each.container !== container);
+    if (client === undefined) return [];
+    const addresses = byContainer.get(container)?.flatMap((each) => each.addresses) ?? [];
+    return { client: client.container, container, names, addresses };
+  });
+}
