@@ -8,7 +8,7 @@ import type { JsonObject } from './fields.ts';
  * where a container could shadow their names and a stopped dnsmasq would break them.
  */
 export function searchList(port: Pick<Port, 'readText'>): readonly string[] {
-  const lines = port.readText?.('/etc/resolv.conf').match(/^search[ \t][^#;\n]*/gm);
+  const lines = port.readText?.('/etc/resolv.conf').match(/^(search|domain)[ \t][^#;\n]*/gm);
   const domains = lines?.pop()?.trim().split(/\s+/).slice(1) ?? [];
   return [...domains.filter((domain) => domain !== '.' && domain !== dnsDomain), dnsDomain];
 }

@@ -1,11 +1,9 @@
 /** Implements `setup`, which gives a container its interface and addresses, and `teardown`, which removes them. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { defaultRunDir } from '@hedgerow/core/claims';
-import { dnsProbePath } from '@hedgerow/core/internal/podNames';
 import type { JsonObject } from '../contract/fields.ts';
-import { searchList } from '../contract/searchDomains.ts';
 import { chainOf, isMasked, type PluginConfig } from './chain.ts';
 import { mask, unmask } from './masquerade.ts';
+import { fetchLabels, searchDomains } from './names.ts';
 import { callPlugin, type Subject } from './plugins.ts';
 import type { DriverPort } from './port.ts';
 import { type Connection, objectsIn, textIn } from './said.ts';
@@ -22,6 +20,8 @@ export function setUp(port: DriverPort, connection: Connection, netns: string): 
   if (!chain.ok) return chain;
   const subject = { ...connection, netns };
   const mayRun = mayHave(port, netns, connection.interfaceName);
+  // Begin before the ADD, so that the agent never sees the container's names without waiting for its project.
+  fetchLabels(port, connection);
   let prevResult: JsonObject = {};
   for (const [at, config] of chain.value.entries()) {
     const input = at === 0 ? config : { ...config, prevResult };
@@ -97,12 +97,6 @@ function remove(port: DriverPort, config: PluginConfig, subject: Subject): Resul
   if (config.type === 'tuning') return ok(undefined);
   port.log(`hedgerow: ${removed.error.message}`);
   return removed;
-}
-
-/** Returns a search list with the domain of containers if names are on, and if this network's queries pass through the host. */
-function searchDomains(port: DriverPort, { network }: Connection): readonly string[] {
-  if (network.options['type'] === 'macvlan' || network.isInternal) return [];
-  return port.exists(dnsProbePath(defaultRunDir)) ? searchList(port) : [];
 }
 
 /** Converts a CNI result to the network status that `podman inspect` shows. */

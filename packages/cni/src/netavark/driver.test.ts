@@ -30,11 +30,20 @@ const masked = {
 function call(
   words: readonly string[],
   said: unknown,
-  { refuse = '', code = 7, uid = 0, lacks = '', has = 'lo', hasDns = false } = {},
+  {
+    refuse = '',
+    code = 7,
+    uid = 0,
+    lacks = '',
+    has = 'lo',
+    hasDns = false,
+    hasOwnNetwork = false,
+  } = {},
 ) {
   const called: Called[] = [];
   const answers: string[] = [];
   const rules: string[] = [];
+  const scripts: string[] = [];
   const port: DriverPort = {
     env: () => undefined,
     readInput: () => (typeof said === 'string' ? said : JSON.stringify(said)),
@@ -51,6 +60,10 @@ function call(
       if (path === '/usr/sbin/nft') {
         rules.push([...words, input].join(' '));
         return { status: 0, output: JSON.stringify({ nftables: [{ set: masked }] }) };
+      }
+      if (path === '/bin/sh') {
+        scripts.push(words.join(' '));
+        return { status: hasOwnNetwork ? 0 : 1, output: '' };
       }
       if (path === '/usr/bin/nsenter')
         return { status: 0, output: `Inter-| Receive\n ${has}: 0 0` };
@@ -69,6 +82,7 @@ function call(
     called,
     steps,
     rules,
+    scripts,
   };
 }
 
@@ -227,4 +241,23 @@ it('passes aliases on, and searches the domains of the host first while names ar
     dns_server_ips: [],
   });
   expect(called[0]?.config).toMatchObject({ runtimeConfig: { aliases: { pods: ['db'] } } });
+});
+
+it("searches Podman's domain first if the container has a network of Podman's too", () => {
+  const { answer } = call(['setup', '/n'], connection(), { hasDns: true, hasOwnNetwork: true });
+  expect(answer.dns_search_domains).toEqual([
+    'dns.podman',
+    'a.test',
+    'b.test',
+    'hedgerow.internal',
+  ]);
+});
+
+it.each([
+  [['db', 'c1'], true, true],
+  [['c1'], true, false],
+  [['db'], false, false],
+])('with the aliases %j and names on: %s, fetches the labels: %s', (aliases, hasDns, isFetched) => {
+  const { scripts } = call(['setup', '/n'], connection({}, { aliases }), { hasDns });
+  expect(scripts.some((script) => /inspect.*dns\/podman-c1$/s.test(script))).toBe(isFetched);
 });
