@@ -26,7 +26,7 @@ it('puts its rules ahead of a final REJECT and of the accept between pools', asy
     kernel.chains.get(chain)?.map((rule) => /-j (\w+)/.exec(rule)?.[1]);
   expect((await applyState(stateWith('on'), kernel)).failures).toEqual({});
   expect(targets('filter INPUT')).toEqual(['ACCEPT', 'DROP', 'DROP', 'REJECT']);
-  expect(targets('raw PREROUTING')).toEqual(['CT', 'CT', 'ACCEPT']);
+  expect(targets('raw PREROUTING')).toEqual(['CT', 'CT', 'CT', 'ACCEPT']);
   await applyState(stateWith('off'), kernel);
   expect(targets('filter INPUT')).toEqual(['REJECT']);
 });
@@ -41,4 +41,18 @@ it('still masquerades if the kernel lacks the string match', async () => {
   const { failures } = await applyState(stateWith('on'), kernel);
   expect(failures['IPv4 firewall rules']).toContain('no string match');
   expect(kernel.chains.get('nat POSTROUTING')?.join()).toContain('MASQUERADE');
+});
+
+it('moves queries to a new conntrack zone after a repair, and only then', async () => {
+  const kernel = createKernel();
+  const zonesAfterRound = async (): Promise<readonly string[]> => {
+    await applyState(stateWith('on'), kernel);
+    return [...new Set([...kernel.chains.values()].join().match(/--zone-orig \d+/g))];
+  };
+  const first = await zonesAfterRound();
+  expect(await zonesAfterRound()).toEqual(first);
+  kernel.chains.set('nat PREROUTING', []);
+  const second = await zonesAfterRound();
+  expect(second).toHaveLength(1);
+  expect(second).not.toEqual(first);
 });

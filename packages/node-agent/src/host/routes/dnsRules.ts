@@ -4,6 +4,7 @@
  */
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import { familyOf } from '../../support/addresses.ts';
+import { firstDnsZone } from './dnsZone.ts';
 import type { FirewallRule } from './iptables.ts';
 import type { KernelInputs, KernelState } from './state.ts';
 
@@ -24,7 +25,7 @@ const match = `-p udp --dport 53 -m string --algo kmp --icase --hex-string ${enc
  * from the same socket would be diverted too.
  */
 export const diversion: readonly Pick<FirewallRule, 'table' | 'text'>[] = [
-  { table: 'raw', text: `${match} -j CT --zone-orig 4710` },
+  { table: 'raw', text: `${match} -j CT --zone-orig ${firstDnsZone}` },
   { table: 'nat', text: `${match} -j REDIRECT --to-ports ${dnsPort}` },
 ];
 
@@ -58,7 +59,7 @@ function rulesOf(family: 4 | 6, pools: readonly string[]): readonly FirewallRule
   const common = { family, place: 'first' } as const;
   const sources = pools.filter((pool) => familyOf(pool) === family).map((pool) => `-s ${pool}`);
   // Also divert queries from Docker's other bridges, because a container with a second network may send them there.
-  const origins = [...sources, '-i br-+'];
+  const origins = [...sources, '-i br-+', '-i docker0'];
   const diverting = diversion.flatMap(({ table, text }) => [
     { table, chain: 'OUTPUT', text },
     ...origins.map((origin) => ({ table, chain: 'PREROUTING', text: `${origin} ${text}` })),

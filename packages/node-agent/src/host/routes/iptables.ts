@@ -11,6 +11,7 @@
 import { hash } from 'node:crypto';
 import { familyOf } from '../../support/addresses.ts';
 import { type KernelAccess, notInstalled, outputOf } from './access.ts';
+import { dnsZoneChanges } from './dnsZone.ts';
 import type { Repair } from './repair.ts';
 import { type Chains, type Positions, positionsIn } from './rulePositions.ts';
 import { tunnelDevice } from './tunnel.ts';
@@ -65,18 +66,31 @@ export async function planFirewall(
   const repairs = await planTransactions(kernel, cluster, firewall, family);
   const rules = firewall.rules.filter(({ isDispensable }) => !isDispensable);
   if (repairs.length === 0 || rules.length === firewall.rules.length) return repairs;
+  const changes = repairs.flatMap((repair) => repair.changes);
   const apply = async (): Promise<undefined> => {
     try {
       // Reverse the order to write the raw table before nat, so that no DNS query is redirected without its conntrack
       // zone.
       for (const repair of repairs.toReversed()) await repair.apply();
+      if (changes.some((line) => line.includes('--dport 53 ')))
+        await renewDnsZone(kernel, cluster, family);
     } catch (error) {
       const essential = await planTransactions(kernel, cluster, { ...firewall, rules }, family);
       for (const repair of essential) await repair.apply();
       throw error;
     }
   };
-  return [{ changes: repairs.flatMap(({ changes }) => changes), apply }];
+  return [{ changes, apply }];
+}
+
+function programOf(family: 4 | 6): string {
+  return family === 4 ? 'iptables' : 'ip6tables';
+}
+
+async function renewDnsZone(kernel: KernelAccess, cluster: Cluster, family: 4 | 6): Promise<void> {
+  const program = programOf(family);
+  const lines = await dnsZoneChanges(kernel, program, tunnelDevice(cluster.network));
+  if (lines.length > 0) await transaction(kernel, program, 'raw', lines).apply();
 }
 
 async function planTransactions(
@@ -85,7 +99,7 @@ async function planTransactions(
   { rules, scriptRules, coversBothFamilies }: Firewall,
   family: 4 | 6,
 ): Promise<readonly Repair[]> {
-  const program = family === 4 ? 'iptables' : 'ip6tables';
+  const program = programOf(family);
   const wanted = rules.filter((rule) => rule.family === family);
   const isUnused = wanted.length === 0 && !cluster.pools.some((pool) => familyOf(pool) === family);
   if (isUnused && !coversBothFamilies) return [];
