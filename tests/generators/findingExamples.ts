@@ -86,6 +86,13 @@ export const findingExamples: Examples<FindingArguments> = {
     unusable: [{ name: 'Podman', detail }],
     'docker-chains': [{ command }],
     'forward-policy': [{}],
+    'disconnected-containers': [{ containers: ['web', 'db'] }],
+    'filtered-bridge': [{ network: `${network} back`, option: '<option>' }],
+    'ipv6-bridge': [{ network: `${network} back`, pool: 'back6' }],
+  },
+  isolation: {
+    'open-pool': [{ network: 'the Podman network back', closed: 'back', open: 'back6' }],
+    unmanaged: [{ pools: ['back'] }],
   },
   'dns-lookup': { failed: [{ origin: 'this host', detail: 'ECONNREFUSED' }] },
   'kernel-module': { missing: [{ module: 'vxlan', remedy }] },

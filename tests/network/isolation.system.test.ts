@@ -5,6 +5,7 @@ import { createCleanup } from '../support/cleanup.ts';
 import type { Namespace } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
+import { arrivals } from './arrivals.ts';
 import {
   createRoutedCluster,
   type Member,
@@ -24,24 +25,6 @@ const [both, neither] = [
   [true, true],
   [false, false],
 ];
-
-/** Tells for each family whether a ping arrives in `at`. A ping that gets no reply counts too. */
-async function arrivals(
-  from: Namespace,
-  at: Namespace,
-  pings: readonly string[],
-): Promise<boolean[]> {
-  await shellIn(
-    at,
-    `nft 'add table inet seen
-    add chain inet seen pings { type filter hook prerouting priority -400; }
-    add rule inet seen pings icmp type echo-request counter
-    add rule inet seen pings icmpv6 type echo-request counter'`,
-  );
-  await Promise.all(pings.map((args) => shellIn(from, `ping -c 1 -W 1 ${args} || :`)));
-  const counters = await shellIn(at, 'nft list table inet seen; nft delete table inet seen');
-  return [...counters.matchAll(/packets (\d+)/g)].map(([, count]) => count !== '0');
-}
 
 describe.skipIf(requires({ root: true, netns: true, binaries }))('isolation', () => {
   const cleanup = createCleanup();

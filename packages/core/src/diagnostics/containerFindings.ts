@@ -25,6 +25,13 @@ export interface ContainerFindingArguments {
     unusable: Named & { readonly detail: string };
     'docker-chains': { readonly command: string };
     'forward-policy': None;
+    'disconnected-containers': { readonly containers: readonly string[] };
+    'filtered-bridge': Network & { readonly option: string };
+    'ipv6-bridge': Network & { readonly pool: string };
+  };
+  isolation: {
+    'open-pool': Network & { readonly closed: string; readonly open: string };
+    unmanaged: { readonly pools: readonly string[] };
   };
   'dns-lookup': { failed: { readonly origin: string; readonly detail: string } };
   'kernel-module': { missing: Remedied & { readonly module: string } };
@@ -105,6 +112,38 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
           'the policy of the FORWARD chain is ACCEPT, where Docker normally sets DROP, so this host routes packets for its neighbours',
         remedy: 'unless it routes for other machines or VMs, run: iptables -P FORWARD DROP',
         severity: 'warning',
+      }),
+      'disconnected-containers': ({ containers }) => ({
+        message: `Docker cannot start these stopped containers, because their network was removed and created again: ${containers.join(', ')}`,
+        remedy: 'run "hedgerow up", which reconnects them',
+        severity: 'warning',
+      }),
+      'filtered-bridge': ({ network, option }) => ({
+        message: `Docker's nftables backend drops packets from other hosts to ${network}`,
+        remedy: `remove the network, and create it again with -o ${option}`,
+      }),
+      'ipv6-bridge': ({ network, pool }) => ({
+        message: `containers of ${network} cannot reach those of other hosts in pool ${pool}, because a bridge carries only IPv4 between hosts`,
+        remedy:
+          "create the network again without that pool. For IPv6 between hosts, use Podman's default type, or macvlan",
+        severity: 'warning',
+      }),
+    },
+  },
+  isolation: {
+    title: 'An isolated pool is not separate from the other pools',
+    severity: 'warning',
+    impact: 'Containers of other pools may reach those of the isolated pool.',
+    steps,
+    runbook: 'docs/how-to/pools.md#isolate-a-pool',
+    messages: {
+      'open-pool': ({ network, closed, open }) => ({
+        message: `${network} uses the isolated pool ${closed}, but other pools reach its containers at their addresses of pool ${open}`,
+        remedy: `run "hedgerow pool set ${open} isolated=true" or, if other networks use that pool, give this network one of its own`,
+      }),
+      unmanaged: ({ pools }) => ({
+        message: `this agent manages neither routes nor forwarding, so this host does not isolate pool ${pools.join(' and ')}`,
+        remedy: 'restart the agent with --forwarding on',
       }),
     },
   },

@@ -19,7 +19,7 @@ import type { Pool, Properties, PropertyName } from '../pool/types.ts';
 /**
  * The level of this build. 0 is release 0.1.1. 1 adds migration fences, further pool properties and growing pools; 2
  * adds checkpoints; 3 adds handovers and the zones of pools; 4 adds `durable=only` pools, and durable addresses that
- * outlive their node; 5 adds values and updates of the names in such pools.
+ * outlive their node; 5 adds values and updates of the names in such pools, and isolated pools.
  */
 export const featureLevel = 5;
 

@@ -15,9 +15,13 @@ import {
 } from '../address/index.ts';
 import { wrongKind } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
-import { onlyForContainers, piecesProblem, propertyProblem } from './properties.ts';
+import {
+  conflictProblem,
+  onlyForContainers,
+  piecesProblem,
+  propertyProblem,
+} from './properties.ts';
 import type { Pool } from './types.ts';
-import { watermarksProblem } from './watermarks.ts';
 
 /** Codes of `parsePoolSpec` and `checkPools`. */
 export type PoolRefusal = Refusal<'bad-pool' | 'pools-overlap'>;
@@ -76,8 +80,7 @@ export function checkPool(pool: Pool): Result<Pool, PoolRefusal> {
     return badPool(pool.name, 'durable must be "only"');
   if (pool.durable && pool.subnet === 'block')
     return badPool(pool.name, onlyForContainers('subnet=block'));
-  const wrong =
-    propertyProblem(pool, parsed.value) ?? watermarksProblem(pool) ?? piecesProblem(pool);
+  const wrong = propertyProblem(pool, parsed.value) ?? conflictProblem(pool) ?? piecesProblem(pool);
   return wrong === undefined ? ok(pool) : badPool(pool.name, wrong);
 }
 

@@ -13,11 +13,15 @@ import { wrongKind } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import { fittedBlockLength, largeBlockLength } from './blockSize.ts';
 import { badPool, checkPool, type PoolRefusal } from './pool.ts';
-import { onlyForContainers, propertyProblem, withProperties } from './properties.ts';
+import {
+  conflictProblem,
+  onlyForContainers,
+  propertyProblem,
+  withProperties,
+} from './properties.ts';
 import { parseSettings, poolSettings, splitSettings } from './settings.ts';
 import { poolProperties } from './table.ts';
 import type { Pool, Properties } from './types.ts';
-import { watermarksProblem } from './watermarks.ts';
 
 /**
  * Parses `NAME=CIDR`, followed by comma-separated settings, as in `lan=192.0.2.0/24,gateway=192.0.2.254`. The settings
@@ -151,6 +155,6 @@ export function parseProperties(
   if (!parsed.ok) return badPool(pool.name, parsed.error.message);
   const properties = parsed.value as Properties;
   const next = withProperties(pool, properties);
-  const problem = propertyProblem(next, prefixOf(pool.prefix)) ?? watermarksProblem(next);
+  const problem = propertyProblem(next, prefixOf(pool.prefix)) ?? conflictProblem(next);
   return problem === undefined ? ok(properties) : badPool(pool.name, problem);
 }

@@ -3,6 +3,7 @@ import { formatPrefix, type Prefix, prefixOf, subtract } from '../address/index.
 import { fittedBlockLength, largeBlockLength } from './blockSize.ts';
 import { poolProperties } from './table.ts';
 import type { Pool, Properties, PropertyName } from './types.ts';
+import { watermarksProblem } from './watermarks.ts';
 
 /** Maximum prefixes into which exclusions may split a new pool. Each becomes a holding in a register. */
 const maxPieces = 256;
@@ -16,6 +17,7 @@ export function withProperties(pool: Pool, properties: Properties): Pool {
 /** The properties that concern blocks or containers, which a `durable=only` pool does not have. */
 const containerProperties: ReadonlySet<PropertyName> = new Set([
   'zone',
+  'isolated',
   'restMs',
   'stickyMs',
   'quota',
@@ -40,6 +42,13 @@ export function propertyProblem(pool: Pool, prefix: Prefix): string | undefined 
     if (problem !== undefined) return problem;
   }
   return undefined;
+}
+
+/** The first conflict between two properties of this pool, or undefined. */
+export function conflictProblem(pool: Pool): string | undefined {
+  if (pool.isolated && pool.routes === 'none')
+    return 'isolated=true cannot work with routes=none, because the hosts do not route the traffic of such a pool; omit one of them, and separate LANs on their router';
+  return watermarksProblem(pool);
 }
 
 /** Reports exclusions that split a new pool into too many prefixes. Exclusions added later do not split ownership. */

@@ -129,18 +129,8 @@ const table: Table = {
   },
   disabled: {
     level: 1,
-    key: 'disabled',
-    form: 'true|false',
+    ...flag('disabled'),
     help: 'no new addresses are allocated, and running containers keep theirs',
-    schema: z.literal(true),
-    listed: { group: 'disabled' },
-    parse(text) {
-      if (isOff(text)) return ok(null);
-      return /^(true|yes|on)$/i.test(text) ? ok(true) : invalid(text, 'disabled=true');
-    },
-    format: () => ['true'],
-    isInBounds: (value) => value === true,
-    problem: (value) => (value === true ? undefined : 'disabled must be true or absent'),
   },
   zone: {
     level: 3,
@@ -167,6 +157,11 @@ const table: Table = {
     format: (routes) => [routes],
     isInBounds: (value) => value === 'none',
     problem: (value) => (value === 'none' ? undefined : 'routes must be "none" or absent'),
+  },
+  isolated: {
+    level: 5,
+    ...flag('isolated'),
+    help: 'hosts drop the traffic between this pool and the other pools',
   },
   restMs: {
     level: 0,
@@ -262,6 +257,23 @@ export function isCanonicalAddress(text: unknown): boolean {
 
 function isOff(text: string): boolean {
   return /^(none|off|false|no)$/i.test(text);
+}
+
+/** Defines a property that is either true or unset. */
+function flag(key: string): Omit<Property<true>, 'help' | 'level'> {
+  return {
+    key,
+    form: 'true|false',
+    schema: z.literal(true),
+    listed: { group: key },
+    parse(text) {
+      if (isOff(text)) return ok(null);
+      return /^(true|yes|on)$/i.test(text) ? ok(true) : invalid(text, `${key}=true`);
+    },
+    format: () => ['true'],
+    isInBounds: (value) => value === true,
+    problem: (value) => (value === true ? undefined : `${key} must be true or absent`),
+  };
 }
 
 /** Defines a property whose value is a list of address ranges. */

@@ -35,6 +35,8 @@ export interface Pool {
   readonly zone?: readonly string[];
   /** With `none`, agents install no routes for this pool. */
   readonly routes?: 'none';
+  /** Hosts drop the traffic between this pool and the other routed pools. */
+  readonly isolated?: true;
   /** The cooldown of a released address, in milliseconds. Default: the agent's setting. */
   readonly restMs?: number;
   /**

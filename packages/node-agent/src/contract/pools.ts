@@ -36,6 +36,8 @@ export interface PoolReport {
   readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };
   /** `none`: agents install no routes for this pool. */
   readonly routes: 'default' | 'none';
+  /** Present if hosts drop the traffic between this pool and the other routed pools. */
+  readonly isolated?: true;
   /** The cooldown of a released address on this node. */
   readonly restMs: number;
   /** How long a released address is kept for its sticky name. 0 disables this. */

@@ -141,6 +141,7 @@ function planPool(
       ...newRangeWarnings(pool, next),
       ...zoneChangeWarnings(parts, pool, next),
       ...droppedWarnings(pool, next, changes),
+      ...dualStackNotes(allPools(parts), pool, next),
     ],
   });
 }
@@ -250,6 +251,19 @@ function newRangeWarnings(before: Pool, after: Pool): readonly string[] {
   return rangeWarnings(after)
     .filter((warning) => !known.includes(warning))
     .map((warning) => `warning: ${warning}`);
+}
+
+/** Reminds the user who isolates a pool that each pool of a dual-stack network has its own setting. */
+function dualStackNotes(all: readonly Pool[], before: Pool, after: Pool): readonly string[] {
+  if (before.isolated || !after.isolated) return [];
+  const open = all
+    .filter(({ isolated, durable, routes }) => !isolated && !durable && routes !== 'none')
+    .filter(({ prefix }) => prefixOf(prefix).family !== prefixOf(after.prefix).family)
+    .map(({ name }) => name);
+  if (open.length === 0) return [];
+  return [
+    `If a network uses this pool together with ${open.join(' or ')}, isolate that pool too. Until then, its containers stay reachable there.`,
+  ];
 }
 
 const droppedMeans = {

@@ -5,6 +5,7 @@
 
 import { existsSync } from 'node:fs';
 import { defaultRunDir } from '@hedgerow/core/claims';
+import { levelOfPool } from '@hedgerow/core/internal/levels';
 import { seemsAlive } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import { hostAddresses } from '../../host/machine/host.ts';
@@ -30,6 +31,7 @@ import {
   scriptState,
   thisKernel,
   unmanagedState,
+  withDriverBridges,
 } from '../../host/routes/index.ts';
 import { watchKernelEvents } from '../../host/routes/kernelEvents.ts';
 import { noBootId } from '../../rundir/index.ts';
@@ -147,7 +149,7 @@ class Routing implements Routes {
   async #desired(): Promise<KernelState> {
     const needs = this.#needs;
     const { options, network, shell } = needs;
-    const networks = await hostNetworks();
+    const networks = withDriverBridges(await hostNetworks(), options.stateDir);
     needs.onNetworks(networks);
     const otherRoutes = clusterInputs(needs).takeovers.size > 0 ? await hostRoutes() : [];
     const routers = routeModeOf(options).exportsBlocks ? await defaultHops() : [];
@@ -167,6 +169,8 @@ class Routing implements Routes {
       hostAddresses: this.tunnel || this.#managesForwarding() ? hostAddresses(pools) : [],
       tunnelAddresses: allocated?.addresses ?? [],
       probeRoutes: this.#probeRoutes,
+      // The level that the cluster needs stays when the property is unset.
+      hasUsedIsolation: (needs.env.replica.levels?.needed ?? 0) >= levelOfPool({ isolated: true }),
       script: scriptState(options.stateDir),
       lacksIpv6: options.dns === 'on' && !existsSync('/proc/net/if_inet6'),
     });

@@ -21,6 +21,7 @@ import {
   neighbourhood,
   overlapWarnings,
   strayWarnings,
+  withDriverBridges,
 } from '../../host/routes/index.ts';
 import { noBootId } from '../../rundir/index.ts';
 import { databasePath } from '../../store/index.ts';
@@ -159,7 +160,7 @@ async function look(parts: Needs): Promise<readonly Condition[] | undefined> {
     parts.findings.setNear(near);
     noteBlind(parts, 'networks', undefined);
     const { pools } = parts;
-    const networks = near.networks.filter(
+    const networks = withDriverBridges(near.networks, parts.options.stateDir).filter(
       (network) => !pools.some((pool) => isPodBridge(network, pool)),
     );
     const fences = [...(parts.shell.state.fences ?? [])];

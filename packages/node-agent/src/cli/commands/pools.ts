@@ -186,7 +186,7 @@ function valuesOf(pool: PoolReport, { field, format, listed }: PoolProperty): re
   const values: Partial<Record<PoolProperty['field'], unknown>> = pool;
   if (field === 'quota' && pool.isQuotaWaived === true) return ['default'];
   if (values[field] !== undefined) return format(values[field]);
-  if (field === 'disabled') return ['false'];
+  if (field === 'disabled' || field === 'isolated') return ['false'];
   return listed === 'lines' ? [] : ['default'];
 }
 

@@ -91,6 +91,18 @@ function withTunnel(vpn: NonNullable<TunnelStatus['vpn']> = []): Partial<Facts> 
 }
 const wg0 = { device: 'wg0', address: '10.8.0.1', up: true };
 
+const docker = { id: 'docker', name: 'Docker', hasNetwork: true, wasConfigured: true } as const;
+const dualStack = [
+  { name: 'back', prefix: '10.72.0.0/16', blockLength: 26, subnet: 'pool', isolated: true },
+  { name: 'back6', prefix: 'fd00:72::/64', blockLength: 122, subnet: 'pool' },
+] as const;
+const back = {
+  label: 'the Docker network back',
+  pools: ['back', 'back6'],
+  link: { type: 'bridge', bridge: 'back0' },
+  isInternal: false,
+} as const;
+
 /** The check, what is different on the host, and what is said of it. */
 const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   ['agent', { agent: down }, /^problem No agent runs here\. Containers can still start/],
@@ -123,11 +135,34 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'runtimes',
     {
-      runtimes: [
-        { id: 'docker', name: 'Docker', hasNetwork: false, wasConfigured: true, pools: [] },
-      ],
+      runtimes: [{ id: 'docker', name: 'Docker', hasNetwork: false, wasConfigured: true }],
     },
     /^problem the Docker network .*prune/,
+  ],
+  [
+    'runtimes',
+    { runtimes: [{ ...docker, disconnected: ['db'] }] },
+    /warning Docker cannot start .*: db do: run "hedgerow up"/,
+  ],
+  [
+    'runtimes',
+    { pools: dualStack, runtimes: [{ ...docker, networks: [back] }] },
+    /warning containers of the Docker network back .* in pool back6/,
+  ],
+  [
+    'runtimes',
+    { pools: dualStack, runtimes: [{ ...docker, networks: [{ ...back, missingOption: 'a=b' }] }] },
+    /problem Docker's nftables backend .* do: .* -o a=b/,
+  ],
+  [
+    'isolation',
+    { pools: dualStack, runtimes: [{ ...docker, networks: [back] }] },
+    /^warning the Docker network back .* do: run "hedgerow pool set back6 isolated=true"/,
+  ],
+  [
+    'isolation',
+    { pools: dualStack, agent: { status: { ...status, routes: 'none' } }, kernel: undefined },
+    /^warning .* does not isolate pool back do: .*--forwarding on/,
   ],
   [
     'packets',
@@ -497,7 +532,6 @@ test('up reports the warning about an unusable runtime', () => {
     obstacle: 'no plugins',
     hasNetwork: false,
     wasConfigured: false,
-    pools: [],
   } as const;
   expect(diagnoseSetUp({ ...well, runtimes: [runtime] }).warnings).toBe(1);
 });

@@ -15,6 +15,7 @@ import { checkNames } from './dns.ts';
 import type { Facts } from './facts.ts';
 import type { Diagnosed, Finding } from './findings.ts';
 import { checkBridges, checkFirewall, checkForwarding, checkRoutes } from './hostChecks.ts';
+import { checkIsolation } from './isolation.ts';
 import { checkKernel } from './kernel.ts';
 import { checkPackets } from './packets/check.ts';
 import { checkKernelModules, checkRuntimes } from './runtimes.ts';
@@ -43,6 +44,7 @@ export const checks: Readonly<Record<string, Check>> = {
   tunnel: checkTunnel,
   routes: checkRoutes,
   kernel: checkKernel,
+  isolation: checkIsolation,
   bridges: checkBridges,
   plugin: checkPlugin,
   networks: checkNetworks,

@@ -6,7 +6,7 @@ import type { NodeReport, NodeRoutes, Status } from '../../contract/status.ts';
 import type { Difference } from '../../host/routes/index.ts';
 import type { Config } from '../config/index.ts';
 import type { MissingModule } from '../system/kernelModules.ts';
-import type { NetworkLink, Runtime } from '../system/runtime.ts';
+import type { Runtime, StoredNetwork } from '../system/runtime.ts';
 import type { ForwardChain } from './firewall/chains.ts';
 import type { Lookup, MainPlugin, PacketFacts } from './packets/types.ts';
 
@@ -56,13 +56,21 @@ export interface RuntimeFacts extends Pick<Runtime, 'id' | 'name' | 'obstacle'> 
   readonly hasNetwork: boolean;
   /** True if the runtime had a Hedgerow network after the last `up`. */
   readonly wasConfigured: boolean;
-  /** The pools of the Hedgerow network that the runtime stores. */
-  readonly pools: readonly string[];
-  readonly link?: NetworkLink | undefined;
+  /** The networks that the runtime stores, and that use Hedgerow's driver. */
+  readonly networks?: readonly RuntimeNetwork[];
+  /** The stopped containers that Docker cannot start, because their network was created again. */
+  readonly disconnected?: readonly string[];
   /**
    * Whether Docker's iptables chains exist, and the command that restarts Docker. Absent unless Docker uses iptables.
    */
   readonly iptables?: { readonly hasChains: boolean; readonly restart: string } | undefined;
+}
+
+/** A Docker or Podman network that uses Hedgerow's driver. */
+export interface RuntimeNetwork extends Omit<StoredNetwork, 'name' | 'uses' | 'removal'> {
+  /** The network's name in messages, such as "the Docker network back". */
+  readonly label: string;
+  readonly pools: readonly string[];
 }
 
 /** The agent of this host, or why it does not answer. */

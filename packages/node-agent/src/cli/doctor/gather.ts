@@ -74,7 +74,7 @@ async function gatherNode(config: Config, places: CniPlaces, host: Host): Promis
     gatherCni(places),
     gatherFirewall(),
     routesHere(pools),
-    agent.status === undefined ? overlapsOf(pools) : noticesOf(agent.status).host,
+    agent.status === undefined ? overlapsOf(pools, config.state) : noticesOf(agent.status).host,
     tryPorts(agent.status?.listen ?? config.listen),
     tryPeers(agent.nodes, known),
     probeMembers(config.run, agent),

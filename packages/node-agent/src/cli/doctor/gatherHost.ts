@@ -22,6 +22,7 @@ import {
   overlapWarnings,
   strayWarnings,
   tableOf,
+  withDriverBridges,
 } from '../../host/routes/index.ts';
 import { nodeFiles, readBootId, readUptimeSeconds, rootProblem } from '../../rundir/index.ts';
 import type { DirectoryFacts, Facts } from './facts.ts';
@@ -76,10 +77,15 @@ export function isUnconfirmed(run: string): boolean {
 }
 
 /** Overlaps of the pools with this host's networks. Empty if those cannot be listed. */
-export async function overlapsOf(pools: readonly FencedPool[]): Promise<Facts['overlaps']> {
+export async function overlapsOf(
+  pools: readonly FencedPool[],
+  stateDir: string,
+): Promise<Facts['overlaps']> {
   try {
     const near = await neighbourhood();
-    const networks = near.networks.filter((one) => !pools.some((pool) => isPodBridge(one, pool)));
+    const networks = withDriverBridges(near.networks, stateDir).filter(
+      (one) => !pools.some((pool) => isPodBridge(one, pool)),
+    );
     const migrating = pools.flatMap(({ name, fenced }) => (fenced === undefined ? [] : [name]));
     const overlaps = overlapWarnings(pools, { ...near, networks }, await hostRoutes(), migrating);
     // Warn of other clusters' routes only if the pools are known. Otherwise this cluster's own routes would be

@@ -1,9 +1,12 @@
 /** Checks what containers need of the installed software: a network in each runtime, the firewall rules of Docker, and kernel modules. */
 import type { Pool } from '@hedgerow/core/pool';
+import { familyOf } from '../../support/addresses.ts';
+import { findDisconnected } from '../system/dockerReconnect.ts';
 import { type Host, hasService } from '../system/host.ts';
 import { gatherNetworks } from '../system/networks.ts';
+import { networkName, type StoredNetwork } from '../system/runtime.ts';
 import { recordedRuntimes } from '../system/runtimeRecord.ts';
-import type { Facts, RuntimeFacts } from './facts.ts';
+import type { Facts, RuntimeFacts, RuntimeNetwork } from './facts.ts';
 import { type Finding, fault, fine } from './findings.ts';
 import { fateOf, outsidePrefix } from './firewall/chains.ts';
 
@@ -14,17 +17,34 @@ export async function gatherRuntimes(
 ): Promise<readonly RuntimeFacts[]> {
   const { runtimes } = await gatherNetworks(host, recordedRuntimes(host, 'skipped'));
   const configured = recordedRuntimes(host, 'configured');
-  const gathered = runtimes.map(async ({ id, name, obstacle, stored, hasFile }) => ({
+  const gathered = runtimes.map(async ({ id, name, obstacle, stored, networks = [], hasFile }) => ({
     id,
     name,
     obstacle,
     hasNetwork: stored !== undefined || hasFile === true,
     wasConfigured: configured.includes(id),
-    pools: pools.filter((pool) => stored?.uses(pool)).map((pool) => pool.name),
-    link: stored?.link,
+    networks: networks.map((network) => networkFacts(name, network, pools)),
+    disconnected: id === 'docker' && !obstacle ? await disconnectedNames(host) : [],
     iptables: id === 'docker' && !obstacle ? await dockerRules(host) : undefined,
   }));
   return Promise.all(gathered);
+}
+
+function networkFacts(
+  runtime: string,
+  { name, uses, removal: _, ...settings }: StoredNetwork,
+  pools: readonly Pool[],
+): RuntimeNetwork {
+  return {
+    ...settings,
+    label: name === networkName ? `the ${runtime} network` : `the ${runtime} network ${name}`,
+    pools: pools.filter(uses).map((pool) => pool.name),
+  };
+}
+
+async function disconnectedNames(host: Host): Promise<readonly string[]> {
+  const found = await findDisconnected(host);
+  return found.ok ? [...new Set(found.value.map(({ name }) => name))] : [];
 }
 
 /**
@@ -54,8 +74,31 @@ function dockerRestart(host: Host): string {
 }
 
 /** Checks that each container runtime has a usable Hedgerow network. Returns at least one finding for each. */
-export function checkRuntimes({ runtimes = [], firewall }: Facts): readonly Finding[] {
-  return runtimes.flatMap((runtime) => [judgeNetwork(runtime), ...judgeRules(runtime, firewall)]);
+export function checkRuntimes({ runtimes = [], firewall, pools }: Facts): readonly Finding[] {
+  return runtimes.flatMap((runtime) => [
+    judgeNetwork(runtime),
+    ...(runtime.networks ?? []).flatMap((network) => judgeBridge(network, pools)),
+    ...judgeContainers(runtime),
+    ...judgeRules(runtime, firewall),
+  ]);
+}
+
+/** Reports what keeps a bridge network from reaching other hosts, and what the agent cannot repair. */
+function judgeBridge(facts: RuntimeNetwork, pools: readonly Pool[]): readonly Finding[] {
+  const { label: network, link, missingOption: option } = facts;
+  if (link?.type !== 'bridge') return [];
+  const routed = pools.filter(
+    ({ name, routes }) => facts.pools.includes(name) && routes !== 'none',
+  );
+  const findings = routed
+    .filter(({ prefix }) => familyOf(prefix) === 6)
+    .map(({ name }) => fault('runtime', 'ipv6-bridge', { network, pool: name }));
+  if (option === undefined || routed.length === 0) return findings;
+  return [...findings, fault('runtime', 'filtered-bridge', { network, option })];
+}
+
+function judgeContainers({ disconnected: containers = [] }: RuntimeFacts): readonly Finding[] {
+  return containers.length > 0 ? [fault('runtime', 'disconnected-containers', { containers })] : [];
 }
 
 function judgeNetwork({ id, name, obstacle, hasNetwork, wasConfigured }: RuntimeFacts): Finding {

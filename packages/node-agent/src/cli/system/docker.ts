@@ -7,11 +7,13 @@ import { bridgeName, tunnelDevice } from '../../host/routes/index.ts';
 import { rowsOf } from '../../host/routes/runIp.ts';
 import { defaultEngine, defaultSocket } from '../../integrations/docker/places.ts';
 import { familyOf } from '../../support/addresses.ts';
-import { backendOptions, checkBackend } from './dockerFirewall.ts';
+import { backendOptions, checkBackend, missingOption } from './dockerFirewall.ts';
+import { reconnectContainers } from './dockerReconnect.ts';
 import { type Host, systemctl } from './host.ts';
+import { networkPools } from './networkPools.ts';
 import { writeOwn } from './ownFiles.ts';
 import { rangesIn, type UsedRange } from './ranges.ts';
-import { nameTaken, networkName, ownLabel, type Runtime } from './runtime.ts';
+import { nameTaken, networkName, ownLabel, type Runtime, type StoredNetwork } from './runtime.ts';
 
 interface Network {
   readonly Id?: string;
@@ -47,9 +49,9 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
   const listed = await inspectNetworks(host);
   const networks = listed.ok ? rowsOf<Network>(listed.value) : [];
   const others = networks.filter(({ IPAM }) => IPAM.Driver !== 'hedgerow');
-  // Reuse any bridge network that has Hedgerow's driver, because a second bridge for one pool would be unreachable.
-  const existing = networks.find((each) => each.Driver === 'bridge' && !others.includes(each));
-  const subnets = existing ? rangesOf(existing) : [];
+  const own = networks.filter((each) => !others.includes(each));
+  const stored = await Promise.all(own.map((each) => describe(host, each)));
+  const existing = networkOfUp(own, own.length > 0 ? await chosenPools(host) : undefined);
   const clash = others.some(({ Name }) => Name === networkName) ? nameTaken : undefined;
   const isOwn = networks.some(({ Name, Labels }) => Name === networkName && Labels?.[ownLabel]);
   return [
@@ -60,21 +62,59 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
       obstacle: listed.ok ? clash : '"docker network ls" fails. Start Docker',
       isUnreachable: !listed.ok,
       example: `docker run --rm -it --network ${existing?.Name ?? networkName} busybox`,
-      stored: existing && {
-        uses: (pool) => subnets.some(({ prefix }) => overlaps(prefix, prefixOf(pool.prefix))),
-        removal: `docker network rm ${existing.Name}`,
-        link: existing.Internal ? undefined : { type: 'bridge', bridge: bridgeOf(existing) },
-      },
+      stored: stored.find(({ name }) => name === existing?.Name),
+      networks: stored,
       async create(target, pools) {
         const driver = await installDriver(target);
         if (!driver.ok) return driver;
-        return existing ? checkBackend(target, existing) : createNetwork(target, pools);
+        const reused = networkOfUp(own, pools);
+        const ready = await (reused ? checkBackend(target, reused) : createNetwork(target, pools));
+        if (ready.ok) await reconnectContainers(target);
+        return ready;
       },
       ...(isOwn && {
         remove: (target: Host) => target.exec('docker', 'network', 'rm', networkName),
       }),
     },
   ];
+}
+
+/**
+ * Finds the network of `up` among those that use the driver. Another bridge on its pool takes its place, because Docker
+ * allows only one bridge for a subnet. While the pools are unknown, any bridge may be that one.
+ */
+function networkOfUp(
+  own: readonly Network[],
+  pools: readonly PoolReport[] | undefined,
+): Network | undefined {
+  const bridges = own.filter(({ Driver }) => Driver === 'bridge');
+  const named = bridges.find((each) => each.Name === networkName || bridgeOf(each) === bridgeName);
+  return named ?? bridges.find((each) => pools?.some((pool) => uses(each, pool)) ?? true);
+}
+
+/** Returns the pools for the networks of `up`, or undefined if the agent does not answer. */
+async function chosenPools(host: Host): Promise<readonly PoolReport[] | undefined> {
+  const all = await host.node.pools();
+  const chosen = all.ok ? networkPools(all.value) : all;
+  return chosen.ok ? chosen.value : undefined;
+}
+
+function uses(network: Network, pool: Pick<PoolReport, 'prefix'>): boolean {
+  return rangesOf(network).some(({ prefix }) => overlaps(prefix, prefixOf(pool.prefix)));
+}
+
+async function describe(host: Host, network: Network): Promise<StoredNetwork> {
+  const { Name: name, Driver, Internal = false, Options } = network;
+  return {
+    name,
+    uses: (pool) => uses(network, pool),
+    removal: `docker network rm ${name}`,
+    isInternal: Internal,
+    ...(Driver === 'bridge' && {
+      link: { type: 'bridge', bridge: bridgeOf(network) },
+      missingOption: Internal ? undefined : await missingOption(host, Options ?? {}),
+    }),
+  };
 }
 
 async function inspectNetworks(host: Host): Promise<Result<string>> {

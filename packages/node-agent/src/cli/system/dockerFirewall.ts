@@ -14,6 +14,16 @@ export async function backendOptions(host: Host): Promise<readonly string[]> {
   return (await usesNftables(host)) ? [`${gatewayMode}=${unfiltered}`] : [];
 }
 
+/** Returns the option that a bridge network with these options lacks for the daemon's firewall backend, if any. */
+export async function missingOption(
+  host: Host,
+  options: Readonly<Record<string, string>> = {},
+): Promise<string | undefined> {
+  const key = `com.docker.network.bridge.${gatewayMode}`;
+  if (options[key] === unfiltered || !(await usesNftables(host))) return undefined;
+  return `${key}=${unfiltered}`;
+}
+
 /**
  * Refuses an existing Docker network that lacks the option which Docker's nftables backend needs, if that backend is in
  * use. Docker cannot add the option to an existing network. Code: `install`.
@@ -22,8 +32,7 @@ export async function checkBackend(
   host: Host,
   { Name, Options }: { readonly Name: string; readonly Options?: Readonly<Record<string, string>> },
 ): Promise<Result<void>> {
-  const isUnfiltered = Options?.[`com.docker.network.bridge.${gatewayMode}`] === unfiltered;
-  if (isUnfiltered || !(await usesNftables(host))) return ok(undefined);
+  if ((await missingOption(host, Options)) === undefined) return ok(undefined);
   return refuse(
     'install',
     `Docker's nftables backend drops packets from other hosts to the network ${Name}, which lacks ${gatewayMode}=${unfiltered}. Remove its containers, run "docker network rm ${Name}", and repeat "hedgerow up".`,

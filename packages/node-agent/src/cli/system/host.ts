@@ -18,6 +18,8 @@ export interface Host {
   tell(line: string): void;
   /** Runs a program and returns its output. Code: `install`. */
   exec(program: string, ...args: string[]): Promise<Result<string>>;
+  /** Sends a GET request to Docker's API, or a POST request with `body`. Code: `engine`. */
+  callDocker<Reply>(path: string, body?: object): Promise<Result<Reply>>;
   isInstalled(program: string): boolean;
   /** The path of one of Hedgerow's own programs. */
   programPath(name: 'hedgerow' | 'hedgerow-ipam'): string | undefined;

@@ -7,12 +7,14 @@ import type { CniFiles } from './cniFiles.ts';
 import type { Host } from './host.ts';
 import { writeOwn } from './ownFiles.ts';
 import { rangesIn } from './ranges.ts';
-import { nameTaken, networkName, ownLabel, type Runtime } from './runtime.ts';
+import { nameTaken, networkName, ownLabel, type Runtime, type StoredNetwork } from './runtime.ts';
 import { commonVersion } from './standardPlugins.ts';
 
 interface PodmanNetwork {
   readonly name: string;
   readonly driver: string;
+  readonly network_interface?: string;
+  readonly internal?: boolean;
   readonly subnets?: readonly { readonly subnet: string }[] | null;
   readonly options?: Readonly<Record<string, string>>;
   readonly labels?: Readonly<Record<string, string>>;
@@ -57,23 +59,14 @@ function unreachable(why: string): Runtime {
 function withDriver(networks: readonly PodmanNetwork[], obstacle: string | undefined): Runtime {
   const others = networks.filter(({ driver }) => driver !== 'hedgerow');
   const existing = networks.find(({ name }) => name === networkName);
-  const {
-    pools: named = 'default',
-    fallback = '',
-    type = 'ptp',
-    mtu = '0',
-  } = existing?.options ?? {};
   return {
     ...about,
     ranges: others.flatMap(({ name, subnets }) =>
       (subnets ?? []).flatMap(({ subnet }) => rangesIn(subnet, `the Podman network ${name}`)),
     ),
     obstacle,
-    stored: existing && {
-      uses: ({ name }) => `${named}+${fallback}`.split(/[+,\s]/).includes(name),
-      removal: `podman network rm ${networkName}`,
-      link: type === 'ptp' && fallback === '' ? { type, mtu: Number(mtu) } : undefined,
-    },
+    stored: existing && describe(existing),
+    networks: networks.filter((each) => !others.includes(each)).map(describe),
     async create(host, pools) {
       const driver = installDriver(host);
       if (!driver.ok) return driver;
@@ -82,6 +75,21 @@ function withDriver(networks: readonly PodmanNetwork[], obstacle: string | undef
     ...(existing?.labels?.[ownLabel] && {
       remove: (host: Host) => host.exec('podman', 'network', 'rm', networkName),
     }),
+  };
+}
+
+function describe(network: PodmanNetwork): StoredNetwork {
+  const { name, options, internal = false, network_interface: bridge = '' } = network;
+  const { pools = 'default', fallback = '', type = 'ptp', mtu = '0' } = options ?? {};
+  const namesIn = (list: string): readonly string[] => list.split(/[+,\s]/);
+  return {
+    name,
+    uses: (pool) => namesIn(`${pools}+${fallback}`).includes(pool.name),
+    fallbacks: namesIn(fallback),
+    removal: `podman network rm ${name}`,
+    isInternal: internal,
+    ...(type === 'ptp' && { link: { type, mtu: Number(mtu) } }),
+    ...(type === 'bridge' && { link: { type, bridge } }),
   };
 }
 

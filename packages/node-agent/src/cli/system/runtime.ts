@@ -17,12 +17,19 @@ export type NetworkLink =
   | { readonly type: 'ptp'; readonly mtu: number };
 
 /** A Hedgerow network that the runtime already stores. */
-interface StoredNetwork {
+export interface StoredNetwork {
+  readonly name: string;
   uses(pool: Pick<PoolReport, 'name' | 'prefix'>): boolean;
+  /** The pools that the network uses only while another is full. */
+  readonly fallbacks?: readonly string[];
   /** The command that removes this network. */
   readonly removal: string;
-  /** How the network connects containers to the host. Undefined if the packet probe of `doctor` cannot imitate that. */
+  /** How the network connects containers to the host. Undefined for macvlan, whose packets bypass the host. */
   readonly link?: NetworkLink | undefined;
+  /** True if the network's containers are not meant to reach outside addresses. */
+  readonly isInternal: boolean;
+  /** An option that the network needs to receive packets from other hosts, and lacks. */
+  readonly missingOption?: string | undefined;
 }
 
 /** A runtime that is installed on this host. */
@@ -38,7 +45,10 @@ export interface Runtime {
   readonly isUnreachable?: boolean;
   /** How to start a container on the network. */
   readonly example: string;
+  /** The network of `up`, or one that takes its place. */
   readonly stored?: StoredNetwork | undefined;
+  /** All networks that use Hedgerow's driver, whoever created them. */
+  readonly networks?: readonly StoredNetwork[];
   /** True if the runtime reads its networks from files, and one of them uses Hedgerow. */
   readonly hasFile?: boolean;
   /** Creates the network unless it exists. `pools` has at most one pool of each family, IPv4 first. */

@@ -161,10 +161,13 @@ function isThere(
 }
 
 /**
- * True for the bridge that the `bridge` plugin makes: it has the pool's gateway and the prefix of the whole pool, though only
- * the pods of this host are on it.
+ * True for the bridge of a network that uses this pool, as Docker, Podman or the `bridge` plugin makes it. It has the
+ * prefix of the whole pool, though only the containers of this host are on it.
  */
-export function isPodBridge({ device, isBridge, address }: HostNetwork, pool: Pool): boolean {
+export function isPodBridge(network: HostNetwork, pool: Pool): boolean {
+  const { device, isBridge, usesDriver, address, prefix } = network;
+  // In a pool without routes, the driver's subnet may be that of a macvlan network, and the bridge may lead to the LAN.
+  if (usesDriver && pool.routes !== 'none') return covers(prefixOf(pool.prefix), prefix);
   if (!isBridge || /^(docker\d|br-[0-9a-f]{12}$)/.test(device)) return false;
   const gateway = gatewayOf(bookPool(pool));
   return gateway?.family === address.family && gateway.value === address.value;

@@ -1,8 +1,9 @@
 /** Decides what the kernel should hold. Pure: it neither reads nor changes the host. */
 import type { Pool } from '@hedgerow/core/pool';
+import { noRulesBetweenPools, withRulesBetweenPools } from './betweenPools.ts';
 import { withDns } from './dnsRules.ts';
 import { desiredForwarding } from './forwarding.ts';
-import { withIsolation } from './isolation.ts';
+import { containerBridges, withIsolation } from './isolation.ts';
 import { routeModeOf } from './modes/all.ts';
 import { noRouting } from './modes/none.ts';
 import { poolFilter } from './poolFilter.ts';
@@ -24,12 +25,13 @@ export function desiredState(inputs: KernelInputs): KernelState {
     pools: pools.map(({ prefix }) => prefix),
     ...routeModeOf(options).desired(inputs),
     ...forwarding,
+    bridges: containerBridges(inputs),
     tables: [
       ...(preserveSource === undefined ? [] : sourceTables(network, pools, preserveSource)),
       ...(forwarding.firewall ? [clampTable(network, clamped)] : []),
     ],
   };
-  return withDns(withIsolation(state, inputs), inputs);
+  return withDns(withIsolation(withRulesBetweenPools(state, inputs), inputs), inputs);
 }
 
 /**
@@ -53,6 +55,7 @@ export function emptyState(network: string, pools: Pools): KernelState {
       ...sourceTables(network, pools, 'off'),
     ],
     poolFilter: poolFilter(network),
+    betweenPools: noRulesBetweenPools(network),
     firewall: { rules: [], sources: [], scriptRules: 'keep', coversBothFamilies: true },
   };
 }

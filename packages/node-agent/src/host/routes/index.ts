@@ -1,4 +1,5 @@
 export { type KernelAccess, thisKernel } from './access.ts';
+export { bridgeName, withDriverBridges } from './bridges.ts';
 export { isPodBridge, onlyRouted, routeProblems } from './desired.ts';
 export { desiredState, emptyState, unmanagedState } from './desiredState.ts';
 export { diversion, dnsPort } from './dnsRules.ts';
@@ -25,7 +26,7 @@ export type { RouteProblem } from './repair.ts';
 export { runIp } from './runIp.ts';
 export type { KernelInputs, KernelState } from './state.ts';
 export { strayWarnings } from './strays.ts';
-export { awaitingDocker, bridgeName } from './sysctls.ts';
+export { awaitingDocker } from './sysctls.ts';
 export { isTakeover } from './takeover.ts';
 export { throughTunnel, tunnelDevice } from './tunnel.ts';
 export { type ScriptState, scriptFile, scriptState } from './upScript.ts';

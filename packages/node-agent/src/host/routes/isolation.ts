@@ -7,6 +7,7 @@ import {
   formatAddress,
   formatPrefix,
   lastAddress,
+  overlaps,
   type Prefix,
   prefixOf,
   sizeNumber,
@@ -15,11 +16,11 @@ import {
 import type { Pool } from '@hedgerow/core/pool';
 import { familyOf, validAddresses } from '../../support/addresses.ts';
 import { blackholeTable } from './blackholes.ts';
+import { bridgeName, userBridges } from './bridges.ts';
 import { isPodBridge } from './desired.ts';
 import type { FirewallRule } from './iptables.ts';
 import { poolFilter } from './poolFilter.ts';
 import type { KernelInputs, KernelState } from './state.ts';
-import { bridgeName } from './sysctls.ts';
 
 /**
  * Adds the rules that keep other networks out of the pools, if the agent manages the firewall in this desired state.
@@ -38,11 +39,23 @@ export function withIsolation(state: KernelState, inputs: KernelInputs): KernelS
   // Without a tunnel, container traffic must use the uplink, so omit the blackhole routes and drop rules below.
   if (!hasTunnel) return filtered;
   const prefixes = [...closed, ...(state.blackholes?.prefixes ?? [])];
+  const drops = closed.flatMap((prefix) => finalDrops(prefix, inputs));
   return {
     ...filtered,
     blackholes: { table: blackholeTable, prefixes },
-    firewall: { ...firewall, rules: [...firewall.rules, ...closed.map(finalDrop)] },
+    firewall: { ...firewall, rules: [...firewall.rules, ...drops] },
   };
+}
+
+/** Returns the bridges of the routed pools' networks. It includes that of `up` even before Docker creates it. */
+export function containerBridges(inputs: KernelInputs): readonly string[] {
+  const routed = inputs.pools.filter(({ routes }) => routes !== 'none');
+  const uplinks = uplinksOf(inputs);
+  const found = inputs.networks
+    .filter((network) => routed.some((pool) => isPodBridge(network, pool)))
+    .map(({ device }) => device)
+    .filter((device) => !uplinks.includes(device));
+  return [...new Set([bridgeName, ...found])].sort();
 }
 
 /** Returns the interfaces that lead to other machines. */
@@ -87,10 +100,13 @@ function foreignRanges({ exclude = [], grownFrom = [] }: Pool): readonly Prefix[
 }
 
 /**
- * Returns the last rule for a prefix, which drops the remaining traffic to the tunnel and Docker's bridge whatever the
- * policy of FORWARD is. It is an iptables rule, so that the user's rules can accept packets first.
+ * Returns the last rules for a prefix, which drop the remaining traffic to the tunnel and Docker's bridges whatever the
+ * policy of FORWARD is. They are iptables rules, so that the user's rules can accept packets first.
  */
-function finalDrop(prefix: string): FirewallRule {
-  const text = `-d ${prefix} -o hedgerow+ -j DROP`;
-  return { family: familyOf(prefix), table: 'filter', chain: 'FORWARD', place: 'last', text };
+function finalDrops(prefix: string, { networks }: KernelInputs): readonly FirewallRule[] {
+  const bridges = userBridges(networks).filter((each) => overlaps(each.prefix, prefixOf(prefix)));
+  return ['hedgerow+', ...bridges.map(({ device }) => device)].map((device) => {
+    const text = `-d ${prefix} -o ${device} -j DROP`;
+    return { family: familyOf(prefix), table: 'filter', chain: 'FORWARD', place: 'last', text };
+  });
 }

@@ -16,6 +16,8 @@ import { type RunIp, readIp, rowsOf } from './runIp.ts';
 export interface HostNetwork {
   readonly device: string;
   readonly isBridge: boolean;
+  /** Set by `withDriverBridges` on the bridge of a Docker network that uses Hedgerow's driver. */
+  readonly usesDriver?: true;
   readonly address: Address;
   readonly prefix: Prefix;
 }

@@ -3,8 +3,8 @@
  * can override a drop in this separate table.
  */
 import { familyOf } from '../../support/addresses.ts';
+import { bridgeName } from './bridges.ts';
 import type { NftTable } from './nftables.ts';
-import { bridgeName } from './sysctls.ts';
 import { tunnelDevice } from './tunnel.ts';
 
 interface Isolation {
@@ -55,7 +55,10 @@ export function poolFilter(network: string, isolation?: Isolation): NftTable {
 }
 
 /** Returns one nftables address match for each family among the prefixes. */
-function addressIn(field: 'saddr' | 'daddr', prefixes: readonly string[]): readonly string[] {
+export function addressIn(
+  field: 'saddr' | 'daddr',
+  prefixes: readonly string[],
+): readonly string[] {
   return Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => {
     const own = prefixes.filter((prefix) => familyOf(prefix) === family);
     return own.length === 0 ? [] : `${ip} ${field} { ${own.join(', ')} }`;

@@ -19,6 +19,7 @@ import { planDevice, planPeers } from './tunnel.ts';
 export type PartName =
   | 'tunnel filter'
   | 'pool filter'
+  | 'rules between pools'
   | 'tunnel device'
   | 'tunnel peers'
   | 'blackholes'
@@ -62,6 +63,13 @@ const parts: readonly Part[] = [
     idleRounds: 4,
     inputs: ({ poolFilter }) => poolFilter,
     plan: (kernel, { poolFilter }) => planTables(kernel, poolFilter ? [poolFilter] : []),
+  },
+  {
+    name: 'rules between pools',
+    scope: 'firewall',
+    idleRounds: 4,
+    inputs: ({ betweenPools }) => betweenPools,
+    plan: (kernel, { betweenPools }) => planTables(kernel, betweenPools ? [betweenPools] : []),
   },
   {
     name: 'tunnel device',
@@ -111,8 +119,8 @@ const parts: readonly Part[] = [
     name: 'forwarding settings',
     scope: 'routing',
     idleRounds: 0,
-    inputs: ({ forwarded }) => forwarded,
-    plan: (kernel, { forwarded }) => planSysctls(kernel, forwarded),
+    inputs: ({ forwarded, bridges }) => [forwarded, bridges],
+    plan: (kernel, { forwarded, bridges }) => planSysctls(kernel, forwarded, bridges),
   },
   {
     name: 'firewalld policy',

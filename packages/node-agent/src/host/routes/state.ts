@@ -37,6 +37,10 @@ export interface KernelState extends RoutingState {
   readonly tables: readonly NftTable[];
   /** The nftables table that isolates the pools. If this is absent, the kernel's table stays as it is. */
   readonly poolFilter?: NftTable;
+  /** The nftables table that separates isolated pools. If this is absent, the kernel's table stays as it is. */
+  readonly betweenPools?: NftTable;
+  /** The bridges that answer ARP for the containers of other hosts. */
+  readonly bridges?: readonly string[];
   /** The rules for iptables and firewalld. If this is undefined, both stay as they are. */
   readonly firewall: Firewall | undefined;
   /** The address families to forward. Forwarding is never turned off, because other networks may depend on it. */
@@ -88,6 +92,8 @@ export interface KernelInputs {
   /** Temporary routes to a forgotten member's blocks, to check before the hold-down ends whether its containers run. */
   readonly probeRoutes: readonly Route[];
   readonly script: ScriptState;
+  /** True if a pool is isolated or may have been, so that the kernel may still have rules for it. */
+  readonly hasUsedIsolation?: boolean;
   /** This is true if the kernel runs without IPv6. */
   readonly lacksIpv6?: boolean;
 }

@@ -4,9 +4,6 @@ import { type KernelAccess, outputOf } from './access.ts';
 import type { Repair } from './repair.ts';
 import { rowsOf } from './runIp.ts';
 
-/** The bridge of the Docker network that `up` creates. */
-export const bridgeName = 'hedgerow0';
-
 /**
  * The error while forwarding must wait for Docker. It is the only failure to turn on forwarding that clears by itself.
  */
@@ -18,21 +15,24 @@ const bootSeconds = 120;
 /** A path below /proc/sys, and its value. */
 type Setting = readonly [path: string, value: string];
 
-/** The sysctls with which Docker's bridge answers ARP for containers of other hosts. A recreated bridge loses them. */
-const bridgeSettings: readonly Setting[] = [
-  [`net/ipv4/conf/${bridgeName}/proxy_arp`, '1'],
-  [`net/ipv4/neigh/${bridgeName}/proxy_delay`, '0'],
-];
+/** The sysctls with which a bridge answers ARP for containers of other hosts. A recreated bridge loses them. */
+function bridgeSettings(bridge: string): readonly Setting[] {
+  return [
+    [`net/ipv4/conf/${bridge}/proxy_arp`, '1'],
+    [`net/ipv4/neigh/${bridge}/proxy_delay`, '0'],
+  ];
+}
 
 /** Plans the sysctl changes that forwarding needs for these address families. Skips sysctls that the host lacks. */
 export async function planSysctls(
   kernel: KernelAccess,
   families: readonly (4 | 6)[],
+  bridges: readonly string[] = [],
 ): Promise<readonly Repair[]> {
   const repairs: Repair[] = [];
   for (const family of families) {
     const forwarding = forwardingSwitches[family].replaceAll('.', '/');
-    const before = family === 4 ? bridgeSettings : await uplinkSettings(kernel);
+    const before = family === 4 ? bridges.flatMap(bridgeSettings) : await uplinkSettings(kernel);
     const differing = [...before, [forwarding, '1'] as const].filter(
       ([path, value]) => !['', value].includes(read(kernel, path)),
     );

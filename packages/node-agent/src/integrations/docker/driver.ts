@@ -15,6 +15,7 @@ import { releasePool, requestPool } from './pools.ts';
 import { startRefused } from './refused.ts';
 import type { Said } from './said.ts';
 import { createCallServer, isHanded, listen } from './serve.ts';
+import { SubnetList } from './subnets.ts';
 
 /** The driver's paths and timing. */
 export interface DriverOptions {
@@ -70,10 +71,14 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
     onRefused: () => retry.request(),
   };
   const names = new NameFollower(options);
+  const subnets = new SubnetList(stateDir, log);
   const server = createCallServer(
-    (path, said) => {
+    async (path, said) => {
       if (path === '/IpamDriver.RequestAddress') names.changed();
-      return answerCall(state, path, said);
+      const answer = await answerCall(state, path, said);
+      // Only the answer to a successful `RequestPool` has this field.
+      if (answer && 'Pool' in answer) subnets.add(String(answer.Pool));
+      return answer;
     },
     (error) => log.error({ error: String(error) }, 'internal error in the driver'),
   );
@@ -84,7 +89,11 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   log.info({ socket: socket ?? 'passed by systemd' }, 'listening for requests from Docker');
   const look = createLook({
     ...state,
-    ask: () => readNetworks(engine),
+    async ask() {
+      const polled = await readNetworks(engine);
+      if (polled.ok) subnets.replace(polled.value.subnets);
+      return polled;
+    },
     tell: (message) => log.info({}, message),
   });
   const looking = repeat(look, lookMs, end.signal);

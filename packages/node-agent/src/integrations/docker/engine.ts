@@ -2,7 +2,7 @@
 import { request } from 'node:http';
 import { text as readText } from 'node:stream/consumers';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { formatAddress, type Prefix, parseAddress } from '@hedgerow/core/address';
+import { formatAddress, formatPrefix, type Prefix, parseAddress } from '@hedgerow/core/address';
 import { parseMasked } from './said.ts';
 
 /** The addresses in all Docker networks, whatever their IPAM driver, as canonical strings. */
@@ -11,6 +11,12 @@ export interface Seen {
   readonly inUse: ReadonlySet<string>;
   /** Gateways and auxiliary addresses that networks name. */
   readonly named: ReadonlySet<string>;
+}
+
+/** The result of one poll of Docker's networks. */
+interface Polled extends Seen {
+  /** The subnets of the networks that use Hedgerow's driver. */
+  readonly subnets: readonly string[];
 }
 
 /** One network, as an import needs it. */
@@ -63,7 +69,7 @@ const startMs = 120_000;
  * Lists the addresses in all Docker networks. It reads each network separately, because Docker's list omits the
  * endpoints. Code: `engine`, if any request fails.
  */
-export async function readNetworks(socket: string): Promise<Result<Seen>> {
+export async function readNetworks(socket: string): Promise<Result<Polled>> {
   try {
     const listed = (await get(socket, '/networks')) as readonly Network[];
     const [inUse, named] = [new Set<string>(), new Set<string>()];
@@ -74,7 +80,11 @@ export async function readNetworks(socket: string): Promise<Result<Seen>> {
       for (const { Gateway, AuxiliaryAddresses } of network?.IPAM?.Config ?? [])
         addTo(named, [Gateway, ...Object.values(AuxiliaryAddresses ?? {})]);
     }
-    return ok({ inUse, named });
+    const subnets = listed
+      .flatMap(({ IPAM }) => (IPAM?.Driver === 'hedgerow' ? (IPAM.Config ?? []) : []))
+      .map(({ Subnet = '' }) => parseMasked(Subnet))
+      .flatMap((subnet) => (subnet.ok ? formatPrefix(subnet.value) : []));
+    return ok({ inUse, named, subnets });
   } catch (error) {
     return noAnswer(socket, error);
   }
@@ -258,19 +268,36 @@ export async function get(socket: string, path: string, end?: AbortSignal): Prom
   return JSON.parse(text);
 }
 
+/** Sends a GET request to Docker's API, or a POST request with `body`, and returns the parsed reply. Code: `engine`. */
+export async function callEngine<Reply>(
+  socket: string,
+  path: string,
+  body?: object,
+): Promise<Result<Reply>> {
+  try {
+    const { status = 0, text } = await send(socket, body ? 'POST' : 'GET', path, undefined, body);
+    const reply = JSON.parse(text || '{}');
+    return status < 300 ? ok(reply) : refuse('engine', String(reply.message));
+  } catch (error) {
+    return noAnswer(socket, error);
+  }
+}
+
 function send(
   socketPath: string,
   method: 'GET' | 'POST',
   path: string,
   signal?: AbortSignal,
+  body?: object,
 ): Promise<{ readonly status: number | undefined; readonly text: string }> {
   const timeout = method === 'GET' ? patienceMs : startMs;
-  const options = { socketPath, method, path, timeout, signal, agent: false };
+  const headers = body ? { 'content-type': 'application/json' } : {};
+  const options = { socketPath, method, path, headers, timeout, signal, agent: false };
   return new Promise((resolve, reject) => {
     const call = request(options, (response) => {
       readText(response).then((text) => resolve({ status: response.statusCode, text }), reject);
     });
     call.on('timeout', () => call.destroy(new Error(`timeout after ${timeout / 1000} s`)));
-    call.on('error', reject).end();
+    call.on('error', reject).end(body && JSON.stringify(body));
   });
 }

@@ -80,6 +80,7 @@ describe('doctor after up', () => {
 
   async function faults(policy = 'DROP'): Promise<readonly string[]> {
     const facts: Partial<Facts> = {
+      pools: host.state.pools,
       runtimes: await gatherRuntimes(host, host.state.pools),
       firewall: [parseIptables('iptables', `-P FORWARD ${policy}`)],
     };

@@ -3,6 +3,8 @@ import { existsSync, lstatSync, readlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { addressesSeen } from '../../../host/leaks/index.ts';
+import { callEngine } from '../../../integrations/docker/engine.ts';
+import { defaultEngine } from '../../../integrations/docker/places.ts';
 import { mkdirDurably, removeDurably, symlinkDurably } from '../../../support/disk.ts';
 import { namesIn, textOrEmpty } from '../../../support/files.ts';
 import { readInputText } from '../../../support/inputFile.ts';
@@ -24,6 +26,7 @@ export function realHost(caller: Caller, timeout: string, programMs = 120_000): 
     node: realNode(caller, timeout),
     tell: caller.io.err,
     exec: (program, ...args) => exec(program, args, programMs),
+    callDocker: (path, body) => callEngine(defaultEngine, path, body),
     isInstalled: (program) =>
       searchPath.split(':').some((directory) => existsSync(join(directory, program))),
     programPath: builtAt,

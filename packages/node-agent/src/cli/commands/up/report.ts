@@ -14,13 +14,13 @@ import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { diagnoseSetUp, doctorText, gatherFacts } from '../../doctor/index.ts';
 import { storedKeyPath } from '../../forgetAdvice.ts';
 import { isFounder, type Roster, readRoster } from '../../roster.ts';
+import { networkPools } from '../../system/networkPools.ts';
 import { binDirs, confDirs } from '../doctor.ts';
 import type { Caller, CommandContext } from '../types.ts';
 import type { UpFacts } from './facts.ts';
 import { lostHosts, withoutLostHosts } from './lostHosts.ts';
 import { shortCluster } from './membership.ts';
 import { type NextHost, nextHostLines, nextToken, runningOperators, safeSize } from './nextHost.ts';
-import { networkPools } from './pools.ts';
 import { hostToDiagnose } from './realHost.ts';
 import type { UpRequest } from './request.ts';
 

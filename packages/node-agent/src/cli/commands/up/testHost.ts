@@ -111,6 +111,7 @@ export class FakeHost implements Host {
   };
 
   tell = this.io.err;
+  callDocker: Host['callDocker'] = async () => ok([] as never);
   isInstalled: Host['isInstalled'] = (program) => this.state.programs.has(program);
   programPath: Host['programPath'] = (name) => `/usr/bin/${name}`;
   isListening: Host['isListening'] = async () => this.state.hasDriver;

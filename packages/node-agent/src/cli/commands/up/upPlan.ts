@@ -1,6 +1,7 @@
 /** The plan of `hedgerow up`: a pure function of the request and the facts. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { checkModules } from '../../system/kernelModules.ts';
+import { networkPools } from '../../system/networkPools.ts';
 import { checkFree, type UsedRange } from '../../system/ranges.ts';
 import { networkName, type Runtime } from '../../system/runtime.ts';
 import { agentStep } from './agentStep.ts';
@@ -8,7 +9,7 @@ import { planDns } from './dns.ts';
 import type { UpFacts } from './facts.ts';
 import { forwardingStep } from './forwarding.ts';
 import { memberOutcome, planMembership } from './membership.ts';
-import { checkStored, networkPools } from './pools.ts';
+import { checkStored } from './pools.ts';
 import type { UpRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
 import { settingsOf, settingsSteps } from './settings.ts';

@@ -14,27 +14,38 @@ import type { PacketFacts, ProbedNetwork } from './types.ts';
 
 type Outcome = Partial<PacketFacts>;
 
+/** How many networks are probed together. Each costs a process and an address for some seconds. */
+const probesAtOnce = 4;
+
 /**
  * Sends test packets through each network, as a container would. `facts` has all else that `doctor` gathered. Never
  * rejects.
  */
-export function gatherPackets(facts: Facts, host: Host): Promise<readonly PacketFacts[]> {
+export async function gatherPackets(facts: Facts, host: Host): Promise<readonly PacketFacts[]> {
+  const networks = probedNetworks(facts);
+  const results: PacketFacts[] = [];
+  for (let at = 0; at < networks.length; at += probesAtOnce) {
+    const batch = networks.slice(at, at + probesAtOnce);
+    results.push(...(await Promise.all(batch.map((each) => examine(each, facts, host)))));
+  }
+  return results;
+}
+
+async function examine(network: ProbedNetwork, facts: Facts, host: Host): Promise<PacketFacts> {
   const places = { runDir: facts.config.run, binDirs: facts.cni.binDirs };
   const targets = {
     members: facts.probes,
-    outbound: publishedState(places.runDir)?.state.forwarded ?? [],
+    pools: facts.pools,
+    outbound: network.isInternal ? [] : (publishedState(places.runDir)?.state.forwarded ?? []),
     ping: [['ping'], ['busybox', 'ping']].find(([program = '']) => host.isInstalled(program)),
   };
-  const probes = probedNetworks(facts).map(async (network) => {
-    const skipped = obstacleTo(network, facts, host);
-    const outcome: Outcome = skipped
-      ? { skipped }
-      : await probe(network, places, targets, facts.lookup !== undefined).catch(
-          ({ message }: Error) => ({ skipped: message }),
-        );
-    return { label: network.label, repair: network.repair, paths: [], ...outcome };
-  });
-  return Promise.all(probes);
+  const skipped = obstacleTo(network, facts, host);
+  const outcome: Outcome = skipped
+    ? { skipped }
+    : await probe(network, places, targets, facts.lookup !== undefined).catch(
+        ({ message }: Error) => ({ skipped: message }),
+      );
+  return { label: network.label, repair: network.repair, paths: [], ...outcome };
 }
 
 function obstacleTo(network: ProbedNetwork, facts: Facts, host: Host): string | undefined {
@@ -46,6 +57,8 @@ function obstacleTo(network: ProbedNetwork, facts: Facts, host: Host): string | 
   const missing = ['unshare', 'nsenter', 'ip', 'nft'].filter((name) => !host.isInstalled(name));
   if (missing.length > 0)
     return `the packet probe needs ${missing.join(' and ')}; ${installAdvice(host, missing)}`;
+  if (network.createsBridgeLate && !host.exists(`/proc/sys/net/ipv4/conf/${network.bridge}`))
+    return 'its bridge is created with its first container';
   // Do not probe while forwarding is off, because the standard CNI plugins would turn it on.
   const isOff = facts.pools
     .filter(({ name }) => network.pools.includes(name))

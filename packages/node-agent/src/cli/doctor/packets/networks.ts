@@ -4,19 +4,18 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Pool } from '@hedgerow/core/pool';
 import { familyOf } from '../../../support/addresses.ts';
 import { ptpPlugin } from '../../system/cni.ts';
-import type { Facts, RuntimeFacts } from '../facts.ts';
+import type { Facts, RuntimeFacts, RuntimeNetwork } from '../facts.ts';
 import { bridgeSwitches } from '../hostChecks.ts';
 import type { ProbedNetwork } from './types.ts';
-
-/** The most networks to probe. Each costs a process and an address for some seconds. */
-const maxNetworks = 4;
 
 /** The valid networks with routed pools. Of several with the same configuration, only the first is probed. */
 export function probedNetworks(facts: Facts): readonly ProbedNetwork[] {
   const routed = facts.pools.filter(({ routes }) => routes !== 'none');
   const isRouted = (pool: string): boolean => routed.some(({ name }) => name === pool);
   const all = [
-    ...(facts.runtimes ?? []).flatMap((runtime) => storedBy(runtime, routed)),
+    ...(facts.runtimes ?? []).flatMap((runtime) =>
+      (runtime.networks ?? []).flatMap((network) => storedBy(runtime, network, routed)),
+    ),
     ...inFiles(facts),
   ].filter(({ pools }) => pools.length > 0 && pools.every(isRouted));
   const isFirst = (network: ProbedNetwork): boolean =>
@@ -25,25 +24,31 @@ export function probedNetworks(facts: Facts): readonly ProbedNetwork[] {
       ({ plugin, bridge }) =>
         bridge === network.bridge && isDeepStrictEqual(plugin, network.plugin),
     );
-  return all.filter(isFirst).slice(0, maxNetworks);
+  return all.filter(isFirst);
 }
 
-function storedBy(runtime: RuntimeFacts, routed: readonly Pool[]): readonly ProbedNetwork[] {
-  const { name, link, obstacle } = runtime;
+function storedBy(
+  { id, name, obstacle }: RuntimeFacts,
+  { label, link, isInternal, fallbacks = [], ...network }: RuntimeNetwork,
+  routed: readonly Pool[],
+): readonly ProbedNetwork[] {
   if (link === undefined || obstacle !== undefined) return [];
-  const label = `the ${name} network`;
-  const used = routed.filter((pool) => runtime.pools.includes(pool.name));
+  const pools = network.pools.filter((pool) => !fallbacks.includes(pool));
+  const used = routed.filter((pool) => pools.includes(pool.name));
   if (link.type === 'ptp') {
     const plugin = {
       ...ptpPlugin(used),
       cniVersion: '1.0.0',
       ...(link.mtu > 0 && { mtu: link.mtu }),
     };
-    return [{ label, pools: runtime.pools, plugin, repair: 'repeat "hedgerow up"' }];
+    return [{ label, isInternal, pools, plugin, repair: 'repeat "hedgerow up"' }];
   }
   const pool = used.find(({ prefix }) => familyOf(prefix) === 4);
-  const repair = `restart ${name}, which recreates its bridge`;
-  return pool ? [{ label, pools: [pool.name], bridge: link.bridge, repair }] : [];
+  if (pool === undefined) return [];
+  const probed = { label, isInternal, pools: [pool.name], bridge: link.bridge };
+  if (id === 'docker')
+    return [{ ...probed, repair: `restart ${name}, which recreates its bridge` }];
+  return [{ ...probed, createsBridgeLate: true, repair: 'run "podman network reload --all"' }];
 }
 
 function inFiles({ cni, config, switches }: Facts): readonly ProbedNetwork[] {

@@ -3,7 +3,9 @@
  * which shows where the path fails.
  */
 import { must, ok, type Result } from '@hedgerow/core';
-import { familyOf } from '../../../support/addresses.ts';
+import { covers, prefixOf } from '@hedgerow/core/address';
+import type { Pool } from '@hedgerow/core/pool';
+import { familyOf, withLength } from '../../../support/addresses.ts';
 import { waitFor } from '../../ask.ts';
 import type { Facts } from '../facts.ts';
 import { device as ownDevice } from './attach.ts';
@@ -18,6 +20,7 @@ const settleMs = 5_000;
 /** The destinations of the packet probe, and the command with which it pings them. */
 export interface Targets {
   readonly members: Facts['probes'];
+  readonly pools: Facts['pools'];
   /** The address families whose outbound traffic the agent manages. */
   readonly outbound: readonly (4 | 6)[];
   /** The host's ping command, if it has one. */
@@ -31,13 +34,15 @@ export interface Targets {
 export async function tracePaths(
   namespace: Origin,
   source: string,
-  { members, outbound, ping }: Targets,
+  { members, pools, outbound, ping }: Targets,
 ): Promise<Paths> {
   const family = familyOf(source);
   const isUsable = (address: string): boolean =>
     familyOf(address) === family && !address.startsWith('fe80:');
   const peers = members
-    .map((member) => ({ ...member, addresses: member.addresses.filter(isUsable) }))
+    .map((member) =>
+      targetsOn({ ...member, addresses: member.addresses.filter(isUsable) }, source, pools),
+    )
     .filter(({ addresses }) => addresses.length > 0);
   const { gateway: next, dev = '' } = (await defaultRoute(onHost, family)) ?? {};
   const gateway = next !== undefined && isUsable(next) ? next : undefined;
@@ -50,6 +55,26 @@ export async function tracePaths(
     ...peers.map((peer) => traceMember(namespace, peer, ping)),
   ]);
   return { source, hasDefaultRoute, members: paths, wayOut };
+}
+
+type Peer = Facts['probes'][number] & Pick<MemberPath, 'containers'>;
+
+/**
+ * Chooses the addresses of a member that must answer packets from `source`. It omits those that isolation hides, and
+ * prefers containers of the source's own pool, which show whether that network works on both hosts.
+ */
+function targetsOn(member: Facts['probes'][number], source: string, pools: Facts['pools']): Peer {
+  const poolOf = (address: string): Pool | undefined =>
+    pools.find(({ prefix }) => covers(prefixOf(prefix), prefixOf(withLength(address))));
+  const own = poolOf(source);
+  const isInOwn = (address: string): boolean => poolOf(address) === own;
+  const isOpen = (address: string): boolean =>
+    isInOwn(address) || !(own?.isolated || poolOf(address)?.isolated);
+  // A member with a tunnel lists the tunnel's address first.
+  const tunnel = member.port === undefined ? [] : member.addresses.slice(0, 1);
+  const listed = member.addresses.slice(tunnel.length);
+  const containers = listed.filter(listed.some(isInOwn) ? isInOwn : isOpen);
+  return { ...member, addresses: [...tunnel.filter(isOpen), ...containers], containers };
 }
 
 /** Waits until duplicate address detection has ended on both sides of a new link, which carries no IPv6 before that. */
@@ -78,7 +103,7 @@ async function traceWayOut(
 
 async function traceMember(
   namespace: Origin,
-  { name, addresses, port, answered: answeredHost }: Facts['probes'][number],
+  { name, addresses, containers, answered: answeredHost }: Peer,
   ping: Targets['ping'],
 ): Promise<MemberPath> {
   const echoes = await Promise.all(addresses.map((each) => findEcho(namespace, each, ping)));
@@ -92,7 +117,7 @@ async function traceMember(
   return {
     name,
     addresses,
-    containers: port === undefined ? addresses : addresses.slice(1),
+    containers,
     answered: addresses.filter((_, at) => echoes[at]),
     answersOnlyHost: fromHost.some(Boolean),
     device,

@@ -16,6 +16,10 @@ export interface ProbedNetwork {
   readonly pools: readonly string[];
   readonly plugin?: MainPlugin | undefined;
   readonly bridge?: string | undefined;
+  /** True if the network's containers are not meant to reach outside addresses. */
+  readonly isInternal?: boolean;
+  /** True if the runtime creates `bridge` only with the network's first container. */
+  readonly createsBridgeLate?: boolean;
   /** What the user should do if the network cannot attach a container. */
   readonly repair: string;
 }

@@ -1,0 +1,25 @@
+/** Checks that the pools with `isolated=true` are as separate as their user expects. */
+import type { Facts } from './facts.ts';
+import { type Finding, fault, fine } from './findings.ts';
+
+/** Reports an agent that writes no rules, and each network that joins an isolated pool with an open one. */
+export function checkIsolation(facts: Facts): readonly Finding[] {
+  const { pools, agent, kernel, cni, runtimes = [] } = facts;
+  const isolated = pools.filter((pool) => pool.isolated).map(({ name }) => name);
+  if (isolated.length === 0) return [];
+  const networks = [
+    ...runtimes.flatMap((runtime) => runtime.networks ?? []),
+    ...cni.networks.map(({ file, pools: names }) => ({ label: file, pools: names })),
+  ];
+  const faults = networks.flatMap(({ label: network, pools: names }) => {
+    const closed = names.find((name) => isolated.includes(name));
+    const open = pools.find(({ name }) => names.includes(name) && !isolated.includes(name))?.name;
+    return closed && open ? fault('isolation', 'open-pool', { network, closed, open }) : [];
+  });
+  if (agent.status?.routes === 'none' && kernel === undefined)
+    faults.push(fault('isolation', 'unmanaged', { pools: isolated }));
+  // `checkKernel` reports missing rules.
+  const hasRules = kernel?.every(({ part }) => part !== 'rules between pools');
+  if (faults.length > 0 || !hasRules) return faults;
+  return isolated.map((name) => fine(`this host separates pool ${name} from the other pools`));
+}
