@@ -273,6 +273,52 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     for (const [host, name] of parts) await host.sh(`cd ${name}; docker compose down -t 0`);
   });
 
+  it('carries a second network between hosts, and separates it from the first', async () => {
+    await alder.sh(openPage('how-to/pools.md').after('a pool with `isolated=true`:'));
+    await alder.sh('hedgerow pool set back rest=0s');
+    const compose = shellWord(openPage('how-to/docker.md').file('back/compose.yaml'));
+    await alder.sh(`mkdir back; cd back; echo ${compose} >compose.yaml; docker compose up -d
+      docker run -d --name front --network hedgerow busybox httpd -f -h /etc
+      docker run -d --name both --network hedgerow busybox httpd -f -h /etc; docker network connect back both`);
+    await until('the other host knows the pool', () =>
+      birch.sh('docker network create --ipam-driver hedgerow --subnet 10.72.0.0/16 back'),
+    );
+    await birch.sh('podman network create --driver hedgerow -o pools=back back');
+    const store = await alder.sh('docker exec back-store-1 hostname -i');
+    const front = await alder.sh('docker exec front hostname -i');
+    const from = (host: BareHost, runtime: string, network: string, script: string) =>
+      host.sh(`${runtime} run --rm --network ${network} busybox sh -c ${shellWord(script)}`);
+    const fetch = (to: string): string => `timeout 2 wget -qO- http://${to}/hostname`;
+    for (const runtime of ['docker', 'podman'])
+      await until(
+        `${runtime} reaches store`,
+        () => from(birch, runtime, 'back', fetch(store)),
+        60_000,
+      );
+    for (const host of [alder, birch]) {
+      await from(host, 'docker', 'hedgerow', `${fetch(front)} && ! ${fetch(store)}`);
+      await from(host, 'docker', 'back', `${fetch(store)} && ! ${fetch(front)}`);
+    }
+    const lookUp = () => from(birch, 'docker', 'back', 'nslookup -type=a both.hedgerow.internal');
+    await expect.poll(lookUp, { timeout: 60_000 }).toMatch(/Address: 10\.72\./);
+    expect(await lookUp()).not.toContain('Address: 10.245.');
+    const report = (await birch.sh('hedgerow doctor')).replace(/\s+/g, ' ');
+    expect(report).not.toMatch(/warning (pools|packets|isolation)/);
+    for (const runtime of ['Docker', 'Podman'])
+      expect(report).toContain(`from the ${runtime} network back reach 10.72.`);
+    await birch.sh('docker network rm back; podman network rm back');
+  });
+
+  it('reconnects a stopped container after a prune, beside a second network', async () => {
+    await alder.sh(`docker run -d --name kept --network hedgerow --network-alias alias busybox httpd -f
+      docker rm -f front both web; docker kill kept; docker wait kept; docker network prune -f`);
+    expect((await alder.try('hedgerow doctor')).stdout).toContain('for example by a prune');
+    expect(await alder.sh('hedgerow up 2>&1')).toContain('reconnected the stopped container kept');
+    expect(await alder.sh('docker inspect -f {{.State.Status}} kept')).toBe('exited');
+    await alder.sh(`docker start kept; docker run --rm --network hedgerow busybox ping -c 1 alias
+      docker rm -f kept; cd back; docker compose down -t 0`);
+  });
+
   it("removes all but the user's files, also after kills and on the last node", async () => {
     // A leaving node would wait for the cooldown.
     await alder.sh('hedgerow pool set default rest=0s');
