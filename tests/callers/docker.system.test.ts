@@ -82,6 +82,30 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     expect(lines().filter((line) => 'inferred' in line)).toEqual([]);
   });
 
+  it.each([
+    [0, 'its own'],
+    [2, "this machine's"],
+  ])('gives a restarted container its address back, on host %i with %s Docker', async (at) => {
+    const host = hosts[at] as DockerHost;
+    const names = ['backend', 'proxy', 'other'];
+    // Docker starts these at once, so the driver learns their names only afterwards.
+    await Promise.all(names.map((name) => start(host, name, { restart: 'always' })));
+    const [known = ''] = await inDocker(host, 'pods', 'backend');
+    await untilReached(host, 'proxy', known);
+    await host.type('docker stop -t 0 backend\ndocker run --rm --network pods busybox sleep 2');
+    await host.type('docker start backend');
+    expect(await inDocker(host, 'pods', 'backend')).toEqual([known]);
+    await untilReached(host, 'proxy', known);
+
+    // Of containers that start at once, each gets its own address or a new one.
+    const addresses = () => Promise.all(names.map((name) => inDocker(host, 'pods', name)));
+    const before = (await addresses()).flat();
+    await Promise.all(names.map((name) => host.ask('POST', `/containers/${name}/restart?t=0`)));
+    for (const [index, address] of (await addresses()).flat().entries())
+      expect([index, -1]).toContain(before.indexOf(address));
+    await host.type(`docker rm -f ${names.join(' ')}`);
+  });
+
   it('reaches the world, which has no route to containers, by the address of the host', async () => {
     const [host] = hosts;
     await host.type(world);

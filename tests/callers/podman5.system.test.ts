@@ -60,8 +60,8 @@ describe.skipIf(requires(needs))('Podman 5', { timeout: patienceMs }, () => {
       expect((await host.held()).map(({ address }) => address).sort()).toEqual(found[at]);
       await untilReached(host, 'many-0', found[1 - at]?.[0] ?? '');
     }
-    // A restart gives back the address before it asks for another.
     expect((await first.podman('restart', '--time', '0', 'many-0')).stderr).toBe('');
+    expect(await addressesOf(first, names)).toEqual(found[0]);
     await Promise.all(hosts.map((host) => remove(host, ...names)));
   });
 

@@ -9,6 +9,7 @@ import { readCniArgs } from './cniArgs.ts';
 import { type CniResult, cniError } from './errors.ts';
 import {
   badField,
+  booleanOf,
   isObject,
   type JsonObject,
   numberOf,
@@ -43,6 +44,8 @@ export interface IpamConfig {
   readonly staticAddresses?: readonly Link[] | undefined;
   /** For a pool, the pools that are tried in turn when it has no free address. */
   readonly fallbackPools?: ReadonlyMap<string, readonly string[]> | undefined;
+  /** True if a container gets the address that it last had on this node. */
+  readonly previousAddress?: boolean | undefined;
   readonly waitMs: number;
   readonly isDefaultWait?: boolean;
   readonly excluded: readonly Prefix[];
@@ -94,7 +97,12 @@ export function readIpam(port: Port, config: JsonObject): CniResult<IpamConfig> 
 
 function readExtras(
   ipam: JsonObject,
-): CniResult<Pick<IpamConfig, 'subnets' | 'staticAddresses' | 'fallbackPools'>> {
+): CniResult<
+  Pick<IpamConfig, 'subnets' | 'staticAddresses' | 'fallbackPools' | 'previousAddress'>
+> {
+  const previousAddress = booleanOf(ipam.previousAddress ?? false);
+  if (typeof previousAddress !== 'boolean')
+    return badField('ipam.previousAddress', 'true or false');
   const subnets = readLinks(ipam.subnets, 'ipam.subnets', 'subnet');
   if (!subnets.ok) return subnets;
   const statics = readLinks(ipam.staticAddresses, 'ipam.staticAddresses', 'address');
@@ -108,6 +116,7 @@ function readExtras(
     fallbackPools.set(pool, names.value);
   }
   return ok({
+    previousAddress: previousAddress || undefined,
     subnets: subnets.value,
     staticAddresses: statics.value,
     fallbackPools: fallbackPools.size > 0 ? fallbackPools : undefined,

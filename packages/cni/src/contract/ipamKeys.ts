@@ -12,6 +12,7 @@ const ours: readonly string[] = [
   'poolsByNamespace',
   'allowedPools',
   'stickyName',
+  'previousAddress',
   'routes',
   'dns',
   'gateway',

@@ -49,7 +49,12 @@ export function mainPlugin(network: Network): Result<PluginConfig> {
   if (!/^\d{1,5}$/.test(mtu))
     return refuse('options', `-o mtu must be a number, not ${quoted(mtu)}.`);
   const common = { cniVersion, name, type, mtu: Number(mtu) };
-  const ipam = { type: 'hedgerow-ipam', ...addressKeys(options), routes: routes.value };
+  const ipam = {
+    type: 'hedgerow-ipam',
+    ...addressKeys(options),
+    routes: routes.value,
+    previousAddress: true,
+  };
   if (type === 'ptp') return ok({ ...common, ipam });
   if (interfaceName === '') return refuse('options', missingInterface[type] ?? '');
   if (type === 'macvlan')

@@ -17,7 +17,8 @@ const agent = {
   wasReady: true,
 };
 const pool = { layout, name: 'p', prefix: '192.0.2.0/24', blockLength: 28, subnet: 'pool' };
-const input = { cniVersion: '1.0.0', name: 'n', ipam: { pools: ['p'], runDir: '/r', waitMs: 0 } };
+const ipam = { pools: ['p'], runDir: '/r', waitMs: 0, previousAddress: true };
+const input = { cniVersion: '1.0.0', name: 'n', ipam };
 
 const variables: ReadonlyMap<string, string> = new Map([
   ['CNI_CONTAINERID', 'c'],
@@ -26,19 +27,18 @@ const variables: ReadonlyMap<string, string> = new Map([
   ['CNI_ARGS', 'IgnoreUnknown=1;K8S_POD_NAMESPACE=a;K8S_POD_NAME=b'],
 ]);
 
+function lstat(path: string): ReturnType<Port['files']['lstat']> {
+  if (path.includes('/previous/')) return 'ENOENT';
+  const kind = path.includes('/marks/') ? 'symlink' : 'directory';
+  return { kind, nlink: 2, mtimeMs: 0, mode: 0o755, uid: 0, id: `${path.length}:1` };
+}
+
 function portFor(verb: string): Port {
   return {
     files: {
       readdir: () => (verb === 'ADD' ? 'ENOENT' : ['0123456789abcdef']),
       readlink: () => ({ target: verb === 'ADD' ? '192.0.2.3' : 'p 192.0.2.0_28 192.0.2.4 /n' }),
-      lstat: (path) => ({
-        kind: path.includes('/marks/') ? 'symlink' : 'directory',
-        nlink: 2,
-        mtimeMs: 0,
-        mode: 0o755,
-        uid: 0,
-        id: `${path.length}:1`,
-      }),
+      lstat,
       mkdir: () => undefined,
       rmdir: () => undefined,
       symlink: () => undefined,

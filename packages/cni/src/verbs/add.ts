@@ -5,6 +5,7 @@ import { checkRequested } from '@hedgerow/core/book';
 import {
   type AgentFile,
   type AttachContext,
+  type Attachment,
   type AttachRefusal,
   addNoteText,
   addsPath,
@@ -107,6 +108,7 @@ export const add: Verb = (request) => {
       return found;
     },
     ...names.value,
+    previousName: previousNameOf(ipam.value, names.value.stickyName, attachment.value),
     ...readAliases(config),
   };
   const guest = findGuest(port, context, agent, [...now.values()], skipped);
@@ -127,6 +129,15 @@ export const add: Verb = (request) => {
   announce(port, context, agent, given);
   return ok(addAnswer(version, given, ipam.value));
 };
+
+/** A container without a name is known by its id, which containerd and Nomad keep across a restart. */
+function previousNameOf(
+  { previousAddress }: IpamConfig,
+  name: string | undefined,
+  { containerId, ifname }: Attachment,
+): string | undefined {
+  return previousAddress ? (name ?? `${containerId}:${ifname}`) : undefined;
+}
 
 /** The answer to an ADD that got no address. */
 function refused(

@@ -49,6 +49,8 @@ interface AddOptions {
   readonly pod?: string;
   /** The name for which sticky pools keep the container's addresses. */
   readonly stickyName?: string;
+  /** The name by which the container gets its previous address. */
+  readonly previousName?: string;
   readonly isVm?: boolean;
   readonly guest?: Guest;
 }
@@ -127,6 +129,7 @@ export function createTestbed(options: TestbedOptions): Testbed {
         waitForSpace: (wish) => add.wait?.(wish.pool.name) ?? false,
         repeat: add.repeat ?? 'refuse',
         guest: add.guest,
+        previousName: add.previousName,
         isVm: add.isVm ?? false,
         takesResting: add.takesResting ?? true,
         ...(add.pod === undefined ? {} : { pod: add.pod }),

@@ -29,6 +29,7 @@ import { logAllocations } from './tasks/logAllocations.ts';
 import { watchNames } from './tasks/names.ts';
 import { createOwnerHints } from './tasks/ownerHints.ts';
 import { answerRequests, repeatKeys } from './tasks/peerMessages.ts';
+import { keepPreviousAddresses } from './tasks/previousAddresses.ts';
 import { probeHoldDowns } from './tasks/probeHoldDowns.ts';
 import { reserveRoom } from './tasks/reserveRoom.ts';
 import { replicateNames } from './tasks/sharedNames.ts';
@@ -126,6 +127,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
   const order: readonly Task[] = [
     // The following tasks start first, because the reducer's first effect may need them.
     logAllocations(parts),
+    keepPreviousAddresses(parts),
     tasks.telling,
     tasks.hints,
     tasks.requests,

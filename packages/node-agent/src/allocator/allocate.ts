@@ -73,7 +73,7 @@ interface Asked {
   /** For each address, its pool and then the fallbacks. */
   readonly chains: readonly (readonly string[])[];
   readonly requested: readonly string[];
-  readonly named: Pick<Wish, 'stickyName' | 'pod'>;
+  readonly named: Pick<Wish, 'stickyName' | 'previousName' | 'pod'>;
   readonly netns: string;
 }
 
@@ -90,6 +90,7 @@ const optionKinds: OptionKinds<Wish> = {
   pools: 'a list of texts',
   fallbackPools: 'an object?',
   stickyName: 'a text?',
+  previousName: 'a text?',
   pod: 'a text?',
   netns: 'a text?',
 };
@@ -113,8 +114,12 @@ export async function allocate(
   if (!chains.ok) return chains;
   const { attachment: name } = wish;
   const isHashed = typeof name === 'string' && name !== attachment.value.containerId;
-  const { stickyName, pod = isHashed ? labelOf(name) : undefined } = wish;
-  const named = { ...(stickyName === undefined ? {} : { stickyName }), ...(pod && { pod }) };
+  const { stickyName, previousName, pod = isHashed ? labelOf(name) : undefined } = wish;
+  const named = {
+    ...(stickyName === undefined ? {} : { stickyName }),
+    ...(previousName && { previousName }),
+    ...(pod && { pod }),
+  };
   const asked = {
     attachment: attachment.value,
     excluded: excluded.value,

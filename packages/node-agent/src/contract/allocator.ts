@@ -42,6 +42,8 @@ export interface Wish extends AddressWish {
    * them, this one gets other addresses, which are not kept.
    */
   readonly stickyName?: string;
+  /** @internal The name by which the Docker driver's container gets its previous address on this node. */
+  readonly previousName?: string;
   /** The name that `hedgerow addr ls` shows for the holder: `namespace/pod`. */
   readonly pod?: string;
   /**

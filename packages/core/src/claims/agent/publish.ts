@@ -45,7 +45,9 @@ export function openPlace(files: Files, place: RunPlace): FileError {
 /** Makes a pool's directories and writes its file. Safe to repeat, also with other values. */
 export function publishPool(files: Files, place: RunPlace, pool: Pool, restMs: number): FileError {
   const path = poolPath(place, pool.name);
-  const parts = ['blocks', 'draining', 'resting', 'marks'].map((part) => `${path}/${part}`);
+  const parts = ['blocks', 'draining', 'resting', 'marks', 'previous'].map(
+    (part) => `${path}/${part}`,
+  );
   return (
     makeAll(files, [path, ...parts]) ??
     publishKept(files, place, pool) ??

@@ -23,11 +23,13 @@ import { type ClaimContext, stillHolds } from './claim.ts';
 import type { WishContext } from './claimWish.ts';
 import { type Guest, missingAddress, requiredAddresses } from './guest.ts';
 import { keepFor, nameKey } from './kept.ts';
+import { rememberHeld } from './previous.ts';
 import { type AttachRefusal, cancelled, heldAlready, ioRefused, type Refused } from './refused.ts';
 import { undoAll, undoUnused } from './undo.ts';
 
 /** The dependencies and options of an ADD. */
-export interface AttachContext extends Omit<WishContext, 'newClaim' | 'nameKey' | 'sight'> {
+export interface AttachContext
+  extends Omit<WishContext, 'newClaim' | 'nameKey' | 'previousKey' | 'sight'> {
   /** Returns a unique id for the ADD: 16 to 60 random hex digits. */
   readonly newAdd: () => string;
   /**
@@ -44,6 +46,8 @@ export interface AttachContext extends Omit<WishContext, 'newClaim' | 'nameKey' 
    * successors get the same addresses.
    */
   readonly stickyName?: string;
+  /** @internal The name, within its network, by which the container gets its previous address on this node. */
+  readonly previousName?: string | undefined;
   /** @internal Where the pod's VM runs. */
   readonly guest?: Guest | undefined;
 }
@@ -82,11 +86,12 @@ function tryOnce(
   const add = context.newAdd();
   let count = 0;
   const newClaim = (): string => claimId(add, count++);
-  const { stickyName } = context;
+  const { stickyName, previousName } = context;
   const named = stickyName === undefined ? {} : { nameKey: nameKey(attachment, stickyName) };
+  const previousKey = previousName && nameKey(attachment, previousName);
   const sight = sightOf(files, context.netns);
   const seen = sight === undefined ? {} : { sight };
-  return claimAll({ ...context, ...named, ...seen, add, newClaim }, wishes);
+  return claimAll({ ...context, ...named, ...seen, previousKey, add, newClaim }, wishes);
 }
 
 /** Handles a repeated ADD. The earlier addresses stay allocated, even if the request differs or some were released. */
@@ -137,8 +142,10 @@ function claimAll(
     beAnswered(files, place, attachment, key) ?? endAdd(files, place, attachment, add, 'answered');
   if (ending === 'EEXIST') return void giveBack(context, held, cancelled());
   if (ending === 'answered' && held.every((one) => stillHolds(context, one))) {
-    for (const one of held)
+    for (const { held: one, isSecond } of chosen) {
+      if (!isSecond) rememberHeld(context, one);
       files.appendTimed?.(changesPath(place), allocationLine(one, attachment, context.pod));
+    }
     return ok(held);
   }
   const isEnded = ending === 'answered' || ending === 'undone' || isAbsent(ending);

@@ -1,6 +1,7 @@
 /**
- * Claims one address in one pool: any free one, or the requested one. While none is free, the caller may wait for a
- * block. After that, an address in cooldown is used, starting with the one that was released first.
+ * Claims one address in one pool: the container's previous one, any free one, or the requested one. While none is free,
+ * the caller may wait for a block. After that, an address in cooldown is used, starting with the one that was released
+ * first, and then the previous address of another container.
  */
 import { formatAddress } from '../../address/index.ts';
 import type { Address } from '../../address/types.ts';
@@ -10,12 +11,14 @@ import type { HeldAddress } from '../layout/entry.ts';
 import { blockState } from '../layout/marks.ts';
 import { blockPath } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
+import { forgetHolder, isRemembered } from '../layout/previous.ts';
 import { endRest, restLeft } from '../layout/resting.ts';
 import { type NameLookup, readNames } from '../messages/namesFile.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import { type ClaimContext, claimOne } from './claim.ts';
 import { claimBorrowed } from './handover.ts';
 import { followedLeft, keptLeft } from './kept.ts';
+import { claimPrevious, inReuseOrder } from './previous.ts';
 import { type AttachRefusal, ioRefused, refusalOf, refuseFor, type Shortage } from './refused.ts';
 import { search, writeCursor } from './search.ts';
 import { restrictedRefusal } from './whyNoSpace.ts';
@@ -41,6 +44,8 @@ export interface WishContext extends ClaimContext {
   readonly takesFollowed?: boolean;
   /** The hash of the container's sticky name: see `nameKey`. */
   readonly nameKey?: string;
+  /** @internal The hash of the name by which the container gets its previous address. */
+  readonly previousKey?: string | undefined;
   /** True for the pod of a VM. A migrating VM keeps its address, so its second pod must not get a different one. */
   readonly isVm?: boolean;
   /** False if the agent's list of names may be out of date. Default: true. */
@@ -52,18 +57,19 @@ export interface WishContext extends ClaimContext {
   readonly isPausing?: () => boolean;
 }
 
-/** An unallocated address that is in cooldown or kept for a name. */
+/** An unallocated address that is in cooldown, kept for a name, or another container's previous address. */
 interface Resting {
   readonly address: Address;
   readonly leftMs: number;
   readonly isKept: boolean;
+  readonly isPrevious: boolean;
 }
 
 const noneRests: Shortage = { resting: 0, leftMs: 0 };
 
 /**
- * Claims any free address of one pool. If waiting yields none, claims an address in cooldown or, as a last resort, one
- * that is kept for another name.
+ * Claims the container's previous address in one pool, or else any free one. If waiting yields none, claims an address
+ * in cooldown, another container's previous address or, as a last resort, one that is kept for another name.
  */
 export function claimAny(
   context: WishContext,
@@ -72,6 +78,10 @@ export function claimAny(
   for (let wish = first; ; wish = afterWait(context, wish)) {
     const { pool } = wish;
     const names = readNames(context.files, context.place, pool);
+    // A pool whose addresses follow names between nodes has its own record of who had them.
+    const previous = names === undefined ? claimPrevious(context, wish) : undefined;
+    if (previous === 'waited') continue;
+    if (previous !== undefined) return previous;
     const found = searchOnce(context, wish, names);
     if ('ok' in found) return found;
     const closed = restrictedRefusal(pool, false);
@@ -80,13 +90,15 @@ export function claimAny(
     // Do not count kept addresses if they follow names between nodes. The agent then decides when to reuse one, and
     // picks the oldest in the cluster.
     const kept = names === undefined ? found.length - cooling.length : 0;
-    const soon = { resting: cooling.length, leftMs: cooling[0]?.leftMs ?? 0 };
+    const preference = cooling[0]?.isPrevious && { isPreference: true };
+    const soon = { resting: cooling.length, leftMs: cooling[0]?.leftMs ?? 0, ...preference };
     const shortage = kept > 0 ? { ...soon, kept } : soon;
     if (context.waitForSpace(wish, shortage)) continue;
     const mayBeKept = !wish.isFreeOnly && (names === undefined || context.takesFollowed !== false);
     const last = cooling.length > 0 || !mayBeKept ? cooling : found;
-    if (last.length > 0 && context.takesResting !== false && !context.isPausing?.()) {
-      const rested = claimResting(context, pool, last);
+    const allowed = last.filter(({ leftMs }) => leftMs === 0 || context.takesResting !== false);
+    if (allowed.length > 0 && !context.isPausing?.()) {
+      const rested = claimResting(context, pool, allowed);
       if (rested !== undefined) return rested;
       // Concurrent ADDs claimed all remaining candidates first, so wait for space again.
       if (context.waitForSpace(wish, noneRests)) continue;
@@ -101,8 +113,8 @@ function afterWait<W extends PoolWish>({ poolNow }: WishContext, wish: W): W {
 }
 
 /**
- * Claims a free address. If there is none, returns those in cooldown, oldest first, followed by those that are kept for
- * other names.
+ * Claims a free address. If there is none, returns those in cooldown, oldest first, then the previous addresses of other
+ * containers, and then those that are kept for other names.
  */
 function searchOnce(
   context: WishContext,
@@ -132,8 +144,8 @@ function searchOnce(
 }
 
 /**
- * Creates a test for addresses that should not be reused yet. `check` is true for an address in cooldown or kept for
- * another name, and caches its result. `all` lists those found.
+ * Creates a test for addresses that should not be reused yet. `check` is true for a `Resting` address, and caches its
+ * result. `all` lists those found, in the order of reuse.
  */
 function restChecker(
   context: WishContext,
@@ -149,17 +161,25 @@ function restChecker(
         ? keptLeft(files, place, pool, address, nowMs, nameKey)
         : followedLeft(context, pool, address, names);
     const restMs = restLeft(files, place, pool, address, nowMs, attachment);
-    return { address, leftMs: Math.max(keptMs, restMs), isKept: keptMs > 0 };
+    const isKept = keptMs > 0;
+    const isPrevious =
+      !isKept && names === undefined && isRemembered(files, place, pool.name, address);
+    return { address, leftMs: Math.max(keptMs, restMs), isKept, isPrevious };
   };
   const check = (address: Address): boolean => {
     const known = seen.get(address.value) ?? look(address);
     seen.set(address.value, known);
-    return known.leftMs > 0;
+    return known.leftMs > 0 || known.isPrevious;
   };
-  const all = (): readonly Resting[] =>
-    [...seen.values()]
-      .filter(({ leftMs }) => leftMs > 0)
-      .sort((a, b) => Number(a.isKept) - Number(b.isKept) || a.leftMs - b.leftMs);
+  const all = (): readonly Resting[] => {
+    const found = [...seen.values()].sort((a, b) => a.leftMs - b.leftMs);
+    const previous = found.filter(({ isPrevious }) => isPrevious);
+    return [
+      ...found.filter(({ leftMs, isKept, isPrevious }) => leftMs > 0 && !isKept && !isPrevious),
+      ...inReuseOrder(context, pool.name, previous),
+      ...found.filter(({ isKept }) => isKept),
+    ];
+  };
   return { check, all };
 }
 
@@ -179,11 +199,12 @@ function claimResting(
 }
 
 /**
- * Removes the cooldown marker of a claimed address, because the marker would make the address look free. Does nothing
- * in a sticky pool, where the marker also determines how long the address is kept. There, `attach` removes the marker
- * once the ADD has all its addresses.
+ * Forgets who had a claimed address. Also removes its cooldown marker, which would make the address look free, except in
+ * a sticky pool, where the marker also determines how long the address is kept. There, `attach` removes the marker once
+ * the ADD has all its addresses.
  */
 function awake({ files, place }: WishContext, pool: OpenPool, held: HeldAddress): HeldAddress {
+  forgetHolder(files, place, held.pool, held.address);
   if (!pool.stickyMs) endRest(files, place, held.pool, held.address);
   return held;
 }

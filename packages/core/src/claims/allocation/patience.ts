@@ -12,6 +12,8 @@ import { isRunning } from '../messages/heard.ts';
 import type { Host } from '../messages/host.ts';
 import type { Asker, Ticket } from '../messages/tickets.ts';
 import { newBlockMs, type PoolWish } from '../messages/wanted.ts';
+import { readAgent } from './enter.ts';
+import { expectsBlock } from './previous.ts';
 import type { Shortage } from './refused.ts';
 import { isLasting, shortageFor } from './whyNoSpace.ts';
 
@@ -27,6 +29,11 @@ const withoutAgentMs = 250;
  * within about a second.
  */
 const releaseMs = 3_000;
+/**
+ * How long an ADD waits for a block that gives it its previous address, or spares that of another container. The agent
+ * ignores a request within a second of opening a block, so this covers two repetitions.
+ */
+const preferenceMs = 3_000;
 
 /** The state of an ADD's wait for one kind of address in one pool. */
 interface Step {
@@ -80,7 +87,8 @@ export class Patience<T extends Ticket> {
     wish: PoolWish,
     lack: Shortage,
   ): Pause<T> | undefined {
-    const key = keyOf(wish);
+    const key = lack.isPreference ? `${keyOf(wish)} preference` : keyOf(wish);
+    const hasNextChoice = wish.isFreeOnly || lack.isPreference;
     const step = this.#steps.get(key) ?? {
       atMs: this.#nowMs(),
       wallMs: this.#host.wallMs(),
@@ -89,15 +97,18 @@ export class Patience<T extends Ticket> {
     this.#steps.set(key, step);
     if (wish.requested === undefined && this.#wakes > step.wakesBefore) {
       const found = step.shortage ?? shortageFor(this.#host, place, wish, step.wallMs);
-      // Stop waiting if the shortage will last. An ADD with a fallback pool stops at any shortage, even one that a
-      // cooldown or an unreachable node causes.
-      if (wish.isFreeOnly || isLasting(found)) step.shortage = found;
+      // Stop waiting if the shortage will last. An ADD with another choice, such as a fallback pool, stops at any
+      // shortage, even one that a cooldown or an unreachable node causes.
+      if (hasNextChoice || isLasting(found)) step.shortage = found;
       if (step.shortage !== undefined) return undefined;
     }
-    const fromMs = wish.isFreeOnly ? step.atMs : this.#beganMs;
-    // A pool with a fallback leaves half of the remaining time to the later choices.
-    const shareMs = wish.isFreeOnly ? (this.#beganMs + this.waitMs - fromMs) / 2 : this.waitMs;
-    const limitMs = Math.min(shareMs, this.#limitMs(agent, wish, lack));
+    const fromMs = hasNextChoice ? step.atMs : this.#beganMs;
+    // Leave half of the remaining time to the later choices.
+    const shareMs = hasNextChoice ? (this.#beganMs + this.waitMs - fromMs) / 2 : this.waitMs;
+    const mostMs = lack.isPreference
+      ? this.#preferenceMs(place, wish)
+      : this.#limitMs(agent, wish, lack);
+    const limitMs = Math.min(shareMs, mostMs);
     const isOver = Math.max(0, this.#wokeMs - fromMs) >= limitMs;
     const asked = this.asker.ask(place, wish, isOver ? undefined : step.wallMs);
     const leftMs = Math.max(0, fromMs + limitMs - this.#nowMs());
@@ -115,6 +126,15 @@ export class Patience<T extends Ticket> {
   shortageOf(place: RunPlace, wish: PoolWish): string | undefined {
     const step = this.#steps.get(keyOf(wish));
     return step && (step.shortage ?? shortageFor(this.#host, place, wish, step.wallMs));
+  }
+
+  /** Reads the agent's state afresh, because an ADD that began during a boot saw an agent that was not ready. */
+  #preferenceMs(place: RunPlace, wish: PoolWish): number {
+    const read = readAgent(this.#host, place);
+    const agent = read.ok ? read.value : undefined;
+    if (!isRunning(this.#host, agent)) return 0;
+    const isAble = agent?.ready && !agent.pools[wish.pool.name]?.isBlocked;
+    return isAble && expectsBlock(this.#host.files, place, wish) ? preferenceMs : withoutAgentMs;
   }
 
   #limitMs(agent: AgentFile | undefined, wish: PoolWish, lack: Shortage): number {

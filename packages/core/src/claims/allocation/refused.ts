@@ -24,6 +24,11 @@ export interface Shortage {
    * may allocate a different address.
    */
   readonly isInUse?: boolean;
+  /**
+   * @internal True if the ADD could go on now, and waits only to get its own previous address, or to spare that of
+   * another container.
+   */
+  readonly isPreference?: boolean;
 }
 
 /**

@@ -97,7 +97,8 @@ export function ptpPlugin(pools: readonly Pick<PoolReport, 'name' | 'prefix'>[])
 }
 
 function networkText(pools: readonly PoolReport[], cniVersion: string, hasDns: boolean): string {
-  const main = ptpPlugin(pools);
+  const ptp = ptpPlugin(pools);
+  const main = { ...ptp, ipam: { ...ptp.ipam, previousAddress: true } };
   const naming = {
     capabilities: { ...main.capabilities, aliases: true },
     ipam: { ...main.ipam, dns: { search: [dnsDomain] } },

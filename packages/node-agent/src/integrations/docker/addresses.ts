@@ -20,6 +20,7 @@ import { supplyOf } from '../restart/retry.ts';
 import type { Kept } from './kept.ts';
 import { isOfRelease, type PoolId, parsePoolId } from './poolId.ts';
 import { gatewayLabel } from './pools.ts';
+import type { UnnamedContainers } from './previous.ts';
 import { retryNote } from './refused.ts';
 import { partIn, type Said, textIn } from './said.ts';
 
@@ -27,6 +28,7 @@ import { partIn, type Said, textIn } from './said.ts';
 export interface DriverState {
   readonly allocator: Allocator;
   readonly kept: Kept;
+  readonly unnamed: UnnamedContainers;
   /** True if the last allocation failed because the agent was not started, or had not confirmed its blocks. */
   isAgentMissing: boolean;
   /** Called after each temporary refusal of an address. */
@@ -112,14 +114,21 @@ async function give(
   const outside = isRanged ? subtract(id.prefix, [id.range]) : [];
   const stickyName = stickyNameOf(id, name, mac);
   const beganMs = performance.now();
+  const lastingMac = mac.startsWith(generatedMac) ? undefined : mac;
+  const isUnknown = name === '' && requested === undefined;
+  const previousName = isUnknown
+    ? await state.unnamed.nameFor(id.pool, lastingMac)
+    : withoutTaskId(name);
   const given = await allocateInSubnet(state, id, {
     attachment: attachmentOf(id, mac),
     pools: [id.pool],
+    ...(previousName && { previousName }),
     exclude: [...reserved, ...(id.exclude ?? []), ...outside.map(formatPrefix)],
     ...(requested === undefined ? {} : { requested: [requested] }),
     ...(stickyName === undefined ? {} : { stickyName }),
     ...(name === '' ? {} : { pod: name }),
   });
+  if (name === '') state.unnamed.answered(given.ok ? given.value[0]?.address : undefined);
   noteAdd(state.allocator.runDir, { isGiven: given.ok, ms: performance.now() - beganMs });
   if (!given.ok) {
     const { code, message } = given.error;

@@ -12,6 +12,7 @@ import { openKept } from './kept.ts';
 import { NameFollower } from './names.ts';
 import { defaultSocket } from './places.ts';
 import { releasePool, requestPool } from './pools.ts';
+import { UnnamedContainers } from './previous.ts';
 import { startRefused } from './refused.ts';
 import type { Said } from './said.ts';
 import { createCallServer, isHanded, listen } from './serve.ts';
@@ -67,6 +68,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   const state: DriverState = {
     allocator: allocator.value,
     kept: kept.value,
+    unnamed: new UnnamedContainers(allocator.value, networkName, engine, end.signal),
     isAgentMissing: false,
     onRefused: () => retry.request(),
   };

@@ -1,0 +1,109 @@
+// A container's previous address: it returns to that container, and goes to others last.
+import { describe, expect, test } from 'vitest';
+import { parseAddress, prefixOf } from '../../address/index.ts';
+import { must } from '../../result.ts';
+import { drainBlock, publishBlock, removeDrained } from '../agent/publish.ts';
+import { formatReuseOrder, reuseOrderPath } from '../layout/previous.ts';
+import { createTestbed, pod, smallPool, smallPool6, type Testbed, texts } from '../testbed.ts';
+
+const restMs = 30_000;
+const block = prefixOf('10.244.0.4/30');
+let ids = 0;
+
+function fourAddresses(): Testbed {
+  return createTestbed({ pools: [smallPool('10.244.0.4/30')], restMs });
+}
+
+type Options = Parameters<Testbed['add']>[1];
+
+/** Starts a container with a new id, and returns its first address. */
+function start(bed: Testbed, previousName?: string, options?: Options): string | undefined {
+  const named = previousName === undefined ? {} : { previousName };
+  return texts(bed.add(pod(`c${++ids}`), { ...named, ...options }))[0];
+}
+
+/** Starts and stops a container, and returns the address that it had. */
+function run(bed: Testbed, previousName?: string, options?: Options): string | undefined {
+  const address = start(bed, previousName, options);
+  bed.del(pod(`c${ids}`));
+  return address;
+}
+
+describe('a container', () => {
+  test('gets its addresses back at once, and after the cooldown', () => {
+    const pools = [smallPool('10.244.0.4/30'), smallPool6('fd00::4/126')];
+    const bed = createTestbed({ pools, restMs });
+    const first = texts(bed.add(pod('a'), { previousName: 'web' }));
+    bed.del(pod('a'));
+    expect(texts(bed.add(pod('b'), { previousName: 'web' }))).toEqual(first);
+    bed.del(pod('b'));
+    bed.pass(10 * restMs);
+    bed.sweep();
+    expect(texts(bed.add(pod('c'), { previousName: 'web' }))).toEqual(first);
+  });
+
+  test('gets another address while its own is in use, or excluded', () => {
+    const bed = fourAddresses();
+    expect([start(bed, 'web'), run(bed, 'web')]).toEqual(['10.244.0.4', '10.244.0.5']);
+    expect(start(bed, 'web', { excluded: [prefixOf('10.244.0.5/32')] })).toBe('10.244.0.6');
+  });
+
+  test('does not get an address that another container has had since', () => {
+    const bed = fourAddresses();
+    const first = run(bed, 'web') ?? '';
+    run(bed, undefined, { requested: [must(parseAddress(first))] });
+    expect(start(bed, 'web')).not.toBe(first);
+  });
+
+  test('waits for the block of its address, and takes another address if that stays closed', () => {
+    for (const opens of [true, false]) {
+      const bed = createTestbed({ pools: [smallPool('10.244.0.4/30', '10.244.0.8/30')], restMs });
+      const first = run(bed, 'web');
+      drainBlock(bed.files, bed.place, 'default', block);
+      removeDrained(bed.files, bed.place, 'default', block);
+      const wait = (): boolean => opens && !publishBlock(bed.files, bed.place, 'default', block);
+      expect(start(bed, 'web', { wait })).toBe(opens ? first : '10.244.0.8');
+    }
+  });
+
+  test('gets its address after it has waited for the first block of a boot', () => {
+    const bed = fourAddresses();
+    run(bed, 'other');
+    const first = run(bed, 'web');
+    drainBlock(bed.files, bed.place, 'default', block);
+    removeDrained(bed.files, bed.place, 'default', block);
+    const wait = (): boolean => !publishBlock(bed.files, bed.place, 'default', block);
+    expect(start(bed, 'web', { wait })).toBe(first);
+  });
+});
+
+describe('another container', () => {
+  test('takes even an address in cooldown first', () => {
+    const bed = fourAddresses();
+    const first = run(bed, 'web');
+    bed.pass(restMs);
+    expect(Array.from({ length: 20 }, () => run(bed))).not.toContain(first);
+  });
+
+  test('takes an address of a new block first', () => {
+    const bed = fourAddresses();
+    for (const name of 'abcd') run(bed, name);
+    bed.pass(restMs);
+    const wait = (): boolean =>
+      !publishBlock(bed.files, bed.place, 'default', prefixOf('10.244.0.8/30'));
+    expect(start(bed, 'e', { wait })).toBe('10.244.0.8');
+  });
+
+  test("takes them in the agent's order, and those from before the boot last", () => {
+    const bed = fourAddresses();
+    for (const name of 'abcd') run(bed, name);
+    bed.pass(restMs);
+    const order = {
+      released: ['10.244.0.7', '10.244.0.5'],
+      beforeBoot: ['10.244.0.4'],
+      hasReserve: false,
+    };
+    bed.files.writeText(reuseOrderPath(bed.place, 'default'), formatReuseOrder(order));
+    expect([...'efgh'].map((name) => start(bed, name)?.at(-1))).toEqual(['7', '5', '6', '4']);
+  });
+});

@@ -1,0 +1,95 @@
+/**
+ * Gives a container its previous address back, and orders the previous addresses of others for reuse. Unlike a sticky
+ * address, this is a preference of one node: it takes no block from another node, and never makes an ADD fail.
+ */
+import { contains, overlaps, sizeOf } from '../../address/index.ts';
+import type { Address } from '../../address/types.ts';
+import { isWithheld } from '../../book/candidates.ts';
+import { blockOf, reservedReason } from '../../book/index.ts';
+import { ok, type Result } from '../../result.ts';
+import { namesIn } from '../layout/access.ts';
+import type { HeldAddress } from '../layout/entry.ts';
+import { addressName, areaPath, type RunPlace } from '../layout/paths.ts';
+import { previousOf, readReuseOrder, remember } from '../layout/previous.ts';
+import { endRest } from '../layout/resting.ts';
+import type { PoolWish } from '../messages/wanted.ts';
+import type { Files } from '../types.ts';
+import { type ClaimContext, claimOne } from './claim.ts';
+import { type AttachRefusal, refusalOf, refuseFor, type Shortage } from './refused.ts';
+import { mayOpen } from './whyNot.ts';
+
+/** The part of an ADD's `WishContext` that this module needs. */
+interface PreviousContext extends ClaimContext {
+  readonly previousKey?: string | undefined;
+  readonly waitForSpace: (wish: PoolWish, shortage: Shortage) => boolean;
+  readonly isPausing?: () => boolean;
+}
+
+/**
+ * Claims the container's previous address in a pool. Returns undefined if it has none that it can get, and `waited`
+ * after a wait for the address's block. The caller must then try again.
+ */
+export function claimPrevious(
+  context: PreviousContext,
+  wish: PoolWish,
+): Result<HeldAddress, AttachRefusal> | 'waited' | undefined {
+  const { files, place, previousKey } = context;
+  const { pool, excluded } = wish;
+  if (previousKey === undefined) return undefined;
+  const address = previousOf(files, place, pool.name, previousKey);
+  if (address === undefined || !contains(pool.prefix, address)) return undefined;
+  const block = blockOf(pool, address);
+  if (isWithheld(pool, address) || reservedReason(pool, block, address, excluded)) return undefined;
+  const outcome = claimOne(context, pool.name, block, [address], () => false);
+  if (outcome.kind === 'held') {
+    if (!pool.stickyMs) endRest(files, place, pool.name, address);
+    return ok(outcome.held);
+  }
+  if (outcome.kind !== 'withdrawn') return refusalOf(outcome);
+  if (mayOpen(files, place, pool, address) !== 'own') return undefined;
+  // While no block is open, as after a boot, the caller waits for any block. The short wait for this one begins then.
+  if (namesIn(files, areaPath(place, pool.name, 'blocks')).length === 0) return undefined;
+  const shortage = { resting: 0, leftMs: 0, isPreference: true };
+  if (context.waitForSpace({ ...wish, requested: address }, shortage)) return 'waited';
+  if (!context.isPausing?.()) return undefined;
+  return refuseFor(pool, 'no-space', 'the block of the previous address is not open yet');
+}
+
+/** Remembers the address of a successful ADD for the container's next start. */
+export function rememberHeld(context: PreviousContext, { pool, address }: HeldAddress): void {
+  const { files, place, previousKey } = context;
+  if (previousKey === undefined) return;
+  // Keep a link that is right, because it may have further keys of this container.
+  if (previousOf(files, place, pool, previousKey)?.value === address.value) return;
+  remember(files, place, pool, address, [previousKey]);
+}
+
+/** True if the node has reserve, and the request may use most of the pool. A new block will then probably serve it. */
+export function expectsBlock(files: Files, place: RunPlace, { pool, excluded }: PoolWish): boolean {
+  const closed = [...(pool.excluded ?? []), ...excluded]
+    .filter((prefix) => overlaps(prefix, pool.prefix))
+    .reduce((sum, prefix) => sum + sizeOf(prefix), 0n);
+  if (pool.ranges !== undefined || 2n * closed >= sizeOf(pool.prefix)) return false;
+  return readReuseOrder(files, place, pool.name).hasReserve;
+}
+
+/**
+ * Sorts remembered addresses for reuse by other containers: in the agent's order, then those that it has not listed yet
+ * or that are in cooldown, and last those that were in use before this boot.
+ */
+export function inReuseOrder<T extends { readonly address: Address; readonly leftMs: number }>(
+  { files, place }: PreviousContext,
+  pool: string,
+  remembered: readonly T[],
+): readonly T[] {
+  if (remembered.length < 2) return remembered;
+  const { released, beforeBoot } = readReuseOrder(files, place, pool);
+  const middle = released.length;
+  const ranks = new Map([...released, '', ...beforeBoot].map((name, rank) => [name, rank]));
+  const ranked = remembered.map((each) => {
+    const rank = ranks.get(addressName(each.address)) ?? middle;
+    return { each, rank: each.leftMs > 0 ? middle : rank };
+  });
+  ranked.sort((a, b) => a.rank - b.rank || a.each.leftMs - b.each.leftMs);
+  return ranked.map(({ each }) => each);
+}

@@ -1,0 +1,98 @@
+// Previous addresses beside a running agent: across reboots, and within their limit.
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { must } from '@hedgerow/core';
+import { afterEach, expect, it, vi } from 'vitest';
+import { allocate } from '../../allocator/allocate.ts';
+import { type Ground, nodeHost } from '../../allocator/ground.ts';
+import { release } from '../../allocator/held.ts';
+import { type Agent, createAgent, initCluster } from '../index.ts';
+
+let home = '';
+let agent: Agent | undefined;
+let ground: Ground;
+let [boots, ids] = [0, 0];
+
+afterEach(async () => {
+  await agent?.stop();
+  agent = undefined;
+  rmSync(home, { recursive: true });
+});
+
+async function found(pool: string): Promise<void> {
+  home = mkdtempSync(join(tmpdir(), 'hg-previous-'));
+  must(initCluster({ stateDir: join(home, 'state'), cluster: 'one', pools: [`default=${pool}`] }));
+  await boot();
+}
+
+/** Starts the agent with an empty run directory and a new boot id, or else restarts it. */
+async function boot(isNew = true): Promise<void> {
+  await agent?.stop();
+  const [stateDir, runDir] = [join(home, 'state'), join(home, 'run')];
+  if (isNew) rmSync(runDir, { recursive: true, force: true });
+  const bootId = `b007000${isNew ? ++boots : boots}`;
+  ground = { host: { ...nodeHost, bootId: () => bootId }, root: runDir, network: 'pods' };
+  agent = must(await createAgent({ stateDir, runDir, bootId, listen: ['/ip4/127.0.0.1/tcp/0'] }));
+  must(await agent.untilReady());
+}
+
+async function start(previousName?: string): Promise<string> {
+  const attachment = { container: `c${++ids}`, interface: 'eth0' };
+  const wish = { attachment, pools: ['default'], waitMs: 30_000 };
+  const given = await allocate(ground, { ...wish, ...(previousName && { previousName }) });
+  return must(given)[0]?.address ?? '';
+}
+
+async function startAll(names: readonly (string | undefined)[]): Promise<string[]> {
+  const addresses: string[] = [];
+  for (const name of names) addresses.push(await start(name));
+  return addresses;
+}
+
+const stop = (address: string): unknown => must(release(ground, { address }));
+const numbered = (stem: string, count: number): string[] =>
+  Array.from({ length: count }, (_, at) => `${stem}${at}`);
+
+it('returns addresses after reboots, in any order, also to containers that the shutdown stopped', async () => {
+  await found('10.244.0.0/16,block=29');
+  const names = numbered('web', 20);
+  const before = await startAll(names);
+  for (const address of before.slice(10)) stop(address);
+  await boot();
+  await boot();
+  expect((await startAll(names.toReversed())).toReversed()).toEqual(before);
+});
+
+it('opens blocks for unknown containers, rather than give them addresses from before the reboot', async () => {
+  await found('10.244.0.0/16,block=27');
+  const unknown = Array.from({ length: 40 }, () => undefined);
+  const before = await startAll(unknown);
+  await boot(false);
+  for (const address of before.slice(20)) stop(address);
+  await boot();
+  const after = await startAll(unknown);
+  expect(after.filter((address) => before.includes(address))).toEqual([]);
+});
+
+it('uses the addresses from before the reboot last, but uses them', async () => {
+  await found('10.244.0.0/29,block=29');
+  const before = await startAll(['a', 'b']);
+  await boot();
+  const others = await startAll(['c', 'd', 'e']);
+  for (const address of others) stop(address);
+  expect((await startAll(['f', 'g', 'h'])).sort()).toEqual(others.sort());
+  expect((await startAll(['i', 'j'])).sort()).toEqual(before);
+});
+
+it('remembers a quarter of the pool, and forgets short jobs before a stopped service', async () => {
+  await found('10.244.0.0/26,block=26');
+  const service = await start('service');
+  // A stopping agent brings its record up to date.
+  await boot(false);
+  stop(service);
+  for (const name of numbered('job', 30)) stop(await start(name));
+  const links = join(home, 'run', ground.host.bootId(), 'pools/default/previous');
+  await vi.waitFor(() => expect(readdirSync(links)).toHaveLength(2 * 16), { timeout: 90_000 });
+  expect(await start('service')).toBe(service);
+}, 120_000);

@@ -1,0 +1,83 @@
+/** Stores which containers have which addresses within about a second, and restores that record after a reboot. */
+import { formatAddress } from '@hedgerow/core/address';
+import type { Attachment } from '@hedgerow/core/claims';
+import { previousPath } from '@hedgerow/core/internal/previous';
+import { announceMac } from '../../host/routes/announceMac.ts';
+import {
+  type AddressPlace,
+  claimedNames,
+  claimsStamp,
+  nodeFiles as files,
+  noBootId,
+  PreviousAddresses,
+} from '../../rundir/index.ts';
+import { atOnce, inTurns, type Steps } from '../../support/turns.ts';
+import { placeOf } from '../runtime/assemble.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { Task } from '../runtime/tasks.ts';
+import { every, unlessRunning } from './schedule.ts';
+
+/** An update runs at least this often, because released addresses age and a write may have failed. */
+const refreshMs = 60_000;
+/** After an update, the task pauses for a second per this many allocated addresses. */
+const addressesPerSecond = 1_000;
+
+/** Creates the task that maintains the previous addresses of all pools. It must start before a block opens. */
+export function keepPreviousAddresses(parts: Parts): Task {
+  if (parts.bootId === noBootId) return {};
+  const place = placeOf(parts);
+  const end = new AbortController();
+  /** Docker 27 and older generate a MAC address with the prefix 02:42 at each start, and do not announce it. */
+  function onReuse({ address }: AddressPlace, { network, containerId }: Attachment): void {
+    const isUnannounced = network === 'docker' && containerId.startsWith('02-42-');
+    if (isUnannounced && address.family === 4 && parts.routes !== undefined)
+      void announceMac(formatAddress(address), containerId.replaceAll('-', ':'), end.signal);
+  }
+  function hasReserve(name: string): boolean {
+    const { holdings } = parts.shell.state.register.value.estate;
+    return holdings.some(({ pool, use }) => pool === name && use === 'reserve');
+  }
+  const context = { files, place, notes: parts.state.store, wallMs: Date.now, hasReserve, onReuse };
+  const records = new Map<string, PreviousAddresses>();
+  function recordOf(pool: string): PreviousAddresses {
+    const record = records.get(pool) ?? new PreviousAddresses(context, pool);
+    records.set(pool, record);
+    return record;
+  }
+  let [lastStamp, updatedMs, pauseSeconds] = ['', 0, 0];
+  let running: Steps<void> | undefined;
+  function* update(): Steps<void> {
+    const { pools } = parts;
+    const seen = pools.map(({ name }) => [
+      files.lstat(previousPath(place, name)),
+      hasReserve(name),
+    ]);
+    const stamp = JSON.stringify(seen) + (yield* claimsStamp(files, place));
+    if (stamp === lastStamp && performance.now() - updatedMs < refreshMs) return;
+    [lastStamp, updatedMs] = [stamp, performance.now()];
+    const claimed = yield* claimedNames(files, place);
+    for (const pool of pools) yield* recordOf(pool.name).update(pool, claimed);
+    pauseSeconds = Math.floor(claimed.size / addressesPerSecond);
+  }
+  const timer = every(
+    1000,
+    unlessRunning(async () => {
+      if (pauseSeconds-- > 0) return;
+      running = update();
+      await inTurns(running);
+    }),
+  );
+  return {
+    start() {
+      for (const { name } of parts.pools) recordOf(name).restore();
+      timer.start();
+    },
+    stop() {
+      timer.stop();
+      end.abort();
+      running?.return();
+      updatedMs = Number.NEGATIVE_INFINITY;
+      atOnce(update());
+    },
+  };
+}

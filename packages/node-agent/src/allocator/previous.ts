@@ -1,0 +1,34 @@
+/** Reads and completes the record of previous addresses, for a driver that learns a container's name only after its ADD. */
+import { nameKey } from '@hedgerow/core/internal/nameFiles';
+import { previousOf, remember } from '@hedgerow/core/internal/previous';
+import { enter, type Ground, nodeHost } from './ground.ts';
+import { locate } from './held.ts';
+
+/** The previous addresses of the containers of one network. */
+export class PreviousNames {
+  readonly #ground: Ground;
+
+  constructor(runDir: string, network: string) {
+    this.#ground = { host: nodeHost, root: runDir, network };
+  }
+
+  /** Returns those of the names that have a previous address in the pool. */
+  known(pool: string, names: readonly string[]): readonly string[] {
+    const place = enter(this.#ground);
+    if (!place.ok) return [];
+    return names.filter((name) => previousOf(nodeHost.files, place.value, pool, this.#keyOf(name)));
+  }
+
+  /** Records the names of the container that has this address now. */
+  record(address: string, names: readonly string[]): void {
+    const found = locate(this.#ground, address);
+    if (!found.ok) return;
+    const { place, pool } = found.value;
+    const keys = names.map((name) => this.#keyOf(name));
+    remember(nodeHost.files, place, pool.name, found.value.address, keys);
+  }
+
+  #keyOf(name: string): string {
+    return nameKey({ network: this.#ground.network, containerId: '', ifname: '' }, name);
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Lets containers get their previous addresses from Docker before 29, whose requests have a MAC address but no name.
+ *
+ * After each such request, Docker's endpoints show who got the address. Before one, the driver knows the container if
+ * its MAC address is the same as last time, or if `findCaller` identifies it. Otherwise the container gets a new address.
+ */
+import { withoutTaskId } from '@hedgerow/core/internal/podNames';
+import type { Allocator } from '../../allocator/index.ts';
+import { PreviousNames } from '../../allocator/previous.ts';
+import { findCaller } from './caller.ts';
+import { readAllNetworks } from './engine.ts';
+
+/**
+ * After a search without a result, requests that follow each other this closely get none. Docker is then starting many
+ * containers at once, and each search would delay them all. Milliseconds.
+ */
+const burstGapMs = 1_000;
+/** The pause before the driver looks for the names of new endpoints grows while one is missing. Milliseconds. */
+const [firstPauseMs, pauseStepMs, longestPauseMs] = [100, 400, 60_000];
+
+interface Options {
+  readonly allocator: Allocator;
+  readonly network: string;
+  readonly engine: string;
+  readonly signal: AbortSignal;
+}
+
+/** Recognizes the containers of requests that have no name. */
+export class UnnamedContainers {
+  readonly #options: Options;
+  readonly #previous: PreviousNames;
+  /** The allocated addresses whose container's name is not recorded yet. */
+  readonly #unnamed: Set<string>;
+  #timer: NodeJS.Timeout | undefined;
+  #pauseMs = 0;
+  #isInBurst = false;
+  #answeredMs = 0;
+
+  /** Also looks for the names of running containers, because an earlier driver may not have recorded them. */
+  constructor(allocator: Allocator, network: string, engine: string, signal: AbortSignal) {
+    this.#options = { allocator, network, engine, signal };
+    this.#previous = new PreviousNames(allocator.runDir, network);
+    const held = allocator.list();
+    this.#unnamed = new Set(held.ok ? held.value.map(({ address }) => address) : []);
+    signal.addEventListener('abort', () => clearTimeout(this.#timer));
+    this.#learnAfter(firstPauseMs);
+  }
+
+  /**
+   * The name by which to look up the previous address for Docker's open request: the container's, or else `mac`. That is
+   * the request's MAC address, unless Docker is known to have generated it.
+   */
+  async nameFor(pool: string, mac: string | undefined): Promise<string | undefined> {
+    const { engine, signal } = this.#options;
+    this.#isInBurst &&= performance.now() - this.#answeredMs < burstGapMs;
+    if (this.#isInBurst || (mac && this.#previous.known(pool, [mac]).length > 0)) return mac;
+    const select = (names: readonly string[]): ReadonlySet<string> =>
+      new Set(this.#previous.known(pool, names));
+    const caller = await findCaller(engine, select, signal);
+    this.#isInBurst = caller === 'unknown';
+    return typeof caller === 'object' ? caller.name : mac;
+  }
+
+  /** Notes the end of a request, and the address that it got, if any. */
+  answered(address: string | undefined): void {
+    this.#answeredMs = performance.now();
+    if (address === undefined) return;
+    this.#unnamed.add(address);
+    if (this.#timer === undefined || this.#pauseMs > firstPauseMs) this.#learnAfter(firstPauseMs);
+  }
+
+  #learnAfter(pauseMs: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#pauseMs = pauseMs;
+    if (this.#unnamed.size > 0 && !this.#options.signal.aborted)
+      this.#timer = setTimeout(() => void this.#learn(), pauseMs).unref();
+  }
+
+  async #learn(): Promise<void> {
+    for (const address of this.#unnamed)
+      if (this.#macAt(address) === undefined) this.#unnamed.delete(address);
+    // Do not call Docker without need, because systemd would start one that the user has just stopped.
+    if (this.#unnamed.size === 0) return this.#learnAfter(firstPauseMs);
+    const networks = await readAllNetworks(this.#options.engine);
+    const endpoints = networks.ok ? [...networks.value.values()].flatMap((n) => n.endpoints) : [];
+    for (const { address, mac, name } of endpoints) {
+      if (!this.#unnamed.has(address) || this.#macAt(address) !== mac) continue;
+      this.#previous.record(address, [withoutTaskId(name), mac]);
+      this.#unnamed.delete(address);
+    }
+    this.#learnAfter(Math.min(this.#pauseMs + pauseStepMs, longestPauseMs));
+  }
+
+  /** The MAC address of the Docker container to which the address is allocated. */
+  #macAt(address: string): string | undefined {
+    const holder = this.#options.allocator.holder(address);
+    if (!holder.ok || holder.value?.network !== this.#options.network) return undefined;
+    return holder.value.attachment.container.replaceAll('-', ':');
+  }
+}

@@ -1,0 +1,225 @@
+/**
+ * Keeps a pool's record of previous addresses (see core's `claims/layout/previous.ts`) across reboots, and limits its
+ * size. It copies the run directory to the database in the background, so no ADD waits for the disk.
+ */
+import { prefixOf, sizeOf } from '@hedgerow/core/address';
+import {
+  type Attachment,
+  type Files,
+  holderAt,
+  namesIn,
+  onlyInterface,
+  type RunPlace,
+} from '@hedgerow/core/claims';
+import {
+  formatReuseOrder,
+  keysIn,
+  noKey,
+  previousOf,
+  previousPath,
+  reuseOrderPath,
+  targetOf,
+} from '@hedgerow/core/internal/previous';
+import { parseAddressName } from '@hedgerow/core/internal/scans';
+import type { Pool } from '@hedgerow/core/pool';
+import type { Steps } from '../support/turns.ts';
+import type { NoteStore } from './blockNotes.ts';
+import type { AddressPlace } from './holder.ts';
+
+/**
+ * The states of an address, from the most to the least likely to be known to clients.
+ * - `used`: a container has it.
+ * - `recent`: it was released within `shutdownMs`, perhaps because the host is shutting down.
+ * - `boot`: it was `used` or `recent` when the previous boot ended.
+ * - `released`: any other address that is remembered.
+ */
+const states = ['used', 'recent', 'boot', 'released'] as const;
+
+/** What the database has about one address. The times are wall-clock milliseconds, and only decide an order. */
+interface Row {
+  readonly state: (typeof states)[number];
+  /** The target of the address's link. */
+  readonly keys: string;
+  /** The id of the last container that the agent saw with the address. */
+  readonly container: string;
+  readonly sinceMs: number;
+  readonly releasedMs: number;
+}
+
+/** A shutdown stops the containers at most this long before the agent. */
+const shutdownMs = 300_000;
+/**
+ * A node remembers at most this many released addresses of a pool, and at most a quarter of the pool. It opens further
+ * blocks rather than reuse them, so a higher limit costs address space.
+ */
+const mostReleased = 256;
+
+/** What `PreviousAddresses` needs. */
+export interface PreviousContext {
+  readonly files: Files;
+  readonly place: RunPlace;
+  readonly notes: NoteStore;
+  readonly wallMs: () => number;
+  /** True if the node has a block of the pool in its reserve. */
+  readonly hasReserve: (pool: string) => boolean;
+  /** Called when an address that was in use before has a container with another id. */
+  readonly onReuse: (at: AddressPlace, attachment: Attachment) => void;
+}
+
+/** The previous addresses of one pool, by their file names. */
+export class PreviousAddresses {
+  readonly #context: PreviousContext;
+  readonly #pool: string;
+  readonly #notePrefix: string;
+  readonly #rows = new Map<string, Row>();
+  /** The notes that the database lacks. An undefined value removes one. */
+  #unsaved: Record<string, string | undefined> = {};
+  #orderText = '';
+
+  constructor(context: PreviousContext, pool: string) {
+    this.#context = context;
+    this.#pool = pool;
+    this.#notePrefix = `previous ${pool} `;
+    const stored = context.notes.notes(this.#notePrefix);
+    for (const [note, text] of stored.ok ? stored.value : [])
+      this.#rows.set(note.slice(this.#notePrefix.length), JSON.parse(text));
+  }
+
+  /** Creates the links of an earlier boot, unless the run directory has them. Call it before a block opens. */
+  restore(): void {
+    const { files, place } = this.#context;
+    if (files.lstat(reuseOrderPath(place, this.#pool)) !== 'ENOENT') return;
+    const rows = [...this.#rows].sort(
+      ([, a], [, b]) =>
+        states.indexOf(a.state) - states.indexOf(b.state) || b.releasedMs - a.releasedMs,
+    );
+    // A link is never replaced here, so a name that had several addresses leads to the latest.
+    for (const [name, { keys }] of rows) {
+      files.symlink(keys, this.#path(name));
+      for (const key of keysIn(keys)) files.symlink(name, this.#path(key));
+    }
+    // If no container ran during the last boot, the addresses of the boot before it keep their state.
+    if (rows.some(([, { state }]) => state === 'used' || state === 'recent')) this.#endBoot();
+    this.#orderText = '';
+    this.#publishOrder();
+  }
+
+  /** Brings the database and the order of reuse up to date. `claimed` has the allocated addresses of all pools. */
+  *update(
+    { prefix }: Pick<Pool, 'prefix'>,
+    claimed: ReadonlyMap<string, Omit<AddressPlace, 'address'>>,
+  ): Steps<void> {
+    const { files, place, notes } = this.#context;
+    this.restore();
+    const used = [...claimed].flatMap(([name, { pool }]) => (pool === this.#pool ? [name] : []));
+    for (const name of new Set([...used, ...this.#rows.keys(), ...namesIn(files, this.#path())])) {
+      const [address, at] = [parseAddressName(name), claimed.get(name)];
+      if (address && at) this.#seeUsed(name, { ...at, address });
+      else if (address) this.#seeFree(name);
+      else if (!previousOf(files, place, this.#pool, name)) files.unlink(this.#path(name));
+      yield;
+    }
+    const limit = Math.min(mostReleased, Number(sizeOf(prefixOf(prefix)) / 4n));
+    const released = this.#released();
+    for (const name of released.slice(0, Math.max(0, released.length - limit))) {
+      files.unlink(this.#path(name));
+      this.#seeFree(name);
+      yield;
+    }
+    this.#publishOrder();
+    // After a failed write, as on a full disk, the next update tries again.
+    if (Object.keys(this.#unsaved).length > 0 && notes.putNotes(this.#unsaved).ok)
+      this.#unsaved = {};
+  }
+
+  #endBoot(): void {
+    const rows = [...this.#rows];
+    // The clock may have been set back since the last boot.
+    const endMs = rows.reduce(
+      (ms, [, { releasedMs }]) => Math.max(ms, releasedMs + 1),
+      this.#context.wallMs(),
+    );
+    for (const [name, row] of rows) {
+      if (row.state === 'used') this.#set(name, { ...row, state: 'boot', releasedMs: endMs });
+      else this.#set(name, { ...row, state: row.state === 'recent' ? 'boot' : 'released' });
+    }
+  }
+
+  #seeUsed(name: string, at: AddressPlace): void {
+    const { files, place, wallMs, onReuse } = this.#context;
+    const attachment = holderAt(files, place, at)?.attachment;
+    if (attachment === undefined) return;
+    // An allocation of the library, durable or not, belongs to no container.
+    if (attachment.ifname === onlyInterface) {
+      this.#set(name, undefined);
+      return;
+    }
+    const before = this.#rows.get(name);
+    const [keys, container] = [targetOf(files, this.#path(name)) ?? noKey, attachment.containerId];
+    const isSame = before && (before.container === container || shareKey(before.keys, keys));
+    const sinceMs = isSame ? before.sinceMs : wallMs();
+    this.#set(name, { state: 'used', keys, container, sinceMs, releasedMs: 0 });
+    if (before && before.container !== container) onReuse(at, attachment);
+  }
+
+  #seeFree(name: string): void {
+    const { files, wallMs } = this.#context;
+    const [before, keys, nowMs] = [
+      this.#rows.get(name),
+      targetOf(files, this.#path(name)),
+      wallMs(),
+    ];
+    if (before?.state === 'used')
+      this.#set(name, { ...before, state: 'recent', keys: keys ?? noKey, releasedMs: nowMs });
+    // New keys belong to a container that started and ended between two updates.
+    else if (keys !== undefined && keys !== before?.keys)
+      this.#set(name, { state: 'recent', keys, container: '', sinceMs: nowMs, releasedMs: nowMs });
+    else if (before?.state === 'recent' && Math.abs(nowMs - before.releasedMs) < shutdownMs) return;
+    else if (keys === undefined) this.#set(name, undefined);
+    else if (before?.state === 'recent') this.#set(name, { ...before, state: 'released' });
+  }
+
+  /**
+   * The released addresses that have a link, in the order of reuse: by the time since the release, relative to the time
+   * in use. So any number of short jobs does not displace a service that is stopped for a while.
+   */
+  #released(): readonly string[] {
+    const { files, wallMs } = this.#context;
+    const [linked, nowMs] = [new Set(namesIn(files, this.#path())), wallMs()];
+    const staleness = ({ sinceMs, releasedMs }: Row): number =>
+      (Math.max(0, nowMs - releasedMs) + 1000) / Math.max(1, releasedMs - sinceMs);
+    return [...this.#rows]
+      .filter(([name, { state }]) => linked.has(name) && state !== 'used' && state !== 'boot')
+      .sort(([, a], [, b]) => staleness(b) - staleness(a))
+      .map(([name]) => name);
+  }
+
+  #publishOrder(): void {
+    const { files, place } = this.#context;
+    const hasReserve = this.#context.hasReserve(this.#pool);
+    const beforeBoot = [...this.#rows]
+      .filter(([, { state }]) => state === 'boot')
+      .sort(([, a], [, b]) => a.releasedMs - b.releasedMs || b.sinceMs - a.sinceMs)
+      .map(([name]) => name);
+    const text = formatReuseOrder({ released: this.#released(), beforeBoot, hasReserve });
+    if (text === this.#orderText) return;
+    const error = files.writeText(reuseOrderPath(place, this.#pool), text);
+    if (error === undefined) this.#orderText = text;
+  }
+
+  #set(name: string, row: Row | undefined): void {
+    const text = row && JSON.stringify(row);
+    if (text === JSON.stringify(this.#rows.get(name))) return;
+    if (row === undefined) this.#rows.delete(name);
+    else this.#rows.set(name, row);
+    this.#unsaved[this.#notePrefix + name] = text;
+  }
+
+  #path(name?: string): string {
+    return previousPath(this.#context.place, this.#pool, name);
+  }
+}
+
+function shareKey(one: string, other: string): boolean {
+  return keysIn(one).some((key) => keysIn(other).includes(key));
+}
